@@ -8,7 +8,7 @@ const root = fileURLToPath(new URL("../..", import.meta.url));
 const path = join(root, "docs/architecture.md");
 const document = readFileSync(path, "utf8");
 
-/** A step of a journey through the code: ``1. `server/src/node/node.ts` `turn` …``. */
+/** Matches a step of a code walkthrough: ``1. `server/src/node/node.ts` `turn` …``. */
 const hop = /^\d+\. `([^`]+\.ts)` `([^`]+)`/gm;
 
 /** Whether a source defines a function, method or accessor of that name. */
@@ -18,7 +18,7 @@ function defines(source: string, name: string): boolean {
 }
 
 describe("docs/architecture.md", () => {
-  it("follows a put and a lock through functions that there are", () => {
+  it("the put and lock walkthroughs name functions that exist", () => {
     const hops = [...document.matchAll(hop)].map(([, file = "", name = ""]) => ({ file, name }));
     expect(hops.length).toBeGreaterThan(0);
     const wrong = hops.filter(({ file, name }) => {
@@ -28,8 +28,8 @@ describe("docs/architecture.md", () => {
     expect(wrong).toEqual([]);
   });
 
-  // `npx vitest run test/architecture -u` draws them anew.
-  it("draws the arrows as they are enforced", async () => {
+  // `npx vitest run test/architecture -u` regenerates the diagram.
+  it("the dependency diagram matches the enforced import rules", async () => {
     const drawn = document.replace(/^```mermaid\n[^`]*```$/m, () => drawnArrows());
     expect(drawn).toContain(drawnArrows());
     await expect(drawn).toMatchFileSnapshot(path);

@@ -25,7 +25,7 @@ function declaredPackages(): DeclaredPackages {
     ["", new Set(Object.keys(manifest("").devDependencies ?? {}))],
     ...workspaces.map((name) => {
       const { dependencies, peerDependencies, devDependencies } = manifest(name);
-      // A bundle has what it needs inside, so that nothing is installed with it.
+      // A bundle includes its dependencies, so they are not installed with it.
       return [
         name,
         new Set(
@@ -41,7 +41,7 @@ function declaredPackages(): DeclaredPackages {
 }
 
 describe("the architecture", () => {
-  it("is read from all workspaces", () => {
+  it("the architecture checks read sources from all workspaces", () => {
     for (const workspace of [
       "proto",
       "common",
@@ -59,21 +59,21 @@ describe("the architecture", () => {
     }
   });
 
-  it("has imports only along its arrows", () => {
+  it("all imports follow the allowed dependencies", () => {
     expect(shown(sources.flatMap(arrowViolations))).toEqual([]);
   });
 
-  it("imports only declared packages", () => {
+  it("workspaces import only declared packages", () => {
     const declared = declaredPackages();
     const ours = sources.filter(({ path }) => path.includes("/"));
     expect(shown(ours.flatMap((file) => dependencyViolations(file, declared)))).toEqual([]);
   });
 
-  it("skips tests only for a listed optional tool", () => {
+  it("tests are skipped only for a listed optional tool", () => {
     expect(shown(skipViolations(sources))).toEqual([]);
   });
 
-  it("has nothing that the house bans", () => {
+  it("no source file uses a banned construct", () => {
     expect(shown(sources.flatMap(banViolations))).toEqual([]);
   });
 });

@@ -29,7 +29,7 @@ const commandMain = "@quorate/cli/bundle/main.js";
  * types.
  */
 const serverRepair = "@quorate/server/repair";
-/** The API of etcd, from which the command line copies: nothing that the SDK would know. */
+/** etcd's protocol, which the command line needs to import from etcd. The SDK does not expose it. */
 const etcdProtocol = "@quorate/proto/etcd";
 /** Entry points besides the main one, as listed in the packages' `exports`. */
 const sideDoors: ReadonlySet<string> = new Set([
@@ -82,8 +82,8 @@ export const serverFolders: ReadonlyMap<string, readonly string[]> = new Map([
 const inRecipes = (name: string): string => `recipes/${name}`;
 
 /**
- * The folders of other workspaces, and the files beside them, from the floor up: each may import those before
- * it. Their tests may import all, since they call what a program would.
+ * The top-level folders and files of the other workspaces, lowest layer first: each may import those before
+ * it. Tests may import any of them, since they use the public API.
  */
 export const floors: ReadonlyMap<string, readonly string[]> = new Map([
   [
@@ -125,7 +125,7 @@ export const floors: ReadonlyMap<string, readonly string[]> = new Map([
   ],
 ]);
 
-/** The same for the parts of a node, and the files beside them. */
+/** The folders and files of `node/`, lowest layer first: each may import those before it. */
 const nodeFloor: readonly string[] = [
   ...["backup-report", "durations", "failure", "next-turn", "node-options", "part", "state-divergence"],
   ...[
@@ -156,10 +156,7 @@ const nodeFolder = "server/src/node/";
 /** Files that assemble a node from its parts, which lie in subfolders: no part may import them. */
 const aboveTheParts = /^server\/src\/node\/(?:node|assembly|event-order|node-startup)\.js$/;
 
-/**
- * The operations are the same for every protocol, so they know none. The one file of theirs that imports
- * `@quorate/proto` takes the names of errors from it.
- */
+/** The operations layer is protocol-independent. Its only import of `@quorate/proto` is for error names. */
 const protocolFree = "server/src/operations/";
 const errorNames = "server/src/operations/errors.ts";
 const ofProtocols = /^@(?:grpc|bufbuild)\//;
@@ -168,10 +165,9 @@ const ofProtocols = /^@(?:grpc|bufbuild)\//;
 const pureFolders = ["server/src/raft/", "server/src/state-machine/", "sdk/src/connection/"];
 
 /**
- * The parts of `test` that may import internals of server, SDK and command line: the simulator runs them in
- * one process under virtual time, the tests of the documentation, the deployment files and released versions
- * compare them with what those say, a benchmark measures them one by one, and most tests of the command line
- * run commands in their own process.
+ * The parts of `test` that may import internals of the server, SDK and command line. The simulator runs them
+ * under virtual time. The tests of docs, deployment files and released versions compare those with the code.
+ * Benchmarks measure individual components, and most command-line tests run commands in-process.
  */
 const insiders = [
   ...["test/simulator/", "test/docs/", "test/deploy/", "test/promises/", "test/bench/turns/fill/"],
@@ -268,7 +264,7 @@ function relativeProblem(path: string, workspace: string, { specifier }: Import)
   return `imports "${specifier}": files of ${from} may import ${others}; let the caller pass it, or declare an interface in ${from}`;
 }
 
-/** Names of folders that are not on the list are refused, so that each new one gets its place. */
+/** Unlisted folders are rejected, so that each new folder must be assigned a layer. */
 function floorProblem(
   floor: readonly string[],
   from: string,

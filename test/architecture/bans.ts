@@ -37,13 +37,13 @@ const nodeInternals: ReadonlyMap<string, string> = new Map([
 
 const testFunctions = new Set(["it", "test", "describe", "suite", "bench"]);
 
-/** Columns of a line, as the formatter has it. */
+/** Maximum line width, matching the formatter's. */
 const WIDTH_MAX = 110;
 
 /** Minimum length of a reason, in characters. */
 const REASON_LENGTH_MIN = 10;
 
-/** Everything in a file that the house rules ban; each message says what to do instead. */
+/** Every banned construct in a file. Each message says what to do instead. */
 export function banViolations(file: SourceFile): Violation[] {
   const tokens = tokenize(file.source);
   const code = tokens.filter((token) => token.kind !== "comment");
@@ -64,7 +64,7 @@ function isApi(path: string): boolean {
 }
 
 function apiProblems(code: readonly Token[], { kind, text, line }: Token, at: number): Problem[] {
-  // Not uses: a key in an object literal, and the protocol's message in `Node as WireNode`.
+  // These do not count as uses: a key in an object literal, and the protocol message in `Node as WireNode`.
   if (
     code[at + 1]?.text === (text === "Node" ? "as" : ":") &&
     (text === "Node" || text === "audit") &&
@@ -83,7 +83,7 @@ function nameProblems(path: string): Problem[] {
   return [{ line: 0, message: `is named "${empty}": name it after what is inside` }];
 }
 
-/** The formatter sees to the width of code only. A long address stays whole. */
+/** Checks line widths, since the formatter wraps only code. A long URL is exempt. */
 function widthProblems(source: string): Problem[] {
   return source.split("\n").flatMap((text, at) => {
     const isWide = text.length > WIDTH_MAX && /^\s*(?:\/\/|\/?\*)/.test(text) && /\s\S+\s.*\s/.test(text);

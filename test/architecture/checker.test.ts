@@ -12,7 +12,7 @@ const specifiers = (source: string): string[] =>
   importsOf(tokenize(source)).map(({ kind, specifier, line }) => `${line} ${kind} ${specifier}`);
 
 describe("finding imports", () => {
-  it("sees every form of import", () => {
+  it("finds every form of import", () => {
     const source = `import a from "a";
 import "b";
 import type { C } from 'c';
@@ -42,7 +42,7 @@ const k = \`\${await import("k")}\`;`;
     ]);
   });
 
-  it("is not fooled by comments, strings, templates and regular expressions", () => {
+  it("ignores import-like text in comments, strings, templates and regular expressions", () => {
     const source = `// import "a";
 /* import "b"; */
 const c = 'import "c"';
@@ -57,7 +57,7 @@ import "g";`;
 const arrows = (path: string, source: string): string[] =>
   arrowViolations({ path, source }).map(({ message }) => message);
 
-describe("the arrows", () => {
+describe("import rules", () => {
   it.each([
     ["sdk/src/a.ts", 'import "@quorate/server/main";'],
     ["sdk/src/a.ts", 'import.meta.resolve("@quorate/server/main");'],
@@ -101,7 +101,7 @@ describe("the arrows", () => {
     ["sdk/src/kv/a.ts", 'import type { Quorate } from "../client/quorate.js";'],
     ["sdk/src/kv/a.ts", 'import "../no-folder-yet/a.js";'],
     ["sdk/src/bounds.ts", 'import "./kv/kv-client.js";'],
-  ])("refuse %s: %s", (path, source) => {
+  ])("rejects %s: %s", (path, source) => {
     expect(arrows(path, source)).toHaveLength(1);
   });
 
@@ -127,12 +127,12 @@ describe("the arrows", () => {
     ["server/src/main.ts", 'import "./server.js";'],
     ["sdk/src/client/a.ts", 'import "../kv/kv-client.js"; import "../bounds.js"; import "./quorate.js";'],
     ["sdk/src/kv/a.test.ts", 'import { connect } from "../client/connect.js";'],
-  ])("allow %s: %s", (path, source) => {
+  ])("allows %s: %s", (path, source) => {
     expect(arrows(path, source)).toEqual([]);
   });
 });
 
-describe("the bans", () => {
+describe("banned constructs", () => {
   it.each([
     ["cli/src/a.ts", "// biome-ignore lint/style/useConst\nlet a = 1;"],
     ["cli/src/a.ts", "// biome-ignore lint/style/useConst: yes\nlet a = 1;"],
@@ -155,7 +155,7 @@ describe("the bans", () => {
     ["server/src/state-machine/a.ts", "setTimeout(f, 1);"],
     ["server/src/state-machine/a.ts", "const r = process.env.X;"],
     ["server/src/state-machine/a.ts", "const r = Buffer.alloc(1);"],
-  ])("refuse %s: %s", (path, source) => {
+  ])("rejects %s: %s", (path, source) => {
     expect(bans(path, source)).toHaveLength(1);
   });
 
@@ -166,7 +166,7 @@ describe("the bans", () => {
     ["cli/src/command.ts", "const now = Date.now(); setTimeout(f, 1);"],
     ["server/src/raft/a.ts", "// Buffer, process\nconst max = Math.max(1, this.process);"],
     ["server/src/raft/a.test.ts", "const r = process.env.X;"],
-  ])("allow %s: %s", (path, source) => {
+  ])("allows %s: %s", (path, source) => {
     expect(bans(path, source)).toEqual([]);
   });
 });
@@ -179,7 +179,7 @@ describe("declared packages", () => {
   const undeclared = (path: string, source: string): number =>
     dependencyViolations({ path, source }, declared).length;
 
-  it("are the only ones imported", () => {
+  it("reports imports of undeclared packages", () => {
     expect(undeclared("sdk/src/a.ts", 'import "pino";')).toBe(1);
     expect(undeclared("sdk/src/a.ts", 'import "@grpc/proto-loader/deep.js";')).toBe(1);
     expect(
@@ -187,7 +187,7 @@ describe("declared packages", () => {
     ).toBe(0);
   });
 
-  it("include the root's tools in tests only", () => {
+  it("allows the root's development tools only in tests", () => {
     expect(undeclared("sdk/src/a.ts", 'import "vitest";')).toBe(1);
     expect(undeclared("sdk/src/a.test.ts", 'import "vitest";')).toBe(0);
   });

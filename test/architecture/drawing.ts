@@ -22,7 +22,7 @@ export function drawnArrows(): string {
   ].join("\n");
 }
 
-/** The arrows that do not follow from two others. */
+/** The dependency edges, without transitive ones. */
 function arrowsOf(allowed: ReadonlyMap<string, readonly string[]>): string[] {
   const reaches = (from: string, to: string): boolean =>
     (allowed.get(from) ?? []).some((next) => next === to || reaches(next, to));

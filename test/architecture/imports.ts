@@ -6,7 +6,7 @@ export interface Import {
   readonly specifier: string;
   /** `resolve` is `import.meta.resolve(…)`, `dynamic` is `import(…)` of a value, `static` everything else. */
   readonly kind: "static" | "dynamic" | "resolve";
-  /** From 1. */
+  /** One-based line number. */
   readonly line: number;
 }
 

@@ -11,7 +11,7 @@ export interface SourceFile {
 /** A breach of a rule, and what to do instead. */
 export interface Violation {
   readonly path: string;
-  /** From 1; 0 for the file as a whole. */
+  /** One-based line number; 0 for the whole file. */
   readonly line: number;
   readonly message: string;
 }

@@ -3,7 +3,7 @@ export interface Token {
   readonly kind: "word" | "string" | "comment" | "punctuation";
   /** The word or character itself; the content of a string or comment. */
   readonly text: string;
-  /** From 1. */
+  /** One-based line number. */
   readonly line: number;
 }
 

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { eventually } from "../cluster/eventually.js";
 import { changesNothing, startQuietCluster } from "./unchanged.js";
 
-it("refuses what was compacted in get, list and watch, and says what can still be read", async () => {
+it("get, list and watch reject a compacted revision, and report the oldest readable one", async () => {
   await using cluster = await startQuietCluster({ flags: ["--history-revisions-kept", "100"] });
   await using client = await cluster.connect({ session: false });
   await client.put("/first", "1");
@@ -30,7 +30,7 @@ it("refuses what was compacted in get, list and watch, and says what can still b
     await expect(client.watch("/counter", { fromRevision: oldest - 1 }).next()).rejects.toMatchObject({
       code: "COMPACTED",
     });
-    // What is named as still there can be read, and watched from.
+    // The reported revision can be read and watched from.
     expect((await client.get("/first", { revision: oldest }))?.text()).toBe("1");
     await using watch = client.watch("/counter", { fromRevision: oldest, previous: true });
     expect((await watch.next()).value).toMatchObject({

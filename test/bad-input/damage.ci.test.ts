@@ -7,7 +7,7 @@ import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { runServer, type ServerEnd } from "../cluster/server-run.js";
 
-/** The oldest file of a log that is not cut yet. */
+/** The first segment of a log that has not been truncated yet. */
 const FIRST_SEGMENT = "000000000001.log";
 
 /** Starts a cluster with some history. */
@@ -26,7 +26,7 @@ async function startWithHistory(): Promise<LocalCluster> {
   }
 }
 
-/** Copies the data directory of a stopped node, so that every damage is done to the same sound one. */
+/** Copies a stopped node's data directory, so that each test corrupts the same intact original. */
 function keepAside(cluster: LocalCluster, dataDir: string): string {
   const soundDir = join(cluster.dir, "sound");
   cpSync(dataDir, soundDir, { recursive: true });
@@ -38,21 +38,21 @@ function putBack(soundDir: string, dataDir: string): void {
   cpSync(soundDir, dataDir, { recursive: true });
 }
 
-/** The others go on without the node whose disk is damaged. */
+/** Checks that the cluster keeps serving without the corrupted node. */
 async function expectOthersToGoOn(cluster: LocalCluster): Promise<void> {
-  // With a session, a write is sent again until it is answered when the stopped node was the leader.
+  // With a session, the write is retried if the stopped node was the leader.
   await using client = await cluster.connect({ requestTimeoutMs: 15_000 });
   await client.put("/damage/after", "1");
 }
 
-/** It ended with one line that says what is damaged. */
+/** Checks that the server exited with a one-line description of the corruption. */
 function expectOneLine({ code, stderr }: ServerEnd, exitCode: number, says: RegExp): void {
   expect(stderr).toMatch(says);
   expect(stderr.trimEnd().split("\n")).toHaveLength(1);
   expect(code).toBe(exitCode);
 }
 
-describe("a stopped node refuses to start", () => {
+describe("starting a node with corrupt data", () => {
   let cluster: LocalCluster;
   let dataDir: string;
   let soundDir: string;
@@ -76,7 +76,7 @@ describe("a stopped node refuses to start", () => {
     await cluster[Symbol.asyncDispose]();
   });
 
-  it("when a byte of a log entry was flipped, and keeps the log as it is", async () => {
+  it("refuses to start with a flipped byte in a log entry, and leaves the log unmodified", async () => {
     const file = join(dataDir, "log", FIRST_SEGMENT);
     flipInEntry(file);
     const damaged = readFileSync(file);
@@ -88,7 +88,7 @@ describe("a stopped node refuses to start", () => {
     expect(readFileSync(file).equals(damaged)).toBe(true);
   });
 
-  it("when a part of the log is missing, from its middle or its end", async () => {
+  it("refuses to start when the middle or end of the log is missing", async () => {
     const file = join(dataDir, "log", FIRST_SEGMENT);
     const sound = readFileSync(file);
     const holed = Buffer.from(sound).fill(0, 2_048, 4_096);
@@ -98,7 +98,7 @@ describe("a stopped node refuses to start", () => {
     expectOneLine(await runServer(cluster.flags(2)), 1, /is damaged: .* a part of it is missing/);
   });
 
-  it("on a file that is no log, or no database", async () => {
+  it("refuses to start when the log or state file has an unrecognized format", async () => {
     for (const [name, problem] of [
       [join("log", FIRST_SEGMENT), /is damaged: .* does not begin with a valid group/],
       ["state.db", /is damaged: file is not a database/],
@@ -111,7 +111,7 @@ describe("a stopped node refuses to start", () => {
     }
   });
 
-  it("when the middle of the state file was overwritten, or the state altered", async () => {
+  it("refuses to start when the state file was partly overwritten or modified", async () => {
     const file = join(dataDir, "state.db");
     const db = new Database(file);
     db.exec("UPDATE change SET value = x'00' WHERE seq = (SELECT max(seq) FROM change)");
@@ -123,7 +123,7 @@ describe("a stopped node refuses to start", () => {
     expectOneLine(await runServer(cluster.flags(2)), 1, /is damaged: /);
   });
 
-  it("when the oldest version of a key was altered, which nothing current shows", async () => {
+  it("refuses to start when only a key's oldest version was modified", async () => {
     const altered = alterOldest(join(dataDir, "state.db"), "/damage/overwritten");
     expectOneLine(
       await runServer(cluster.flags(2)),
@@ -132,7 +132,7 @@ describe("a stopped node refuses to start", () => {
     );
   });
 
-  it("when its log, hence its votes, or its identity is gone", async () => {
+  it("refuses to start without its log, which holds its vote, or without its identity file", async () => {
     const identity = join(dataDir, "identity.json");
     const kept = readFileSync(identity);
     rmSync(identity);
@@ -143,15 +143,15 @@ describe("a stopped node refuses to start", () => {
     expect(existsSync(join(dataDir, "log"))).toBe(false);
   });
 
-  it("for no other reason: on what it held before the damage it starts", async () => {
+  it("starts again once the intact data directory is restored", async () => {
     cluster.launch(2);
     await cluster.waitForAgreement();
     expect(await cluster.shutDown(2)).toBe(0);
   });
 });
 
-describe("a running node serves no older version that is altered meanwhile, and stops, naming the file", () => {
-  /** More than what is kept of the history in memory, so that the first version is read from disk. */
+describe("corruption while a node is running", () => {
+  /** Exceeds the in-memory history, so that the first version is read from disk. */
   const values = Array.from({ length: 40 }, (_, i) => new Uint8Array(1_048_576).fill(i + 1));
   let cluster: LocalCluster;
   let dataDir: string;
@@ -170,7 +170,7 @@ describe("a running node serves no older version that is altered meanwhile, and 
   });
 
   beforeEach(async () => {
-    // After a test that failed it may still run.
+    // The node may still be running after a failed test.
     await cluster.kill(0);
     putBack(soundDir, dataDir);
     cluster.launch(0);
@@ -188,7 +188,7 @@ describe("a running node serves no older version that is altered meanwhile, and 
       (client, revision) => client.get("/big", { revision, consistency: "serializable" }),
     ],
     ["history", async (client) => await client.history("/big").next()],
-  ])("to a %s", async (_, ask) => {
+  ])("stops and names the file instead of serving a corrupt old version to a %s", async (_, ask) => {
     await using client = await cluster.connect({ session: false });
     // Not the version that is altered: the node would then serve its intact copy from the cache.
     expect((await client.get("/big", { revision: first + 1 }))?.value[0]).toBe(1);
@@ -202,7 +202,7 @@ describe("a running node serves no older version that is altered meanwhile, and 
     expectOneLine(await runServer(cluster.flags(0)), 1, /state\.db: change \d+ does not match its checksum/);
   });
 
-  it("nor a current large value, which the scrub finds again after a restart", async () => {
+  it("stops instead of serving a corrupt large value, which the scrub detects again after a restart", async () => {
     await using client = await cluster.connect({ session: false });
     const db = new Database(join(dataDir, "state.db"));
     try {
@@ -220,7 +220,7 @@ describe("a running node serves no older version that is altered meanwhile, and 
   });
 });
 
-it("starts again after its disk is made empty of a state that only repeats the log", async () => {
+it("a node rebuilds a deleted state file from its complete log", async () => {
   await using cluster = await startWithHistory();
   await cluster.kill(2);
   const { dataDir } = cluster.node(2);
@@ -230,7 +230,7 @@ it("starts again after its disk is made empty of a state that only repeats the l
   await expectOthersToGoOn(cluster);
 });
 
-it("does not start anew with an empty directory; a new member gets everything from the others in its place", async () => {
+it("a member cannot restart on an empty directory, but its replacement receives all data", async () => {
   await using cluster = await startWithHistory();
   await using client = await cluster.connect({ requestTimeoutMs: 15_000 });
   await cluster.shutDown(2);
@@ -239,7 +239,7 @@ it("does not start anew with an empty directory; a new member gets everything fr
   expect(code).toBe(2);
   expect(stderr).toMatch(/has lost its votes and its log/);
 
-  // As docs/backup.md says.
+  // Follows the procedure in docs/backup.md.
   await client.removeMember("n3");
   const added = await cluster.newNode();
   await client.addMember("n4", cluster.peerAddress(added));

@@ -6,20 +6,18 @@ import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { ServerRun } from "../cluster/server-run.js";
 
-/** Files that the node may have open: fewer than it is sent connections. */
+/** The node's open file limit, which is below the number of connections in the flood. */
 const FILES_MAX = 500;
 const CONNECTIONS = 800;
-/** How long a call may take: on a busy machine the strangers have most of its time. */
+/** Timeout of a call. On a busy machine the flood takes most of the CPU. */
 const SERVED_MS = 60_000;
 
 const begin = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0", "latin1");
-/** Headers of a request that has no end: a piece with another to follow, and further ones. */
+/** An endless request header: a HEADERS frame followed by CONTINUATION frames. */
 const headers = Buffer.from("\0\0\x01\x01\0\0\0\0\x01\x82", "latin1");
 const moreHeaders = Buffer.from("\0\0\x01\x09\0\0\0\0\x01\x84", "latin1");
 
-/**
- * Strangers who keep a port busy until they are disposed of: each opens a connection anew when it loses one.
- */
+/** Floods a port with connections until disposed of, and reopens each one that closes. */
 class Flood implements Disposable {
   /** Connections that were closed by the node. */
   refused = 0;
@@ -63,7 +61,7 @@ class Flood implements Disposable {
   }
 }
 
-describe.each(["without", "with"])("a node %s TLS that strangers flood with connections", (tls) => {
+describe.each(["without", "with"])("a node %s TLS under a connection flood", (tls) => {
   let certificates: CertificateFolder | undefined;
   let cluster: LocalCluster;
   let server: ServerRun;
@@ -88,17 +86,17 @@ describe.each(["without", "with"])("a node %s TLS that strangers flood with conn
   });
 
   it.each(["clientPort", "peerPort", "httpPort"] as const)(
-    "goes on serving while they are at its %s",
+    "keeps serving during a connection flood on its %s",
     async (port) => {
       for (const speaks of [false, true]) {
         using flood = new Flood(cluster.node(0)[port], speaks);
         await eventually(async () => flood.refused > 0, "connections to be refused");
-        // So much that the log begins new files.
+        // Write enough that the log must open new segment files.
         for (let i = 0; i < 20; i += 1)
           await client.put("/large", "x".repeat(1_000_000), { timeoutMs: SERVED_MS });
         expect((await client.get("/large", { timeoutMs: SERVED_MS }))?.value.length).toBe(1_000_000);
       }
-      // The node refuses connections until it has seen those of the flood end.
+      // The node refuses connections until it notices that the flood's connections have closed.
       const metrics = async (): Promise<string> =>
         await (await fetch(`http://127.0.0.1:${cluster.node(0).httpPort}/metrics`)).text();
       await expect

@@ -88,7 +88,7 @@ async function send(port: number, bytes: Buffer): Promise<void> {
 const ports = ["clientPort", "peerPort", "httpPort"] as const;
 
 for (const port of ports) {
-  it(`garbage on the ${port} harms nobody`, async () => {
+  it(`garbage bytes on the ${port} do not affect the cluster`, async () => {
     await changesNothing(cluster, async () => {
       for (const [, bytes] of garbage) await send(cluster.node(0)[port], bytes);
       await Promise.all(Array.from({ length: CONNECTIONS }, () => send(cluster.node(0)[port], noise(64))));
@@ -97,7 +97,7 @@ for (const port of ports) {
   });
 }
 
-it("answers an unknown method, and one of the other port, with UNIMPLEMENTED", async () => {
+it("responds with UNIMPLEMENTED to an unknown method, and to a method of the other port", async () => {
   const { get } = grpcServiceDefinition(KVService);
   using client = new RawClient(cluster.endpoints[0] ?? "");
   const unknown = client.unaryBytes({ path: "/quorate.v1.KVService/Nonsense" }, noise(10));
@@ -107,7 +107,7 @@ it("answers an unknown method, and one of the other port, with UNIMPLEMENTED", a
   await expect(lost).rejects.toMatchObject({ status: "UNIMPLEMENTED" });
 });
 
-it("answers an HTTP request for something else with an error", async () => {
+it("responds with an error to an unsupported HTTP request", async () => {
   const base = `http://127.0.0.1:${cluster.node(0).httpPort}`;
   expect((await fetch(`${base}/nonsense`)).status).toBe(404);
   expect((await fetch(`${base}/livez`, { method: "POST", body: noise(1_000) })).status).toBe(405);

@@ -9,7 +9,7 @@ import {
   SessionService,
 } from "@quorate/proto";
 
-/** How a call ended that was refused, as any gRPC client would see it. */
+/** The error of a rejected call, as a generic gRPC client sees it. */
 export class Refusal extends Error {
   override readonly name = "Refusal";
   /** Name of the gRPC status. */
@@ -28,12 +28,12 @@ export class Refusal extends Error {
   }
 }
 
-/** A gRPC client without the SDK's care: it sends what it is told to. */
+/** A gRPC client that sends requests without the SDK's validation. */
 export class RawClient implements Disposable {
   readonly #client: Client;
   readonly #metadata: Metadata;
 
-  /** All of its calls come with that metadata. */
+  /** `metadata` is sent with every call. */
   constructor(endpoint: string, metadata = new Metadata()) {
     this.#metadata = metadata;
     this.#client = new Client(endpoint, credentials.createInsecure(), {
@@ -99,7 +99,7 @@ export class RawSession {
   readonly #call: ClientDuplexStream<SessionRequest, SessionReply>;
   readonly #replies: SessionReply[] = [];
   readonly #waiting: ((reply: SessionReply) => void)[] = [];
-  /** Resolves when the stream is over: with the refusal, or undefined when it ended in order. */
+  /** Resolves when the stream ends: with its error, or undefined after a normal close. */
   readonly ended: Promise<Refusal | undefined>;
 
   constructor(call: ClientDuplexStream<SessionRequest, SessionReply>) {
@@ -109,7 +109,7 @@ export class RawSession {
       if (taker === undefined) this.#replies.push(reply);
       else taker(reply);
     });
-    // What an error says comes with the status as well; unhandled, it would end the process.
+    // The status event carries the same error, but an unhandled error event would end the process.
     call.on("error", () => undefined);
     this.ended = new Promise((resolve) => {
       call.on("status", (end) => resolve(end.code === status.OK ? undefined : new Refusal(end)));

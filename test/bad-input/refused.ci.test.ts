@@ -19,7 +19,7 @@ beforeEach(async () => {
   await cluster.shutDown(0);
 });
 
-/** Whatever was refused: nothing was damaged by it, and the node comes back with what it held. */
+/** After every resource failure, the node must restart with its data intact. */
 afterEach(async () => {
   cluster.launch(0);
   await cluster.waitForLeader();
@@ -31,10 +31,7 @@ afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
 });
 
-/**
- * It ended with the exit code for that, and one line that names directory and member, and speaks of no
- * damage.
- */
+/** Checks the exit code, and that one line names the directory and member without mentioning corruption. */
 function expectRefusal({ code, stderr }: ServerEnd, says: RegExp): void {
   expect(stderr).toMatch(says);
   expect(stderr.trimEnd().split("\n")).toHaveLength(1);
@@ -43,9 +40,9 @@ function expectRefusal({ code, stderr }: ServerEnd, says: RegExp): void {
   expect(code).toBe(3);
 }
 
-it("a disk that is full is not called damage, at a restart nor at a first start", async () => {
+it("a full disk is not reported as corruption, at a first start or a restart", async () => {
   if (!SmallDisk.isPossible) {
-    // A file that may not grow is refused at the same places.
+    // A file size limit fails the same writes as a full disk.
     expectRefusal(await runServer(cluster.flags(0), {}, "-f 0"), /EFBIG.*ulimit -f unlimited/);
     return;
   }
@@ -68,12 +65,12 @@ it("a disk that is full is not called damage, at a restart nor at a first start"
   }
 });
 
-it("a file that may not grow is told with the limit", async () => {
+it("the error for an exceeded file size limit names that limit", async () => {
   expectRefusal(await runServer(cluster.flags(0), {}, "-f 0"), /EFBIG.*ulimit -f unlimited/);
 });
 
-it("too few open files are told in one line", async () => {
-  // Enough for Node.js to begin, and not to load the program.
+it("too low an open file limit is reported in one line", async () => {
+  // Enough descriptors for Node.js to start, but not to load the program.
   const { code, stderr } = await runServer(cluster.flags(0), {}, "-n 26");
   expect(stderr).toMatch(/^quorate server: the open file limit is too low .*ulimit -n.*\n$/);
   expect(code).toBe(3);

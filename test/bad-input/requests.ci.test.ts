@@ -27,7 +27,7 @@ interface Case {
   readonly says: RegExp;
 }
 
-/** What is no path, and what the refusal says of it. */
+/** Invalid paths, and the expected error for each. */
 const badPaths: readonly (readonly [what: string, path: string, says: RegExp])[] = [
   ["an empty path", "", /missing/],
   ["a relative path", "a/b", /must begin with "\/"/],
@@ -245,7 +245,7 @@ const otherCases: readonly Case[] = [
   },
 ];
 
-/** What a call throws at once, as those that build a condition or an operation do, or rejects with. */
+/** The error that a call rejects with or, like condition and operation builders, throws synchronously. */
 async function failureOf(call: () => Promise<unknown>): Promise<unknown> {
   try {
     return await call();
@@ -274,7 +274,7 @@ describe("a malformed or oversized request", () => {
 
   const cases = [...pathCases(), ...otherCases];
 
-  it("is refused with a typed error and changes nothing", async () => {
+  it("a malformed or oversized request gets a typed error and changes nothing", async () => {
     await changesNothing(cluster, async () => {
       for (const { what, call, error, says } of cases) {
         const failure = await failureOf(() => call(plain));
@@ -284,7 +284,7 @@ describe("a malformed or oversized request", () => {
     });
   });
 
-  it("is refused in the same way on a session, and leaves the session usable", async () => {
+  it("an invalid request on a session gets the same error, and leaves the session usable", async () => {
     const { revision } = await session.put("/a", "2");
     for (const { what, call, error, says } of cases) {
       const failure = await failureOf(() => call(session));
@@ -294,7 +294,7 @@ describe("a malformed or oversized request", () => {
     expect((await session.put("/a", "3")).revision).toBe(revision + 1);
   });
 
-  it("is accepted right up to the limits", async () => {
+  it("a request exactly at the size limits is accepted", async () => {
     const longest = `/${"a".repeat(1_023)}`;
     await session.put(longest, "x");
     expect((await session.get(longest))?.text()).toBe("x");

@@ -38,7 +38,7 @@ function showing(secret: string): RawClient {
   return new RawClient(cluster.endpoints[1] ?? "", metadata);
 }
 
-it("knowing the id of a session is not enough to resume it, keep it alive, ask about it, or write under its numbers", async () => {
+it("a session's ID is not enough to resume it, renew it, query its outcomes or write on it", async () => {
   using owner = showing(SECRET);
   using another = showing("f".repeat(32));
   using nobody = showing("");
@@ -54,7 +54,7 @@ it("knowing the id of a session is not enough to resume it, keep it alive, ask a
     await expect(stranger.unary(keepAlive, renewal)).rejects.toMatchObject(refused);
     await expect(stranger.unary(outcome, question)).rejects.toMatchObject(refused);
     await expect(stranger.unary(kv.put, put)).rejects.toMatchObject(refused);
-    // Of the next session, whose id is easily guessed, nothing can be taken before it begins.
+    // The next session's ID is easy to guess, but cannot be used before that session opens.
     const next = { ...exactlyOnce, sessionId: sessionId + 1n };
     const early = stranger.unary(kv.put, create(PutRequestSchema, { path: "/early", exactlyOnce: next }));
     await expect(early).rejects.toMatchObject({ code: "SESSION_EXPIRED" });
@@ -69,7 +69,7 @@ it("knowing the id of a session is not enough to resume it, keep it alive, ask a
   elsewhere.close();
 });
 
-it("a lease of somebody else among a client's own costs it none of them", async () => {
+it("a keepalive that includes another client's lease still renews the caller's own leases", async () => {
   using owner = showing(SECRET);
   using another = showing("f".repeat(32));
   const [first, second] = [owner.session(), another.session()];
@@ -81,7 +81,7 @@ it("a lease of somebody else among a client's own costs it none of them", async 
   second.close();
 });
 
-it("what is kept with a mutation allows another client to ask about it, and to do nothing else", async () => {
+it("a saved mutation ID lets another client query the outcome, and nothing else", async () => {
   using owner = showing(SECRET);
   const stream = owner.session();
   const sessionId = await stream.greet();

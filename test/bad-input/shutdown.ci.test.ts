@@ -4,11 +4,11 @@ import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 
 /**
- * Milliseconds in which a node must be gone, whatever its clients do: less than any supervisor's patience.
+ * Milliseconds within which a node must exit regardless of its clients: below any supervisor's stop timeout.
  */
 const PROMPT_MS = 10_000;
 
-it("stops promptly and in order on SIGTERM and SIGINT while clients hold sessions, watches and locks", async () => {
+it("shuts down promptly and cleanly on SIGTERM and SIGINT while clients hold sessions, watches and locks", async () => {
   await using cluster = await LocalCluster.start();
   const states: StateChange[] = [];
   const clients = await Promise.all(

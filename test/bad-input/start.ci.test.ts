@@ -37,7 +37,7 @@ afterAll(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-/** It ended with exit code 2, and said why in one line. */
+/** Checks that the server exited with code 2 and a one-line reason. */
 function expectRefusal({ code, stderr }: ServerEnd, says: RegExp, expected = 2): void {
   expect(stderr).toMatch(says);
   expect(stderr.trimEnd().split("\n")).toHaveLength(1);
@@ -45,7 +45,7 @@ function expectRefusal({ code, stderr }: ServerEnd, says: RegExp, expected = 2):
   expect(code).toBe(expected);
 }
 
-describe("a server refuses to start with", () => {
+describe("startup errors", () => {
   const badFlags: readonly (readonly [what: string, changed: Record<string, string>, says: RegExp])[] = [
     ["an unknown flag", { nonsense: "1" }, /nonsense/],
     ["a name that is not in the cluster", { name: "n9" }, /n9 is not in --initial-cluster \(n1\)/],
@@ -108,7 +108,7 @@ describe("a server refuses to start with", () => {
     });
   }
 
-  it("a better-sqlite3 that was compiled for another Node.js: nothing is damaged by that", async () => {
+  it("refuses to start with a better-sqlite3 built for another Node.js, and does not report corruption", async () => {
     const hook = join(dir, "another-node.cjs");
     const said = "was compiled against a different Node.js version using\nNODE_MODULE_VERSION 1.";
     writeFileSync(
@@ -129,46 +129,46 @@ describe("a server refuses to start with", () => {
     expect(end.log).toContain("npm rebuild");
   });
 
-  it("a wrong name, and leaves no folder of that name behind", async () => {
+  it("refuses to start with a name that is not in --initial-cluster, and creates no directory", async () => {
     const mistyped = join(dir, "n9.quorate");
     const end = await runServer(withFlags(sound, { name: "n9", "data-dir": mistyped }));
     expectRefusal(end, /n9 is not in --initial-cluster/);
     expect(existsSync(mistyped)).toBe(false);
   });
 
-  it("an audit log that cannot be written", async () => {
+  it("refuses to start with an unwritable audit log", async () => {
     const end = await runServer([...sound, "--audit-log", join(dir, "nowhere/audit.log")]);
     expectRefusal(end, /--audit-log .* cannot be written/);
     expect(end.log).toMatch(/"level":"fatal".*--audit-log .* cannot be written/);
   });
 
-  it("an argument that belongs to no flag", async () => {
+  it("refuses to start with a stray positional argument", async () => {
     expectRefusal(await runServer([...sound, "nonsense"]), /nonsense/);
   });
 
-  it("no name", async () => {
+  it("refuses to start without a name", async () => {
     expectRefusal(await runServer(["--initial-cluster", "n1=127.0.0.1:1"]), /name/);
   });
 
-  it("a wrong environment variable", async () => {
+  it("refuses to start with an invalid environment variable", async () => {
     expectRefusal(
       await runServer(sound, { QUORATE_HEARTBEAT_MS: "never" }),
       /--heartbeat-ms must be between/,
     );
   });
 
-  it("an address that this machine does not have yet, to be tried again", async () => {
+  it("exits with a retryable error for an address that the machine does not have yet", async () => {
     const end = await runServer(withFlags(sound, { "client-listen": "192.0.2.1:7400" }));
     expectRefusal(end, /cannot listen on 192\.0\.2\.1:7400 \(--client-listen\)/, 3);
   });
 
-  it("a certificate that is not written yet, to be tried again", async () => {
+  it("exits with a retryable error for a certificate file that does not exist yet", async () => {
     const files = { "client-tls-cert": "not-yet.crt", "client-tls-key": "not-yet.key" };
     expectRefusal(await runServer(withFlags(sound, files)), /--client-tls-(?:cert|key): ENOENT/, 3);
   });
 
   for (const flag of ["client-listen", "peer-listen", "http-listen"] as const) {
-    it(`a port in use for --${flag}`, async () => {
+    it(`refuses to start when the port of --${flag} is in use`, async () => {
       const taken = `127.0.0.1:${cluster.node(0).clientPort}`;
       const end = await runServer(withFlags(sound, { [flag]: taken }));
       expectRefusal(end, new RegExp(`cannot listen on ${taken} \\(--${flag}\\): the port is in use`), 3);
@@ -176,8 +176,8 @@ describe("a server refuses to start with", () => {
   }
 });
 
-describe("a server refuses a data directory", () => {
-  it("where the system makes none", async () => {
+describe("unusable data directories", () => {
+  it("rejects a data directory below /dev/null or /proc", async () => {
     // Below /proc the mkdir of Node.js 20 would try for ever.
     for (const path of ["/dev/null/x", ...(existsSync("/proc") ? ["/proc/x"] : [])]) {
       const end = await runServer(withFlags(sound, { "data-dir": path }));
@@ -185,7 +185,7 @@ describe("a server refuses a data directory", () => {
     }
   });
 
-  it("that a running node uses, and does not disturb that node", async () => {
+  it("rejects a data directory that a running node uses, without disturbing that node", async () => {
     expectRefusal(
       await runServer(withFlags(sound, { "data-dir": cluster.node(0).dataDir })),
       /is in use by another process/,
@@ -193,7 +193,7 @@ describe("a server refuses a data directory", () => {
     await expectHealthy(cluster);
   });
 
-  it("that is a file", async () => {
+  it("rejects a data directory that is a regular file", async () => {
     const file = join(dir, "file");
     writeFileSync(file, "");
     expectRefusal(
@@ -202,7 +202,7 @@ describe("a server refuses a data directory", () => {
     );
   });
 
-  it("that cannot be made", async () => {
+  it("rejects a data directory that cannot be created", async () => {
     const nowhere = join(dir, "file-again", "below");
     writeFileSync(join(dir, "file-again"), "");
     expectRefusal(
@@ -211,7 +211,7 @@ describe("a server refuses a data directory", () => {
     );
   });
 
-  it("of another cluster", async () => {
+  it("rejects the data directory of another cluster", async () => {
     const changed = { "data-dir": cluster.node(0).dataDir, "cluster-token": "another" };
     expectRefusal(
       await runServer(withFlags(sound, changed)),
@@ -219,11 +219,11 @@ describe("a server refuses a data directory", () => {
     );
   });
 
-  it("of another node", async () => {
+  it("rejects the data directory of another node", async () => {
     const both = "n1=127.0.0.1:1,n2=127.0.0.1:2";
     const identity = JSON.parse(readFileSync(join(cluster.node(0).dataDir, "identity.json"), "utf8"));
-    // The identity that n1 of a cluster of two would have is learnt from n1 of it refusing the one of the
-    // cluster of one.
+    // Get the two-node cluster's ID from the error with which its n1 rejects the one-node cluster's
+    // directory.
     const end = await runServer(
       withFlags(sound, { "data-dir": cluster.node(0).dataDir, "initial-cluster": both }),
     );
@@ -235,7 +235,7 @@ describe("a server refuses a data directory", () => {
     );
   });
 
-  it("of another format", async () => {
+  it("rejects a data directory with an unsupported format", async () => {
     const identity = JSON.parse(readFileSync(join(cluster.node(0).dataDir, "identity.json"), "utf8"));
     const path = withIdentity("format", { ...identity, format: 4 });
     expectRefusal(
@@ -244,7 +244,7 @@ describe("a server refuses a data directory", () => {
     );
   });
 
-  it("whose identity cannot be read", async () => {
+  it("rejects a data directory whose identity file is unreadable", async () => {
     const path = withIdentity("unreadable", undefined);
     expectRefusal(
       await runServer(withFlags(sound, { "data-dir": path })),
@@ -261,7 +261,7 @@ function withIdentity(name: string, identity: object | undefined): string {
 }
 
 describe("a data directory", () => {
-  it("holds nothing that other users could read", async () => {
+  it("nothing in the data directory is readable by other users", async () => {
     await eventually(() => existsSync(join(cluster.node(0).dataDir, "state.db")), "the state to be there");
     const files = readdirSync(cluster.node(0).dataDir, { recursive: true, encoding: "utf8" });
     const open = files.filter((file) => (statSync(join(cluster.node(0).dataDir, file)).mode & 0o077) !== 0);
@@ -270,7 +270,7 @@ describe("a data directory", () => {
   });
 });
 
-it("an audit log may lie in a data directory that the first start makes", async () => {
+it("the audit log may be inside a data directory that the first start creates", async () => {
   const dataDir = join(dir, "audited");
   await using server = new ServerRun(
     withFlags(sound, { "data-dir": dataDir, "audit-log": join(dataDir, "audit.log") }),

@@ -30,10 +30,10 @@ function logOf(name: string): string {
   return readFileSync(join(cluster.dir, `${name}.log`), "utf8");
 }
 
-it("refuses a node of another cluster, whose own log says why, and is not disturbed", async () => {
+it("rejects a node of another cluster without disruption, and that node logs the reason", async () => {
   const leader = await cluster.waitForLeader();
   const term = (await cluster.status(leader))?.term;
-  // It takes itself for the third node of a cluster of the same addresses, but of another token.
+  // Configure it as the third node of a cluster with the same addresses but a different token.
   const flags = withFlags(cluster.flags(2), {
     "data-dir": join(cluster.dir, "stranger"),
     "cluster-token": "another",
@@ -50,7 +50,7 @@ it("refuses a node of another cluster, whose own log says why, and is not distur
   await expectHealthy(cluster);
 });
 
-it("refuses a peer's call whose ids do not fit, and says which", async () => {
+it("rejects a peer call with mismatched IDs, and names the wrong one", async () => {
   const status = await cluster.status(0);
   const other = await cluster.status(1);
   const { incarnation } = JSON.parse(readFileSync(join(cluster.node(1).dataDir, "identity.json"), "utf8"));
@@ -73,10 +73,10 @@ it("refuses a peer's call whose ids do not fit, and says which", async () => {
   ];
   await changesNothing(cluster, async () => {
     for (const [ids, says] of wrong) expect(await exchange(ids)).toMatch(says);
-    // The same call with the right ids is taken, so the ids were what was refused; its empty message is
-    // ignored.
+    // The same call with correct IDs is accepted, which shows that the IDs caused the rejection. Its empty
+    // message is ignored.
     expect(await exchange(right)).toBe("accepted");
-    // So is one of a member that was never heard of: it may have been added by an entry that this node lacks.
+    // A call from an unknown member is accepted too: it may have been added by an entry that this node lacks.
     expect(await exchange({ ...right, "quorate-from": "12345" })).toBe("accepted");
   });
   await expectHealthy(cluster);

@@ -32,19 +32,19 @@ async function stateOf(cluster: LocalCluster): Promise<State> {
   return { hash, revision: (await cluster.answer(0)).revision };
 }
 
-/** Does something that must change nothing on any node. */
+/** Runs an action, and checks that it changes no node's state. */
 export async function changesNothing(cluster: LocalCluster, act: () => Promise<unknown>): Promise<void> {
   const before = await stateOf(cluster);
   await act();
   expect(await stateOf(cluster)).toEqual(before);
 }
 
-/** All nodes run, are ready, and agree; and the cluster still takes a write. */
+/** Checks that all nodes are running, ready and consistent, and that the cluster accepts a write. */
 export async function expectHealthy(cluster: LocalCluster): Promise<void> {
   for (let i = 0; i < cluster.size; i++) {
     expect(cluster.isRunning(i)).toBe(true);
     const ready = `http://127.0.0.1:${cluster.node(i).httpPort}/readyz`;
-    // After a stall it is to catch up first.
+    // After a stall, the node needs time to catch up.
     await eventually(async () => (await fetch(ready)).ok, `node ${i} to be ready`);
   }
   await using client = await cluster.connect({ session: false });

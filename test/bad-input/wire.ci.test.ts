@@ -53,7 +53,7 @@ async function refusalOf(call: Promise<unknown>): Promise<Refusal> {
 }
 
 describe("a client that does not use the SDK", () => {
-  it("is told of a wrong argument by status and trailer, and nothing changes", async () => {
+  it("an invalid argument is reported in the gRPC status and trailer, and changes nothing", async () => {
     const put = (init: Parameters<typeof create<typeof PutRequestSchema>>[1]) =>
       client.unary(kv.put, create(PutRequestSchema, init));
     const txn = (init: Parameters<typeof create<typeof TxnRequestSchema>>[1]) =>
@@ -153,7 +153,7 @@ describe("a client that does not use the SDK", () => {
     });
   });
 
-  it("is told of every other refusal by its own code", async () => {
+  it("each kind of rejection has its own error code on the wire", async () => {
     await changesNothing(cluster, async () => {
       const revoke = client.unary(leases.revoke, create(RevokeRequestSchema, { leaseId: NO_LEASE }));
       expect(await refusalOf(revoke)).toMatchObject({ status: "NOT_FOUND", code: "LEASE_NOT_FOUND" });
@@ -183,7 +183,7 @@ describe("a client that does not use the SDK", () => {
     });
   });
 
-  it("learns that a lease does not exist from keepalive and time to live", async () => {
+  it("keepalive and time-to-live calls report a nonexistent lease", async () => {
     await changesNothing(cluster, async () => {
       const kept = await client.unary(
         leases.keepAlive,
@@ -199,7 +199,7 @@ describe("a client that does not use the SDK", () => {
     });
   });
 
-  it("cannot have a lease twice, and a short one is raised to the minimum", async () => {
+  it("a duplicate lease ID is rejected, and a short TTL is raised to the minimum", async () => {
     const granted = await client.unary(
       leases.grant,
       create(GrantRequestSchema, { ttlMs: 1n, leaseId: 5_000n }),
@@ -207,11 +207,11 @@ describe("a client that does not use the SDK", () => {
     expect(granted).toMatchObject({ leaseId: 5_000n, ttlMs: 1_000n });
     const again = client.unary(leases.grant, create(GrantRequestSchema, { ttlMs: 60_000n, leaseId: 5_000n }));
     expect(await refusalOf(again)).toMatchObject({ status: "ALREADY_EXISTS", code: "LEASE_EXISTS" });
-    // Its end would be a change that the next tests do not expect.
+    // Revoke the lease, or its expiry would change the state during later tests.
     await client.unary(leases.revoke, create(RevokeRequestSchema, { leaseId: 5_000n }));
   });
 
-  it("gets an error for bytes that are no request, and for a message beyond every limit", async () => {
+  it("an undecodable or oversized message gets an error", async () => {
     await changesNothing(cluster, async () => {
       for (const bytes of [
         [0xff, 0xff, 0xff],
@@ -228,7 +228,7 @@ describe("a client that does not use the SDK", () => {
 });
 
 describe("a session stream that breaks the rules", () => {
-  it("ends when operations come before the welcome", async () => {
+  it("a session stream is closed when operations arrive before the welcome message", async () => {
     const session = client.session();
     session.send({ operations: [{ sequence: 1n, operation: { case: "get", value: { path: "/x" } } }] });
     expect(await session.ended).toMatchObject({
@@ -237,7 +237,7 @@ describe("a session stream that breaks the rules", () => {
     });
   });
 
-  it("ends when operations come along with hello", async () => {
+  it("a session stream is closed when its hello message carries operations", async () => {
     await changesNothing(cluster, async () => {
       const session = client.session();
       session.send({
@@ -251,7 +251,7 @@ describe("a session stream that breaks the rules", () => {
     });
   });
 
-  it("ends at a second hello, and the session lives on", async () => {
+  it("a second hello closes the stream, but not the session", async () => {
     const session = client.session();
     const id = await session.greet();
     session.send({ hello: {} });
@@ -264,20 +264,20 @@ describe("a session stream that breaks the rules", () => {
     resumed.close();
   });
 
-  it("is told that a session does not exist", async () => {
+  it("resuming a nonexistent session fails", async () => {
     const session = client.session();
     session.send({ hello: { sessionId: 123_456n } });
     expect(await session.ended).toMatchObject({ status: "FAILED_PRECONDITION", code: "SESSION_EXPIRED" });
   });
 
-  it("cannot take a lease that is no session for one", async () => {
+  it("a plain lease cannot be resumed as a session", async () => {
     const { leaseId } = await client.unary(leases.grant, create(GrantRequestSchema, { ttlMs: 60_000n }));
     const session = client.session();
     session.send({ hello: { sessionId: leaseId } });
     expect(await session.ended).toMatchObject({ code: "SESSION_EXPIRED" });
   });
 
-  it("gets an error for sequence 0, for an empty operation and for a forgotten sequence, and goes on", async () => {
+  it("sequence 0, an empty operation and a discarded sequence get errors without closing the stream", async () => {
     const session = client.session();
     await session.greet();
     const codeOf = async (): Promise<ErrorCode | undefined> => {

@@ -33,7 +33,7 @@ function operation(f: string, key: string, value: unknown): object[] {
 const register = (text: string, more: Partial<CheckRequest> = {}, options: FileCheckOptions = {}) =>
   checkFile({ file: file(text), model: { name: "register" }, ...more }, { threads: 2, ...options });
 
-/** Many swaps at once on few values, and at the end a read that nothing explains: no search gets through. */
+/** A history too hard to search: many concurrent swaps on few values, followed by an impossible read. */
 function hardHistory(): string {
   const swaps = Array.from({ length: 60 }, (_, process) => [
     { process, type: "invoke", f: "cas", key: "hard", value: [process % 7, (process * 5) % 11] },
@@ -53,7 +53,7 @@ function hardHistory(): string {
 }
 
 describe("a file checked in threads", () => {
-  test("is ok when each share of its keys is, all counted once", async () => {
+  test("a history is ok when every thread's keys are, and each key is counted once", async () => {
     const keys = Array.from({ length: 9 }, (_, key) => `k${key}`);
     const events = keys.flatMap((key) => [...operation("write", key, 1), ...operation("read", key, 1)]);
     expect(await register(lines(...events))).toMatchObject({
@@ -65,7 +65,7 @@ describe("a file checked in threads", () => {
     });
   });
 
-  test("is illegal when one key is, and says where", async () => {
+  test("a history is illegal when one key is, and the result locates the violation", async () => {
     const events = [..."abcdef"].flatMap((key) => [
       ...operation("write", key, 1),
       ...operation("read", key, key === "d" ? 2 : 1),
@@ -81,7 +81,7 @@ describe("a file checked in threads", () => {
     });
   });
 
-  test("is unknown when no operation completed", async () => {
+  test("the verdict is unknown when no operation completed", async () => {
     const invoked = { process: 0, type: "invoke", f: "write", value: 1 };
     for (const text of [lines(invoked), lines(invoked, { ...invoked, type: "fail" })]) {
       expect(await register(text)).toMatchObject({
@@ -95,7 +95,7 @@ describe("a file checked in threads", () => {
     ["time", { timeLimitMs: 300 }],
     ["memory", { memoryMib: 64 }],
   ])(
-    "is unknown when %s runs out, with how far it got",
+    "the verdict is unknown, and reports the progress made, when %s runs out",
     async (what, options) => {
       expect(await register(hardHistory(), {}, options)).toMatchObject({
         verdict: "unknown",
@@ -113,14 +113,14 @@ describe("a file checked in threads", () => {
     ["half an EDN event", "{:process 0, :type :invoke", /^line 1: expected the end of the map/],
     ["a history of another model", lines(...operation("enqueue", "a", 1)), /^line 1: expected "f" as read/],
     ["a log without operations", "INFO  jepsen.core - Ran\n", /found no operation/],
-  ])("is refused when it is %s", async (_, text, message) => {
+  ])("rejects a history file that is %s", async (_, text, message) => {
     const refused = await register(text).catch((error: unknown) => error);
     expect(refused).toBeInstanceOf(InputError);
     expect(refused).toMatchObject({ message: expect.stringMatching(message) });
   });
 });
 
-test("a few operations that can make millions of states do not end the checker", async () => {
+test("a few operations with millions of possible states do not crash the checker", async () => {
   const adds = Array.from({ length: 24 }, (_, process) => ({
     process,
     type: "invoke",
@@ -138,7 +138,7 @@ test("a few operations that can make millions of states do not end the checker",
   });
 }, 60_000);
 
-test("a refutation is drawn with the operations that show it, and with where no order of these operations is valid", async () => {
+test("the report of a violation shows the operations involved, and where every order fails", async () => {
   const busy = Array.from({ length: 50 }, (_, value) => [
     ...operation("write", "a", value),
     ...operation("read", "a", value),
@@ -160,7 +160,7 @@ test("a refutation is drawn with the operations that show it, and with where no 
   ]);
 });
 
-test("a cycle of transactions is named and drawn", async () => {
+test("the report names and draws a transaction cycle", async () => {
   const transactions = [
     [
       ["append", "x", 1],
@@ -226,15 +226,15 @@ describe("the check command", () => {
     expect([nowhere.status, nowhere.stdout]).toEqual([3, ""]);
   }, 60_000);
 
-  test("reads a pipe once, by whatever name, and for no longer than it may take", async () => {
+  test("reads a pipe only once, under any file name, and stops reading at the time limit", async () => {
     const path = file(lines(...operation("write", "a", 1), ...operation("read", "a", 2)));
     const shell = (command: string) =>
       spawnSync("sh", ["-c", command, "sh", process.execPath, JEPSEN, path], { encoding: "utf8" });
-    // Little by little, so that whoever reads it a second time finds the rest only.
+    // Write slowly, so that a second reader would get only the remainder.
     const slow = `(head -n 2 "$3"; sleep 0.3; tail -n 2 "$3")`;
     const { status, stdout } = shell(`${slow} | "$1" "$2" check --model register /dev/stdin`);
     expect([status, stdout.split("\n")[0]]).toEqual([1, 'illegal: key "a" is not linearizable']);
-    // Its input stays open for as long as it runs.
+    // Keep the command's stdin open while it runs.
     const waiting = spawn(process.execPath, [
       JEPSEN,
       "check",
@@ -251,7 +251,7 @@ describe("the check command", () => {
     ]);
   }, 60_000);
 
-  test("does not put its report in the place of the history", () => {
+  test("does not overwrite the history file with the report", () => {
     const path = file(lines(...written));
     const args = [JEPSEN, "check", path, "--model", "register", "--report", path];
     const refused = spawnSync(process.execPath, args, { encoding: "utf8" });
@@ -260,7 +260,7 @@ describe("the check command", () => {
   }, 60_000);
 
   test.runIf(existsSync("/dev/full"))(
-    "exits 4 when it fails itself, which is no verdict",
+    "exits 4 on an internal failure, which is distinct from every verdict",
     () => {
       // A device that is always full.
       const failed = run(lines(...written), "--model", "register", "--report", "/dev/full");

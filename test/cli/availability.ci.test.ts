@@ -10,7 +10,7 @@ interface StatusJson {
   }[];
 }
 
-it("goes on without a majority where it can, and says so where it cannot", async () => {
+it("without a majority, commands that need none succeed and the others report the lost quorum", async () => {
   await using cluster = await startQuietCluster();
   const { endpoints } = cluster;
   await cli(["put", "/app/db", "v1"], { endpoints });
@@ -33,7 +33,7 @@ it("goes on without a majority where it can, and says so where it cannot", async
   });
   expect(whole.nodes.filter(({ role }) => role === "leader")).toHaveLength(1);
   const table = await cli(["status"], { endpoints: endpoints.slice(0, 1) });
-  // Asked at one node, it finds the others by itself.
+  // Given one endpoint, the command discovers the other nodes.
   for (const endpoint of endpoints) expect(table.stdout).toContain(endpoint);
 
   await cluster.kill(1);
@@ -65,7 +65,7 @@ it("goes on without a majority where it can, and says so where it cannot", async
 
   cluster.launch(1);
   await cluster.waitForLeader();
-  // What was refused did not happen.
+  // The rejected write had no effect.
   expect((await cli(["get", "/app/db"], { endpoints })).stdout).toBe("v1");
 });
 
@@ -82,7 +82,7 @@ it("exits 3 with a clear message when there is no cluster at all", async () => {
   const ends = await Promise.all(commands.map(async (args) => ({ args, ...(await run(args)) })));
   for (const { args, code, stdout, stderr } of ends) {
     expect({ args, code }).toEqual({ args, code: 3 });
-    // `status` says why of each node before that, and prints what it knows.
+    // `status` first reports a reason for each node, and prints the information it has.
     const reason =
       args[0] === "status" ? "quorate: 127\\.0\\.0\\.1:1 cannot be reached: connection refused.*\n" : "";
     expect(stderr).toMatch(new RegExp(`^${reason}quorate: .*check --endpoints.*\n$`));

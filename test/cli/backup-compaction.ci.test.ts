@@ -10,9 +10,7 @@ import { eventually, sleep } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { CLI } from "./cli-run.js";
 
-/**
- * So many that they are several pages, and so large that a pipe which nobody reads holds only a part of them.
- */
+/** Enough keys for several pages, and enough data to fill an unread pipe. */
 const KEYS = 4_000;
 const VALUE_BYTES = 1_500;
 
@@ -24,7 +22,7 @@ async function fill(client: Quorate): Promise<string[]> {
   return values;
 }
 
-/** A backup that stands still after its first pages, until its stdout is read. */
+/** A backup that blocks after its first pages, until its stdout is read. */
 class StandingBackup implements Disposable {
   readonly #child: ChildProcessByStdio<null, Readable, Readable>;
   readonly #end: Promise<unknown>;
@@ -39,7 +37,7 @@ class StandingBackup implements Disposable {
     await once(this.#child.stdout, "readable");
   }
 
-  /** Lets it go on to its end. */
+  /** Reads the rest of the output, so that the backup finishes. */
   async finish(): Promise<{ readonly saved: Buffer; readonly end: unknown }> {
     return { saved: await buffer(this.#child.stdout), end: await this.#end };
   }
@@ -54,8 +52,8 @@ async function compacted(cluster: LocalCluster, index: number): Promise<number> 
 }
 
 /**
- * Makes a backup at the leader, or at the node `further` on, and has history compacted and the leader die
- * meanwhile.
+ * Takes a backup from the node `further` positions after the leader, and meanwhile compacts history and kills
+ * the leader.
  */
 async function disturb(further: number): Promise<void> {
   await using cluster = await LocalCluster.start({ flags: ["--history-revisions-kept", "100"] });
@@ -74,7 +72,7 @@ async function disturb(further: number): Promise<void> {
   await cluster.kill(leader);
   const next = await cluster.waitForLeader(leader);
   await overwrite();
-  // A leader looks twice a second whether there is something to forget.
+  // A leader checks twice a second whether to compact.
   await sleep(1_500);
   expect(await compacted(cluster, next)).toBe(revision);
   cluster.launch(leader);
@@ -88,19 +86,19 @@ async function disturb(further: number): Promise<void> {
   expect(values.filter((value, i) => keys.get(`/a/${i}`) !== value)).toEqual([]);
 }
 
-// What was read at the leader the others must know when it is dead; a follower tells each leader what is read
-// at it.
+// The revision being read must stay protected across the failover, whether the old leader or a follower
+// serves the backup.
 it.each([
   ["the leader", 0],
   ["a follower", 1],
 ])(
-  "read at %s is whole, though between its pages history is compacted and the leader dies",
+  "a backup from %s is complete despite a compaction and a leader failure between its pages",
   async (_, further) => {
     await disturb(further);
   },
 );
 
-it("says what to do when what it reads had to give way to new puts", async () => {
+it("a backup fails with advice when its revision is compacted to free space", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1, flags: ["--space-bytes-max", "12000000"] });
   await using client = await cluster.connect();
   await fill(client);
@@ -108,7 +106,7 @@ it("says what to do when what it reads had to give way to new puts", async () =>
   using backup = new StandingBackup(cluster.endpoints[0]);
   await backup.begun();
   await eventually(async () => {
-    // One that is refused has history forgotten for the next.
+    // A rejected put triggers a compaction that frees space for the next.
     await client.put("/b", randomBytes(500_000)).catch((error) => {
       if (!(error instanceof SpaceExceeded)) throw error;
     });

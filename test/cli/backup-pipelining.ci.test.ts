@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { cli } from "./cli-run.js";
 
-/** More than the transactions in flight hold, and than a store of 1 MiB. */
+/** More keys than fit in the in-flight transactions, or in a store of 1 MiB. */
 const KEYS = 3_000;
 
 it("restores many transactions in order, and fails if one of them does", async () => {

@@ -14,10 +14,10 @@ let root: Quorate;
 let rootToken: string;
 let shopToken: string;
 let loginToken: string;
-/** From when the cluster was open to everybody. */
+/** A revision from before authentication was enabled. */
 let revisionBefore: number;
 let dir: string;
-/** Of the secured cluster, by its administrator. */
+/** A backup of the secured cluster, taken by its administrator. */
 let file: string;
 
 /** More tokens than are restored in one step. */
@@ -63,9 +63,9 @@ function asRoot(args: readonly string[], { endpoints }: LocalCluster, token = ro
 /** The lines of a backup, as text. */
 const linesOf = (path: string): string[] => gunzipSync(readFileSync(path)).toString().split("\n");
 
-it("brings users, roles, passwords and tokens with the keys, and asks who calls from the first moment on", async () => {
+it("restores users, roles, passwords and tokens with the keys, and requires authentication from the start", async () => {
   await using fresh = await LocalCluster.start({ nodes: 1 });
-  // What somebody left there while it was open to everybody must not be a way in.
+  // Credentials created on the target before the restore must not grant access afterwards.
   await using stranger = await fresh.connect();
   await stranger.auth.setRole("orders", { administrator: true });
   const told: string[] = [];
@@ -86,7 +86,7 @@ it("brings users, roles, passwords and tokens with the keys, and asks who calls 
   await expect(shop.put("/orders/1", "c")).rejects.toThrow(PermissionDenied);
   await using byPassword = await fresh.connect({ user: "shop", password: "correct horse" });
   expect((await byPassword.auth.whoAmI()).user).toBe("shop");
-  // The key that signed it is in no backup: with it anybody could make such a token.
+  // The signing key is not backed up, because anyone who had it could forge login tokens.
   await expect(fresh.connect({ token: loginToken })).rejects.toThrow(Unauthenticated);
   await using again = await fresh.connect({ token: rootToken });
   const known = (each: Quorate) =>
@@ -94,7 +94,7 @@ it("brings users, roles, passwords and tokens with the keys, and asks who calls 
   expect(await known(again)).toEqual(await known(root));
 });
 
-it("has those of now also with keys of before, when nobody was asked who he is", async () => {
+it("a backup of a revision from before authentication still includes the current users", async () => {
   const before = join(dir, "before.quorate");
   const made = await asRoot(["backup", "create", before, "--revision", String(revisionBefore)], secured);
   expect(made).toMatchObject({ code: 0, stderr: "" });
@@ -102,7 +102,7 @@ it("has those of now also with keys of before, when nobody was asked who he is",
   expect(JSON.parse(verified.stdout)).toMatchObject({ keys: 1, users: 3, authentication: true });
 });
 
-it("holds no secret as it is, and is its owner's alone", async () => {
+it("a backup contains no plaintext secret, and is readable only by its owner", async () => {
   expect(statSync(file).mode & 0o777).toBe(0o600);
   const text = linesOf(file).join("\n");
   expect(text).toContain('"auth":"password"');
@@ -112,7 +112,7 @@ it("holds no secret as it is, and is its owner's alone", async () => {
   expect(JSON.parse(verified.stdout)).toMatchObject({ keys: 2, users: 3, authentication: true });
 });
 
-it("has them as well when the servers make it", async () => {
+it("a backup taken by the servers includes users too", async () => {
   const scheduled = join(dir, "scheduled");
   const newest = (): string => {
     const names = readdirSync(scheduled).filter((name) => name.endsWith(".quorate"));
@@ -128,7 +128,7 @@ it("has them as well when the servers make it", async () => {
   await expect(shop.get("/orders/secret")).rejects.toThrow(PermissionDenied);
 });
 
-it("has none of them when somebody else makes it, or without them, and then goes only where others are asked for", async () => {
+it("a non-administrator's backup omits users, and restoring without users requires authentication on the target", async () => {
   const { secret } = await root.auth.createToken("auditor");
   const plain = join(dir, "plain.quorate");
   const made = await asRoot(["backup", "create", plain], secured, secret);
@@ -156,13 +156,13 @@ it("has none of them when somebody else makes it, or without them, and then goes
   await using other = await open.connect({ token });
   expect((await other.get("/orders/1"))?.text()).toBe("a");
   expect((await other.auth.listUsers()).map(({ name }) => name)).toEqual(["other"]);
-  // With --force they take the place of those that are there, the caller included.
+  // With --force, the backup's users replace the existing ones, including the caller.
   expect((await asRoot(["backup", "restore", file, "--force"], open, token)).code).toBe(0);
   await expect(open.connect({ token })).rejects.toThrow(Unauthenticated);
   expect((await asRoot(["auth", "whoami"], open)).stdout).toContain("everything");
 });
 
-it("leaves a cluster that only its administrators get into when it ends half-way, and can be begun again", async () => {
+it("an interrupted restore leaves the cluster accessible only to administrators, and can be retried", async () => {
   await using fresh = await LocalCluster.start({ nodes: 1 });
   await using anybody = await fresh.connect();
   const { records } = await root.auth.save();
@@ -174,11 +174,11 @@ it("leaves a cluster that only its administrators get into when it ends half-way
   const refused = await asRoot(["backup", "restore", file], fresh);
   expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining("already has users") });
   expect(await asRoot(["backup", "restore", file, "--force"], fresh)).toMatchObject({ code: 0, stderr: "" });
-  // Those, and the ones that were made with the users.
+  // The bulk tokens, plus those created with the users.
   expect(await able.auth.listTokens()).toHaveLength(TOKENS + 2);
 });
 
-it("of an older version is restored as it was, without users", async () => {
+it("a backup from an older version is restored without users", async () => {
   const old = join(dir, "old.quorate");
   const head = { quorateBackup: 1, created: "2026-12-21T03:00:00Z", revision: 7, history: null, quotas: [] };
   const key = { key: "/a", value: "1", createRevision: 7, modRevision: 7, version: 1, lease: 0 };

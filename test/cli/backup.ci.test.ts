@@ -22,7 +22,7 @@ afterAll(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-it("brings everything back into a new cluster, whatever its bytes are", async () => {
+it("restores all keys and values into a new cluster, including binary ones", async () => {
   await using quorate = await from.connect();
   const bytes = Buffer.from(Array.from({ length: 70_000 }, (_, at) => at % 256));
   await Promise.all(Array.from({ length: 300 }, (_, i) => quorate.put(`/a/${i}`, `value ${i}`)));
@@ -48,7 +48,7 @@ it("brings everything back into a new cluster, whatever its bytes are", async ()
   expect((await cli(["backup", "restore", file, "--force"], to)).code).toBe(0);
 });
 
-it("has what there was at an earlier revision, as long as history knows it", async () => {
+it("backs up an earlier revision, unless it was compacted", async () => {
   await using quorate = await from.connect();
   const { revision } = await quorate.put("/mistake/a", "1");
   await quorate.delete("/mistake", { recursive: true });
@@ -61,7 +61,7 @@ it("has what there was at an earlier revision, as long as history knows it", asy
   expect(future).toMatchObject({ code: 1, stdout: "" });
 });
 
-it("is gone on from by nobody who remembers the old cluster", async () => {
+it("clients of the old cluster cannot resume their watches after a restore", async () => {
   await using old = await from.connect();
   const { revision } = await old.put("/remembered", "1");
   const lock = await old.lock("/lock");
@@ -74,11 +74,11 @@ it("is gone on from by nobody who remembers the old cluster", async () => {
   const entry = await client.get("/remembered");
   expect(entry?.modRevision).toBeGreaterThan(revision + 1_000_000_000);
   expect((await client.lock("/lock")).token).toBeGreaterThan(lock.token);
-  // Who kept the revision alone.
+  // A client that saved only the revision.
   await expect(client.watch("/remembered", { fromRevision: revision + 1 }).next()).rejects.toThrow(Compacted);
   await expect(client.get("/remembered", { revision })).rejects.toThrow(Compacted);
   await expect(client.put("/remembered", "2", { ifModRevision: revision })).rejects.toThrow(CompareFailed);
-  // Who kept the history as well.
+  // A client that saved the history ID too.
   const history = old.historyId ?? "";
   await expect(client.get("/remembered", { history })).rejects.toThrow(HistoryChanged);
   const watched = await cli(["watch", "/remembered", "--from-revision", String(revision)], fresh);
@@ -90,7 +90,7 @@ it("is gone on from by nobody who remembers the old cluster", async () => {
   expect((await other.get("/remembered"))?.modRevision).toBeLessThan(1_000);
 });
 
-it("is refused, and writes nothing, when it is cut off or damaged", async () => {
+it("restore rejects a truncated or corrupt backup, and writes nothing", async () => {
   const file = join(dir, "whole.quorate");
   await cli(["backup", "create", file], from);
   const whole = readFileSync(file);

@@ -20,7 +20,7 @@ afterAll(() => rmSync(dir, { recursive: true, force: true }));
 const cert = (...args: string[]): Promise<CliEnd> => cli(["cert", ...args, "--dir", dir]);
 const file = (name: string): string => join(dir, name);
 
-it("makes a folder of what a node's machine needs, without the keys of the authorities, and renews what is there", async () => {
+it("creates a node's certificate folder without the CA keys, and renews existing certificates", async () => {
   const machine = join(dir, "machines", "n2");
   const made = await cert("node", "n2", "--machine", machine);
   expect(made).toMatchObject({ code: 0, stderr: "" });
@@ -59,14 +59,14 @@ it("keeps the names of a node's certificate when it is renewed without --host", 
   expect(await names("--force", "--host", "n5.example.org")).toEqual([...own, "n5.example.org"]);
 });
 
-it("prints options that a shell takes as they are, wherever the files lie", async () => {
+it("prints options that are correctly quoted for the shell, whatever the file paths", async () => {
   const { stdout } = await cert("node", "n3", "--machine", join(dir, "it's n3"));
   const words = execFileSync("sh", ["-c", `printf '%s\\n' ${stdout}`], { encoding: "utf8" }).trimEnd();
   const files = words.split("\n").filter((_, at) => at % 2 === 1);
   expect([files.length, files.filter((each) => !existsSync(each))]).toEqual([8, []]);
 });
 
-it("leaves an authority without its key as it is when it refuses to make another one", async () => {
+it("refuses to replace a CA whose key is missing, and leaves it unchanged", async () => {
   const elsewhere = mkdtempSync(join(dir, "without-key-"));
   for (const name of ["ca.crt", "peer-ca.crt", "peer-ca.key"])
     copyFileSync(file(name), join(elsewhere, name));
@@ -75,7 +75,7 @@ it("leaves an authority without its key as it is when it refuses to make another
   expect(readdirSync(elsewhere).sort()).toEqual(["ca.crt", "peer-ca.crt", "peer-ca.key"]);
 });
 
-it("puts a certificate in the place of nobody else's, and of no authority, whatever the name", async () => {
+it("no certificate name can overwrite another holder's certificate or a CA", async () => {
   const before = readFileSync(file("ca.key"), "utf8");
   for (const args of [
     ["node", "ca"],
@@ -91,7 +91,7 @@ it("puts a certificate in the place of nobody else's, and of no authority, whate
   expect(readFileSync(file("ca.key"), "utf8")).toBe(before);
 });
 
-it("revokes a certificate once, and keeps what was revoked before", async () => {
+it("adds a certificate to the revocation list only once, and keeps earlier revocations", async () => {
   const empty = readFileSync(file("ca.crl"), "utf8");
   expect(await cert("revoke", "ann")).toMatchObject({ code: 0, stdout: expect.stringContaining("ca.crl") });
   const one = readFileSync(file("ca.crl"), "utf8");
@@ -99,7 +99,7 @@ it("revokes a certificate once, and keeps what was revoked before", async () => 
   const again = readFileSync(file("ca.crl"), "utf8");
   await cert("revoke", file("n1.crt"));
   const two = readFileSync(file("ca.crl"), "utf8");
-  // A serial number, a date and what frames them take some 35 bytes each; signatures differ by one or two.
+  // Each entry (serial number, date and framing) takes about 35 bytes; signature lengths vary by one or two.
   const lengths = [empty, one, again, two].map(
     (pem) => Buffer.from(pem.split("-----")[2] ?? "", "base64").length,
   );
@@ -107,8 +107,7 @@ it("revokes a certificate once, and keeps what was revoked before", async () => 
   expect(first - none).toBeGreaterThan(30);
   expect(Math.abs(second - first)).toBeLessThan(4);
   expect(third - second).toBeGreaterThan(30);
-  // Both extensions that RFC 5280 asks of a list: its number, here the fourth, and the key of the authority
-  // that signed it.
+  // The two extensions that RFC 5280 requires in a CRL: its number, here 4, and the authority key identifier.
   const hexOf = (pem: string): string => Buffer.from(pem.split("-----")[2] ?? "", "base64").toString("hex");
   expect(hexOf(two)).toContain("0603551d140403020104");
   const [, key] = /0603551d0e04160414(.{40})/.exec(hexOf(readFileSync(file("ca.crt"), "utf8"))) ?? [];

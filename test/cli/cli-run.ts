@@ -39,7 +39,7 @@ export interface CliOptions {
 function environmentOf({ endpoints, env }: CliOptions): NodeJS.ProcessEnv {
   return {
     ...process.env,
-    // Keeps the tests away from the contexts that somebody has on this machine.
+    // Isolates the tests from any contexts configured on this machine.
     QUORATE_CONTEXTS: join(root, "no-contexts.json"),
     ...(endpoints === undefined ? {} : { QUORATE_ENDPOINTS: endpoints.join(",") }),
     ...env,
@@ -125,8 +125,8 @@ export class CliProcess implements AsyncDisposable {
 const ownStreams = new Set(["dev", "edit", "server", "shell"]);
 
 /**
- * Runs one `quorate` command until it ends. That happens in the process of the test, which takes a tenth of
- * the work, unless the command may start a program, whose output would be that of the test.
+ * Runs one `quorate` command to completion. It runs in-process, at a tenth of the cost, unless it may spawn a
+ * program, which would inherit the test's output.
  */
 export async function cli(args: readonly string[], options: CliOptions = {}): Promise<CliEnd> {
   if (args.includes("--") || ownStreams.has(args[0] ?? "")) return await cliProcess(args, options);

@@ -39,7 +39,7 @@ function revisionOf(line: string): string {
   return /at revision (\d+)/.exec(line)?.[1] ?? line;
 }
 
-it("publishes documents together, tells what changed, and goes back", async () => {
+it("config publishes documents atomically, shows the changes, and rolls back", async () => {
   const shop = "/config/shop";
   expect(await config("get", shop)).toMatchObject({
     code: 1,
@@ -62,7 +62,7 @@ it("publishes documents together, tells what changed, and goes back", async () =
   expect(await output("versions", shop)).toMatch(/for the sale\n$/);
 });
 
-it("keeps a JSON Schema in the cluster, which then holds for everybody who publishes", async () => {
+it("a JSON Schema stored in the cluster applies to every publisher", async () => {
   const web = "/config/kept";
   const schema = file("kept.yaml", "properties: {limits: {properties: {requests: {type: integer}}}}\n");
   await output("set", web, "limits", "{requests: many}");
@@ -84,7 +84,7 @@ it("keeps a JSON Schema in the cluster, which then holds for everybody who publi
   await output("set", web, "limits", "{requests: many}");
 });
 
-it("publishes nothing that a JSON Schema refuses, and checks what is there", async () => {
+it("config rejects documents that violate a JSON Schema, and validates the stored ones", async () => {
   const schema = file(
     "schema.json",
     JSON.stringify({ properties: { limits: { properties: { requests: { type: "integer", minimum: 1 } } } } }),
@@ -109,7 +109,7 @@ it("publishes nothing that a JSON Schema refuses, and checks what is there", asy
   expect(JSON.parse(await output("get", "/config/mail", "limits"))).toEqual({ requests: 6 });
 });
 
-it("has a command take each new state", async () => {
+it("config runs a command for each new version", async () => {
   await output("set", "/config/web", "port", "80");
   await using watching = new CliProcess(["config", "watch", "/config/web", "--", "cat"], cluster);
   await watching.prints(/\{"port":80\}/);
@@ -119,14 +119,14 @@ it("has a command take each new state", async () => {
   expect(await watching.end()).toMatchObject({ code: 0, stderr: "" });
 });
 
-it("tells of a document that is no JSON, and shows no state without it", async () => {
+it("config reports a document with invalid JSON, instead of showing a state that omits it", async () => {
   const path = "/config/torn";
   const put = (name: string, value: string): Promise<CliEnd> =>
     cli(["put", `${path}/${name}`, value], cluster);
   await output("set", path, "old", "1");
   await using before = new CliProcess(["config", "watch", path], cluster);
   await before.prints(/\{"old":1\}\n/);
-  // One that came later, as most have for somebody who watches for long.
+  // A document added after the watch began, which is the usual case for a long-running watch.
   await put("new", "{");
   await using after = new CliProcess(["config", "watch", path], cluster);
   await after.complains(/new/);
@@ -141,7 +141,7 @@ it("tells of a document that is no JSON, and shows no state without it", async (
   expect(long.stderr).toMatch(/^quorate: \/config\/torn: .*revision \d+: new.*\n$/);
 });
 
-it("tells of a document that somebody deletes by hand", async () => {
+it("config reports a document that is deleted directly", async () => {
   const path = "/config/thinned";
   await output("set", path, "a", "1");
   await output("set", path, "b", "2");

@@ -15,18 +15,18 @@ import {
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { cli } from "./cli-run.js";
 
-/** A server that refuses everybody, and notes the tokens that it is sent. */
+/** A server that rejects every request, and records the tokens it receives. */
 class Listener {
   readonly tokens: unknown[] = [];
   readonly #server = new Server();
-  /** Endpoints that it calls members. */
+  /** The endpoints that the server reports as members. */
   members: readonly string[] = [];
   endpoint = "";
 
   async start(): Promise<this> {
     const get: handleUnaryCall<GetRequest, GetResponse> = ({ metadata }, reply) => {
       this.tokens.push(metadata.get("authorization")[0]);
-      // An answer that ends the command: none of its calls is on its way when the next one begins.
+      // A non-retryable error, so that no call is still in flight when the next command starts.
       const refusal = new Metadata();
       refusal.set(metadataNames.error, "UNAUTHENTICATED");
       reply({ code: status.UNAUTHENTICATED, details: "who are you", metadata: refusal });
@@ -83,7 +83,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true });
 });
 
-/** The tokens that `listener` is sent by a `get`, and what the command says. */
+/** Runs `get`, and returns the tokens that `listener` received and the command's output. */
 async function sent(
   listener: Listener,
   ...options: readonly string[]
@@ -94,7 +94,7 @@ async function sent(
   return { tokens: [...new Set(listener.tokens)], stderr };
 }
 
-it("sends a context's token to its own endpoints, to its cluster's members, and where --context says so", async () => {
+it("sends a context's token only to its endpoints and cluster members, unless --context is explicit", async () => {
   const elsewhere = ["--endpoints", other.endpoint];
   own.members = [own.endpoint];
   expect(await sent(own)).toMatchObject({ tokens: ["Bearer secret"] });
@@ -103,7 +103,7 @@ it("sends a context's token to its own endpoints, to its cluster's members, and 
   expect(stderr).toContain(
     `--token of the context production was not used, because ${other.endpoint} is not a known endpoint of its cluster: pass --context production`,
   );
-  // What a foreign server says of itself counts for nothing.
+  // A foreign server's own member list must not be trusted.
   other.members = [own.endpoint, other.endpoint];
   expect(await sent(other, ...elsewhere)).toMatchObject({ tokens: [undefined] });
   expect(await sent(other, ...elsewhere, "--context", "production")).toMatchObject({

@@ -9,7 +9,7 @@ import { LocalCluster } from "../cluster/local-cluster.js";
 import { CLI, type CliEnd, type CliOptions, CliProcess, cli, cliProcess } from "./cli-run.js";
 
 let cluster: LocalCluster;
-/** Prepares and looks, where it is not the command line that is tested. */
+/** An SDK client for setup and verification. */
 let client: Quorate;
 let dir: string;
 
@@ -38,7 +38,7 @@ async function output(args: readonly string[], options: CliOptions = {}): Promis
 const textOf = async (key: string): Promise<string | undefined> => (await client.get(key))?.text();
 
 describe("a value", () => {
-  it("comes out as it went in, byte for byte, and is refused clearly when it is too large", async () => {
+  it("a value round-trips byte for byte, and an oversized one gets a clear error", async () => {
     const bytes = randomBytes(1_572_864);
     const file = join(dir, "random");
     writeFileSync(file, bytes);
@@ -58,7 +58,7 @@ describe("a value", () => {
     expect(large.stderr).toMatch(/^quorate: [^\n]*1572864[^\n]*\n$/);
   });
 
-  it("has its metadata with --long, and a directory says that it is one", async () => {
+  it("--long prints a key's metadata, and a directory is reported as such", async () => {
     await client.put("/long/key", "text");
     expect(await output(["get", "/long/key", "--long"])).toMatch(
       /^key +\/long\/key\nvalue +text\nsize +4 bytes\ncreated +revision \d+\nmodified +revision \d+, version 1\nlease +none\n$/,
@@ -70,7 +70,7 @@ describe("a value", () => {
 });
 
 describe("txn", () => {
-  it("acts when its conditions hold, else otherwise and exits 1; from options, a file and stdin", async () => {
+  it("txn runs the success branch, or the failure branch with exit code 1, from options, a file or stdin", async () => {
     await client.put("/txn/owner", "me");
     const handOver = ["--if", "/txn/owner = me", "--then", "put /txn/owner you", "--else", "get /txn/owner"];
     expect(await output(["txn", ...handOver])).toMatch(/^put \/txn\/owner\nthen at revision \d+\n$/);
@@ -89,8 +89,8 @@ describe("txn", () => {
   });
 });
 
-describe("the past of a key", () => {
-  it("is compared and brought back", async () => {
+describe("key history", () => {
+  it("diff and rollback compare and restore earlier versions of a key", async () => {
     await client.put("/past", "a\nb\n");
     await client.put("/past", "a\nc\n");
     const changed = await quorate(["diff", "/past"]);
@@ -109,7 +109,7 @@ describe("the past of a key", () => {
     });
   });
 
-  it("names the way back to a deleted subtree, whatever smaller deletions there were", async () => {
+  it("rollback suggests how to restore a deleted subtree, despite later, smaller deletions", async () => {
     for (const key of ["a", "b", "c"]) await client.put(`/tenants/${key}`, key);
     const { revision } = await client.delete("/tenants", { recursive: true });
     await client.put("/tenants/d", "d");
@@ -134,13 +134,13 @@ describe("edit", () => {
     return { VISUAL: "", EDITOR: file };
   };
 
-  it("writes back what the editor left, unless somebody else was quicker", async () => {
+  it("edit saves the editor's result, unless the key changed concurrently", async () => {
     await client.put("/edited", "one");
     await output(["edit", "/edited"], { env: editor('printf " two" >> "$1"') });
     expect(await textOf("/edited")).toBe("one two");
     const same = await quorate(["edit", "/edited"], { env: editor("true") });
     expect(same).toEqual({ code: 0, stdout: "", stderr: "quorate: /edited is unchanged\n" });
-    // Editors end the last line of a file.
+    // Editors append a final newline.
     const saved = await quorate(["edit", "/edited"], { env: editor('echo >> "$1"') });
     expect(saved.stderr).toBe("quorate: /edited is unchanged\n");
     await output(["edit", "/edited/new"], { env: editor('echo one > "$1"') });
@@ -160,7 +160,7 @@ describe("edit", () => {
 });
 
 describe("a subtree", () => {
-  it("is exported and imported with all its bytes, but for what lived on a lease", async () => {
+  it("export and import preserve a subtree byte for byte, except for leased keys", async () => {
     await client.put("/from/text", "ü\n");
     await client.put("/from/bytes", Uint8Array.of(0xff, 0, 1));
     await client.put("/from/leased", "x", { lease: "session" });
@@ -177,7 +177,7 @@ describe("a subtree", () => {
     expect(wrong).toMatchObject({ code: 2, stderr: expect.stringMatching(/line 1 has no key/) });
   });
 
-  it("comes from etcd with every key that etcd has, as paths if asked to, and never two keys as one", async () => {
+  it("an import from etcd keeps every key, converts keys to paths on request, and never merges two keys", async () => {
     const kvs = ["/twin", "registry/", "twin", "\u00ff"].map((key) => ({
       key: Buffer.from(key, "latin1").toString("base64"),
       create_revision: 1,
@@ -197,7 +197,7 @@ describe("a subtree", () => {
     expect(await textOf("/twin")).toBe("twin");
   });
 
-  it("is exported as JSON Lines under both names of them, and when there is nothing, nothing is a whole export", async () => {
+  it("export writes JSON Lines for -o json too, and an empty subtree is an error only for YAML", async () => {
     await client.put("/lines/a", "1");
     expect(await output(["export", "/lines", "-o", "json"])).toBe(await output(["export", "/lines"]));
     const nothing = { stdout: "", stderr: "quorate: /typo: no keys at or below this path\n" };
@@ -205,7 +205,7 @@ describe("a subtree", () => {
     expect(await quorate(["export", "/typo", "-o", "yaml"])).toMatchObject({ code: 1, ...nothing });
   });
 
-  it("is exported as YAML without revisions, edited, compared, and imported where it differs", async () => {
+  it("a YAML export omits revisions, and can be edited, diffed and imported where it differs", async () => {
     await client.put("/yaml/lines", "one\ntwo\n");
     await client.put("/yaml/same", "5");
     await client.put("/yaml/bytes", Uint8Array.of(0xff));
@@ -231,7 +231,7 @@ describe("a subtree", () => {
     expect(number).toMatchObject({ code: 2, stderr: expect.stringMatching(/line 2 .* write it in quotes/) });
   });
 
-  it("is drawn, copied and moved with its keys that are no paths", async () => {
+  it("tree, cp and mv include keys that are not valid paths", async () => {
     const names = (directory: string) => [
       `etcd:${directory}/%ffx`,
       `${directory}/a`,
@@ -251,7 +251,7 @@ describe("a subtree", () => {
     for (const directory of ["/source-copy", "/target"]) await client.delete(directory, { recursive: true });
   });
 
-  it("is copied and moved whole, or not at all", async () => {
+  it("cp and mv of a subtree are atomic", async () => {
     for (const key of ["/cp", "/cp/a", "/cp/a/b"]) await client.put(key, key);
     expect(await output(["cp", "/cp", "/copy"])).toMatch(/^copied 3 keys at revision \d+\n$/);
     expect((await quorate(["cp", "/cp", "/copy"])).stderr).toContain("there are 3 keys at /copy already");
@@ -261,7 +261,7 @@ describe("a subtree", () => {
     expect((await client.stat("/moved")).keys).toBe(3);
     expect((await client.stat("/cp")).keys).toBe(0);
     expect((await quorate(["mv", "/moved", "/moved/deeper"])).code).toBe(2);
-    // Everything is below the root, and what is copied to it keeps its name.
+    // The root contains every destination, and a key copied into the root keeps its name.
     expect((await quorate(["cp", "/", "/all"])).stderr).toContain("cannot copy / into itself (/all)");
     await client.put("/hoist/hoisted", "up");
     await output(["cp", "/hoist", "/", "--overwrite"]);
@@ -275,7 +275,7 @@ describe("a subtree", () => {
     });
   });
 
-  it("shows what a deletion would take, and takes it without a question in a script", async () => {
+  it("del previews a recursive delete, and does not prompt in a script", async () => {
     for (const key of ["/gone/a", "/gone/b"]) await client.put(key, "");
     expect(await output(["del", "/gone", "-r", "--dry-run"])).toBe("/gone/a\n/gone/b\n");
     expect(await output(["del", "/gone", "-r"])).toMatch(/^deleted 2 keys at revision \d+\n$/);
@@ -283,7 +283,7 @@ describe("a subtree", () => {
 });
 
 describe("watch -- command", () => {
-  it("runs it for one event after the other, with the value on stdin, and ends when it fails", async () => {
+  it("watch runs a command for each event in order, with the value on stdin, and stops if it fails", async () => {
     const log = join(dir, "events");
     const script = `echo "$QUORATE_EVENT_KIND $QUORATE_EVENT_KEY $(cat)" >> ${log}; [ "$QUORATE_EVENT_KIND" = put ] || exit 9`;
     await client.put("/run/a", "1");
@@ -306,7 +306,7 @@ describe("watch -- command", () => {
 });
 
 describe("completion", () => {
-  it("knows the keys of the cluster, and is silent without one", async () => {
+  it("completion offers the cluster's keys, and prints nothing without a cluster", async () => {
     await client.put("/complete/key", "");
     expect(await output(["complete", "--", "get", "/comp"])).toBe("/complete/\n");
     expect(await output(["complete", "--", "get", "/complete/"])).toBe("/complete/key\n");
@@ -324,7 +324,7 @@ for COMP_LINE in ${lines}; do COMP_POINT=\${#COMP_LINE}; _quorate; echo "\${COMP
     });
   });
 
-  it("finds a key among more than are shown, and steers nobody past what is not shown", async () => {
+  it("completion finds keys beyond the display limit, and does not complete past omitted candidates", async () => {
     const names = Array.from({ length: 240 }, (_, at) => `a-${String(at).padStart(3, "0")}`);
     for (const part of [names.slice(0, 120), names.slice(120), ["b", "b-2", "b/below"]]) {
       await client.txn({ then: part.map((name) => op.put(`/many/${name}`, "")) });
@@ -334,7 +334,7 @@ for COMP_LINE in ${lines}; do COMP_POINT=\${#COMP_LINE}; _quorate; echo "\${COMP
     expect(await words("/many/b")).toEqual(["/many/b/", "/many/b-2"]);
     expect(await words("/many/b-2")).toEqual(["/many/b-2"]);
     expect(await words("/many/a-23")).toEqual(names.slice(230).map((name) => `/many/${name}`));
-    // A shell goes on with what all of them have in common.
+    // A shell completes to the common prefix of all candidates.
     expect(await words("/many/")).toContain("/many/");
   });
 });

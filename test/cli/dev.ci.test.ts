@@ -38,7 +38,7 @@ function listen(on: number): Promise<Server | undefined> {
   });
 }
 
-/** A port from which on all that `dev` needs are free. */
+/** A base port for which all the ports that `dev` needs are free. */
 async function freeRange(): Promise<number> {
   for (;;) {
     const [base = 0] = await freePorts(1);
@@ -79,7 +79,7 @@ it("starts three nodes, keeps their data over a restart, and leaves no process b
   expect(processesLeft()).toEqual([]);
 });
 
-it("takes its nodes along even when it is killed", async () => {
+it("the nodes of `dev` exit even when `dev` is killed", async () => {
   await using cluster = dev();
   await cluster.prints(/^ready: /m);
   expect(processesLeft()).toHaveLength(4);
@@ -88,7 +88,7 @@ it("takes its nodes along even when it is killed", async () => {
   await eventually(() => processesLeft().length === 0, "the nodes to end");
 });
 
-it("says that a node has ended, and how to bring it back", async () => {
+it("`dev` reports a node that exited, and how to restart it", async () => {
   await using cluster = dev();
   await cluster.prints(/^ready: /m);
   const node = processesLeft().find((line) => line.includes("--name n2"));

@@ -13,7 +13,7 @@ afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
 });
 
-/** What a document says of the history that its revisions are of. */
+/** Matches the history ID in JSON output. */
 const history = expect.stringMatching(/^[0-9a-f]{16}$/);
 
 async function quorate(args: readonly string[], options: CliOptions = {}): Promise<CliEnd> {
@@ -63,7 +63,7 @@ describe("get, put and del", () => {
     expect((await quorate(["get", "/nobody"])).stdout).toBe("");
   });
 
-  it("takes a value from stdin as it is, text or not", async () => {
+  it("put stores stdin unchanged, whether text or binary", async () => {
     await output(["put", "/stdin", "-"], { input: "two\nlines\n" });
     expect(await output(["get", "/stdin"])).toBe("two\nlines\n");
     await output(["put", "/binary", "-"], { input: Uint8Array.from([0xff, 0, 0xfe]) });
@@ -74,7 +74,7 @@ describe("get, put and del", () => {
     expect(await output(["get", "/dash"])).toBe("-5");
   });
 
-  it("writes on condition only, and says when it does not hold", async () => {
+  it("a conditional put writes only if its condition holds, and otherwise reports the failure", async () => {
     await output(["put", "/owner", "me", "--if-mod-revision", "0"]);
     const { code, stderr } = await quorate(["put", "/owner", "you", "--if-mod-revision", "0"]);
     expect(code).toBe(1);
@@ -82,7 +82,7 @@ describe("get, put and del", () => {
     expect(await output(["get", "/owner"])).toBe("me");
   });
 
-  it("deletes a key or a subtree, and says how much", async () => {
+  it("deletes a key or a subtree, and prints the count", async () => {
     for (const key of ["/tree", "/tree/a", "/tree/a/b", "/treehouse"]) await output(["put", key, "x"]);
     expect(await json(["del", "/tree"])).toEqual({
       key: "/tree",
@@ -171,7 +171,7 @@ describe("watch", () => {
     ]);
   });
 
-  it("ends by itself after --count events, the past ones first", async () => {
+  it("watch prints past events first, and exits after --count events", async () => {
     const first = await json(["put", "/counted", "1"]);
     const { revision } = first as { revision: number };
     await output(["put", "/counted", "2"]);
@@ -182,7 +182,7 @@ describe("watch", () => {
 });
 
 describe("--history", () => {
-  it("goes on in the history of a document, and exits 7 in any other without doing anything", async () => {
+  it("--history accepts the current history ID, and exits 7 without effect for any other", async () => {
     const put = await json(["put", "/of/history", "1"]);
     const { revision, history: own } = put as { revision: number; history: string };
     const from = ["watch", "/of/history", "--from-revision", String(revision), "--count", "1"];

@@ -20,7 +20,7 @@ async function output(...args: string[]): Promise<string> {
 }
 
 describe("lease", () => {
-  it("grants, shows, keeps alive and revokes a lease, and its keys go with it", async () => {
+  it("grants, shows, renews and revokes a lease, which deletes its keys", async () => {
     const id = (await output("lease", "grant", "60s")).trim();
     expect(id).toMatch(/^\d+$/);
     await output("put", "/leased/a", "1", "--lease", id);
@@ -47,7 +47,7 @@ describe("lease", () => {
 });
 
 describe("a whole subtree", () => {
-  it("is listed and exported key by key, as of one revision", async () => {
+  it("lists and exports every key of a subtree at a single revision", async () => {
     await output("put", "/whole", "root");
     await output("put", "/whole/a", "1");
     const last = await output("put", "/whole/b/c", "2");

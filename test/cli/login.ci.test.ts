@@ -24,7 +24,7 @@ afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
 });
 
-it("a password comes from stdin, and gives a token that says who somebody is", async () => {
+it("login reads a password from stdin, and returns a token that identifies the user", async () => {
   const { endpoints } = cluster;
   const env = { QUORATE_TOKEN: token, ...patient };
   expect(await cli(["user", "passwd", "anna"], { endpoints, env })).toMatchObject({
@@ -49,7 +49,7 @@ it("a password comes from stdin, and gives a token that says who somebody is", a
   expect(who.stdout).toContain("anna");
 });
 
-it("setting a user tells of the roles or the rate that were not named, and so are gone", async () => {
+it("setting a user warns when omitted roles or an omitted rate limit are removed", async () => {
   const set = async (...args: string[]): Promise<string> =>
     (
       await cli(["user", "set", "carl", ...args], {
@@ -66,7 +66,7 @@ it("setting a user tells of the roles or the rate that were not named, and so ar
   );
 });
 
-it("who is no administrator changes his own password by the one before", async () => {
+it("a non-administrator changes their own password by supplying the old one", async () => {
   const dir = mkdtempSync(join(tmpdir(), "password-"));
   try {
     const file = join(dir, "present");
@@ -92,7 +92,7 @@ it("who is no administrator changes his own password by the one before", async (
 
 /** Shown as skipped where there is no tmux. */
 describe.runIf(hasTmux)("on a terminal", () => {
-  it("a password is asked for, and not shown", async () => {
+  it("prompts for a password without echoing it", async () => {
     using screen = new Screen(100, { QUORATE_ENDPOINTS: cluster.endpoints.join(), QUORATE_TOKEN: token });
     screen.type("quorate user passwd anna; echo ended $?");
     await screen.shows(/New password for anna:/);

@@ -41,7 +41,7 @@ it("adds a member, says how to start it, lists it, and removes it", async () => 
   expect((await member("remove", "n2")).stdout).toMatch(/^removed n2/);
 });
 
-it("says in one line why something is refused, and exits 1", async () => {
+it("exits 1 with a one-line reason when a membership change is rejected", async () => {
   const refusals: readonly (readonly [string[], RegExp])[] = [
     [["remove", "n1"], /"n1" is the last voter/],
     [["remove", "n9"], /no member "n9"/],
@@ -56,7 +56,7 @@ it("says in one line why something is refused, and exits 1", async () => {
   }
 });
 
-it("warns a script, which cannot be asked, that no other member may fail after a removal", async () => {
+it("a non-interactive removal warns when the cluster can tolerate no further failure", async () => {
   await using three = await LocalCluster.start();
   const lost = ((await three.waitForLeader()) + 1) % three.size;
   const { name } = three.node(lost);
@@ -69,7 +69,7 @@ it("warns a script, which cannot be asked, that no other member may fail after a
   expect(await ended).toBe(0);
 });
 
-it("exits 2 for a name or address that is none", async () => {
+it("exits 2 for an invalid member name or address", async () => {
   expect((await member("add", "a b", "10.0.0.2:7401")).code).toBe(2);
   expect((await member("add", "n2", "10.0.0.2")).code).toBe(2);
   expect((await member("update", "n1", "--peer-address", "10.0.0.2")).code).toBe(2);

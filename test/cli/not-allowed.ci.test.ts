@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { cli } from "./cli-run.js";
 
-it("exits 8 where the cluster does not know who calls, or the user has no permission to it", async () => {
+it("exits 8 when the caller is unauthenticated or lacks permission", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });
   await using anybody = await cluster.connect();
   const { token } = await anybody.auth.enable();
@@ -19,7 +19,7 @@ it("exits 8 where the cluster does not know who calls, or the user has no permis
   expect(await put({ QUORATE_TOKEN: token })).toMatchObject({ code: 0 });
 });
 
-it("says which right is missing to somebody who may enter the queue of a lock, and not watch it", async () => {
+it("names the missing permission when a user may queue for a lock but not watch it", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });
   await using anybody = await cluster.connect();
   const { token } = await anybody.auth.enable();

@@ -30,7 +30,7 @@ interface Activity {
 }
 
 describe("top", () => {
-  it("tells once what the nodes do, as text and as a document", async () => {
+  it("top prints one sample of node activity, as text or JSON", async () => {
     const text = await cli(["top", "--once"], cluster);
     expect(text).toMatchObject({ code: 0, stderr: "" });
     expect(text.stdout).toMatch(/3 of 3 nodes, n\d leads in term \d+\n/);
@@ -42,7 +42,7 @@ describe("top", () => {
     expect(activity.subtrees[0]).toMatchObject({ path: "/jobs" });
   });
 
-  it("goes on through a pipe, without steering a terminal", async () => {
+  it("top streams to a pipe without terminal control codes", async () => {
     await using running = new CliProcess(["top", "--interval", "200ms"], cluster);
     await eventually(() => running.stdout.split("NODE ").length > 3, "three looks");
     running.signal("SIGINT");
@@ -51,7 +51,7 @@ describe("top", () => {
   });
 
   it.runIf(hasTmux).each(["q", "C-c"])(
-    "is drawn in place on a terminal, and leaves it as it was at %s",
+    "top redraws in place on a terminal, and restores the terminal on %s",
     async (key) => {
       const env = {
         QUORATE_ENDPOINTS: cluster.endpoints.join(","),
@@ -74,13 +74,13 @@ describe("top", () => {
 describe("doctor", () => {
   const http = (index: number): string => `http://127.0.0.1:${cluster.node(index).httpPort}`;
 
-  it("says that no problems found, in words and by its exit code", async () => {
+  it("doctor reports a healthy cluster in its output and exit code", async () => {
     const { code, stdout } = await cli(["doctor"], cluster);
     expect([code, stdout]).toEqual([0, expect.stringMatching(/checked 3 nodes: no problems found\n$/)]);
     expect((await cli(["doctor", http(0)], cluster)).stdout).toBe("checked 1 node: no problems found\n");
   });
 
-  it("names shared work that nobody does, but not work that changes hands", async () => {
+  it("doctor reports partitions without a worker, but not those being handed over", async () => {
     const assignment = JSON.stringify({ partitions: 3, workers: { a: [0, 1, 2] } });
     await client.put("/shop/orders/workers", assignment);
     expect(await cli(["doctor"], cluster)).toMatchObject({
@@ -102,13 +102,13 @@ describe("doctor", () => {
       settleMs: 50,
     });
     await client.delete("/shop/orders/workers/a");
-    // The lock above is its own client's: that partition is not free, whoever has it.
+    // The lock taken above still holds one partition, so it does not count as unowned.
     const looks = cli(["doctor"], cluster);
     await eventually(() => worker.owned.length === 2, "the other partitions");
     expect(await looks).toMatchObject({ code: 0 });
   });
 
-  it("finds shared work among keys without a leading slash, on both sides of the paths", async () => {
+  it("doctor finds partition groups under keys without a leading slash, sorted before or after the paths", async () => {
     const roots = ["etcd:-early/jobs", "etcd:app/jobs"];
     // More keys than one page holds lie before each group.
     const filler = ["etcd:-a", "/filler", "etcd:aa"];
@@ -121,9 +121,9 @@ describe("doctor", () => {
     for (const path of [...roots, ...filler]) await client.delete(path, { recursive: true });
   });
 
-  it("names who is down and what follows from it, and looks at one node alone", async () => {
+  it("doctor names a member that is down and the consequences, and can check a single node", async () => {
     await cluster.kill(2);
-    // It may have led. A read is answered when both of the others know who leads now.
+    // The stopped node may have been the leader. A read succeeds once the other two agree on a new one.
     await client.get("/jobs/0", { timeoutMs: 60_000 });
     const down = await cli(["doctor"], cluster);
     expect(down).toMatchObject({ code: 1, stderr: "" });

@@ -38,15 +38,16 @@ async function into(
   return { code, stderr };
 }
 
-/**
- * Commands that go on until they are told to end, and would hold what they have though nobody knows of it.
- */
+/** Long-running commands, which must not keep holding a resource when their output is lost. */
 const lasting: readonly (readonly string[])[] = [
   ["watch", "/out", "-r", "--initial"],
   ["lock", "/locks/out"],
   ["elect", "/leader/out", "me"],
 ];
-/** All others share one way out; half of them meet a full device, half a closed pipe. */
+/**
+ * The other commands share one output path, so half are tested with a full device and half with a closed
+ * pipe.
+ */
 const ontoFullDevice = [
   ...lasting,
   ["get", "/out/a"],
@@ -70,7 +71,7 @@ const intoClosedPipe = [
   ["completion", "bash"],
 ];
 
-describe("a list for a program", () => {
+describe("machine-readable lists", () => {
   beforeAll(async () => {
     expect((await cli(["lease", "grant", "10m"], cluster)).code).toBe(0);
     const quota = ["quota", "set", "/out", "--keys", "100"];
@@ -87,7 +88,7 @@ describe("a list for a program", () => {
     ["member", "list"],
     ["status"],
     ["quota", "ls"],
-  ])("is one document in JSON, and a line for each element in JSON Lines: %s %s %s", async (...args) => {
+  ])("a list is one document in JSON, and one line per element in JSON Lines: %s %s %s", async (...args) => {
     const printed = async (format: string): Promise<string> => {
       const end = await cli([...args, "-o", format], cluster);
       expect(end).toMatchObject({ code: 0, stderr: "" });
@@ -103,7 +104,7 @@ describe("a list for a program", () => {
     expect(rows).toHaveLength(lines.length);
   });
 
-  it("is in a format that the command has, whatever the environment asks of all", async () => {
+  it("a command applies QUORATE_OUTPUT only if it supports that format", async () => {
     const { endpoints } = cluster;
     const exported = await cli(["export", "/out"], { endpoints, env: { QUORATE_OUTPUT: "yaml" } });
     expect((await cli(["import", "--dry-run"], { input: exported.stdout })).stdout).toBe(
@@ -120,7 +121,7 @@ describe("a list for a program", () => {
 
 describe.runIf(existsSync("/dev/full"))("a full device as stdout", () => {
   it.each(ontoFullDevice.map((args) => [args.join(" "), args] as const))(
-    "makes %s exit 6 and say why",
+    "%s exits 6 with a reason when stdout is full",
     async (_, args) => {
       const full = openSync("/dev/full", "w");
       try {
@@ -145,7 +146,7 @@ describe.runIf(existsSync("/dev/full"))("a full device as stdout", () => {
     }
   });
 
-  it("leaves the exit code to what prints nothing", async () => {
+  it("a full stdout does not change the exit code of a command that prints nothing", async () => {
     const full = openSync("/dev/full", "w");
     try {
       const held = await into(full, ["lock", "/locks/silent", "--", "sh", "-c", "exit 3"]);
@@ -159,21 +160,21 @@ describe.runIf(existsSync("/dev/full"))("a full device as stdout", () => {
 
 describe("a closed pipe as stdout", () => {
   it.each(intoClosedPipe.map((args) => [args.join(" "), args] as const))(
-    "makes %s exit 141, as SIGPIPE does to others, without a word",
+    "%s exits 141 silently when stdout is closed, as if by SIGPIPE",
     async (_, args) => {
       expect(await into("closed", args)).toEqual({ code: 141, stderr: "" });
     },
   );
 
-  it("frees the lock whose token nobody was told", async () => {
+  it("releases a lock whose token could not be printed", async () => {
     expect((await into("closed", ["lock", "/locks/untold", "--ttl", "10m"])).code).toBe(141);
     const next = await cli(["lock", "/locks/untold", "--wait", "20s", "--", "true"], cluster);
     expect(next.code).toBe(0);
   });
 });
 
-describe("a watch that counts", () => {
-  it("exits 0 after that many events, and by the signal when it was stopped before", async () => {
+describe("watch --count", () => {
+  it("watch --count exits 0 after that many events, and by the signal if interrupted earlier", async () => {
     const counted = await cli(["watch", "/out", "-r", "--initial", "--count", "2"], cluster);
     expect(counted.code).toBe(0);
     expect(counted.stdout.trimEnd().split("\n")).toHaveLength(2);
@@ -191,8 +192,8 @@ describe("a watch that counts", () => {
 });
 
 describe("keeping a lease alive", () => {
-  it("exits by the signal when it was stopped before the first time, else 0", async () => {
-    // Somebody who never answers. Whoever calls has started, and listens to signals.
+  it("an interrupted keepalive exits by the signal before its first renewal, and 0 afterwards", async () => {
+    // A server that never responds. Once the command connects, it has installed its signal handlers.
     const silent = createServer().listen(0, "127.0.0.1");
     await once(silent, "listening");
     const { port } = silent.address() as AddressInfo;

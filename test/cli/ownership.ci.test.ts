@@ -72,7 +72,7 @@ describe("lock KEY -- command", () => {
   });
 
   it("never runs two commands at once, and their tokens rise", async () => {
-    // The directory can be made by one at a time only: whoever finds it there overlaps.
+    // mkdir is atomic, so it fails if two commands overlap.
     const work =
       'mkdir "$DIR/held" || echo overlap >> "$DIR/log"; echo "$QUORATE_FENCING_TOKEN" >> "$DIR/log"; sleep 0.3; rmdir "$DIR/held"';
     const contenders = Array.from({ length: 4 }, () => start("lock", "/locks/both", "--", "sh", "-c", work));
@@ -83,7 +83,7 @@ describe("lock KEY -- command", () => {
     expect(tokens).toEqual([...new Set(tokens)].sort((a, b) => a - b));
   });
 
-  it("says who asks for the lock, and why, and keeps it until the command ends", async () => {
+  it("prints a release request and its reason, but keeps the lock until the command ends", async () => {
     const work = 'echo held; while [ ! -e "$DIR/end" ]; do sleep 0.05; done';
     await using holder = start("lock", "/locks/asked", "--", "sh", "-c", work);
     await holder.prints(/^held$/m);
@@ -98,7 +98,7 @@ describe("lock KEY -- command", () => {
     });
   });
 
-  it("gives up after --wait, and fences a write under a token of the past", async () => {
+  it("gives up after --wait, and rejects a write fenced with a stale token", async () => {
     await using holder = start("lock", "/locks/waited");
     await holder.prints(/^\d+\n$/);
     const token = holder.stdout.trim();
@@ -106,7 +106,7 @@ describe("lock KEY -- command", () => {
     expect(late).toMatchObject({ code: 1, stderr: "quorate: the lock was not free within --wait\n" });
     for (const option of ["--no-wait", "--wait=0", "--wait=1ms"]) {
       expect((await quorate("lock", "/locks/waited", option, "--", "true")).code).toBe(1);
-      // What is free is had, however long an answer takes.
+      // A free lock is acquired even if the response takes longer than the wait.
       expect(await quorate("lock", "/locks/free", option, "--timeout=60s", "--", "true")).toMatchObject({
         code: 0,
         stderr: "",
@@ -137,7 +137,7 @@ describe("lock KEY -- command", () => {
   });
 
   it.each(["SIGQUIT", "SIGUSR1", "SIGUSR2", "SIGALRM", "SIGHUP"] as const)(
-    "passes %s on, and never leaves the command behind",
+    "forwards %s to the command, and never leaves it running",
     async (signal) => {
       await using held = start("lock", `/locks/${signal}`, "--", "sh", "-c", 'echo "$$"; exec sleep 1000');
       await held.prints(/^\d+\n$/);
@@ -150,7 +150,7 @@ describe("lock KEY -- command", () => {
     },
   );
 
-  it("lets the command deal with a signal, and goes on", async () => {
+  it("keeps running when the command handles a forwarded signal", async () => {
     await using held = start(
       ...["lock", "/locks/deals", "--", "sh", "-c"],
       'trap "echo again" USR1 USR2; trap "exit 3" TERM; echo ready; while :; do sleep 0.05; done',
@@ -164,19 +164,22 @@ describe("lock KEY -- command", () => {
     expect((await held.end()).code).toBe(3);
   });
 
-  it.each(["SIGKILL", "SIGSEGV"] as const)("takes the command along when %s ends it", async (signal) => {
-    // Also what it started itself, and though it ignores being told to stop.
-    await using held = start(
-      ...["lock", `/locks/orphan-${signal}`, "--kill-grace", "200ms", "--", "sh", "-c"],
-      'trap "" TERM; sleep 1000 & echo "$$ $!"; while :; do sleep 0.05; done',
-    );
-    await held.prints(/^\d+ \d+\n$/);
-    const [command, child] = held.stdout.trim().split(" ").map(Number);
-    held.signal(signal);
-    await eventually(() => !isAlive(command ?? 0) && !isAlive(child ?? 0), "the command to be gone");
-  });
+  it.each(["SIGKILL", "SIGSEGV"] as const)(
+    "kills the command when the lock process is terminated by %s",
+    async (signal) => {
+      // This includes the command's children, even though it ignores the request to stop.
+      await using held = start(
+        ...["lock", `/locks/orphan-${signal}`, "--kill-grace", "200ms", "--", "sh", "-c"],
+        'trap "" TERM; sleep 1000 & echo "$$ $!"; while :; do sleep 0.05; done',
+      );
+      await held.prints(/^\d+ \d+\n$/);
+      const [command, child] = held.stdout.trim().split(" ").map(Number);
+      held.signal(signal);
+      await eventually(() => !isAlive(command ?? 0) && !isAlive(child ?? 0), "the command to be gone");
+    },
+  );
 
-  it("ends the command when the process that watches over it is killed, and says so", async () => {
+  it("stops the command and reports an error when its guardian process is killed", async () => {
     await using held = start(
       "lock",
       "/locks/unwatched",
@@ -186,8 +189,8 @@ describe("lock KEY -- command", () => {
       'trap "echo heard" WINCH; echo "$$ $PPID"; while :; do sleep 0.1; done',
     );
     await held.prints(/^\d+ \d+\n$/);
-    // It runs a moment before anybody but its guardian knows of it; what is passed on to it shows that it is
-    // known.
+    // The command starts before the lock process learns of it from the guardian. A forwarded signal shows
+    // that it has.
     held.signal("SIGWINCH");
     await held.prints(/heard/);
     const [command, guardian] = held.stdout.split(/\s/).map(Number);
@@ -198,7 +201,7 @@ describe("lock KEY -- command", () => {
     await eventually(() => !isAlive(command ?? 0), "the command to be gone");
   });
 
-  it("refuses an empty command instead of holding for ever", async () => {
+  it("rejects an empty command instead of holding the lock forever", async () => {
     for (const command of [[], [""], [" "]]) {
       const end = await quorate("lock", "/locks/empty", "--", ...command);
       expect(end.code).toBe(2);
@@ -207,7 +210,7 @@ describe("lock KEY -- command", () => {
     expect((await quorate("elect", "/leader/empty", "me", "--", "")).code).toBe(2);
   });
 
-  it("says by its exit code that the command never ran when a signal came first", async () => {
+  it("the exit code shows that the command never ran when a signal interrupts the wait", async () => {
     const [lock, election] = ["/locks/queued", "/leader/queued"];
     await using _held = await client.lock(lock);
     await using _led = await client.campaign(election, "first");
@@ -232,7 +235,7 @@ describe("lock KEY -- command", () => {
     expect(existsSync(join(dir, "ran"))).toBe(false);
   });
 
-  it("kills the command and exits 5 when it slept through its lock", async () => {
+  it("kills the command and exits 5 when the lock expired while the process was suspended", async () => {
     await using held = start(
       ...["lock", "/locks/slept", "--ttl", "1s", "--", "sh", "-c"],
       'echo "$$"; while :; do sleep 0.05; done',
@@ -274,7 +277,7 @@ describe("lock KEY -- command", () => {
 });
 
 describe("semaphore KEY --permits N -- command", () => {
-  it("runs so many commands at a time, and the next one when one has ended", async () => {
+  it("semaphore runs at most --permits commands at once, and starts the next when one ends", async () => {
     const hold = (): CliProcess =>
       start("semaphore", "/semaphores/x", "--permits", "2", "--", "sh", "-c", "echo held; sleep 60");
     await using first = hold();
@@ -302,7 +305,7 @@ describe("semaphore KEY --permits N -- command", () => {
 });
 
 describe("barrier KEY --parties N", () => {
-  it("waits for the others, and prints the same round for all", async () => {
+  it("barrier waits for all parties, and prints the same round for each", async () => {
     const ends = await Promise.all(
       ["a", "b", "c"].map(() => quorate("barrier", "/barriers/x", "--parties", "3")),
     );
@@ -310,7 +313,7 @@ describe("barrier KEY --parties N", () => {
     expect(new Set(ends.map(({ stdout }) => stdout)).size).toBe(1);
   });
 
-  it("does not count who gave up or was interrupted", async () => {
+  it("barrier does not count a party that timed out or was interrupted", async () => {
     const late = await quorate("barrier", "/barriers/y", "--wait", "200ms");
     expect(late).toMatchObject({
       code: 1,
@@ -325,7 +328,7 @@ describe("barrier KEY --parties N", () => {
 });
 
 describe("elect KEY NAME -- command", () => {
-  it("runs the command while leading, tells others who leads, and lets the next one lead", async () => {
+  it("elect runs the command while leading, publishes the leader, and hands over to the next candidate", async () => {
     const nobody = await quorate("elect", "/leader/x");
     expect(nobody).toMatchObject({ code: 1, stderr: "quorate: /leader/x: there is no leader\n" });
     await using observer = start("elect", "/leader/x", "--observe", "--output", "json");
@@ -363,7 +366,7 @@ describe("elect KEY NAME -- command", () => {
 });
 
 describe("once KEY -- command", () => {
-  it("runs the command until it has succeeded once, whoever else wants it", async () => {
+  it("once runs the command until it succeeds exactly once across all callers", async () => {
     const work = 'echo x >> "$DIR/runs"; [ "$(wc -l < "$DIR/runs")" = 2 ]';
     const all = [1, 2, 3, 4].map(() => start("once", "/done/migration", "--", "sh", "-c", work));
     const codes = await Promise.all(all.map(async (one) => (await one.end()).code));
@@ -374,7 +377,7 @@ describe("once KEY -- command", () => {
 });
 
 describe("cron KEY PATTERN -- command", () => {
-  it("runs the command once for each time, whatever it exits with", async () => {
+  it("cron runs the command once per scheduled time, regardless of its exit code", async () => {
     const work = 'echo "$QUORATE_DUE" >> "$DIR/times"; exit 3';
     const both = [1, 2].map(() => start("cron", "/jobs/report", "* * * * * *", "--", "sh", "-c", work));
     await eventually(() => read("times").trim().split("\n").length >= 3, "three runs");
@@ -384,7 +387,7 @@ describe("cron KEY PATTERN -- command", () => {
     expect(times).toEqual([...new Set(times)].sort());
   });
 
-  it("does not pass over a pattern for which no time will come", async () => {
+  it("cron reports a pattern that never matches", async () => {
     const never = await quorate("cron", "/jobs/never", "0 3 31 4 *", "--", "true");
     expect(never).toMatchObject({
       code: 2,

@@ -18,7 +18,7 @@ async function output(...args: string[]): Promise<string> {
   return stdout;
 }
 
-it("runs a command for each message, again where it failed, until it is interrupted", async () => {
+it("runs a command for each queue message, and retries failures, until interrupted", async () => {
   expect(await output("queue", "send", "/queues/mail", "to Ann")).toMatch(
     /^\/queues\/mail\/messages\/ready-9\//,
   );

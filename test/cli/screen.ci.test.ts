@@ -26,7 +26,7 @@ describe.runIf(hasTmux)("on a terminal", () => {
     [60, "NAME  ENDPOINT ROLE TERM REVISION APPLIED"],
     [80, "NAME  ENDPOINT ROLE TERM REVISION APPLIED HISTORY"],
     [140, "NAME  ENDPOINT ROLE TERM REVISION APPLIED HISTORY"],
-  ])("of %i columns no line of a table or of the help wraps", async (columns, headings) => {
+  ])("tables and help do not wrap on a terminal of %i columns", async (columns, headings) => {
     using screen = new Screen(columns, env);
     screen.type("quorate status; quorate ls /screen --long; quorate member list; echo end");
     const lines = await screen.shows(/^end$/m);
@@ -46,11 +46,11 @@ describe.runIf(hasTmux)("on a terminal", () => {
     ]);
     screen.type("clear; quorate get --help");
     const help = await screen.shows(/quorate get \/app\/db --consistency serializable/);
-    // What wraps fills its line to the last column.
+    // A wrapped line fills the last column.
     expect(help.filter((line) => line.length >= columns)).toEqual([]);
   });
 
-  it("a value ends in a newline, one that is no text is not printed, and a deletion is asked about", async () => {
+  it("on a terminal, values end with a newline, binary values are withheld, and deletes prompt", async () => {
     using screen = new Screen(80, env);
     screen.type(
       "quorate get /screen/a; printf '\\377\\000' | quorate put /screen/binary -; quorate get /screen/binary",
@@ -72,21 +72,24 @@ describe.runIf(hasTmux)("on a terminal", () => {
     await screen.shows(/deleted 1 key at revision/);
   });
 
-  it.runIf(hasLess)("a long list is read a page at a time, and a short one printed", async () => {
-    const keys = Array.from({ length: 60 }, (_, i) => `put /long/k${i} x`).join("\n");
-    await cli(["shell"], { endpoints: cluster.endpoints, input: keys });
-    using screen = new Screen(80, env);
-    screen.type("quorate ls /long; echo left with $?");
-    const first = await screen.shows(/^k10$/m);
-    expect(first.join("\n")).not.toMatch(/left with/);
-    screen.key("C-c");
-    screen.key("q");
-    await screen.shows(/left with 0/);
-    screen.type("clear; quorate ls /screen; QUORATE_PAGER=cat quorate ls /long; echo left with $?");
-    await screen.shows(/k9\nleft with 0/);
-  });
+  it.runIf(hasLess)(
+    "a long list is shown a page at a time, and a short one is printed directly",
+    async () => {
+      const keys = Array.from({ length: 60 }, (_, i) => `put /long/k${i} x`).join("\n");
+      await cli(["shell"], { endpoints: cluster.endpoints, input: keys });
+      using screen = new Screen(80, env);
+      screen.type("quorate ls /long; echo left with $?");
+      const first = await screen.shows(/^k10$/m);
+      expect(first.join("\n")).not.toMatch(/left with/);
+      screen.key("C-c");
+      screen.key("q");
+      await screen.shows(/left with 0/);
+      screen.type("clear; quorate ls /screen; QUORATE_PAGER=cat quorate ls /long; echo left with $?");
+      await screen.shows(/k9\nleft with 0/);
+    },
+  );
 
-  it("says at once that nothing listens, while it tries on", async () => {
+  it("reports a refused connection immediately, while still retrying", async () => {
     using screen = new Screen(80, { ...env, QUORATE_ENDPOINTS: "127.0.0.1:1", QUORATE_TIMEOUT: "50s" });
     screen.type("quorate get /x");
     await screen.shows(/nothing is listening at 127\.0\.0\.1:1; trying for 50s/);
@@ -113,7 +116,7 @@ describe.runIf(hasTmux)("on a terminal", () => {
     await screen.shows(/PUT\s+value of \/screen\/a|put\s+value of \/screen\/a/);
   });
 
-  it("bash completes behind an equals sign and a quote", async () => {
+  it("bash completes after an equals sign and after a quote", async () => {
     using screen = new Screen(80, env, shells.bash.command);
     screen.type(`${shells.bash.reads}; clear; echo read`);
     await screen.shows(/^read$/m);
@@ -154,7 +157,7 @@ describe.runIf(hasTmux)("on a terminal", () => {
     await screen.shows(/^quorate> exit\n[$#]/m);
   });
 
-  it.each(["get /x", "put /x y"])("Ctrl-C ends `%s` in the shell, which goes on", async (command) => {
+  it.each(["get /x", "put /x y"])("Ctrl-C interrupts `%s` without exiting the shell", async (command) => {
     using screen = new Screen(80, env);
     screen.type("quorate shell");
     await screen.shows(/^quorate>/m);
@@ -169,41 +172,38 @@ describe.runIf(hasTmux)("on a terminal", () => {
   });
 });
 
-it.runIf(hasTmux)(
-  "a command whose terminal is closed ends in order, and leaves no image of its memory",
-  async () => {
-    const folder = mkdtempSync(join(tmpdir(), "quorate-hangup-"));
-    const [script, pid, code] = [join(folder, "script"), join(folder, "pid"), join(folder, "code")];
-    const lines = [
-      'trap "" HUP',
-      `sh -c 'echo $$ >${pid}; exec quorate lock /screen/lock'`,
-      `echo $? >${code}.new`,
-      `mv ${code}.new ${code}`,
-    ];
-    writeFileSync(script, lines.join("\n"));
-    const screen = new Screen(80, env);
+it.runIf(hasTmux)("a command whose terminal is closed exits cleanly, without a core dump", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-hangup-"));
+  const [script, pid, code] = [join(folder, "script"), join(folder, "pid"), join(folder, "code")];
+  const lines = [
+    'trap "" HUP',
+    `sh -c 'echo $$ >${pid}; exec quorate lock /screen/lock'`,
+    `echo $? >${code}.new`,
+    `mv ${code}.new ${code}`,
+  ];
+  writeFileSync(script, lines.join("\n"));
+  const screen = new Screen(80, env);
+  try {
+    screen.type(`sh ${script}`);
+    await screen.shows(/^\d+$/m);
+  } finally {
+    screen[Symbol.dispose]();
+  }
+  try {
     try {
-      screen.type(`sh ${script}`);
-      await screen.shows(/^\d+$/m);
-    } finally {
-      screen[Symbol.dispose]();
+      process.kill(Number(readFileSync(pid, "utf8")), "SIGHUP");
+    } catch {
+      // The process has already exited.
     }
-    try {
-      try {
-        process.kill(Number(readFileSync(pid, "utf8")), "SIGHUP");
-      } catch {
-        // It has heard of it already.
-      }
-      await eventually(() => existsSync(code), "the command to end");
-      expect(Number(readFileSync(code, "utf8"))).toBe(128 + constants.signals.SIGHUP);
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
-  },
-);
+    await eventually(() => existsSync(code), "the command to end");
+    expect(Number(readFileSync(code, "utf8"))).toBe(128 + constants.signals.SIGHUP);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+});
 
 describe("a batch from stdin", () => {
-  it("runs on one connection, and ends with the exit code of the first command that fails", async () => {
+  it("a batch runs on one connection, and exits with the code of the first failed command", async () => {
     const input =
       "# two keys\nput /batch/a 'one value'\nquorate put /batch/b 2\nget /batch/none\nput /batch/c 3\n";
     const first = await cli(["shell"], { endpoints: cluster.endpoints, input });

@@ -51,7 +51,7 @@ it("registers an instance until it is interrupted, and others find it", async ()
   expect([code, stdout]).toEqual([0, "up\ta\t10.0.0.7:8080\ngone\ta\t10.0.0.7:8080\n"]);
 });
 
-it("tells who is replaced by an instance of the same id", async () => {
+it("notifies a registration that is replaced by an instance with the same ID", async () => {
   const args = ["service", "register", "/services/mail", "10.0.0.7:25", "--id", "a"];
   await using first = start(...args);
   await first.prints(/\n/);
@@ -61,7 +61,7 @@ it("tells who is replaced by an instance of the same id", async () => {
   expect([code, stderr]).toEqual([5, expect.stringContaining("/services/mail/a")]);
 });
 
-it("takes an instance out of the choice while its check fails, and runs a command for each change", async () => {
+it("excludes an instance while its health check fails, and runs a command for each change", async () => {
   const health = join(dir, "healthy");
   writeFileSync(health, "");
   await using registered = start(

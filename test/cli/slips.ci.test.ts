@@ -9,8 +9,8 @@ import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { CLI, type CliEnd, CliProcess, cli } from "./cli-run.js";
 
-// What a tired person types, and what scripts do when something before them failed: nothing may be lost or
-// changed by it, and nothing told that is not so.
+// Tests of typos, and of scripts that continue after a failure. They must not lose or change data, or produce
+// misleading output.
 
 let cluster: LocalCluster;
 let client: Quorate;
@@ -47,7 +47,7 @@ function inShell(script: string): Promise<CliEnd> {
   });
 }
 
-it("a backup goes through a pipe and a link, and takes neither's place", async () => {
+it("a backup writes through a named pipe or a symlink without replacing it", async () => {
   await client.put("/kept", "x");
   const piped = await inShell(
     "mkfifo p; cat p > copy & q backup create p; wait; test -p p && q backup verify copy",
@@ -63,7 +63,7 @@ it("a backup goes through a pipe and a link, and takes neither's place", async (
 });
 
 it("a backup that is interrupted leaves nothing behind", async () => {
-  // More than a pipe takes, in place of the draft: so it stands still half-way.
+  // The temporary file is replaced by a pipe, and this value overfills it, so the backup blocks halfway.
   await client.put("/large", randomBytes(200_000));
   const interrupted = await inShell(`
     (mkfifo "half.$BASHPID.part"; exec "${process.execPath}" "${CLI}" backup create half) & saving=$!
@@ -74,7 +74,7 @@ it("a backup that is interrupted leaves nothing behind", async () => {
   expect(interrupted).toMatchObject({ stdout: "ended with 143\n" });
 });
 
-it("bytes that are no text are refused where they would be replaced", async () => {
+it("invalid UTF-8 is rejected instead of being silently replaced", async () => {
   for (const line of [
     "q put $'/dir\\xff' first",
     "q put /v $'caf\\xe9'",
@@ -85,7 +85,7 @@ it("bytes that are no text are refused where they would be replaced", async () =
   expect(await client.get("/v")).toBeUndefined();
 });
 
-it("a command that does not exist uses up no messages", async () => {
+it("a consumer command that does not exist consumes no messages", async () => {
   await client.queue("/queues/a").send("one");
   const end = await quorate("queue", "consume", "/queues/a", "--", "no-such-command");
   expect(end).toMatchObject({ code: 127, stderr: "quorate: no-such-command: no such command\n" });
@@ -96,7 +96,7 @@ it("a command that does not exist uses up no messages", async () => {
   await consuming.prints(/^one \d\n$/);
 });
 
-it("a command that is told to end takes with it what it started", async () => {
+it("terminating a command also terminates its child processes", async () => {
   const marker = `7${process.pid}`;
   await using watching = new CliProcess(
     ["watch", "/kept", "--initial", "--", "sh", "-c", `echo began; sleep ${marker}; true`],
@@ -111,7 +111,7 @@ it("a command that is told to end takes with it what it started", async () => {
   );
 });
 
-it("a document is kept as it was written, or refused", async () => {
+it("a document is either stored exactly as written or rejected", async () => {
   const merged = "base: &b {x: 1}\nprod: {<<: *b, y: 2}\n";
   expect((await given(merged, "config", "publish", "/config/a", "-")).code).toBe(0);
   expect(
@@ -133,7 +133,7 @@ it("a document is kept as it was written, or refused", async () => {
   expect((await client.get("/config/a/base"))?.json()).toEqual({ x: 1 });
 });
 
-it("a key stays on its lease when it is edited or rolled back, and does not come back without it", async () => {
+it("edit and rollback keep a key's lease, and never restore the key without it", async () => {
   const { id } = await client.grantLease(600_000);
   await client.put("/leased", "a", { lease: id });
   const env = { EDITOR: "sed -i s/a/b/" };
@@ -157,7 +157,7 @@ it("a key stays on its lease when it is edited or rolled back, and does not come
   expect(await client.get("/typo")).toBeUndefined();
 });
 
-it("an import is refused where it would write something else, by the number of the line", async () => {
+it("import rejects input that it cannot store exactly, and reports the line number", async () => {
   const broken = '{"key":"/b","value":"a"}\n{"key":"/b","value":"!!!!","encoding":"base64"}\n';
   expect(await given(broken, "import")).toMatchObject({
     code: 2,
@@ -179,7 +179,7 @@ it("an import is refused where it would write something else, by the number of t
   expect((await client.get("/b"))?.text()).toBe("b");
 });
 
-it("an input without an end is refused, and does not fill the memory", async () => {
+it("endless input is rejected without exhausting memory", async () => {
   for (const line of [
     "q put /endless --file /dev/zero",
     "q put /endless - < /dev/zero",
@@ -194,7 +194,7 @@ it("an input without an end is refused, and does not fill the memory", async () 
   expect(await client.get("/endless")).toBeUndefined();
 });
 
-it("a context is in use when it says so", async () => {
+it("context commands report accurately which context is active, and hide its token", async () => {
   const env = { QUORATE_CONTEXTS: join(dir, "contexts.json") };
   expect((await cli(["context", "set", "prod", "--endpoints", "127.0.0.1:9"], { env })).code).toBe(0);
   expect(JSON.parse(readFileSync(env.QUORATE_CONTEXTS, "utf8")).current).toBeUndefined();
@@ -211,7 +211,7 @@ it("a context is in use when it says so", async () => {
   expect(gone).toMatchObject({ code: 0, stdout: expect.stringMatching(/\* prod/) });
 });
 
-it("says what it does not understand, and does nothing", async () => {
+it("invalid input is reported, and changes nothing", async () => {
   await client.put("/owner", "me");
   const txn = await quorate("txn", "--if", "/owner == me", "--then", "put /r then", "--else", "put /r else");
   expect(txn).toMatchObject({ code: 2, stderr: expect.stringMatching(/cannot parse/) });
@@ -234,7 +234,7 @@ it("says what it does not understand, and does nothing", async () => {
   expect(days).toMatchObject({ code: 2, stderr: expect.stringMatching(/more than/) });
 });
 
-it("YAML that it writes means the same to readers of the older version", async () => {
+it("YAML output has the same meaning for YAML 1.1 parsers", async () => {
   for (const value of ["no", "12:30:45", "1_000", "="]) await client.put(`/yaml/${value.length}`, value);
   expect((await quorate("get", "/yaml/2", "-o", "yaml")).stdout).toMatch(/^value: "no"$/m);
   expect((await quorate("get", "/yaml/8", "-o", "yaml")).stdout).toMatch(/^value: "12:30:45"$/m);

@@ -109,7 +109,7 @@ it.each([
   ["it is truncated", (bytes: Buffer) => bytes.subarray(0, -1_000)],
   ["its checksum is wrong", (bytes: Buffer) => bytes.fill("damage", 100_000, 100_006)],
   ["unrecognised header", () => ""],
-])("rejects a file, and leaves the directory empty: %s", async (why, damage) => {
+])("restore rejects an invalid snapshot, and leaves the directory empty: %s", async (why, damage) => {
   const [damaged, to] = [join(dir, "damaged"), join(dir, why)];
   writeFileSync(damaged, damage(readFileSync(file)));
   expect(await cli(["snapshot", "verify", damaged])).toEqual(failure(1, why));
@@ -162,7 +162,7 @@ it("names the right command for a backup of the other kind", async () => {
   expect(await cli(["backup", "verify", "-"], { input })).toEqual(failure(1, "compressed snapshot"));
 });
 
-it("is only for administrators, even after authentication is turned off", async () => {
+it("snapshots require an administrator, even after authentication is turned off", async () => {
   const saving = ["snapshot", "save", join(dir, "denied")];
   expect((await cli(saving, as(readerToken))).stderr).toContain("administrator");
   await using nobody = await cluster.connect({ session: false });

@@ -50,7 +50,7 @@ it("an import that a quota stops says how many keys it has written", async () =>
   expect(code).toBe(1);
 });
 
-it("says that puts are refused for want of room at the nodes", async () => {
+it("reports that puts are rejected because the nodes are low on disk space", async () => {
   // More than any disk has free.
   const flags = ["--disk-space-min-bytes", String(Number.MAX_SAFE_INTEGER)];
   await using low = await LocalCluster.start({ nodes: 1, flags });

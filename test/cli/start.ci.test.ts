@@ -9,14 +9,11 @@ import { GetResponseSchema, grpcServiceDefinition, KVService } from "@quorate/pr
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { CLI, type CliEnd, cliProcess } from "./cli-run.js";
 
-/**
- * A node as far as `get` needs one. It notes who connects and what is asked, and answers that every key holds
- * "x".
- */
+/** A minimal server for `get`. It records connections and requests, and returns "x" for every key. */
 let node: Http2Server;
 let connections: number;
 let asked: (string | undefined)[];
-/** What an answer has behind the fields of today. */
+/** Extra bytes to append to a response, after the known fields. */
 let addition: Buffer;
 let folder: string;
 
@@ -66,7 +63,7 @@ const LOADED_BYTES_MAX = 900_000;
 const theValue: CliEnd = { code: 0, stdout: "x", stderr: "" };
 
 describe("get", () => {
-  it("asks one question on one connection, and loads no more than that takes", async () => {
+  it("get sends one request on one connection, and loads only the code it needs", async () => {
     const report = join(folder, "coverage");
     expect(await get({ NODE_V8_COVERAGE: report })).toEqual(theValue);
     expect({ connections, asked }).toEqual({ connections: 1, asked: ["/quorate.v1.KVService/Get"] });
@@ -89,7 +86,7 @@ describe("get", () => {
     expect(heavy.filter((name) => loaded.has(`node:${name}`))).toEqual([]);
   });
 
-  it("understands an answer with a field of a later version", async () => {
+  it("get accepts a response with an unknown field from a later version", async () => {
     // Field 1000, a number.
     addition = Buffer.from([0xc0, 0x3e, 7]);
     expect(await get()).toEqual(theValue);

@@ -24,7 +24,7 @@ afterAll(async () => {
   others?.[Symbol.dispose]();
 });
 
-/** Expects both the document and the line for people to give this reason for the only node. */
+/** Checks that both JSON and text output give this reason for the only node. */
 async function expectReason(
   cluster: LocalCluster,
   options: readonly string[],
@@ -36,7 +36,7 @@ async function expectReason(
   expect(stderr).toContain(`${node.endpoint} cannot be reached: ${node.problem}\n`);
 }
 
-it("says why a node's certificate, or that of the command, is not accepted", async () => {
+it("status explains why a server or client certificate is rejected", async () => {
   const own = ["--tls-ca", certificates.file("ca.crt")];
   const ann = (folder: CertificateFolder): string[] => [
     ...["--tls-cert", folder.file("client-ann.crt"), "--tls-key", folder.file("client-ann.key")],
@@ -59,7 +59,7 @@ it("says why a node's certificate, or that of the command, is not accepted", asy
   expect(await cli(["status", ...own, ...ann(certificates)], secured)).toMatchObject({ code: 0, stderr: "" });
 });
 
-it("tells a node that hangs from one that is gone, and from one that asks who calls", async () => {
+it("status distinguishes a hung node, a stopped node, and one that requires authentication", async () => {
   plain.signal(0, "SIGSTOP");
   await expectReason(plain, [], /^no (?:connection|response) within/);
   plain.signal(0, "SIGCONT");
@@ -72,10 +72,10 @@ it("tells a node that hangs from one that is gone, and from one that asks who ca
   await expectReason(plain, [], /^connection refused/);
 });
 
-it("ends with its answer, though the connection to a machine that drops packets is still being made", async () => {
+it("status exits without waiting for a pending connection to a host that drops packets", async () => {
   await using silent = await droppingPort();
   const endpoints = [`127.0.0.1:${silent.port}`];
-  // The system would go on for more than two minutes.
+  // The kernel would keep trying to connect for more than two minutes.
   const { code, stderr } = await cliProcess(["status", "--timeout", "1s"], { endpoints });
   expect([code, stderr]).toEqual([3, expect.stringMatching(/no (?:connection|response) within/)]);
 });

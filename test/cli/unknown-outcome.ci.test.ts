@@ -17,7 +17,7 @@ async function silencingProxy(port: number, last: string): Promise<TcpProxy> {
   return proxy;
 }
 
-it("exits 4 when a change was sent and nobody says what became of it", async () => {
+it("exits 4 when a write was sent but its outcome is unknown", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });
   using proxy = await silencingProxy(cluster.node(0).clientPort, "/left/open");
   const { code, stdout, stderr } = await cli(["put", "/left/open", "1", "--timeout", "2s"], {
@@ -25,6 +25,6 @@ it("exits 4 when a change was sent and nobody says what became of it", async () 
   });
   expect({ code, stdout }).toEqual({ code: 4, stdout: "" });
   expect(stderr).toMatch(/^quorate: [^\n]*may or may not have been made[^\n]*\n$/);
-  // It was, which is why nothing else may be said.
+  // The write was applied, so reporting a failure would have been wrong.
   expect((await cli(["get", "/left/open"], cluster)).stdout).toBe("1");
 });

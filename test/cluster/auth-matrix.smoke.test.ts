@@ -19,10 +19,7 @@ import { RawClient, Refusal } from "../bad-input/raw-client.js";
 import { sleep } from "./eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
-/**
- * Who calls: nobody, somebody with a token that is none or not any more, and users with and without rights to
- * "/a".
- */
+/** The callers: anonymous, with a forged or expired token, and users with and without permissions on "/a". */
 const callers = ["nobody", "forger", "expired", "other", "reader", "writer", "administrator"] as const;
 type Name = (typeof callers)[number];
 
@@ -32,14 +29,11 @@ const readers: readonly Name[] = ["reader", "administrator"];
 const writers: readonly Name[] = ["writer", "administrator"];
 const administrators: readonly Name[] = ["administrator"];
 
-/** A request, and who is let in with it. */
+/** A request, and the callers that are authorized to make it. */
 interface Row<Request extends DescMessage> {
   readonly request: MessageInitShape<Request>;
   readonly letIn: readonly Name[];
-  /**
-   * What those who are let in are refused with all the same, since the request asks for nothing that there
-   * is.
-   */
+  /** The error that authorized callers still get, because the request refers to something nonexistent. */
   readonly refusal?: "COMPACTED" | "INVALID_ARGUMENT" | "MEMBERSHIP_REFUSED";
 }
 
@@ -72,7 +66,7 @@ const kv: Rows<typeof KVService> = {
 
 const leases: Rows<typeof LeaseService> = {
   grant: { request: { ttlMs: 60_000n }, letIn: users },
-  // The lease of the administrator, that of the test's beginning.
+  // The administrator's lease, granted during setup.
   revoke: { request: { leaseId: 77n }, letIn: administrators },
   keepAlive: { request: { leaseIds: [77n] }, letIn: administrators },
   timeToLive: { request: { leaseId: 77n }, letIn: administrators },
@@ -114,7 +108,7 @@ const cluster: Rows<typeof ClusterService> = {
 const auth: Rows<typeof AuthService> = {
   whoAmI: { request: {}, letIn: users },
   enable: { request: {}, letIn: [] },
-  // In the end only: see below.
+  // Tested last; see below.
   disable: { request: {}, letIn: administrators },
   setUser: { request: {}, letIn: administrators, refusal: "INVALID_ARGUMENT" },
   deleteUser: { request: {}, letIn: administrators, refusal: "INVALID_ARGUMENT" },
@@ -128,7 +122,7 @@ const auth: Rows<typeof AuthService> = {
   login: { request: { user: "other", password: "correct horse" }, letIn: everybody },
   setPassword: { request: {}, letIn: administrators, refusal: "INVALID_ARGUMENT" },
   save: { request: {}, letIn: administrators },
-  // Refused by what it is for: they would have been saved while authentication was off.
+  // Rejected as invalid: an empty request describes a backup taken with authentication off.
   restore: { request: {}, letIn: administrators, refusal: "INVALID_ARGUMENT" },
   check: { request: { user: "other", right: Right.READ, path }, letIn: administrators },
 };
@@ -204,7 +198,7 @@ function clientOf(caller: Name): RawClient {
   return client;
 }
 
-/** "served", or the code that the server refuses a call with. Rejects when the call got no answer from it. */
+/** Returns "served", or the error code of a rejected call. Rejects if the server did not respond. */
 async function answerTo({ method, input, row }: Call, caller: Name): Promise<string> {
   try {
     await clientOf(caller).unary(method, create(input, row.request));
@@ -222,12 +216,12 @@ describe("while authentication is on", () => {
     ...services.filter(({ method }) => last.includes(method.path)),
   ];
   it.each(calls.map((each) => [each.method.path, each] as const))(
-    "%s is for whom it should be",
+    "%s admits exactly the authorized callers",
     async (_, each) => {
       const isKnown = (caller: Name): boolean => users.includes(caller);
       const expected = callers.map((caller) => {
         if (each.row.letIn.includes(caller)) return `${caller}: ${each.row.refusal ?? "served"}`;
-        // Enabling is refused by the state, which knows no caller: it is on.
+        // The state machine rejects enabling for every caller, because authentication is already on.
         const isRefusedByState = each.method.path.endsWith("/Enable");
         return `${caller}: ${isKnown(caller) || isRefusedByState ? "PERMISSION_DENIED" : "UNAUTHENTICATED"}`;
       });

@@ -6,7 +6,7 @@ import { expect, it } from "vitest";
 import { eventually } from "./eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
-/** A user with all rights to a subtree, as a client that is connected with its token. */
+/** Creates a user with all permissions on a subtree, and returns a client connected as that user. */
 async function connectAs(cluster: LocalCluster, root: Quorate, name: string, path: string): Promise<Quorate> {
   const rights = ["read", "watch", "write", "delete"] as const;
   await root.auth.setRole(name, { rules: [{ rights, path, recursive: true }] });
@@ -15,7 +15,7 @@ async function connectAs(cluster: LocalCluster, root: Quorate, name: string, pat
   return await cluster.connect({ token: secret });
 }
 
-it("rights hold on every node, through locks and watches, until they are taken back", async () => {
+it("permissions apply on every node, including to locks and watches, until they are revoked", async () => {
   await using cluster = await LocalCluster.start();
   await using anybody = await cluster.connect();
   await anybody.put("/shop/orders", "1");
@@ -36,7 +36,7 @@ it("rights hold on every node, through locks and watches, until they are taken b
   await shop.put("/shop/orders", "2", { fence: lock });
   await lock.release();
 
-  // It follows from the values, so that who knows all but one could find that by trying.
+  // The state hash depends on all values, so a user who knew all but one could brute-force it.
   const hashTold = async (client: Quorate): Promise<string> =>
     (await client.status(cluster.endpoints[0] ?? "")).stateHash;
   expect(await Promise.all([anybody, shop, root].map(hashTold))).toEqual([
@@ -45,7 +45,7 @@ it("rights hold on every node, through locks and watches, until they are taken b
     expect.stringMatching(/^\w{16}$/),
   ]);
 
-  // Nobody else goes on with a session, whoever knows its id.
+  // Another user cannot resume a session, even with its ID.
   const lease = await shop.lease(60_000);
   await expect(bank.put("/bank/x", "", { lease })).rejects.toThrow(PermissionDenied);
   await expect(bank.keepLeaseAlive(lease.id)).rejects.toThrow("does not belong to bank");
@@ -61,7 +61,7 @@ it("rights hold on every node, through locks and watches, until they are taken b
 
   const [held] = (await root.auth.listTokens()).filter((each) => each.user === "shop");
   expect(await root.auth.deleteToken(held?.id ?? "")).toBe(true);
-  // It may have the next one by then, so it is waited for.
+  // Poll, because the client may already have opened its next session.
   await eventually(async () => shop.state === "suspended", "the end of the stream");
   await expect(shop.put("/shop/orders", "5")).rejects.toThrow(Unauthenticated);
   await expect(cluster.connect({ token: "quorate_00" })).rejects.toThrow(Unauthenticated);
@@ -79,7 +79,7 @@ it("rights hold on every node, through locks and watches, until they are taken b
   await cluster.waitForAgreement();
 });
 
-it("who changed a key is told with each of its versions, to those who may read it", async () => {
+it("each version of a key shows its author to users who may read the key", async () => {
   await using cluster = await LocalCluster.start();
   await using anybody = await cluster.connect();
   await anybody.put("/shop/orders", "1");
@@ -106,13 +106,13 @@ it("who changed a key is told with each of its versions, to those who may read i
     ["delete", "root", "shop"],
     ["put", "shop", undefined],
   ]);
-  // Read back from the disk, as a follower does that was away.
+  // Restart, so that the versions are read back from disk.
   await cluster.shutDown(0);
   cluster.launch(0);
   await cluster.waitForAgreement();
 });
 
-it("a token can be replaced while its client works on", async () => {
+it("a token can be rotated without interrupting its client", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });
   await using anybody = await cluster.connect();
   const { token } = await anybody.auth.enable();
@@ -132,7 +132,7 @@ it("a token can be replaced while its client works on", async () => {
   expect(await job.auth.whoAmI()).toMatchObject({ user: "job", administrator: true });
 });
 
-it("who has a token already goes on when authentication is turned on", async () => {
+it("a client that already has a token keeps working when authentication is enabled", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });
   await using anybody = await cluster.connect();
   await anybody.auth.setRole("jobs", { rules: [{ rights: ["write"], path: "/job" }] });
@@ -149,7 +149,7 @@ it("who has a token already goes on when authentication is turned on", async () 
   expect(await root.get("/job")).toMatchObject({ version: 21, lease: job.sessionId, user: "job" });
 });
 
-it("users keep their roles and tokens while authentication is off, and when it is turned on in their name", async () => {
+it("users keep their roles and tokens while authentication is off, and when it is re-enabled under their name", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });
   await using anybody = await cluster.connect();
   await anybody.auth.setRole("jobs", { rules: [{ rights: ["write"], path: "/job" }] });
@@ -166,10 +166,10 @@ it("users keep their roles and tokens while authentication is off, and when it i
   }
 });
 
-/** Asks for nothing by itself. */
+/** Options for a client that makes no background requests. */
 const single = { session: false, followLeader: false } as const;
 
-it("a user of a name that another one had has nothing of his sessions", async () => {
+it("a recreated user has no access to the sessions of the deleted user with the same name", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });
   await using anybody = await cluster.connect(single);
   await using root = await cluster.connect({ token: (await anybody.auth.enable()).token });
@@ -181,7 +181,7 @@ it("a user of a name that another one had has nothing of his sessions", async ()
   const lease = await first.lease(600_000);
   await first.put("/x", "1", { lease });
   const isThere = async (): Promise<boolean> => (await root.get("/x")) !== undefined;
-  // Who has the name still is no other.
+  // Updating a user does not change its identity.
   await root.auth.setUser("anna", ["administrator"], { requestsPerSecondMax: 1_000 });
   await root.auth.deleteUser("anna");
   expect(await isThere()).toBe(true);
@@ -189,7 +189,7 @@ it("a user of a name that another one had has nothing of his sessions", async ()
   expect(await isThere()).toBe(false);
 });
 
-it("who changed what is on record, and who was refused, but no value and no token", async () => {
+it("the audit log records changes and denials with their users, but no values or tokens", async () => {
   const dir = mkdtempSync(join(tmpdir(), "audit-"));
   try {
     const file = join(dir, "audit.log");
@@ -259,7 +259,7 @@ interface AuditRecord {
   readonly outcome: string;
 }
 
-it("a full store asks who calls as before, and no page of a node holds what keys do", async () => {
+it("a full store still requires authentication, and no HTTP endpoint echoes keys or values", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1, flags: ["--space-bytes-max", "1048576"] });
   await using anybody = await cluster.connect({ session: false });
   await using root = await cluster.connect({ token: (await anybody.auth.enable()).token });

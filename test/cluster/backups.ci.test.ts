@@ -23,14 +23,14 @@ function backupsIn(path: string): string[] {
   return names.map(({ name }) => join(path, name)).filter((file) => file.endsWith(".quorate"));
 }
 
-/** A metric of a node without labels; undefined while it is not told. */
+/** The value of a node's unlabelled metric; undefined if it is not exported. */
 async function metric(cluster: LocalCluster, index: number, name: string): Promise<number | undefined> {
   const response = await fetch(`http://127.0.0.1:${cluster.node(index).httpPort}/metrics`);
   const found = new RegExp(`^${name} (.*)$`, "m").exec(await response.text());
   return found === null ? undefined : Number(found[1]);
 }
 
-it("are made by whoever leads, and are what the command line verifies and restores", async () => {
+it("the leader takes scheduled backups, which the command line can verify and restore", async () => {
   await using cluster = await LocalCluster.start({
     flags: (name) => [
       ...["--backup-dir", join(folder, name), "--backup-every-ms", "1000", "--backups-kept", "2"],
@@ -43,7 +43,7 @@ it("are made by whoever leads, and are what the command line verifies and restor
   const written = Date.now();
   const leader = await cluster.waitForLeader();
   const own = join(folder, cluster.node(leader).name);
-  // One that was begun after the last put: their names tell the second.
+  // Whether the backup started after the last put. File names have a resolution of one second.
   const isNew = (file: string): boolean => {
     const [, date = "", time = ""] = /-(\d{8})T(\d{6})Z/.exec(file) ?? [];
     const now = new Date(written + 1_000).toISOString().replace(/[-:T]/g, "").slice(0, 14);
@@ -80,7 +80,7 @@ it("are made by whoever leads, and are what the command line verifies and restor
   expect(await restored.quota.get("/a")).toMatchObject({ keysMax: 500 });
 });
 
-it.runIf(SmallDisk.isPossible)("do not hurt the node when their disk is full", async () => {
+it.runIf(SmallDisk.isPossible)("the node keeps serving when its backup disk is full", async () => {
   const path = join(folder, "small");
   mkdirSync(path);
   using disk = new SmallDisk(path, 2 ** 20);

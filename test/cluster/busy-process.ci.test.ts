@@ -6,8 +6,8 @@ import { LocalCluster } from "./local-cluster.js";
 const TTL_MS = 1_000;
 const BUSY_MS = 2.5 * TTL_MS;
 /**
- * Of a session that a thread keeps: that needs processor time within it, of which a busy machine gives
- * little.
+ * TTL of a session renewed by a keepalive thread: long enough for the thread to be scheduled on a busy
+ * machine.
  */
 const KEPT_TTL_MS = 4_000;
 const KEPT_BUSY_MS = 1.25 * KEPT_TTL_MS;
@@ -18,13 +18,13 @@ beforeAll(async () => {
 });
 afterAll(() => cluster[Symbol.asyncDispose]());
 
-/** Lets nothing else run on this thread. */
+/** Blocks the event loop. */
 function compute(forMs: number): void {
   for (const untilMs = performance.now() + forMs; performance.now() < untilMs; );
 }
 
-describe("a process that computes for longer than its session's TTL", () => {
-  it("keeps its session and its lock where it asked for a thread", async () => {
+describe("a process that blocks its event loop for longer than its session's TTL", () => {
+  it("a blocked process keeps its session and lock with a keepalive thread", async () => {
     await using client = await cluster.connect({ sessionTtlMs: KEPT_TTL_MS, busyForMs: 10 * KEPT_BUSY_MS });
     const { sessionId } = client;
     const lock = await client.lock("/busy/kept");
@@ -34,7 +34,7 @@ describe("a process that computes for longer than its session's TTL", () => {
     expect(client.sessionId).toBe(sessionId);
   });
 
-  it("has a thread that runs none of the modules preloaded for the application", async () => {
+  it("the keepalive thread does not run the application's preloaded modules", async () => {
     const before = process.env.NODE_OPTIONS;
     process.env.NODE_OPTIONS = "--import data:text/javascript,throw%20new%20Error(1)";
     try {
@@ -46,7 +46,7 @@ describe("a process that computes for longer than its session's TTL", () => {
     }
   });
 
-  it("gets another thread when that one ends", async () => {
+  it("the keepalive thread is restarted when it exits", async () => {
     const threads: Worker[] = [];
     const note = (worker: Worker): unknown => threads.push(worker);
     process.on("worker", note);
@@ -60,12 +60,12 @@ describe("a process that computes for longer than its session's TTL", () => {
     }
   });
 
-  it("has no session when its connect is aborted while the thread begins", async () => {
+  it("aborting connect while the keepalive thread starts leaves no session", async () => {
     const stop = new AbortController();
     let asked = 0;
     const token = (): string => {
       asked += 1;
-      // First for the session, then for the thread.
+      // The first call is for the session, and the second for the thread.
       if (asked === 2) stop.abort();
       return "any";
     };
@@ -73,7 +73,7 @@ describe("a process that computes for longer than its session's TTL", () => {
     await expect(connecting).rejects.toMatchObject({ code: "CANCELLED" });
   });
 
-  it("loses them without one, or when it computes for longer than it said", async () => {
+  it("a blocked process loses its session without a keepalive thread, or past the configured limit", async () => {
     for (const busyForMs of [undefined, 1]) {
       await using client = await cluster.connect({
         sessionTtlMs: TTL_MS,
@@ -86,7 +86,7 @@ describe("a process that computes for longer than its session's TTL", () => {
     }
   });
 
-  it("keeps them too when all members have become others since it connected", async () => {
+  it("the keepalive thread keeps the session after all original members have been replaced", async () => {
     await using moving = await LocalCluster.start({ nodes: 1 });
     await using client = await moving.connect({ sessionTtlMs: KEPT_TTL_MS, busyForMs: 10 * KEPT_BUSY_MS });
     const index = await moving.newNode();

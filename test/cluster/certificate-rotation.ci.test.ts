@@ -26,7 +26,7 @@ afterAll(async () => {
   next?.[Symbol.dispose]();
 });
 
-/** Clients are told of the new authority before any node is. */
+/** Clients must trust the new CA before any node uses it. */
 function trustingBoth(name: string, folder: CertificateFolder): ClientTls {
   return { ...folder.clientTls(name), ca: Buffer.concat([old.read("ca.crt"), next.read("ca.crt")]) };
 }
@@ -42,11 +42,11 @@ async function replaced(change: () => void | Promise<void>): Promise<void> {
   await change();
   const all = (): boolean => nodes.every((_, index) => times(index) > (before[index] ?? 0));
   await eventually(all, "every node to take its new files");
-  // Those of the other port follow within one more look.
+  // The other port reloads its files within one more polling interval.
   await sleep(1_000);
 }
 
-/** Puts and gets in turn until it is told to end; every error is an outcome that counts. */
+/** Alternates puts and gets until stopped, and records every error. */
 async function load(quorate: Quorate, key: string, goesOn: () => boolean): Promise<Error[]> {
   const errors: Error[] = [];
   for (let i = 0; goesOn(); i++) {
@@ -61,12 +61,12 @@ async function load(quorate: Quorate, key: string, goesOn: () => boolean): Promi
   return errors;
 }
 
-it("replaces certificates, authorities and revocation lists without a request that fails", async () => {
+it("rotates certificates, CAs and revocation lists without failing a request", async () => {
   let goesOn = true;
   const clients = await Promise.all([1, 2, 3].map(() => cluster.connect()));
   const loads = clients.map((client, index) => load(client, `/load/${index}`, () => goesOn));
 
-  // The new authorities beside the old ones, then what they signed, and at the end the new ones alone.
+  // First trust both old and new CAs, then install the new certificates, and finally drop the old CAs.
   await replaced(() => {
     for (const file of authorities) appendFileSync(old.file(file), next.read(file));
   });

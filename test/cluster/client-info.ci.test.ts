@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { LocalCluster } from "./local-cluster.js";
 
-it("stores a session's process in bounded form, across a restart, for its user and administrators", async () => {
+it("a session's process info is truncated, survives a restart, and is visible to its user and administrators", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });
   const { token } = await cluster.connect({ session: false }).then(async (anonymous) => {
     await using _closed = anonymous;

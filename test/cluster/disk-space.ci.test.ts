@@ -15,7 +15,7 @@ async function restart(cluster: LocalCluster, index: number, flags: readonly str
   );
 }
 
-it("nodes that are low on disk space do not lead, and puts are refused while too few others are left", async () => {
+it("nodes low on disk space do not lead, and puts are rejected unless a majority has space", async () => {
   await using cluster = await LocalCluster.start();
   await using client = await cluster.connect({ requestTimeoutMs: 15_000 });
   const isTaken = (): Promise<boolean> =>
@@ -28,7 +28,7 @@ it("nodes that are low on disk space do not lead, and puts are refused while too
     );
   await client.put("/kept", "value");
 
-  // One of three: it is left to fill, and everything goes on.
+  // With one of three nodes low, the cluster keeps accepting writes.
   await restart(cluster, 0, LOW);
   expect(await isTaken()).toBe(true);
   await eventually(
@@ -42,7 +42,7 @@ it("nodes that are low on disk space do not lead, and puts are refused while too
   await cluster.waitForLeader(0);
 
   const lease = await client.lease(60_000);
-  // Two of three: nothing is committed without one of them.
+  // With two of three nodes low, every commit needs one of them.
   await restart(cluster, 1, LOW);
   await eventually(async () => !(await isTaken()), "puts to be refused");
   for (let index = 0; index < cluster.size; index++) {
@@ -52,12 +52,12 @@ it("nodes that are low on disk space do not lead, and puts are refused while too
     );
     expect((await other.get("/kept"))?.text()).toBe("value");
   }
-  // Not at every moment: the leadership may still be on its way to the node that has room.
+  // Poll, because leadership may still be moving to the node that has space.
   await eventually(async () => {
     const readiness = await fetch(`http://127.0.0.1:${cluster.node(1).httpPort}/readyz`);
     return readiness.status === 200 && (await readiness.text()).includes("low on disk space");
   }, "a node that is low to be ready, and to say so");
-  // Leases take room too: none is granted, and those there are can end.
+  // Leases use space too: grants are rejected, but existing leases can end.
   await expect(client.lease(5_000)).rejects.toThrow(SpaceExceeded);
   await lease.revoke();
   await client.delete("/kept");

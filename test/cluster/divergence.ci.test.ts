@@ -11,10 +11,7 @@ interface Applied {
   readonly term: number;
 }
 
-/**
- * Puts an older state in place of a newer one and says that it is as new: as if some entries had done
- * nothing.
- */
+/** Replaces the state with an older one but keeps the applied index, as if some entries had had no effect. */
 function corrupt(file: string, older: Buffer): void {
   const newer = new Database(file);
   const applied = newer
@@ -30,8 +27,8 @@ function corrupt(file: string, older: Buffer): void {
 }
 
 /**
- * The checksum that the server would have written: without it the node would not start, and differ from
- * nobody.
+ * The checksum that the server would have written. Without it the node would refuse to start, and never
+ * diverge.
  */
 function metaChecksum(db: Database.Database): number {
   const numbers = db
@@ -48,7 +45,7 @@ function metaChecksum(db: Database.Database): number {
   return crc32(Buffer.concat([bytes, rest.configuration, Buffer.from(rest.hash)]));
 }
 
-it("a node whose state differs from the others' stops, says so, and never serves on those data again", async () => {
+it("a node whose state diverges stops with an error, and refuses to restart on that data", async () => {
   await using cluster = await LocalCluster.start();
   await using client = await cluster.connect({ requestTimeoutMs: 15_000 });
   for (let i = 0; i < 20; i++) await client.put(`/a/${i}`, "value");

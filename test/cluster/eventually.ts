@@ -1,12 +1,10 @@
-/** How long a test waits for anything to happen, in milliseconds, unless it says so itself. */
+/** The default timeout of a test's waits, in milliseconds. */
 export const PATIENCE_MS = 60_000;
-/** Pauses between two polls, which grow with the waiting: to ask is work for the nodes, too. */
+/** Bounds of the polling interval, which grows during a wait because polls load the nodes. */
 const POLL_MS_MIN = 50;
 const POLL_MS_MAX = 250;
 
-/**
- * Polls until `holds` returns true. It gives up late, since a busy machine may take its time for anything.
- */
+/** Polls until `holds` returns true. The timeout is generous, to allow for busy machines. */
 export async function eventually(
   holds: () => Promise<boolean> | boolean,
   what: string,

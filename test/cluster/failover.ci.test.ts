@@ -12,7 +12,7 @@ describe("three nodes", () => {
     await cluster[Symbol.asyncDispose]();
   });
 
-  it("show through every node what was written through any", async () => {
+  it("a write through any node is visible through every node", async () => {
     for (let writer = 0; writer < cluster.size; writer++) {
       await using quorate = await cluster.connectTo(writer);
       const { revision } = await quorate.put("/shared", `from ${writer}`);
@@ -26,7 +26,7 @@ describe("three nodes", () => {
     await cluster.waitForAgreement();
   });
 
-  it("accept writes again after the leader is killed, and take the killed node back", async () => {
+  it("the cluster accepts writes after its leader is killed, and the killed node rejoins", async () => {
     await using quorate = await cluster.connect({ requestTimeoutMs: 10_000 });
     const failoversMs: number[] = [];
     for (let kill = 0; kill < 5; kill++) {
@@ -46,7 +46,7 @@ describe("three nodes", () => {
     expect(Math.max(...failoversMs)).toBeLessThan(10_000);
   });
 
-  it("lose nothing acknowledged when all are killed at once under load", async () => {
+  it("no acknowledged write is lost when all nodes are killed at once under load", async () => {
     const acknowledged = new Map<string, string>();
     let pending = 0;
     let stopped = false;
@@ -92,7 +92,7 @@ describe("three nodes", () => {
 });
 
 describe("five nodes", () => {
-  it("serve without two of them, and without three say at once that there is no quorum", async () => {
+  it("five nodes tolerate two failures, and report a lost quorum immediately after three", async () => {
     await using cluster = await LocalCluster.start({ nodes: 5 });
     const dead = [await cluster.killLeader()];
     dead.push(await cluster.killLeader());
@@ -148,8 +148,8 @@ async function readAll(quorate: Quorate, path: string): Promise<Map<string, stri
   }
 }
 
-it("the first leader is found, and a killed one replaced, long before an election timeout", async () => {
-  // It is longer than anything here waits.
+it("the first election and a failover both finish well within an election timeout", async () => {
+  // The election timeout is longer than any wait in this test.
   await using cluster = await LocalCluster.start({ flags: ["--election-timeout-ms", "30000"] });
   await using quorate = await cluster.connect();
   await quorate.put("/failover", "before", { timeoutMs: 20_000 });
@@ -159,7 +159,7 @@ it("the first leader is found, and a killed one replaced, long before an electio
   await cluster.waitForLeader(killed);
 });
 
-it("a node reports a time without a leader as one, not as a leadership", async () => {
+it("a node reports a leaderless period as such, not as a leadership", async () => {
   await using cluster = await LocalCluster.start();
   const leader = await cluster.waitForLeader();
   const survivor = (leader + 1) % cluster.size;

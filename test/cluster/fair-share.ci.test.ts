@@ -2,7 +2,7 @@ import { Overloaded, type Quorate } from "@quorate/sdk";
 import { expect, it } from "vitest";
 import { LocalCluster } from "./local-cluster.js";
 
-/** Keeps so many puts under way until it is stopped. */
+/** Keeps the given number of puts in flight until stopped. */
 function flood(client: Quorate, path: string, inFlight: number): () => Promise<readonly unknown[]> {
   const errors: unknown[] = [];
   let isOver = false;
@@ -18,7 +18,7 @@ function flood(client: Quorate, path: string, inFlight: number): () => Promise<r
   };
 }
 
-it("one who floods a node is told to wait, and others are served", async () => {
+it("a user who floods a node is throttled, while other users are served", async () => {
   const flags = ["--user-requests-per-second-max", "1000", "--user-requests-in-flight-max", "500"];
   await using cluster = await LocalCluster.start({ nodes: 1, flags });
   await using anybody = await cluster.connect({ session: false });
@@ -32,7 +32,7 @@ it("one who floods a node is told to wait, and others are served", async () => {
   await using modest = await clientOf("modest");
   const ends = [flood(greedy, "/greedy", 600), flood(also, "/also", 600)];
 
-  // Each is answered, by itself and without a word of waiting: its user is far from the bounds.
+  // Each request succeeds without throttling, since this user is far below the limits.
   for (let i = 0; i < 8; i += 1) {
     await modest.put(`/modest/${i}`, "1");
     expect((await modest.get(`/modest/${i}`))?.text()).toBe("1");
@@ -44,7 +44,7 @@ it("one who floods a node is told to wait, and others are served", async () => {
   });
   expect(errors.every((error) => !/modest/.test(String(error)))).toBe(true);
 
-  // Whoever asks for more than its share at once gets all of it in the end.
+  // A burst above the user's share eventually completes.
   await using slow = await clientOf("slow");
   await Promise.all(Array.from({ length: 12 }, (_, i) => slow.put(`/slow/${i}`, "1", { timeoutMs: 30_000 })));
   await using single = await cluster.connect({

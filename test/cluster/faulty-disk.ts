@@ -40,7 +40,7 @@ export class FaultyDisk {
     this.inject("volatile", ...DATABASES);
   }
 
-  /** Discards all that a killed node had not synced of its databases. Its log keeps every cut. */
+  /** Discards a killed node's unsynced database writes. All truncations of its log are kept. */
   losePower(): void {
     for (const name of DATABASES) {
       const [file, synced] = [join(this.#data, name), join(this.#control, `${name}.synced`)];

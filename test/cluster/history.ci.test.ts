@@ -6,7 +6,7 @@ import { startQuietCluster } from "../bad-input/unchanged.js";
 import { eventually } from "./eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
-/** Every node loses its data; they are started again as they were, and form a cluster anew. */
+/** Wipes every node's data, and restarts the nodes with the same flags to form a new cluster. */
 async function loseEverything(cluster: LocalCluster): Promise<void> {
   for (let i = 0; i < cluster.size; i++) await cluster.kill(i);
   for (let i = 0; i < cluster.size; i++) rmSync(cluster.node(i).dataDir, { recursive: true });
@@ -40,7 +40,7 @@ async function historyOf(client: Quorate): Promise<string> {
   return client.historyId ?? "";
 }
 
-it("goes on with nothing of a cluster that lost its data, and says so", async () => {
+it("clients get HistoryChanged instead of resuming after a cluster loses its data", async () => {
   await using cluster = await startQuietCluster();
   await using plain = await cluster.connect({ session: false, requestTimeoutMs: 20_000 });
   await using session = await cluster.connect({ requestTimeoutMs: 20_000, sessionTtlMs: 60_000 });
@@ -51,7 +51,7 @@ it("goes on with nothing of a cluster that lost its data, and says so", async ()
   const watches = (["fail", "relist"] as const).map(
     (onCompacted) => new Watched(plain.watch("/a", { ...options, onCompacted })),
   );
-  // From when each is there, which its first event tells.
+  // Wait for each watch's first event, which shows that it is established.
   await eventually(async () => {
     await plain.put("/a/mark", "old");
     return watches.every(({ events }) => events.length > 0);
@@ -86,7 +86,7 @@ it("goes on with nothing of a cluster that lost its data, and says so", async ()
   }
 });
 
-it("tells who has seen more than there is that all data directories were set back, and says so in its log", async () => {
+it("a cluster whose data directories were rolled back rejects a client that saw a later revision, and logs it", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });
   await using session = await cluster.connect({ requestTimeoutMs: 20_000, sessionTtlMs: 60_000 });
   await historyOf(session);
@@ -96,7 +96,7 @@ it("tells who has seen more than there is that all data directories were set bac
   await cluster.shutDown(0);
   cpSync(dataDir, copy, { recursive: true });
   cluster.launch(0);
-  // A start with everything is none of it.
+  // A restart with intact data does not count as a rollback.
   await session.put("/a", "lost");
   await cluster.shutDown(0);
   rmSync(dataDir, { recursive: true });
@@ -111,7 +111,7 @@ it("tells who has seen more than there is that all data directories were set bac
   expect((await anew.get("/a"))?.text()).toBe("copied");
 });
 
-it("has one history through restarts and changes of leader", async () => {
+it("the history ID is stable across restarts and leader changes", async () => {
   await using cluster = await startQuietCluster();
   await using client = await cluster.connect({ session: false, requestTimeoutMs: 20_000 });
   await client.put("/a", "1");

@@ -39,7 +39,7 @@ async function ask(path: string, tls: RequestOptions): Promise<{ status: number 
   });
 }
 
-it("tells anybody whether the node lives and is ready, and its metrics and reasons who shows a certificate", async () => {
+it("liveness and readiness are public, but metrics and reasons require a client certificate", async () => {
   const anybody = { ca: certificates.read("ca.crt") };
   expect(await ask("/livez", anybody)).toMatchObject({ status: 200 });
   expect(await ask("/readyz", anybody)).toEqual({ status: 200, body: '{"status":"ok"}\n' });
@@ -62,7 +62,7 @@ it("warns in the log of certificates that expire soon", async () => {
   await eventually(() => /n1-peer\.crt.*"days":19.*expires soon/.test(cluster.log(0)), "a warning");
 });
 
-it("speaks no older TLS than it is told to, on any port", async () => {
+it("enforces the minimum TLS version on every port", async () => {
   const { clientPort, peerPort, httpPort } = cluster.node(0);
   const peer = {
     ca: certificates.read("peer-ca.crt"),
@@ -87,7 +87,7 @@ it("speaks no older TLS than it is told to, on any port", async () => {
   }
 });
 
-it("tells no metrics to a certificate that was revoked", async () => {
+it("denies metrics to a revoked certificate", async () => {
   await certificates.run("revoke", "prometheus");
   await eventually(
     async () => (await ask("/metrics", certificates.clientTls("prometheus"))).status === 403,

@@ -6,7 +6,7 @@ import { eventually } from "./eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 import { runServer, ServerRun, withFlags } from "./server-run.js";
 
-/** The flags of a first node as those of one that joins. */
+/** Converts an initial member's flags to those of a joining node. */
 function joining(cluster: LocalCluster, index: number): string[] {
   const others = cluster.endpoints.filter((_, i) => i !== index);
   return withFlags(cluster.flags(index), { "initial-cluster": "", join: others.join(",") }).filter(
@@ -14,7 +14,7 @@ function joining(cluster: LocalCluster, index: number): string[] {
   );
 }
 
-/** Kills a node that does not lead, and takes its disk. Returns its index. */
+/** Kills a follower and deletes its data. Returns its index. */
 async function loseDisk(cluster: LocalCluster): Promise<number> {
   // The two that are left must have heard from each other.
   await cluster.waitForMembers();
@@ -34,8 +34,8 @@ async function roleOf(quorate: Quorate, name: string): Promise<string | undefine
   return member === undefined ? undefined : member.learner ? "learner" : "voter";
 }
 
-describe("a first member that lost its disk", () => {
-  it("does not come back by joining: neither while it is a member, nor as one that was added beside itself", async () => {
+describe("an initial member that lost its disk", () => {
+  it("an initial member that lost its disk cannot rejoin, either as itself or as a duplicate member", async () => {
     await using cluster = await LocalCluster.start();
     await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
     const lost = await loseDisk(cluster);
@@ -53,8 +53,8 @@ describe("a first member that lost its disk", () => {
   });
 });
 
-describe("the only first member of a cluster that has grown", () => {
-  it("is refused on an empty directory when it is told to join, and else only once another member calls it", async () => {
+describe("the sole founder of a cluster that has grown", () => {
+  it("a wiped sole founder is rejected at once with --join, and otherwise when another member contacts it", async () => {
     await using cluster = await LocalCluster.start({ nodes: 1 });
     await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
     for (let added = 0; added < 2; added++) {
@@ -90,13 +90,13 @@ describe("the only first member of a cluster that has grown", () => {
 });
 
 describe("the old command line of a member that was removed", () => {
-  it("leaves nothing in an empty directory, so that the member that is added joins there", async () => {
+  it("a removed member's old flags leave an empty directory clean, so that its replacement can join there", async () => {
     await using cluster = await LocalCluster.start();
     await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
     const lost = await loseDisk(cluster);
     const { name, dataDir } = cluster.node(lost);
     await quorate.removeMember(name);
-    // A supervisor starts what it was told to, again and again.
+    // A supervisor keeps restarting the node with its old flags.
     for (let round = 0; round < 2; round++) {
       const { code, stderr } = await runServer(cluster.flags(lost));
       expect(code).toBe(2);
@@ -111,13 +111,13 @@ describe("the old command line of a member that was removed", () => {
     await eventually(async () => (await cluster.status(lost))?.role === "learner", "the learner to join");
   });
 
-  it("does not keep an identity that never took part from the member that is added", async () => {
+  it("a joining node discards a stored identity that never joined the cluster", async () => {
     await using cluster = await LocalCluster.start();
     await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
     const lost = await loseDisk(cluster);
     const { name, dataDir } = cluster.node(lost);
     await quorate.removeMember(name);
-    // Started where it reaches nobody, and stopped while it waits.
+    // Start the node with unreachable peers, and stop it while it waits.
     let port = 0;
     const nowhere = withFlags(cluster.flags(lost), {
       "initial-cluster":
@@ -135,8 +135,8 @@ describe("the old command line of a member that was removed", () => {
   });
 });
 
-describe("a node that is told to join", () => {
-  it("leaves nothing behind when it is refused, and joins once it was added", async () => {
+describe("a node started with --join", () => {
+  it("a rejected join leaves no files, and succeeds once the member is added", async () => {
     await using cluster = await LocalCluster.start({ nodes: 1 });
     await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
     const index = await cluster.newNode();
@@ -147,7 +147,7 @@ describe("a node that is told to join", () => {
     await quorate.addMember(name, cluster.peerAddress(index));
     cluster.launch(index);
     await eventually(async () => (await cluster.status(index))?.role === "learner", "the learner to join");
-    // From then on the option is of no use, and says so.
+    // After joining, the node logs that it ignores the option.
     await cluster.kill(index);
     cluster.launch(index);
     await eventually(
@@ -170,7 +170,7 @@ function elsewhere(cluster: LocalCluster, index: number, dataDir: string): strin
   });
 }
 
-/** Starts a node and waits until every other one has noted that start of it. */
+/** Starts a node, and waits until every other node has recorded its new incarnation. */
 async function launchAndBeHeard(cluster: LocalCluster, index: number): Promise<void> {
   const { memberId, starts: before } = identityOf(cluster.node(index).dataDir);
   const starts = before + 1;
@@ -189,7 +189,7 @@ function identityOf(dataDir: string): { memberId: number; starts: number; standi
 }
 
 describe("a copy of a data directory", () => {
-  it("does not run beside the node that went on with the original, however often it is started", async () => {
+  it("a copied data directory cannot run alongside its original, however often it is started", async () => {
     await using cluster = await LocalCluster.start();
     await cluster.kill(1);
     const copy = join(cluster.dir, "copy");
@@ -209,7 +209,7 @@ describe("a copy of a data directory", () => {
     expect(identityOf(cluster.node(1).dataDir).standing).toBe("formed");
   });
 
-  it("does not come back in place of a newer one, also when the others were restarted meanwhile", async () => {
+  it("a stale copy cannot replace a newer data directory, even after the other nodes restart", async () => {
     await using cluster = await LocalCluster.start();
     await cluster.kill(2);
     const copy = join(cluster.dir, "copy");

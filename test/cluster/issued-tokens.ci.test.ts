@@ -19,7 +19,7 @@ function tokenOf(user: string, secondsLeft: number): string {
   return `${text}.${sign("sha256", Buffer.from(text), privateKey).toString("base64url")}`;
 }
 
-it("tokens of an issuer are those of users, whose streams go on with the next one", async () => {
+it("an OIDC issuer's tokens authenticate users, and streams survive a token refresh", async () => {
   const dir = mkdtempSync(join(tmpdir(), "issuer-"));
   try {
     const keys = join(dir, "keys.json");
@@ -45,7 +45,7 @@ it("tokens of an issuer are those of users, whose streams go on with the next on
     await using watch = shop.watch("/x", { fromRevision: 1 });
     await shop.put("/x", "0");
     expect((await watch.next()).value?.entry?.text()).toBe("0");
-    // Through the end of two tokens.
+    // Keep running until two tokens have expired.
     const before = issued;
     for (let i = 1; i <= 70; i += 1) {
       await shop.put("/x", `${i}`);

@@ -1,7 +1,7 @@
 import { CompareFailed, OutcomeUnknown, type Quorate } from "@quorate/sdk";
 import { sleep } from "./eventually.js";
 
-/** Between two increments of a client. With less, the load takes the processors from nodes that start. */
+/** Pause between a client's increments. A shorter one would starve starting nodes of CPU. */
 const PAUSE_MS = 40;
 
 /** Clients that each increment a counter of their own, one increment at a time, until told to stop. */

@@ -25,7 +25,7 @@ export interface LocalClusterOptions {
   readonly program?: string;
   /** Whether each link between two nodes goes through a proxy, one for each direction. */
   readonly proxied?: boolean;
-  /** Milliseconds that everything takes from one node to another, if the links are proxied. Default 0. */
+  /** One-way latency between nodes in milliseconds, if the links are proxied. Default 0. */
   readonly delayMs?: number;
 }
 
@@ -88,8 +88,7 @@ export class LocalCluster implements AsyncDisposable {
     try {
       if (options.proxied === true) await cluster.#putProxies();
       for (let i = 0; i < count; i++) cluster.launch(i);
-      // To ask for a leader is work, which would take processor time away from nodes that are still loading
-      // their code.
+      // Polling for a leader now would take CPU time from nodes that are still loading.
       for (const node of nodes) {
         await eventually(async () => {
           cluster.throwIfCrashed();
@@ -292,7 +291,7 @@ export class LocalCluster implements AsyncDisposable {
     );
   }
 
-  /** A member tells the others where etcd's clients reach it only once it serves, and that is a revision. */
+  /** A member announces its etcd endpoint only once it is serving, and the announcement takes a revision. */
   async #waitForEtcdEndpoints(): Promise<void> {
     const urls = this.etcdEndpoints.map((endpoint) => `http://${endpoint}`);
     for (const url of urls) {
@@ -369,7 +368,7 @@ export class LocalCluster implements AsyncDisposable {
   }
 }
 
-/** Whether somebody accepts connections at a port of this machine. */
+/** Whether a local port accepts connections. */
 function accepts(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connectTo(port, "127.0.0.1", () => {

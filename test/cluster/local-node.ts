@@ -10,7 +10,7 @@ export class LocalNode {
   /** The peer port of its first start, which the flags of the initial members keep naming. */
   readonly firstPeerPort: number;
   readonly httpPort: number;
-  /** Of etcd's API, if the cluster serves it. */
+  /** The port of etcd's API, if the cluster serves it. */
   readonly etcdPort: number;
   readonly dataDir: string;
   /** Whether it joins an existing cluster instead of being an initial member. */

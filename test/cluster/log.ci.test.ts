@@ -21,9 +21,9 @@ function lines(message: string): Line[] {
   return logs.map((line): Line => JSON.parse(line)).filter(({ msg }) => msg === message);
 }
 
-it("tells of slow requests whose they were, and what they waited for", async () => {
+it("logs slow requests with their caller and what they waited for", async () => {
   await using client = await cluster.connect();
-  // A write of three disks takes a millisecond, most of the time.
+  // A write to three disks usually takes at least a millisecond.
   for (let i = 0; i < 20; i++) await client.put("/slow", "x");
   await eventually(() => lines("a request was slow").some(({ operation }) => operation === "put"), "a line");
   const found = lines("a request was slow").find(({ operation }) => operation === "put");
@@ -38,7 +38,7 @@ it("tells of slow requests whose they were, and what they waited for", async () 
   });
 });
 
-it("explains who leads and why, and which leases were lost", async () => {
+it("logs leader changes with their reasons, and expired leases", async () => {
   await using client = await cluster.connect();
   const { id } = await client.grantLease(1_000);
   await client.put("/leased", "x", { lease: id });
@@ -53,7 +53,7 @@ it("explains who leads and why, and which leases were lost", async () => {
   const next = await cluster.waitForLeader(before);
   const { name } = cluster.node(next);
   const changes = (): Line[] => lines("leadership changed").filter(({ leader }) => leader === name);
-  // Others may hear of the election first, and say so.
+  // Other nodes may log the election first.
   await eventually(
     () =>
       changes().some(({ self, reason }) => self === true && reason === "the leader closed its connections"),
@@ -68,7 +68,7 @@ it("explains who leads and why, and which leases were lost", async () => {
   );
 });
 
-it("can be changed while a node runs, by a command or a signal", async () => {
+it("the log level can be changed at run time, by a command or a signal", async () => {
   const levelOf = async (...args: string[]): Promise<string> => {
     const { code, stdout, stderr } = await cli(["log", "level", ...args], cluster);
     expect([code, stderr]).toEqual([0, ""]);

@@ -15,7 +15,7 @@ async function underLoad(cluster: LocalCluster): Promise<Load> {
   return new Load(await Promise.all(clients));
 }
 
-/** What a process wrote last may reach its log a moment after its end. */
+/** Waits for a log line. A process's last output may reach the file shortly after it exits. */
 async function said(cluster: LocalCluster, index: number, pattern: RegExp): Promise<void> {
   await eventually(() => pattern.test(cluster.log(index)), `the log to say ${pattern}`);
 }
@@ -25,7 +25,7 @@ async function voters(quorate: Quorate): Promise<string[]> {
 }
 
 describe("a cluster under load", () => {
-  it("grows from three to five, shrinks to three others, and forgets nothing that it acknowledged", async () => {
+  it("a cluster grows from three nodes to five and shrinks to a different three, without losing an acknowledged write", async () => {
     await using cluster = await LocalCluster.start();
     await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
     await using load = await underLoad(cluster);
@@ -33,7 +33,7 @@ describe("a cluster under load", () => {
     const fifth = await grow(cluster, quorate);
     expect(await voters(quorate)).toEqual(["n1", "n2", "n3", "n4", "n5"]);
 
-    // Among them, sooner or later, the leader: its node stops like any other's.
+    // The removed members may include the leader, which exits like any other node.
     for (const index of [0, 1]) {
       const ended = cluster.waitForEnd(index);
       await quorate.removeMember(cluster.node(index).name);
@@ -45,18 +45,18 @@ describe("a cluster under load", () => {
     await load.stopAndVerify();
     await cluster.waitForAgreement();
 
-    // A node that joined starts again like any other, and needs nobody to tell it who it is.
+    // A node that joined restarts from its stored identity.
     await cluster.kill(fifth);
     cluster.launch(fifth);
     await cluster.waitForAgreement();
-    // One that was removed does not.
+    // A removed node refuses to restart.
     cluster.launch(0);
     expect(await cluster.waitForEnd(0)).toBe(2);
     await said(cluster, 0, /belongs to a member that was removed/);
   });
 
-  it("hands leadership over when it is asked to, and before a leader stops, without an election timeout", async () => {
-    // It is longer than anything here waits.
+  it("leadership transfers on request and at shutdown, without waiting for an election timeout", async () => {
+    // The election timeout is longer than any wait in this test.
     const ELECTION_MS = 60_000;
     await using cluster = await LocalCluster.start({ flags: ["--election-timeout-ms", `${ELECTION_MS}`] });
     await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
@@ -80,7 +80,7 @@ describe("a cluster under load", () => {
 });
 
 describe("a node that was away", () => {
-  it("finds its way back when all the others were replaced meanwhile", async () => {
+  it("a node rejoins after all other members were replaced while it was down", async () => {
     await using cluster = await LocalCluster.start();
     await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
     await cluster.waitForAgreement();
@@ -96,7 +96,7 @@ describe("a node that was away", () => {
     expect(await voters(quorate)).toEqual(["n3", "n4", "n5"]);
     await quorate.put("/meanwhile", "1");
 
-    // It knows none of those that lead now: they call it, and say where they can be answered.
+    // The node knows none of the current members. They contact it and supply their addresses.
     cluster.launch(2);
     await cluster.waitForAgreement();
     await using local = await cluster.connectTo(2, { requestTimeoutMs: 20_000 });
@@ -105,7 +105,7 @@ describe("a node that was away", () => {
 });
 
 describe("a node that lost its disk", () => {
-  it("may not come back under its old id, and says what to do; a new member takes its place", async () => {
+  it("a node that lost its disk is rejected with advice, and can be replaced by a new member", async () => {
     await using cluster = await LocalCluster.start();
     await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
     await using load = await underLoad(cluster);
@@ -132,7 +132,7 @@ describe("a node that lost its disk", () => {
     await cluster.waitForAgreement();
   });
 
-  it("is refused as well when it had joined later", async () => {
+  it("a node that joined later is also rejected after losing its disk", async () => {
     await using cluster = await LocalCluster.start({ nodes: 1 });
     await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
     const index = await cluster.newNode();
@@ -154,7 +154,7 @@ describe("a node that lost its disk", () => {
 });
 
 describe("a learner", () => {
-  it("serves reads, takes writes and counts for nothing; promoted, it counts", async () => {
+  it("a learner serves reads and forwards writes, but counts towards the quorum only after promotion", async () => {
     await using cluster = await LocalCluster.start({ nodes: 1 });
     await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
     await quorate.put("/before", "1");
@@ -162,7 +162,7 @@ describe("a learner", () => {
     const { name } = cluster.node(index);
     const address = cluster.peerAddress(index);
     const added = await quorate.addMember(name, address);
-    // Asked again: it may be that the answer was lost.
+    // Adding a member is idempotent, in case the response was lost.
     expect(await quorate.addMember(name, address)).toEqual(added);
     await expect(quorate.addMember(name, "127.0.0.1:1")).rejects.toThrow(MembershipRefused);
     await expect(quorate.promoteMember(name)).rejects.toThrow(MembershipRefused);
@@ -176,10 +176,10 @@ describe("a learner", () => {
     expect((await local.get("/before"))?.text()).toBe("1");
     await local.put("/through", "the learner");
     expect((await quorate.get("/through"))?.text()).toBe("the learner");
-    // Asked of the learner, which passes it on.
+    // The learner forwards this request to the leader.
     expect(await voters(local)).toEqual(["n1"]);
 
-    // Without it the single voter goes on.
+    // The single voter keeps serving without the learner.
     await cluster.kill(index);
     await quorate.put("/alone", "1");
     cluster.launch(index);
@@ -196,7 +196,7 @@ describe("a learner", () => {
 });
 
 describe("a new cluster", () => {
-  it("waits for all its members, and says for whom", async () => {
+  it("a new cluster waits for all initial members, and logs which are missing", async () => {
     await using cluster = await LocalCluster.start({ nodes: 2 });
     await cluster.kill(0);
     await cluster.kill(1);

@@ -3,23 +3,23 @@ import { expect, it } from "vitest";
 import { eventually } from "./eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
-/** Megabytes of heap: few, so that it is soon full, and more than what is kept of the log there. */
+/** Heap size in megabytes: small enough to fill quickly, but larger than the in-memory part of the log. */
 const HEAP_MB = 256;
 
 /** A value that is held in the heap. */
 const VALUE = "v".repeat(1_000);
 
-/** Keys that are put at once, and how often at a time. */
+/** Keys per request, and the number of concurrent requests. */
 const KEYS_PER_PUT = 50;
 const PUTS_AT_A_TIME = 2;
 
-/** Far more than fit. */
+/** Far more puts than fit in the heap. */
 const PUTS_MAX = 10_000;
 
 /** Parts of the state that can be deleted one by one. */
 const PARTS = 8;
 
-it("a state that fills the memory of a node does not end it: puts are refused, it starts again, and deletes make room", async () => {
+it("a node with a full heap rejects puts instead of crashing, can restart, and recovers after deletes", async () => {
   const env = { NODE_OPTIONS: `--max-old-space-size=${HEAP_MB}` };
   await using cluster = await LocalCluster.start({ nodes: 1, env });
   await using client = await cluster.connect({ requestTimeoutMs: 30_000 });

@@ -25,14 +25,14 @@ async function metrics(index: number): Promise<ReadonlyMap<string, number>> {
   );
 }
 
-it("tell how a cluster does, and what clients did", async () => {
+it("metrics report cluster health and client activity", async () => {
   await using quorate = await cluster.connect();
   for (let i = 0; i < 64; i += 1) await quorate.put(`/metrics/${i}`, "1");
   await quorate.put("/metrics/0", "2", { ifModRevision: 1 }).catch(() => undefined);
   await quorate.put("/metrics/0", "2", { fence: { key: "/none", token: 1 } }).catch(() => undefined);
   const leader = await metrics(await cluster.waitForLeader());
   const all = await Promise.all([0, 1, 2].map(metrics));
-  // The first puts may go by the node that the session began at, until it has moved to the leader.
+  // The first puts may go through the session's initial node, before it moves to the leader.
   const sum = (name: string) => all.reduce((total, each) => total + (each.get(name) ?? 0), 0);
   expect(leader.get("quorate_is_leader")).toBe(1);
   expect(leader.get("quorate_keys")).toBe(64);
@@ -51,7 +51,7 @@ it("tell how a cluster does, and what clients did", async () => {
   expect(all.map((each) => each.get("quorate_has_leader"))).toEqual([1, 1, 1]);
 });
 
-it("go by the names of etcd as well, whose rules and dashboards find what they look for", async () => {
+it("metrics are also exported under the names that etcd's alerts and dashboards use", async () => {
   await using quorate = await cluster.connect();
   for (let i = 0; i < 64; i += 1) await quorate.put("/etcd", String(i));
   await quorate.put("/etcd", "2", { fence: { key: "/none", token: 1 } }).catch(() => undefined);
@@ -70,7 +70,7 @@ it("go by the names of etcd as well, whose rules and dashboards find what they l
   expect(handled("FailedPrecondition")).toBeGreaterThanOrEqual(1);
 });
 
-it("are what Prometheus reads", async ({ skip }) => {
+it("Prometheus accepts the metrics format", async ({ skip }) => {
   const response = await fetch(`http://127.0.0.1:${cluster.node(0).httpPort}/metrics`);
   const checked = spawnSync("promtool", ["check", "metrics"], {
     input: await response.text(),

@@ -16,8 +16,8 @@ async function move(cluster: LocalCluster, quorate: Quorate, index: number): Pro
 }
 
 /**
- * Changes the peer address of a member, once that is accepted: a leader that was just elected, or a node that
- * just came up or came back, has not been heard of by everybody yet.
+ * Changes a member's peer address. Retries, because the change is rejected until a new leader or a restarted
+ * node is in contact with the others.
  */
 async function tell(quorate: Quorate, name: string, peerAddress: string): Promise<void> {
   await eventually(
@@ -33,7 +33,7 @@ async function tell(quorate: Quorate, name: string, peerAddress: string): Promis
   );
 }
 
-/** A node has applied what was applied anywhere when this was asked. */
+/** Waits until a node has applied everything that any node had applied at the time of the call. */
 async function caughtUp(cluster: LocalCluster, index: number): Promise<void> {
   const { appliedIndex = 0 } = (await cluster.status(await cluster.waitForLeader())) ?? {};
   await eventually(
@@ -42,7 +42,7 @@ async function caughtUp(cluster: LocalCluster, index: number): Promise<void> {
   );
 }
 
-it("moves a follower and the leader to other addresses under load, and forgets nothing that it acknowledged", async () => {
+it("moves a follower and the leader to new addresses under load, without losing an acknowledged write", async () => {
   await using cluster = await LocalCluster.start();
   await using quorate = await cluster.connect(OPTIONS);
   const clients = Array.from({ length: CLIENTS }, () => cluster.connect(OPTIONS));
@@ -52,7 +52,7 @@ it("moves a follower and the leader to other addresses under load, and forgets n
   const leader = await cluster.waitForLeader();
   const follower = (leader + 1) % cluster.size;
   const { name } = cluster.node(follower);
-  // A mistyped address costs nothing as long as the node is not restarted, and is put right like any other.
+  // A mistyped address is harmless until the node restarts, and another change corrects it.
   await tell(quorate, name, "127.0.0.1:1");
   const other = cluster.node(leader).name;
   const taken = quorate.updateMember(other, "127.0.0.1:1");
@@ -72,7 +72,7 @@ it("moves a follower and the leader to other addresses under load, and forgets n
 
   const members = (await quorate.members()).map((member) => [member.name, member.peerAddress]);
   expect(members).toEqual([0, 1, 2].map((i) => [cluster.node(i).name, cluster.peerAddress(i)]));
-  // Those that moved are all that is left of the cluster: each must find the other.
+  // Leave only the two moved nodes running, so that they must find each other.
   await cluster.kill(3 - leader - follower);
   await cluster.waitForLeader();
   await quorate.put("/after", "1");
@@ -80,7 +80,7 @@ it("moves a follower and the leader to other addresses under load, and forgets n
   await cluster.waitForAgreement();
 });
 
-it("brings a node back that knows none of the addresses of the others any more", async () => {
+it("a node rejoins after all its peers changed addresses while it was down", async () => {
   await using cluster = await LocalCluster.start();
   await using quorate = await cluster.connect(OPTIONS);
   const away = await cluster.newNode();
@@ -91,7 +91,7 @@ it("brings a node back that knows none of the addresses of the others any more",
   for (const index of [0, 1, 2]) await move(cluster, quorate, index);
   await quorate.put("/meanwhile", "1");
 
-  // They call it, and say where a change has put them.
+  // The peers contact the node and supply their new addresses.
   cluster.launch(away);
   await cluster.waitForAgreement();
   await using local = await cluster.connectTo(away, OPTIONS);

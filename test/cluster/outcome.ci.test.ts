@@ -5,7 +5,7 @@ import { LocalCluster } from "./local-cluster.js";
 
 const PUTS = 40;
 
-it("tells of every write that was given up in a failure whether it was applied, and keeps to that", async () => {
+it("reports a final, correct outcome for every write that timed out during a failure", async () => {
   await using cluster = await LocalCluster.start();
   await using quorate = await cluster.connect({ sessionTtlMs: 60_000 });
   const given: { readonly path: string; readonly mutation: MutationId }[] = [];
@@ -25,7 +25,7 @@ it("tells of every write that was given up in a failure whether it was applied, 
   const leader = await cluster.waitForLeader();
   const others = [0, 1, 2].filter((i) => i !== leader);
   for (let i = 0; i < PUTS; i++) {
-    // In the middle the leader loses its followers: it takes what it cannot commit.
+    // Halfway through, the leader loses its followers, and accepts writes that it cannot commit.
     if (i === PUTS / 2) await Promise.all(others.map((other) => cluster.kill(other)));
     writes.push(write(`/given-up/${i}`));
     await sleep(5);
@@ -36,7 +36,7 @@ it("tells of every write that was given up in a failure whether it was applied, 
 
   expect(given.length).toBeGreaterThan(0);
   const applied = new Map(certain);
-  // Another client may ask as well, of what the first one kept.
+  // Another client can query the outcomes with the saved mutation IDs.
   await using other = await cluster.connect();
   for (const [at, { path, mutation }] of given.entries()) {
     const asking = at % 2 === 0 ? quorate : other;
@@ -45,7 +45,7 @@ it("tells of every write that was given up in a failure whether it was applied, 
     expect(outcome.kind).not.toBe("forgotten");
     applied.set(path, outcome.kind === "applied");
   }
-  // What was said not to have been applied is not applied later either.
+  // A write reported as not applied must not be applied later.
   await sleep(2_000);
   for (const [path, isApplied] of applied) {
     expect((await quorate.get(path)) !== undefined, path).toBe(isApplied);

@@ -6,7 +6,7 @@ import { eventually } from "./eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 const secret = "correct horse battery";
-/** A login is work, and the machine of a test may have much to do. */
+/** Logins are CPU-intensive, and the test machine may be busy. */
 const patient = { requestTimeoutMs: 30_000, connectTimeoutMs: 30_000 } as const;
 const single = { ...patient, session: false, followLeader: false } as const;
 
@@ -25,7 +25,7 @@ function bytesIn(dir: string): Buffer[] {
     .map((entry) => readFileSync(join(entry.parentPath, entry.name)));
 }
 
-it("a password lets in at every node until it is changed, and is kept nowhere", async () => {
+it("a password works on every node until it is changed, and is never stored in plaintext", async () => {
   await using cluster = await LocalCluster.start({ flags: ["--audit-log", "-", "--log-level", "trace"] });
   await using root = await withAnna(cluster);
   let current = secret;
@@ -36,7 +36,7 @@ it("a password lets in at every node until it is changed, and is kept nowhere", 
   await using watch = anna.watch("/x", { fromRevision: revision });
   await watch.next();
 
-  // A token that one node gave is good at each.
+  // A token issued by one node is valid on all nodes.
   const { token, expiresAt } = await anna.auth.login("anna", secret, { ttlMs: 60_000 });
   expect(expiresAt?.getTime()).toBeGreaterThan(Date.now());
   for (const node of [0, 1, 2]) {
@@ -51,7 +51,7 @@ it("a password lets in at every node until it is changed, and is kept nowhere", 
   await expect(cluster.connect({ ...patient, user: "anna", password: secret })).rejects.toThrow(
     Unauthenticated,
   );
-  // Who has the new one goes on with session and watches.
+  // A client with the new password keeps its session and watches.
   await eventually(async () => {
     await anna.put("/x", "2").catch(() => undefined);
     return (await anna.get("/x").catch(() => undefined))?.text() === "2";
@@ -64,14 +64,14 @@ it("a password lets in at every node until it is changed, and is kept nowhere", 
   await cluster.waitForAgreement();
   for (const node of [0, 1, 2]) await cluster.shutDown(node);
   const files = bytesIn(cluster.dir);
-  // They can be read: what is kept of it is there.
+  // Confirm that the search works: the files do contain the password's hash record.
   expect(files.some((bytes) => bytes.includes('"parallelization":3'))).toBe(true);
   for (const bytes of files) {
     for (const never of [secret, current, token]) expect(bytes.includes(never)).toBe(false);
   }
 });
 
-it("guessing ends after ten tries, for names that nobody has as well", async () => {
+it("logins are throttled after ten failures, including for nonexistent users", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });
   await using root = await withAnna(cluster);
   for (const name of ["anna", "nobody"]) {
@@ -82,14 +82,14 @@ it("guessing ends after ten tries, for names that nobody has as well", async () 
       /too many wrong passwords: try again in \d+ s/,
     );
   }
-  // Others are not kept out by it.
+  // Other users are not locked out.
   await root.auth.setUser("bert", []);
   await root.auth.setPassword("bert", secret);
   await using bert = await cluster.connect({ ...patient, user: "bert", password: secret });
   expect(await bert.auth.whoAmI()).toMatchObject({ user: "bert" });
 });
 
-it("while authentication is off nobody needs the right password, and who has it is let in once it is on", async () => {
+it("any password connects while authentication is off, and the correct one keeps working once it is on", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });
   await using client = await cluster.connect({ ...patient, user: "anna", password: secret });
   await client.put("/x", "1");

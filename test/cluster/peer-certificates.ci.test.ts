@@ -12,7 +12,7 @@ let cluster: LocalCluster;
 
 beforeAll(async () => {
   certificates = await CertificateFolder.make(["n1", "n2", "n3", "n4"], ["ann"]);
-  // The authority of the nodes signs a certificate whose common name is n3, and that has no other.
+  // The peer CA signs a certificate with the common name n3 and no alternative names.
   const folder = certificates.file("careless");
   mkdirSync(folder);
   for (const ending of ["crt", "key"]) {
@@ -34,7 +34,7 @@ const isReady = async (index: number): Promise<boolean> => {
   return answer?.ok === true;
 };
 
-it("has a node join that nobody knew before", async () => {
+it("a previously unknown node can join with a peer certificate", async () => {
   await using quorate = await cluster.connect();
   const index = await cluster.newNode();
   await quorate.addMember("n4", cluster.peerAddress(index));
@@ -43,7 +43,7 @@ it("has a node join that nobody knew before", async () => {
   await quorate.promoteMember("n4");
 });
 
-it("lets nobody in by a certificate of the nodes' authority that is for no member, and says so at both ends", async () => {
+it("rejects a peer certificate that names no member, and logs the reason on both sides", async () => {
   await cluster.shutDown(2);
   const [cert, key] = ["crt", "key"].map((ending) => certificates.file(`careless/client-n3.${ending}`));
   cluster.launch(2, ["--peer-tls-cert", cert ?? "", "--peer-tls-key", key ?? ""]);

@@ -53,38 +53,38 @@ afterEach(async () => {
 });
 afterAll(() => cluster?.[Symbol.asyncDispose]());
 
-it("waits for a slow reader, and meanwhile serves writes but no second snapshot", async () => {
+it("a snapshot waits for a slow reader, while the node serves writes but rejects a second snapshot", async () => {
   const pieces = await begun();
   await client.put("/meanwhile", "x");
   await expect(client.saveSnapshot({ timeoutMs: 2_000 }).next()).rejects.toThrow("already sending");
   expect(await bytesOf(pieces)).toBeGreaterThan(MEGABYTES * 1_000_000);
 });
 
-it("ends when the reader leaves its loop", async () => {
+it("a snapshot is cancelled when the reader leaves its loop", async () => {
   await (await begun()).return?.();
 });
 
-it("ends when it is aborted", async () => {
+it("a snapshot is cancelled when its signal is aborted", async () => {
   const stop = new AbortController();
   const pieces = await begun({ signal: stop.signal });
   stop.abort();
   await expect(bytesOf(pieces)).rejects.toThrow(Cancelled);
 });
 
-it("ends when the client is closed", async () => {
+it("a snapshot is cancelled when the client is closed", async () => {
   const pieces = await begun();
   await client.close();
   await expect(bytesOf(pieces)).rejects.toThrow(Closed);
 });
 
-it("times out when the node freezes", async () => {
+it("a snapshot times out when the node freezes", async () => {
   const pieces = await begun({ timeoutMs: 3_000 });
   cluster.signal(0, "SIGSTOP");
   await expect(bytesOf(pieces).finally(() => cluster.signal(0, "SIGCONT"))).rejects.toThrow(DeadlineExceeded);
 });
 
 it.each(["kill", "shutDown"] as const)(
-  "fails when the node ends by %s, and leaves no copy after its restart",
+  "a snapshot fails when the node ends by %s, and leaves no copy after the restart",
   async (end) => {
     const pieces = await begun();
     await cluster[end](0);
@@ -94,7 +94,7 @@ it.each(["kill", "shutDown"] as const)(
   },
 );
 
-it("is only for administrators until deleted users have left the history", async () => {
+it("a snapshot requires an administrator until deleted users are compacted from the history", async () => {
   await using own = await LocalCluster.start({ nodes: 1 });
   await using anyone = await own.connect({ session: false });
   await anyone.auth.setUser("former", []);
@@ -114,7 +114,7 @@ it("is only for administrators until deleted users have left the history", async
   expect(Buffer.concat(pieces).includes("former")).toBe(false);
 });
 
-it("is rejected by a server that keeps its state in memory", async () => {
+it("an in-memory server rejects snapshot requests", async () => {
   await using inMemory = await startCluster();
   await using other = await connect(inMemory.endpoints, { session: false });
   await expect(other.saveSnapshot().next()).rejects.toMatchObject({
@@ -123,7 +123,7 @@ it("is rejected by a server that keeps its state in memory", async () => {
   });
 });
 
-it("is rejected if the copy would leave too little disk space", async () => {
+it("a snapshot is rejected if the copy would leave too little disk space", async () => {
   await cluster.shutDown(0);
   cluster.launch(0, ["--disk-space-min-bytes", String(2 ** 50)]);
   await cluster.waitForLeader();

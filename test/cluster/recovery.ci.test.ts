@@ -6,7 +6,7 @@ import { cli } from "../cli/cli-run.js";
 import { eventually } from "./eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
-/** What of `quorate inspect` is looked at. */
+/** The fields of `quorate inspect` that the test uses. */
 interface Inspected {
   readonly last: { readonly term: number; readonly index: number };
   readonly state: { readonly history: string };
@@ -34,7 +34,7 @@ async function write(client: Quorate, prefix: string): Promise<Map<string, numbe
   }
 }
 
-/** Watches until that ends, however long no node serves it, and resolves with the reason. */
+/** Watches through any outage until the watch fails, and resolves with the error. */
 async function endOfWatch(client: Quorate): Promise<unknown> {
   const options = { recursive: true, unservedTimeoutMs: Number.POSITIVE_INFINITY } as const;
   try {
@@ -66,14 +66,14 @@ function contentOf(directory: string): Map<string, string> {
   );
 }
 
-it("a survivor's data become a new cluster: nothing acknowledged is lost, old clients are told, old members stay out", async () => {
+it("recovery from one survivor keeps acknowledged writes, notifies old clients, and excludes old members", async () => {
   await using cluster = await LocalCluster.start();
   await using session = await cluster.connect({ requestTimeoutMs: 12_000, sessionTtlMs: 15_000 });
   await session.put("/services/a", "here", { lease: "session" });
-  // A client of one node hears at once that its history is gone there: others look for theirs elsewhere, for
-  // half a minute.
+  // A single-endpoint client gets HistoryChanged immediately. Others would try their remaining endpoints for
+  // 30 seconds.
   const watchers = await Promise.all([0, 1, 2].map((index) => cluster.connectTo(index, { session: false })));
-  // By its first answer each knows which history it goes on in.
+  // Each client learns the history ID from its first response.
   await Promise.all(watchers.map((client) => client.get("/services/a", { timeoutMs: 20_000 })));
   const watched = watchers.map((client) => endOfWatch(client));
   const clients = await Promise.all([0, 1, 2, 3].map(() => cluster.connect({ session: false })));
@@ -111,7 +111,7 @@ it("a survivor's data become a new cluster: nothing acknowledged is lost, old cl
   expect(client.historyId).not.toBe(history);
   const refused = session.put("/late", "x").catch((error: unknown) => error);
 
-  // As any nodes that are added.
+  // Grow the cluster in the usual way.
   for (const added of [await cluster.newNode(), await cluster.newNode()]) {
     const { name: newName } = cluster.node(added);
     await client.addMember(newName, cluster.peerAddress(added));
@@ -127,12 +127,13 @@ it("a survivor's data become a new cluster: nothing acknowledged is lost, old cl
   }
   await client.put("/after", "1");
 
-  // Old clients may take as long as they bear an outage, and would wait for an old member that runs.
+  // Old clients may fail only after their outage timeout, and would keep waiting if an old member were
+  // running.
   expect(await refused).toBeInstanceOf(HistoryChanged);
   expect(await watched[survivor]).toBeInstanceOf(HistoryChanged);
   await Promise.all(watchers.map((client) => client.close()));
 
-  // The old member finds nobody of its cluster, and the new one does not hear it.
+  // The old member finds no peer of its own cluster, and the new cluster rejects it.
   cluster.launch(lost, ["--data-dir", returning]);
   await eventually(
     () => /rejected a call on the peer port/.test(cluster.log(survivor)),

@@ -4,11 +4,11 @@ import { LocalCluster } from "./local-cluster.js";
 
 const KEPT_REVISIONS = 100;
 const KEPT_LOG_ENTRIES = 100;
-/** Puts that wait for each other, so that each is an entry of its own: two rounds of them exceed the log. */
+/** Number of sequential batches, each a separate log entry. Two rounds exceed the retained log. */
 const BATCHES = 75;
 const BATCH_PUTS = 4;
 
-it("a watch that was away for longer than history goes back ends up with the state, and its user with no relist", async () => {
+it("a watch that missed compacted history converges on the current state without a relist by the application", async () => {
   await using cluster = await LocalCluster.start({
     flags: ["--history-revisions-kept", `${KEPT_REVISIONS}`, "--log-entries-kept", `${KEPT_LOG_ENTRIES}`],
   });
@@ -54,9 +54,8 @@ it("a watch that was away for longer than history goes back ends up with the sta
   await many((i) => `/w/${10 + (i % 5)}`);
   const { revision: missed } = await quorate.put("/w/end", "1");
   await many(() => "/elsewhere");
-  // Nodes forget in their own time: a watch that comes before would be served, and wait for events. And a
-  // node that got the entries rather than a snapshot could deliver every event as it applies them, with
-  // nothing to relist.
+  // Wait for every node to compact, or the watch would be served from history. Also, a node that caught up
+  // from entries rather than a snapshot could deliver every event as it applies them, with nothing to relist.
   await eventually(async () => {
     const others = [...cluster.endpoints.keys()].filter((index) => index !== away);
     const statuses = await Promise.all(others.map((index) => cluster.status(index)));

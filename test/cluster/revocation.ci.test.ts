@@ -6,7 +6,7 @@ import { CertificateFolder } from "./certificate-folder.js";
 import { eventually } from "./eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
-/** Milliseconds within which a connection ends whose certificate was revoked. */
+/** Milliseconds within which a connection is closed after its certificate is revoked. */
 const ENDED_WITHIN_MS = 1_000;
 
 let certificates: CertificateFolder;
@@ -22,7 +22,7 @@ afterAll(async () => {
   certificates?.[Symbol.dispose]();
 });
 
-/** Waits until something is refused again and again: once may be a slow answer. */
+/** Waits until a request fails repeatedly, since a single failure may be just a slow response. */
 async function stopsFor(isServed: () => Promise<boolean>, what: string): Promise<void> {
   let refused = 0;
   await eventually(async () => {
@@ -31,14 +31,14 @@ async function stopsFor(isServed: () => Promise<boolean>, what: string): Promise
   }, what);
 }
 
-/** Puts until it is told to end. Returns how many failed. */
+/** Puts until stopped. Returns the number of failures. */
 async function busy(quorate: Quorate, goesOn: () => boolean): Promise<number> {
   let failures = 0;
   while (goesOn()) await quorate.put("/busy", "1").catch(() => (failures += 1));
   return failures;
 }
 
-it("ends the connections of a client whose certificate is revoked, lets it in no more, and leaves others alone", async () => {
+it("disconnects and rejects a client whose certificate is revoked, without affecting other clients", async () => {
   await using bob = await cluster.connect();
   const ann = await connect([...cluster.endpoints], { tls: certificates.clientTls("ann") });
   await ann.put("/ann", "1");
@@ -63,11 +63,11 @@ it("ends the connections of a client whose certificate is revoked, lets it in no
   await ann.close();
 });
 
-it("cuts off a node whose certificate is revoked, and has it back with another one", async () => {
+it("disconnects a node whose certificate is revoked, and readmits it with a new one", async () => {
   await using bob = await cluster.connect();
   const ready = async (): Promise<boolean> =>
     (await fetch(`http://127.0.0.1:${cluster.node(2).httpPort}/readyz`)).ok;
-  // Not at every moment: an answer of its leader may be late.
+  // Poll, because a late response from the leader makes the node briefly unready.
   await eventually(ready, "n3 to be ready");
   await certificates.run("revoke", certificates.file("n3-peer.crt"));
   await stopsFor(ready, "n3 to be cut off");
@@ -78,7 +78,7 @@ it("cuts off a node whose certificate is revoked, and has it back with another o
     const { code, stdout } = await cli(["doctor", ...flags], { endpoints: cluster.endpoints });
     return code === 1 && /^error {4}n3: it is running, but receives nothing from the leader/m.test(stdout);
   }, "the doctor to name n3");
-  // Nor does the leader go on by a connection that it made before.
+  // The leader must not keep using a connection from before the revocation either.
   const n3 = { tls: certificates.clientTls("bob"), session: false, followLeader: false } as const;
   await using left = await connect(cluster.endpoints[2] ?? "", n3);
   await new Promise((resolve) => setTimeout(resolve, ENDED_WITHIN_MS));
@@ -89,7 +89,7 @@ it("cuts off a node whose certificate is revoked, and has it back with another o
   await eventually(ready, "n3 to be back");
 });
 
-it("has the doctor tell of a revocation list of another CA, and of a damaged one, until that is set right", async () => {
+it("doctor reports a revocation list that is corrupt or from another CA, until it is fixed", async () => {
   const tls = { ca: "ca.crt", cert: "client-bob.crt", key: "client-bob.key" };
   const flags = Object.entries(tls).flatMap(([flag, file]) => [`--tls-${flag}`, certificates.file(file)]);
   const isTold = async (words: string): Promise<boolean> =>

@@ -37,8 +37,8 @@ class SteadyPuts {
 }
 
 /**
- * Takes a node back to an older version: on its directory or, if that version cannot read it, as a new
- * member. Returns its index.
+ * Downgrades a node: in place or, if the older version cannot read its directory, as a new member. Returns
+ * its index.
  */
 async function goBack(cluster: LocalCluster, index: number, older: string): Promise<number> {
   expect(await cluster.shutDown(index)).toBe(0);

@@ -15,20 +15,20 @@ const FOLLOW_PARENT = new URL(
 
 /** How to start a server. */
 export interface ServerRunOptions {
-  /** Default: the one that is shipped. */
+  /** The server program. Default: the shipped bundle. */
   readonly program?: string;
-  /** All of its environment. Default: that of this process. */
+  /** The server's complete environment. Default: that of this process. */
   readonly env?: NodeJS.ProcessEnv;
-  /** What the process may have no more of, as a shell's `ulimit` takes it. */
+  /** A resource limit, as arguments for the shell's `ulimit`. */
   readonly limit?: string | undefined;
-  /** Gets what it writes to stderr, which is then not kept. */
+  /** Receives the server's stderr, which is then not buffered. */
   readonly onStderr?: (text: string) => void;
 }
 
 /** How a server process ended. */
 export interface ServerEnd {
   readonly code: number | null;
-  /** What it said beside its log. */
+  /** The output on stderr that is not part of the log. */
   readonly stderr: string;
   /** Lines of JSON. */
   readonly log: string;
@@ -74,12 +74,12 @@ export class ServerRun implements AsyncDisposable {
     this.#child.kill(signal);
   }
 
-  /** Waits until its log says something. */
+  /** Waits until the server's log matches. */
   async says(pattern: RegExp): Promise<void> {
     await eventually(() => pattern.test(this.#stderr), `the server to say ${pattern}`);
   }
 
-  /** Waits until it has ended: by a signal if one is given, else by itself. */
+  /** Sends the signal, if any, and waits until the server exits. */
   async end(signal?: NodeJS.Signals): Promise<ServerEnd> {
     if (signal !== undefined) this.signal(signal);
     const { code } = await this.ended;
@@ -94,7 +94,7 @@ export class ServerRun implements AsyncDisposable {
   }
 }
 
-/** Runs a server that is expected to end by itself, and tells how it did. */
+/** Runs a server that is expected to exit on its own, and returns its exit code and output. */
 export async function runServer(
   flags: readonly string[],
   env: NodeJS.ProcessEnv = {},

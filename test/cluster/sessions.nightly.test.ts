@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { LocalCluster } from "./local-cluster.js";
 
 const TTL_MS = 5_000;
-/** Longer than anything lives that is not kept alive. */
+/** Long enough for an unrenewed session to expire. */
 const LONGER_MS = 2 * TTL_MS;
 
 it("a session and its lock outlive bursts of their client's own writes that take longer than its TTL to carry out", async () => {

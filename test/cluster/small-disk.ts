@@ -40,13 +40,13 @@ export class SmallDisk implements Disposable {
     }
   }
 
-  /** Fills the disk with the same file, except for so many bytes. */
+  /** Fills the disk, leaving `bytes` free. */
   fillBut(bytes: number): void {
     const { bavail, bsize } = statfsSync(this.path);
     writeFileSync(this.#filler, Buffer.alloc(Math.max(0, bavail * bsize - bytes), 1));
   }
 
-  /** Deletes that file. */
+  /** Deletes the filler file. */
   makeRoom(): void {
     rmSync(this.#filler, { force: true });
   }

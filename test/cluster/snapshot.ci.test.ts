@@ -4,12 +4,12 @@ import { LocalCluster } from "./local-cluster.js";
 
 const LOG_ENTRIES_KEPT = 100;
 const VALUE_BYTES = 128 * 1_024;
-/** More than four pieces of a snapshot. */
+/** Enough values for more than four snapshot chunks. */
 const LARGE_VALUES = 40;
-/** Each an entry of its own, since each waits for the one before. */
+/** The writes are sequential, so each is a separate log entry. */
 const SMALL_WRITES = 500;
 
-it("a node that was away while the log was cut gets a snapshot and agrees, with all of history, also after restarts", async () => {
+it("a node that missed truncated log entries catches up by snapshot, with full history, and stays consistent after restarts", async () => {
   await using cluster = await LocalCluster.start({ flags: ["--log-entries-kept", String(LOG_ENTRIES_KEPT)] });
   await using quorate = await cluster.connect({ requestTimeoutMs: 15_000, sessionTtlMs: 60_000 });
   const lease = await quorate.lease(60_000);
@@ -39,7 +39,7 @@ it("a node that was away while the log was cut gets a snapshot and agrees, with 
 
   cluster.launch(absent);
   await cluster.waitForAgreement();
-  // What it logs reaches the file a moment later than what it answers.
+  // The log line may reach the file shortly after the node responds.
   await eventually(() => cluster.log(absent).includes("installed a snapshot"), "a snapshot to be installed");
   const restored = await cluster.answer(absent);
   expect(restored.logFirstIndex).toBeGreaterThan(lastIndex + 1);

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { eventually } from "./eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
-it("a quota holds on every node and across a restart of all of them, and gives way to deletes", async () => {
+it("a quota is enforced on every node and after a full restart, and deletes free it up", async () => {
   await using cluster = await LocalCluster.start();
   await using client = await cluster.connect({ requestTimeoutMs: 15_000 });
   await client.quota.set("/tenant", { keysMax: 3, bytesMax: 1_000 });
@@ -60,7 +60,7 @@ it("a queue that has used up its quota can be emptied, by several receivers and 
   expect(await client.stat("/jobs")).toMatchObject({ keys: 0 });
 });
 
-it("a full store refuses puts on all nodes alike, and takes them again once enough was deleted", async () => {
+it("a full store rejects puts on every node, and accepts them again after enough deletes", async () => {
   await using cluster = await LocalCluster.start({ flags: ["--space-bytes-max", "1048576"] });
   await using client = await cluster.connect({ requestTimeoutMs: 15_000 });
   await eventually(
@@ -93,7 +93,7 @@ it("a full store refuses puts on all nodes alike, and takes them again once enou
   await cluster.waitForAgreement();
 });
 
-it("one key overwritten for ever does not fill the store: its history gives way", async () => {
+it("overwriting one key repeatedly compacts its history instead of filling the store", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1, flags: ["--space-bytes-max", "1048576"] });
   await using client = await cluster.connect({ requestTimeoutMs: 15_000 });
   await eventually(
@@ -114,7 +114,7 @@ it("one key overwritten for ever does not fill the store: its history gives way"
   expect([keys, spaceBytes <= 1_048_576]).toEqual([1, true]);
 });
 
-it("the history of a key is told by any node, page by page", async () => {
+it("any node returns a key's history, page by page", async () => {
   await using cluster = await LocalCluster.start();
   await using client = await cluster.connect({ requestTimeoutMs: 15_000 });
   const { revision } = await client.put("/key", "0");

@@ -1,15 +1,15 @@
 import type { NodeStatus, Quorate } from "@quorate/sdk";
 
-/** How long a connection is kept after an answer, in milliseconds: longer than between two polls. */
+/** Milliseconds for which an idle connection is kept: longer than the polling interval. */
 const KEPT_MS = 300;
 
 /**
- * Asks nodes for their status. Questions that follow each other closely share a connection, since a new one
- * costs both sides several times as much as the answer.
+ * Queries node status. Consecutive queries share a connection, since a new one costs several times as much as
+ * a query.
  */
 export class Statuses implements AsyncDisposable {
   readonly #connect: (index: number) => Promise<Quorate>;
-  /** Clients that nobody uses, by node and process. */
+  /** Idle clients, by node and process. */
   readonly #kept = new Map<string, { readonly client: Quorate; readonly timer: NodeJS.Timeout }>();
 
   constructor(connect: (index: number) => Promise<Quorate>) {

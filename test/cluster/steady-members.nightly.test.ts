@@ -3,12 +3,12 @@ import { cli } from "../cli/cli-run.js";
 import { eventually } from "./eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
-// What a leader does by itself it does once members were steady for ten seconds. So these tests mostly wait,
-// and run at the same time.
+// A leader makes automatic changes only after the members have been stable for ten seconds. These tests
+// mostly wait, so they run concurrently.
 
 const flags = ["--promotion", "automatic", "--remove-dead-after-ms", "10000"];
 
-it.concurrent("puts a node that is added in the place of one that is gone, and asks nobody", async () => {
+it.concurrent("a newly added node automatically replaces a dead member", async () => {
   await using cluster = await LocalCluster.start({ flags });
   await using client = await cluster.connect({ requestTimeoutMs: 20_000 });
   const lost = ((await cluster.waitForLeader()) + 1) % 3;
@@ -38,7 +38,7 @@ it.concurrent("puts a node that is added in the place of one that is gone, and a
   );
 });
 
-it.concurrent("adds a member that gets its vote by itself", async () => {
+it.concurrent("an added member is promoted to voter automatically", async () => {
   await using growing = await LocalCluster.start({ nodes: 1 });
   const index = await growing.newNode();
   const { name } = growing.node(index);
@@ -56,12 +56,12 @@ const placements: Readonly<Record<string, readonly string[]>> = {
   n3: ["--zone", "west", "--leader-priority", "100"],
 };
 
-it.concurrent("has the node lead that is to, and tells which zone must not be lost", async () => {
+it.concurrent("the preferred node becomes leader, and a zone whose loss would break the quorum is reported", async () => {
   await using cluster = await LocalCluster.start({ flags: (name) => placements[name] ?? [] });
   await eventually(async () => (await cluster.leader()) === 2, "n3 to lead", 60_000);
 
   const told = () => cli(["member", "list"], { endpoints: cluster.endpoints });
-  // It may lead from the beginning, before every node has told what it is.
+  // The node may be leader from the start, before every node has announced its zone and priority.
   await eventually(
     async () => /east.*east.*west/s.test((await told()).stdout),
     "every node to tell its zone",

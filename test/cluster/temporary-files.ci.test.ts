@@ -9,13 +9,13 @@ import { eventually } from "./eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 /**
- * SQLite's longest path is 512 bytes: in a folder whose own path almost has that, it can make no temporary
- * file, whoever asks.
+ * SQLite limits paths to 512 bytes, so it cannot create temporary files in a folder with a path this long,
+ * even as root.
  */
 const FOLDER_PATH_BYTES = 505;
 const FOLDER_NAME_BYTES_MAX = 200;
 
-/** Keys whose deletions alone are more than SQLite's cache of 16 MB holds, each with the longest path. */
+/** Enough maximum-length keys that deleting them overflows SQLite's 16 MB cache. */
 const KEYS = 18_432;
 const KEYS_AT_ONCE = 128;
 
@@ -72,7 +72,7 @@ it("a node needs no temporary files: for large deletes, compactions, snapshots, 
   await fill();
   expect((await client.delete("/large", { recursive: true })).deleted).toBe(KEYS);
   const { revision } = await client.put("/small", "after it");
-  // The log is cut only behind what is on disk, and the history is compacted by then.
+  // The log is truncated only up to the persisted state, so the history has been compacted by then.
   await eventually(async () => {
     await client.put("/small", "again");
     const status = await cluster.answer(0);

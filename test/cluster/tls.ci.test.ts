@@ -38,7 +38,7 @@ function ann(): Required<Pick<TlsOptions, "ca" | "cert" | "key">> {
   return { ca: pem("ca.crt"), cert: pem("client-ann.crt"), key: pem("client-ann.key") };
 }
 
-it("serves who shows a certificate, by TLS, with everything that a client does", async () => {
+it("serves all client features over TLS to a client with a valid certificate", async () => {
   await using quorate = await cluster.connect();
   await using lock = await quorate.lock("/lock");
   const changes = quorate.watch("/a", { initial: true });
@@ -49,7 +49,7 @@ it("serves who shows a certificate, by TLS, with everything that a client does",
   expect(await quorate.leaseStatus(lease.id)).toBeDefined();
 });
 
-it("refuses who shows none, or one that a stranger signed, or speaks without TLS", async () => {
+it("rejects a client with no certificate, an untrusted certificate, or no TLS", async () => {
   const { ca } = ann();
   const other = mkdtempSync(join(dir, "other-"));
   await cli(["cert", "init", "--dir", other]);
@@ -63,19 +63,19 @@ it("refuses who shows none, or one that a stranger signed, or speaks without TLS
     const refused = connect([...cluster.endpoints], { tls, connectTimeoutMs: 1_000 });
     await expect(refused).rejects.toMatchObject({ code: "UNAVAILABLE" });
   }
-  // Nor does a client believe a server that its own authorities did not sign for.
+  // A client also rejects a server whose certificate its CAs did not sign.
   const trusting = { ...ann(), ca: readFileSync(join(other, "ca.crt")) };
   const wrong = connect([...cluster.endpoints], { tls: trusting, connectTimeoutMs: 1_000 });
   await expect(wrong).rejects.toMatchObject({ code: "UNAVAILABLE" });
 });
 
-it("lets no client's certificate pass for a node's", async () => {
+it("a client certificate is not accepted as a peer certificate", async () => {
   const port = `127.0.0.1:${cluster.node(0).peerPort}`;
   const refused = connect(port, { tls: ann(), connectTimeoutMs: 1_000 });
   await expect(refused).rejects.toMatchObject({ code: "UNAVAILABLE" });
 });
 
-it("hangs up on those who say nothing, or anything but TLS, and serves others meanwhile", async () => {
+it("closes silent and non-TLS connections, while still serving other clients", async () => {
   const { clientPort, peerPort } = cluster.node(0);
   const said = ["", "\x16\x03\x01\x02", "GET / HTTP/1.1\r\n\r\n", "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"];
   const closed = [clientPort, peerPort].flatMap((port) =>
@@ -92,7 +92,7 @@ it("hangs up on those who say nothing, or anything but TLS, and serves others me
   await quorate.put("/meanwhile", "2");
 });
 
-it("has the command line connect by its options, and by a context", async () => {
+it("the command line connects over TLS with options or a context", async () => {
   const { endpoints } = cluster;
   const tls = ["--tls-ca", join(dir, "ca.crt"), "--tls-cert", join(dir, "client-ann.crt")];
   const all = [...tls, "--tls-key", join(dir, "client-ann.key")];
@@ -105,7 +105,7 @@ it("has the command line connect by its options, and by a context", async () => 
   expect((await cli(["get", "/cli", "--timeout", "1s"], { endpoints })).code).toBe(3);
 });
 
-it("goes on with new certificates that take the place of the old ones, on the connections that it has", async () => {
+it("reloads replaced certificates without dropping existing connections", async () => {
   await using quorate = await cluster.connect();
   const before = pem("n1.crt");
   await certificate("node", "n1", "--force");
@@ -123,7 +123,7 @@ it("goes on with new certificates that take the place of the old ones, on the co
   await quorate.put("/a", "3");
 });
 
-/** Of the certificate that the first node shows to clients. */
+/** The fingerprint of the certificate that the first node presents to clients. */
 async function fingerprint(): Promise<string> {
   const [host = "", port] = cluster.endpoints[0]?.split(":") ?? [];
   const socket = openTls({

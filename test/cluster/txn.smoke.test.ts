@@ -7,7 +7,7 @@ async function holds(client: Quorate, path: string): Promise<boolean> {
   return (await client.txn({ compares: [nothing], then: [op.put("/outcome", "none")] })).succeeded;
 }
 
-it("a compare of a subtree is about a key and what is below it, not about siblings with its name in front", async () => {
+it("a subtree compare covers a key and its descendants, but not siblings that share its prefix", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });
   await using client = await cluster.connect();
   for (const sibling of ["/a-b", "/a.b", "/a b/c", "/a!", "/ab"]) await client.put(sibling, "sibling");

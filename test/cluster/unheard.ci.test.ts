@@ -25,7 +25,7 @@ async function observerAt(cluster: LocalCluster, index: number, path: string): P
 }
 
 it.each(["cut", "freeze"] as const)(
-  "a follower whose own connection to the leader is gone (%s) knows that it is not heard: no watch or waiter is left behind",
+  "a follower detects that its outgoing connection to the leader failed (%s), and strands no watch or waiter",
   async (how) => {
     await using cluster = await LocalCluster.start({ proxied: true });
     const leader = await cluster.waitForLeader();
@@ -59,7 +59,7 @@ it.each(["cut", "freeze"] as const)(
     await held.release();
     const lock = await waiting;
     await lock.release();
-    // Nobody was disturbed by elections.
+    // No election took place.
     expect((await cluster.answer(leader)).term).toBe(term);
 
     cluster.proxy(follower, leader).open();
@@ -73,7 +73,7 @@ it.each(["cut", "freeze"] as const)(
   },
 );
 
-it("a leader that nobody hears steps down, and another one leads", async () => {
+it("a leader whose messages reach no follower steps down and is replaced", async () => {
   await using cluster = await LocalCluster.start({ proxied: true });
   const leader = await cluster.waitForLeader();
   const others = [0, 1, 2].filter((i) => i !== leader);

@@ -6,7 +6,7 @@ import { eventually } from "./eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 import { Observer } from "./observer.js";
 
-it("a watch at a node without a quorum is told so, and one that waits goes on without a gap once there is one", async () => {
+it("a watch on a node without a quorum gets an error, and a retrying watch resumes without a gap", async () => {
   await using cluster = await LocalCluster.start();
   await using quorate = await cluster.connect({ requestTimeoutMs: 20_000, sessionTtlMs: 60_000 });
   const survivor = ((await cluster.waitForLeader()) + 1) % cluster.size;

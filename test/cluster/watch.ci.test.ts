@@ -2,7 +2,7 @@ import type { WatchEvent } from "@quorate/sdk";
 import { expect, it } from "vitest";
 import { LocalCluster } from "./local-cluster.js";
 
-it("watches that see the same event have a value each to write into", async () => {
+it("watches that receive the same event get separate copies of the value", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });
   await using quorate = await cluster.connect();
   const { revision } = await quorate.put("/shared", "before");

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { openConsole, program } from "./open-console.js";
 
-describe.runIf(program !== undefined)("the page of security, beside another administrator", () => {
+describe.runIf(program !== undefined)("the security page with a concurrent administrator", () => {
   const site = openConsole(1);
 
-  it("gives back no right that the other has taken from a role, unless it is told twice", async () => {
+  it("saving a role does not restore a concurrently revoked permission without confirmation", async () => {
     const { auth } = site.quorate;
     await auth.setRole("shop", { rules: [{ rights: ["read", "write"], path: "/shop", recursive: true }] });
     const page = await site.browser.open(`${site.address()}#/security/roles`);
@@ -19,7 +19,7 @@ describe.runIf(program !== undefined)("the page of security, beside another admi
     expect(await auth.listRoles()).toMatchObject([{ rules: [{ path: "/store", recursive: true }] }]);
   });
 
-  it("brings back no user whom the other has deleted, and shows those that the other makes", async () => {
+  it("the security page does not recreate a concurrently deleted user, and shows concurrently created ones", async () => {
     const { auth } = site.quorate;
     await auth.setUser("gone", []);
     const page = await site.browser.open(`${site.address()}#/security/users`);

@@ -18,7 +18,7 @@ function isProgram(path: string): boolean {
   }
 }
 
-/** One browser, with a window for each who looks. Whatever a page complains about is kept in `complaints`. */
+/** One browser, with an isolated page per user. Page errors are collected in `complaints`. */
 export class Browser implements AsyncDisposable {
   readonly complaints: string[] = [];
   readonly #chromium: Chromium;
@@ -28,7 +28,7 @@ export class Browser implements AsyncDisposable {
   }
 
   static async start(program: string): Promise<Browser> {
-    // It looks for its maker's hosts otherwise.
+    // These flags keep the browser from contacting its vendor's servers.
     const args = [
       "--disable-background-networking",
       "--disable-component-update",
@@ -43,7 +43,7 @@ export class Browser implements AsyncDisposable {
     const page = await this.#chromium.newPage({ viewport: { width: 1280, height: 800 }, ...options });
     page.on("pageerror", (error) => this.complaints.push(String(error)));
     page.on("console", (message) => {
-      // A refusal that the page shows to its user is also told here.
+      // The browser also logs HTTP errors that the page handles and displays.
       const isAnswer = /the server responded with a status|net::ERR_/.test(message.text());
       if (message.type() === "error" && !isAnswer) this.complaints.push(message.text());
     });
@@ -51,7 +51,7 @@ export class Browser implements AsyncDisposable {
     return page;
   }
 
-  /** Closes all pages: an open one goes on asking its node what has changed. */
+  /** Closes all pages, since an open page keeps polling its node. */
   async closePages(): Promise<void> {
     await Promise.all(this.#chromium.contexts().map((context) => context.close()));
   }

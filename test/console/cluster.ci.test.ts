@@ -3,10 +3,10 @@ import { eventually } from "../cluster/eventually.js";
 import { openConsole, program } from "./open-console.js";
 import { violations } from "./violations.js";
 
-describe.runIf(program !== undefined)("the page of the cluster", () => {
+describe.runIf(program !== undefined)("the cluster page", () => {
   const site = openConsole(3);
 
-  it("goes on without a reload when the leader is killed", async () => {
+  it("the cluster page keeps updating without a reload when the leader is killed", async () => {
     const leader = await site.cluster.waitForLeader();
     const node = (leader + 1) % 3;
     const page = await site.browser.open(`${site.address(node)}#/cluster`);
@@ -26,7 +26,7 @@ describe.runIf(program !== undefined)("the page of the cluster", () => {
     await page.locator(".member.unreachable").waitFor({ state: "detached" });
   });
 
-  it("leads to the other nodes, and says once that its own does not answer", async () => {
+  it("the cluster page links to the other nodes, and shows one error when its own node is down", async () => {
     const page = await site.browser.open(`${site.address()}#/cluster`);
     await page.getByText("n3").first().waitFor();
     await site.cluster.kill(0);

@@ -5,10 +5,10 @@ import { eventually } from "../cluster/eventually.js";
 import { openConsole, program } from "./open-console.js";
 import { violations } from "./violations.js";
 
-describe.runIf(program !== undefined)("the page of coordination", () => {
+describe.runIf(program !== undefined)("the coordination page", () => {
   const site = openConsole(1);
 
-  it("asks for a lock, whose holder then gives it to who waits", async () => {
+  it("a release request from the console makes the holder pass the lock to a waiter", async () => {
     const holder = await site.quorate.lock("/locks/handover", { value: "nightly report" });
     await using other = await site.cluster.connect();
     const next = other.lock("/locks/handover", { value: "backup" });
@@ -32,7 +32,7 @@ describe.runIf(program !== undefined)("the page of coordination", () => {
     await (await next).release();
   });
 
-  it("shows fifty who wait for a lock, in their order, on any screen", async () => {
+  it("shows fifty lock waiters in order, at any screen size", async () => {
     await using other = await site.cluster.connect();
     await using _first = await other.lock("/locks/crowded", { value: "first" });
     const end = new AbortController();
@@ -75,7 +75,7 @@ describe.runIf(program !== undefined)("the page of coordination", () => {
     await waiting;
   });
 
-  it("finds a lock among many, by its name, its place and its holder", async () => {
+  it("filters locks by name, path and holder", async () => {
     const locks = await Promise.all(
       Array.from({ length: 9 }, (_, number) =>
         site.quorate.lock(`/found/${number}/lock`, { value: `holder ${number}` }),
@@ -138,7 +138,7 @@ describe.runIf(program !== undefined)("the page of coordination", () => {
     expect(await page.getByText("python:80").count()).toBe(0);
   });
 
-  it("takes a lock from nobody but whom it named", async () => {
+  it("force-releases a lock only from the holder that the dialog named", async () => {
     const holder = await site.quorate.lock("/locks/changing", { value: "first" });
     await using other = await site.cluster.connect();
     const next = other.lock("/locks/changing", { value: "second" });
@@ -154,7 +154,7 @@ describe.runIf(program !== undefined)("the page of coordination", () => {
     await lock.release();
   });
 
-  it("ends a session, whose program is told", async () => {
+  it("ending a session in the console notifies its client", async () => {
     const other = await site.cluster.connect({ reopenSession: false });
     await using lock = await other.lock("/locks/ended", { value: "x" });
     const page = await site.browser.open(`${site.address()}#/coordination/sessions`);

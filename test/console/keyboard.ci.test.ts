@@ -15,7 +15,7 @@ async function saveByKeyboard(page: Page): Promise<void> {
 describe.runIf(program !== undefined)("the page, by keyboard alone", () => {
   const site = openConsole(1);
 
-  it("types into a dialog as soon as it is open, and goes on where that was opened", async () => {
+  it("a dialog takes keyboard focus when it opens, and returns it when it closes", async () => {
     const page = await site.browser.open(`${site.address()}#/keys`);
     await page.getByRole("button", { name: "New key" }).press("Enter");
     await page.locator("dialog input:focus").waitFor();
@@ -30,7 +30,7 @@ describe.runIf(program !== undefined)("the page, by keyboard alone", () => {
     expect((await site.quorate.get("/two words"))?.text()).toBe("a long value");
   });
 
-  it("types into the editor as soon as it is open, through a conflict and back", async () => {
+  it("the editor takes keyboard focus when it opens, and regains it after a conflict", async () => {
     await site.quorate.put("/typed", "a\nb\nc\nd\n");
     const page = await site.browser.open(`${site.address()}#/keys/typed`);
     await page.getByRole("button", { name: "Edit" }).press("Enter");

@@ -5,10 +5,10 @@ import { saveEdit } from "./editing.js";
 import { openConsole, program } from "./open-console.js";
 import { violations } from "./violations.js";
 
-describe.runIf(program !== undefined)("the page of keys", () => {
+describe.runIf(program !== undefined)("the keys page", () => {
   const site = openConsole(1);
 
-  it("shows the first keys of a new store as they come", async () => {
+  it("shows the first keys of an empty store as they are written", async () => {
     expect((await site.quorate.list("/")).nodes).toEqual([]);
     const page = await site.browser.open(`${site.address()}#/keys`);
     await page.getByPlaceholder("now, 0").waitFor();
@@ -39,7 +39,7 @@ describe.runIf(program !== undefined)("the page of keys", () => {
     await eventually(async () => (await site.quorate.get(path))?.text() === "first", "the restored value");
   });
 
-  it("goes through a large directory by the arrow keys, further than the page has read", async () => {
+  it("arrow keys navigate a large directory beyond the entries loaded so far", async () => {
     const names = Array.from({ length: 210 }, (_, at) => String(at).padStart(3, "0"));
     await Promise.all(names.map((name) => site.quorate.put(`/large/${name}`, "x")));
     const page = await site.browser.open(`${site.address()}#/keys/large/196`);
@@ -56,7 +56,7 @@ describe.runIf(program !== undefined)("the page of keys", () => {
     expect(place?.y).toBeLessThan(800);
   });
 
-  it("goes back in time, and follows changes only when it is to", async () => {
+  it("shows past revisions, and follows changes only when live updates are on", async () => {
     const { revision } = await site.quorate.put("/past/then", "as it was");
     await site.quorate.delete("/past/then");
     await site.quorate.put("/past/now", "as it is");
@@ -80,7 +80,7 @@ describe.runIf(program !== undefined)("the page of keys", () => {
     await page.getByRole("treeitem", { name: "later" }).waitFor();
   });
 
-  it("goes on with a search that the node could not answer for a moment", async () => {
+  it("resumes a search after a transient node error", async () => {
     await site.quorate.put("/sought/needle", "x");
     const page = await site.browser.open(`${site.address()}#/keys`);
     const busy = { error: { code: "UNAVAILABLE", message: "no leader yet" } };
@@ -92,7 +92,7 @@ describe.runIf(program !== undefined)("the page of keys", () => {
     await page.getByRole("link", { name: "/sought/needle" }).waitFor();
   });
 
-  it("says what a delete will take, takes no more, and brings it back", async () => {
+  it("previews a delete, deletes only the previewed keys, and can undo it", async () => {
     for (let at = 0; at < 30; at += 1) await site.quorate.put(`/old/${at}`, "x");
     await site.quorate.put("/older", "stays");
     const page = await site.browser.open(`${site.address()}#/keys/old`);
@@ -107,7 +107,7 @@ describe.runIf(program !== undefined)("the page of keys", () => {
     await eventually(async () => (await site.quorate.list("/old")).nodes.length === 30, "the keys");
   });
 
-  it("exports a subtree, and imports it after it has said what that changes", async () => {
+  it("exports a subtree, and previews the changes before importing it", async () => {
     const values = { "/moved/text": "ä\n", "/moved/empty": "", "/moved/long": "x".repeat(700_000) };
     for (const [path, value] of Object.entries(values)) await site.quorate.put(path, value);
     await site.quorate.put("/moved/bytes", Uint8Array.of(0, 255));
@@ -134,7 +134,7 @@ describe.runIf(program !== undefined)("the page of keys", () => {
     expect((await site.quorate.get("/moved/later"))?.text()).toBe("stays");
   });
 
-  it("shows what takes how much room, and limits it", async () => {
+  it("shows space usage by subtree, and sets a quota", async () => {
     await site.quorate.put("/room/large/a", "x".repeat(9_000));
     await site.quorate.put("/room/small", "x".repeat(1_000));
     const page = await site.browser.open(`${site.address()}#/keys/room`);
@@ -151,7 +151,7 @@ describe.runIf(program !== undefined)("the page of keys", () => {
     expect(await site.quorate.quota.get("/room")).toMatchObject({ keysMax: 3 });
   });
 
-  it("opens keys that are no paths, as clients of etcd write them", async () => {
+  it("opens keys from etcd clients that are not valid paths", async () => {
     await site.quorate.put("etcd:/registry/", "theirs");
     const page = await site.browser.open(`${site.address()}#/keys`);
     await page.getByRole("searchbox").fill("registry/");
@@ -165,7 +165,7 @@ describe.runIf(program !== undefined)("the page of keys", () => {
     await page.getByRole("link", { name: "etcd:plain" }).waitFor();
   });
 
-  it("leads from a directory to its keys on a phone, and offers there what a wide screen does", async () => {
+  it("on a phone, navigates from a directory to its keys and offers the same actions as a wide screen", async () => {
     await site.quorate.put("/phone/deep/key", "found it");
     const viewport = { width: 390, height: 800 };
     const page = await site.browser.open(`${site.address()}#/keys/phone`, { viewport });
@@ -196,7 +196,7 @@ describe.runIf(program !== undefined)("the page of keys", () => {
     expect(overflow).toBe(0);
   });
 
-  it("shows no value as that of a revision which cannot be read", async () => {
+  it("shows no value for a revision that cannot be read", async () => {
     await site.quorate.put("/ahead", "of today");
     const page = await site.browser.open(`${site.address()}#/keys/ahead`);
     await page.getByText("of today").waitFor();

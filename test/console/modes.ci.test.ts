@@ -56,7 +56,7 @@ it("--console read-only reads, and rejects every change", async () => {
 describe.runIf(program !== undefined)("the page of a read-only console", () => {
   const browser = openBrowser();
 
-  it("says so, and offers no changes", async () => {
+  it("a read-only console is labelled as such, and hides editing controls", async () => {
     await using cluster = await start("read-only");
     await using quorate = await cluster.connect();
     await quorate.put("/a", "its value");

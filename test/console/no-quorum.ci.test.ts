@@ -6,7 +6,7 @@ import { violations } from "./violations.js";
 describe.runIf(program !== undefined)("the page of a node without a quorum", () => {
   const site = openConsole(3);
 
-  it("opens, and says which members are missing and what to do", async () => {
+  it("without a quorum, the console loads and shows the missing members and what to do", async () => {
     await site.cluster.waitForLeader();
     await site.quorate.put("/app/db", "still readable");
     const [endpoint] = site.cluster.endpoints;
@@ -33,7 +33,7 @@ describe.runIf(program !== undefined)("the page of a node without a quorum", () 
     await page.getByRole("status").waitFor({ state: "detached" });
   });
 
-  it("does so only for users, who can still sign in", async () => {
+  it("without a quorum, users can still sign in, and only they see the diagnosis", async () => {
     const { token } = await site.quorate.auth.enable();
     const page = await site.browser.open(`${site.address()}#/cluster`);
     await page.getByRole("button", { name: "Token" }).click();

@@ -8,7 +8,7 @@ if (program === undefined) {
   console.warn("No chromium on PATH: the console's page is not tested. On Debian: apt-get install chromium");
 }
 
-/** What the tests of a file look at: a cluster with its console, a client, and a browser. */
+/** The fixture of a test file: a cluster with its console, a client, and a browser. */
 export interface OpenConsole {
   readonly cluster: LocalCluster;
   readonly quorate: Quorate;
@@ -17,7 +17,7 @@ export interface OpenConsole {
   address(node?: number): string;
 }
 
-/** Starts a browser for the tests around it. After each of them, no page may have complained. */
+/** Starts a browser for the enclosing suite, and checks after each test that no page logged an error. */
 export function openBrowser(): Pick<Browser, "open"> {
   let browser: Browser;
   beforeAll(async () => {
@@ -31,7 +31,7 @@ export function openBrowser(): Pick<Browser, "open"> {
   return { open: (address, options) => browser.open(address, options) };
 }
 
-/** Starts a cluster of so many nodes, and a browser, for the tests around it. */
+/** Starts a cluster with the given number of nodes, and a browser, for the enclosing suite. */
 export function openConsole(nodes: number): OpenConsole {
   let cluster: LocalCluster;
   let quorate: Quorate;

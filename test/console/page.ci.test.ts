@@ -4,10 +4,10 @@ import { openConsole, program } from "./open-console.js";
 import { fillWithSample } from "./sample.js";
 import { violations } from "./violations.js";
 
-/** Each is text to whoever writes it, and would be an image with a script as markup. */
+/** An XSS payload: it runs a script if the page renders it as HTML. */
 const markup = '<img src=x onerror="document.title=1">';
 
-/** Work on a partition that lasts as long as it may. */
+/** Partition work that runs until it is aborted. */
 const untilAborted = (signal: AbortSignal): Promise<unknown> =>
   new Promise((resolve) => signal.addEventListener("abort", resolve));
 
@@ -36,7 +36,7 @@ describe.runIf(program !== undefined)("the console's page", () => {
   });
 
   it.each(["light", "dark"] as const)(
-    "can be used by everybody, in %s colors and on a phone",
+    "the console passes accessibility checks in %s colors and on a phone",
     async (colorScheme) => {
       await using _lock = await site.quorate.lock("/locks/report", { value: markup });
       for (const width of [1280, 390]) {
@@ -55,7 +55,7 @@ describe.runIf(program !== undefined)("the console's page", () => {
     },
   );
 
-  it("has dialogs that everybody can use", async () => {
+  it("the console's dialogs pass accessibility checks", async () => {
     const page = await site.browser.open(site.address(), { viewport: { width: 390, height: 800 } });
     const dialogs = {
       cluster: ["Add member…", "Transfer leadership…", "Remove…"],
@@ -77,7 +77,7 @@ describe.runIf(program !== undefined)("the console's page", () => {
     }
   });
 
-  it("shows what users write as text, wherever it is shown", async () => {
+  it("user-supplied data is always rendered as text, never as HTML", async () => {
     const path = `/markup/${markup.replaceAll("/", "")}`;
     await site.quorate.put(path, markup);
     await using _lock = await site.quorate.lock(`${path}/lock`, { value: markup });
@@ -111,7 +111,7 @@ describe.runIf(program !== undefined)("the console's page", () => {
     expect(await page.title()).toContain("Quorate");
   });
 
-  it("follows its address from the first moment on", async () => {
+  it("the console follows URL changes made immediately after loading", async () => {
     const page = await site.browser.open(site.address());
     await page.addInitScript(`new MutationObserver((_, drawn) => {
       if (document.querySelector("main") === null) return;

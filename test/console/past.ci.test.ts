@@ -3,7 +3,7 @@ import { timeAfterAllChanges } from "../cluster/time-after-changes.js";
 import { openConsole, program } from "./open-console.js";
 import { violations } from "./violations.js";
 
-describe.runIf(program !== undefined)("the past in the console", () => {
+describe.runIf(program !== undefined)("history in the console", () => {
   const site = openConsole(1);
 
   it("lists the changes of a subtree since a time, with their diffs", async () => {
@@ -42,7 +42,7 @@ describe.runIf(program !== undefined)("the past in the console", () => {
     ]);
   });
 
-  it("travels to a time, keeps it in the URL, and restores from there", async () => {
+  it("shows the state at a past time, keeps that time in the URL, and restores from it", async () => {
     const { revision } = await site.quorate.put("/travel/db", "good");
     const time = await timeAfterAllChanges(site.quorate);
     await site.quorate.put("/travel/db", "bad");

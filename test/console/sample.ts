@@ -1,9 +1,7 @@
 import type { Quorate } from "@quorate/sdk";
 import * as v from "valibot";
 
-/**
- * Fills a cluster with what its users keep there: settings, services, a lock with some who wait, and a queue.
- */
+/** Fills a cluster with sample data: settings, services, a lock with waiters, and a queue. */
 export async function fillWithSample(quorate: Quorate): Promise<void> {
   const shop = await quorate.config("/config/shop", { limits: v.any(), flags: v.any() });
   const flag = { state: "ENABLED", variants: { on: true, off: false }, defaultVariant: "on" };

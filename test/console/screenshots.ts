@@ -3,11 +3,11 @@ import { LocalCluster } from "../cluster/local-cluster.js";
 import { Browser, browserProgram } from "./browser.js";
 import { fillWithSample } from "./sample.js";
 
-/** `npm run screenshots`: makes the pictures of the console in docs/ anew. */
+/** `npm run screenshots`: regenerates the console screenshots in docs/. */
 const program = browserProgram();
 if (program === undefined) throw new Error("no chromium on PATH: on Debian, apt-get install chromium");
 
-/** Milliseconds until the load of some looks is drawn. */
+/** Milliseconds of load needed for the charts to show several samples. */
 const LOAD_MS = 30_000;
 
 const pictures = [

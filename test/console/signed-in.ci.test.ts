@@ -9,7 +9,7 @@ import { violations } from "./violations.js";
 
 const site = securedCluster();
 
-describe.runIf(program !== undefined)("its page", () => {
+describe.runIf(program !== undefined)("the console with authentication", () => {
   const browser = openBrowser();
   const address = (): string => `http://127.0.0.1:${site.cluster.node(0).httpPort}/`;
 
@@ -26,7 +26,7 @@ describe.runIf(program !== undefined)("its page", () => {
     await page.getByRole("link", { name: "Keys" }).waitFor();
   }
 
-  it("lets the owner of a subtree in by password, to that subtree and no other", async () => {
+  it("a subtree's owner signs in by password, and can access only that subtree", async () => {
     const page = await browser.open(address());
     await page.getByLabel("User").fill("owner");
     await page.getByRole("textbox", { name: "Password" }).fill("wrong enough");
@@ -64,7 +64,7 @@ describe.runIf(program !== undefined)("its page", () => {
     await site.root.delete("/shop/slowly");
   });
 
-  it("leads a user to a single key that a rule names, and asks for nothing that is refused", async () => {
+  it("links a user to the single key that their rule grants, without making denied requests", async () => {
     await site.root.auth.setRole("vault", {
       rules: [{ rights: ["read"], path: "/bank/vault", recursive: false }],
     });
@@ -80,7 +80,7 @@ describe.runIf(program !== undefined)("its page", () => {
     expect(await page.getByText("no permission").count()).toBe(0);
   });
 
-  it("lets a reader look, offers no change of what may only be read, and refuses others with the reason", async () => {
+  it("a read-only user sees no editing controls for keys, and other changes are denied with a reason", async () => {
     const page = await signInByToken((await site.root.auth.createToken("reader")).secret);
     await page.goto(`${address()}#/keys/bank/vault`);
     await page.getByText("gold").waitFor();
@@ -95,7 +95,7 @@ describe.runIf(program !== undefined)("its page", () => {
     await page.getByRole("link", { name: "/bank/vault" }).waitFor();
   });
 
-  it("keeps the token from scripts, and what was written when it ends", async () => {
+  it("hides the token from scripts, and keeps unsaved edits when it becomes invalid", async () => {
     const { secret, id } = await site.root.auth.createToken("owner");
     const page = await signInByToken(secret);
     await page.goto(`${address()}#/keys/shop/orders`);
@@ -127,7 +127,7 @@ describe.runIf(program !== undefined)("its page", () => {
     await page.getByText("10.0.0.7:80").waitFor();
   });
 
-  it("does not take what a user may not see for nothing", async () => {
+  it("does not present data that the user may not read as empty", async () => {
     const mail = site.root.queue("/shop/mail");
     for (const text of ["taken", "put back", "new"]) await mail.send(text);
     const taken = await mail.receive();
@@ -147,7 +147,7 @@ describe.runIf(program !== undefined)("its page", () => {
     await taken.done();
   });
 
-  it("can be used by everybody, whoever has signed in", async () => {
+  it("the console passes accessibility checks for every kind of signed-in user", async () => {
     const owner = (await site.root.auth.createToken("owner")).secret;
     for (const width of [1280, 390]) {
       for (const token of [site.rootToken, owner]) {
@@ -170,7 +170,7 @@ describe.runIf(program !== undefined)("its page", () => {
     }
   });
 
-  it("lets an administrator make users, ask what they may, and see who did what", async () => {
+  it("an administrator can create users, check their permissions, and view the audit log", async () => {
     const page = await signInByToken(site.rootToken);
     await page.goto(`${address()}#/security/users`);
     await page.getByRole("button", { name: "New user…" }).click();
@@ -194,7 +194,7 @@ describe.runIf(program !== undefined)("its page", () => {
     await page.getByRole("cell", { name: "/shop/orders" }).first().waitFor();
   });
 
-  it("changes roles and passwords, and takes users and tokens back", async () => {
+  it("changes roles and passwords, and deletes users and tokens", async () => {
     await site.root.auth.setUser("temporary", []);
     const { secret } = await site.root.auth.createToken("temporary", { note: "of a guest" });
     const page = await signInByToken(site.rootToken);

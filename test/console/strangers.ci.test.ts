@@ -13,7 +13,7 @@ interface Answer {
 
 const page = { "x-quorate-console": "1", "sec-fetch-site": "same-origin" };
 
-/** Asks as a browser would, with these headers. */
+/** Sends a request as a browser would, with these headers. */
 async function ask(
   name: string,
   body: object | string,
@@ -39,7 +39,7 @@ async function ask(
 }
 
 describe("the console of a secured cluster", () => {
-  it("tells a stranger nothing but that one must sign in", async () => {
+  it("an unauthenticated request learns only that sign-in is required", async () => {
     expect(await ask("me", {})).toMatchObject({ status: 200, body: '{"secured":true,"signedIn":false}' });
     const calls = [
       "Cluster/status",
@@ -57,19 +57,19 @@ describe("the console of a secured cluster", () => {
     }
   });
 
-  it("reads no more from a stranger than a name and password", async () => {
+  it("limits an unauthenticated request body to the size of a name and password", async () => {
     expect(await ask("KV/put", "x".repeat(1_000_000))).toMatchObject({ status: 401 });
     const { status, body } = await ask("sign-in", { token: "x".repeat(20_000) });
     expect([status, body]).toEqual([400, expect.stringContaining("16384 bytes")]);
   });
 
-  it("goes on with a browser whose cookie is damaged", async () => {
+  it("tolerates a malformed cookie", async () => {
     const { cookie } = await ask("sign-in", { token: site.rootToken });
     const damaged = { ...page, cookie: `${cookie.split("=", 1)[0]}=%` };
     expect(await ask("me", {}, damaged)).toMatchObject({ body: '{"secured":true,"signedIn":false}' });
   });
 
-  it("does nothing for another site, whatever cookie its browser sends", async () => {
+  it("rejects cross-site requests, even with a valid cookie", async () => {
     const { cookie } = await ask("sign-in", { token: site.rootToken });
     expect(cookie).toMatch(/^quorate-\w{16}=\S+; HttpOnly; SameSite=Strict$/);
     const signedIn = { ...page, cookie: cookie.split(";", 1)[0] ?? "" };
@@ -81,7 +81,7 @@ describe("the console of a secured cluster", () => {
     expect((await site.root.get("/bank/vault"))?.text()).toBe("gold");
   });
 
-  it("refuses what is no request, and a token that has ended", async () => {
+  it("rejects a malformed request, and a token that is no longer valid", async () => {
     const { cookie } = await ask("sign-in", { token: site.rootToken });
     const signedIn = { ...page, cookie: cookie.split(";", 1)[0] ?? "" };
     expect(await ask("KV/get", [], signedIn)).toMatchObject({ status: 400 });

@@ -7,7 +7,7 @@ import { openConsole, program } from "./open-console.js";
 describe.runIf(program !== undefined)("a value on the page", () => {
   const site = openConsole(1);
 
-  it("keeps what somebody has written while other keys are looked at", async () => {
+  it("keeps an unsaved edit while the user views other keys", async () => {
     await site.quorate.put("/drafts/a", "first");
     await site.quorate.put("/drafts/b", "other");
     const page = await site.browser.open(`${site.address()}#/keys/drafts/a`);
@@ -27,7 +27,7 @@ describe.runIf(program !== undefined)("a value on the page", () => {
     await page.getByRole("status").getByRole("link", { name: "/drafts/a" }).waitFor({ state: "detached" });
   });
 
-  it("shows the history of a deleted key, the difference of any two versions, and the way back", async () => {
+  it("shows a deleted key's history, diffs any two versions, and restores one", async () => {
     for (const value of ["one", "two", "three"]) await site.quorate.put("/deleted/key", value);
     await site.quorate.delete("/deleted/key");
     const page = await site.browser.open(`${site.address()}#/keys/deleted/key`);
@@ -58,7 +58,7 @@ describe.runIf(program !== undefined)("a value on the page", () => {
     await page.getByText('"pool": 20').waitFor();
   });
 
-  it("loses no change when two edit one key, and merges what fits together", async () => {
+  it("concurrent edits of a key lose no change, and are merged if they do not conflict", async () => {
     const path = "/both/key";
     await site.quorate.put(path, "a\nb\nc\nd\ne");
     const pages = [
@@ -95,7 +95,7 @@ describe.runIf(program !== undefined)("a value on the page", () => {
     await eventually(async () => (await site.quorate.get(path))?.text() === "ann and ben", "the decision");
   });
 
-  it("keeps the line ends of what is edited, and shows long numbers as they are", async () => {
+  it("preserves line endings when editing, and shows long numbers without rounding", async () => {
     const path = "/by-hand/lines";
     await site.quorate.put(path, '{"id": 9007199254740993,\r\n"a": 1}');
     const page = await site.browser.open(`${site.address()}#/keys${path}`);

@@ -9,15 +9,15 @@ interface Violation {
   readonly nodes: readonly { readonly html: string }[];
 }
 
-/** What axe finds on a page as it is, with the elements. */
+/** The accessibility violations that axe finds on the page, with their elements. */
 export async function violations(page: Page): Promise<string[]> {
   if (await page.evaluate<boolean>('typeof axe === "undefined"')) {
-    // The page's own policy lets no other script in; the protocol of the browser's tools does.
+    // The Content Security Policy blocks injected scripts, so load axe through the DevTools protocol.
     const tools = await page.context().newCDPSession(page);
     await tools.send("Runtime.evaluate", { expression: axe });
     await tools.detach();
   }
-  // To describe each element that passes takes longer than the checks.
+  // Report only violations: describing every passing element takes longer than the checks.
   const found = await page.evaluate<Violation[]>(
     'axe.run({ resultTypes: ["violations"] }).then(({ violations }) => violations)',
   );

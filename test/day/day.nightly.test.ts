@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { Day } from "./day.js";
 
-/** How long a recipe may take until it works again, in milliseconds: only one that never does fails. */
+/** Recovery timeout in milliseconds, long enough that only a permanently broken recipe fails. */
 const PATIENCE_MS = 90_000;
 
 it("every recipe works again after its leader was killed, and after a restored backup", async () => {

@@ -6,13 +6,13 @@ import { parts, programs } from "./recipes.js";
 import { backUpAndStop, formAnew, restore } from "./restore.js";
 import { UserProgram } from "./user-program.js";
 
-/** How a day goes. */
+/** Options of a soak test run. */
 export interface DayOptions {
   /** TTL of the programs' sessions, in milliseconds. */
   readonly ttlMs: number;
   /** How long to wait until all recipes work again, in milliseconds. */
   readonly patienceMs: number;
-  /** Told what happens. */
+  /** Receives progress messages. */
   readonly say: (line: string) => void;
 }
 
@@ -22,10 +22,10 @@ export interface Recovery {
   readonly times: ReadonlyMap<string, number | undefined>;
 }
 
-/** Between two looks at whether all recipes work again, in milliseconds. */
+/** Milliseconds between checks whether all recipes have recovered. */
 const LOOK_MS = 50;
 
-/** The programs of a user, on a cluster to which things happen. */
+/** A soak test: sample applications that run against a cluster under faults. */
 export class Day implements AsyncDisposable {
   readonly recoveries: Recovery[] = [];
   readonly #cluster: LocalCluster;
@@ -34,8 +34,7 @@ export class Day implements AsyncDisposable {
   #programs: UserProgram[] = [];
   #isOver = false;
   /**
-   * Whether another cluster takes the place of the one that the programs know: then they end, to be started
-   * again.
+   * Whether the cluster is being replaced by a new one, in which case the programs exit and are restarted.
    */
   #isReplaced = false;
 
@@ -58,12 +57,12 @@ export class Day implements AsyncDisposable {
     return day;
   }
 
-  /** What must not have happened. */
+  /** The violations found so far. */
   get findings(): readonly string[] {
     return this.#journal.findings;
   }
 
-  /** What has not worked since the last fault. */
+  /** The recipes and pending work that have not recovered since the last fault. */
   get missing(): readonly string[] {
     return this.#journal.missing;
   }
@@ -87,7 +86,7 @@ export class Day implements AsyncDisposable {
     });
   }
 
-  /** Lets one thing happen for so many milliseconds, and waits until every recipe works again. */
+  /** Injects one fault for `forMs`, and waits until every recipe works again. */
   async suffer(fault: FaultName, forMs: number): Promise<void> {
     this.#options.say(`${fault}, for ${(forMs / 1_000).toFixed(1)} s`);
     const happen: Fault = faults[fault];

@@ -2,10 +2,10 @@ import { sleep } from "../cluster/eventually.js";
 import type { LocalCluster } from "../cluster/local-cluster.js";
 import { waitForReadiness } from "../cluster/readiness.js";
 
-/** Does harm to a cluster for so long, and resolves once it is mended. */
+/** Injects a fault for `forMs`, and resolves once it is healed. */
 export type Fault = (cluster: LocalCluster, forMs: number) => Promise<void>;
 
-/** How long a restarted node may take until it is ready, in milliseconds: only one that never is fails. */
+/** Readiness timeout in milliseconds, long enough that only a permanently broken node fails. */
 const READY_MAX_MS = 60_000;
 
 /** The leader, and then the others. */
@@ -34,7 +34,7 @@ async function cutOff(cluster: LocalCluster, forMs: number): Promise<void> {
   for (const link of links) link.open();
 }
 
-/** Each node in turn, the leader last, as docs/operations.md says. */
+/** Restarts each node in turn, the leader last, following docs/operations.md. */
 async function upgrade(cluster: LocalCluster): Promise<void> {
   for (const index of (await byRank(cluster)).reverse()) {
     await cluster.shutDown(index);
@@ -43,7 +43,7 @@ async function upgrade(cluster: LocalCluster): Promise<void> {
   }
 }
 
-/** By name, what happens to a cluster of three nodes. */
+/** The faults for a three-node cluster, by name. */
 export const faults = {
   "leader killed": async (cluster, forMs) => kill(cluster, (await byRank(cluster)).slice(0, 1), forMs),
   "two killed": async (cluster, forMs) => kill(cluster, (await byRank(cluster)).slice(0, 2), forMs),

@@ -11,7 +11,7 @@ beforeEach(() => {
   );
 });
 
-it("misses what has not worked since the last fault", () => {
+it("the journal lists recipes that have not succeeded since the last fault", () => {
   journal.note({ recipe: "lock", part: "a" });
   journal.note({ recipe: "queue", part: "anybody" });
   expect(journal.missing).toEqual(["lock (b)"]);
@@ -23,7 +23,7 @@ it("misses what has not worked since the last fault", () => {
   expect(journal.missing).toEqual(["lock (a)", "lock (b)", "queue (anybody)"]);
 });
 
-it("finds an effect that happens twice in one history", () => {
+it("the journal reports an effect that occurs twice in one history", () => {
   journal.note({ recipe: "lock", part: "a", once: "order 1" });
   journal.note({ recipe: "queue", part: "anybody", once: "order 1" });
   journal.historyEnded();
@@ -33,7 +33,7 @@ it("finds an effect that happens twice in one history", () => {
   expect(journal.findings).toEqual(["happened twice: lock: order 1"]);
 });
 
-it("misses what was promised before a fault ended, until it is kept, in whatever order it is told", () => {
+it("work accepted before a fault ended stays pending until completed, in either order of reports", () => {
   journal.note({ recipe: "queue", part: "anybody", kept: "early" });
   journal.note({ recipe: "lock", part: "a", promised: "early" });
   journal.note({ recipe: "lock", part: "a", promised: "late" });

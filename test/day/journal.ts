@@ -1,20 +1,20 @@
 import type { Deed } from "./shift.js";
 
-/** A recipe that has worked. */
+/** A report that a recipe succeeded. */
 export type Report = Deed & { readonly recipe: string; readonly part: string };
 
-/** When each recipe has worked, and whether all effects are right. */
+/** Records when each recipe succeeded, and checks its effects. */
 export class Journal {
-  /** What must never happen. */
+  /** The violations found so far. */
   readonly findings: string[] = [];
   /**
    * By recipe and part: milliseconds from the last fault's end until it worked; undefined while it has not.
    */
   readonly #parts = new Map<string, Map<string, number | undefined>>();
   readonly #effects = new Set<string>();
-  /** Promises not kept yet, and whether each was made before the last fault ended. */
+  /** Accepted work that is not complete yet, and whether it was accepted before the last fault ended. */
   readonly #promises = new Map<string, boolean>();
-  /** Promises kept by one program before the other's report of them came. */
+  /** Work whose completion was reported before another program reported accepting it. */
   readonly #early = new Set<string>();
   #sinceMs = performance.now();
 
@@ -25,7 +25,7 @@ export class Journal {
     }
   }
 
-  /** Takes note of a report, which has just come. */
+  /** Records a report. */
   note({ recipe, part, once, promised, kept }: Report): void {
     const afterMs = performance.now() - this.#sinceMs;
     if (once !== undefined) {
@@ -54,7 +54,7 @@ export class Journal {
     return [...this.#promises.values()].includes(true);
   }
 
-  /** From now on, nothing is wrong: every recipe has to work again, and what was promised has to be kept. */
+  /** Marks the end of a fault. Every recipe must now succeed again, and all accepted work must complete. */
   faultEnded(): void {
     this.#sinceMs = performance.now();
     for (const parts of this.#parts.values()) {
@@ -64,7 +64,7 @@ export class Journal {
     for (const promise of this.#promises.keys()) this.#promises.set(promise, true);
   }
 
-  /** What happened is undone, and may happen again. */
+  /** Forgets past effects, which may legitimately recur after a restore. */
   historyEnded(): void {
     this.#effects.clear();
     this.#promises.clear();
@@ -85,7 +85,7 @@ export class Journal {
     );
   }
 
-  /** What has not worked since the last fault, or not been kept. */
+  /** The recipes that have not succeeded since the last fault, and the work that is still pending. */
   get missing(): string[] {
     const idle = [...this.#parts].flatMap(([recipe, parts]) =>
       [...parts].filter(([, time]) => time === undefined).map(([part]) => `${recipe} (${part})`),

@@ -12,7 +12,7 @@ import { type FaultName, faults } from "./faults.js";
 const FAULT_TTLS = { min: 0.2, max: 1.8 };
 /** Within how many TTLs after a fault every recipe has to work again. */
 const RECOVERY_TTLS = 2;
-/** How many TTLs to wait for one that does not, to say how late it was. */
+/** How many TTLs to keep waiting for a late recipe, in order to report its delay. */
 const PATIENCE_TTLS = 6;
 
 const given = await yargs(hideBin(process.argv))
@@ -49,7 +49,7 @@ async function run(): Promise<number> {
     process.stderr.write(`${((performance.now() - startedMs) / 1_000).toFixed(1).padStart(7)} s  ${line}\n`);
   };
   await using day = await Day.begin({ ttlMs, patienceMs: PATIENCE_TTLS * ttlMs, say });
-  // Once, as soon as each of the others has happened, or when the time is over.
+  // The restore runs once: after every other fault has occurred, or when time is up.
   let isRestored = false;
   while (day.isWell && (performance.now() < untilMs || !isRestored)) {
     for (const fault of random.shuffled(Object.keys(faults) as FaultName[])) {
@@ -82,7 +82,7 @@ function report({ recoveries, findings }: Day, withinMs: number): number {
       ]),
     ]),
   );
-  // To start, the programs may take their time.
+  // The recovery limit does not apply to program startup.
   const ended = names.filter((fault) => fault !== "start");
   const late = recipes.filter(
     (recipe) => ended.some((fault) => worstMs(recipe, fault) > withinMs) || worstMs(recipe) === Infinity,

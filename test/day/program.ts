@@ -1,12 +1,12 @@
-// A program of a user, with every recipe in it: node program.js ENDPOINTS NAME TTL_MS. It ends by SIGTERM.
+// A sample application that uses every recipe: node program.js ENDPOINTS NAME TTL_MS. Exits on SIGTERM.
 import { setTimeout as pause } from "node:timers/promises";
 import { connect, type Quorate, QuorateError, type QuorateErrorCode } from "@quorate/sdk";
 import { followers, requests, services } from "./recipes.js";
 import { type Deed, PACE_MS, type Recipe, type Shift } from "./shift.js";
 
-/** How long a busy machine may take to let the program in, in milliseconds. */
+/** Connection timeout in milliseconds, allowing for a busy machine. */
 const CONNECT_MAX_MS = 60_000;
-/** Why a request may fail. */
+/** The errors that are expected during an outage. */
 const outages: readonly QuorateErrorCode[] = [
   "NO_QUORUM",
   "UNAVAILABLE",
@@ -25,8 +25,8 @@ const orphaned = (): void => process.exit(1);
 process.once("disconnect", orphaned);
 
 /**
- * Whether an error is no more than what an outage does to a call, or to a block and then to the end of its
- * `await using`.
+ * Whether an outage explains an error, including the combined error of a block and its `await using`
+ * disposal.
  */
 function isOutage(error: unknown): boolean {
   if (error instanceof Error && "suppressed" in error && "error" in error) {
@@ -35,15 +35,15 @@ function isOutage(error: unknown): boolean {
   return error instanceof QuorateError && outages.includes(error.code);
 }
 
-/** Runs a service, which nothing may end. */
+/** Runs a service that must survive every fault. */
 async function serve(shift: Shift, recipe: Recipe): Promise<void> {
   await recipe(shift);
   if (!end.signal.aborted) throw new Error("it ended by itself");
 }
 
 /**
- * Runs a service that cannot begin in an outage: then it tries again, as a supervisor would. Later, nothing
- * may end it.
+ * Runs a service that cannot start during an outage, and retries the start as a supervisor would. Once
+ * started, it must survive every fault.
  */
 async function open(shift: Shift, recipe: Recipe): Promise<void> {
   for (let hasWorked = false; !end.signal.aborted; ) {
@@ -59,7 +59,7 @@ async function open(shift: Shift, recipe: Recipe): Promise<void> {
   }
 }
 
-/** Answers one request after the other. */
+/** Runs a per-request recipe in a loop. */
 async function answer(shift: Shift, recipe: Recipe): Promise<void> {
   while (!end.signal.aborted) {
     try {

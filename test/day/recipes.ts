@@ -15,14 +15,14 @@ import { semaphore } from "./recipes/semaphore.js";
 import { watch } from "./recipes/watch.js";
 import { PARTITIONS, PROGRAMS, type Recipe } from "./shift.js";
 
-/** Run until the program ends, through every outage. */
+/** Recipes that run until the program exits, through every outage. */
 export const services: Readonly<Record<string, Recipe>> = {
   watch,
   election,
   "cron job": cron,
   "queue, consume": consume,
 };
-/** The same for those that first have to read what there is, and for that need the cluster. */
+/** Long-running recipes that need the cluster at startup, to read the initial state. */
 export const followers: Readonly<Record<string, Recipe>> = {
   partitions,
   discovery,
@@ -30,7 +30,7 @@ export const followers: Readonly<Record<string, Recipe>> = {
   cache,
   flags,
 };
-/** Run for each request that comes to the program. During an outage, one may fail. */
+/** Recipes that run once per application request, and may fail during an outage. */
 export const requests: Readonly<Record<string, Recipe>> = {
   "put and get": keys,
   lock,
@@ -46,7 +46,7 @@ export const requests: Readonly<Record<string, Recipe>> = {
 /** Names of the programs. */
 export const programs: readonly string[] = Array.from({ length: PROGRAMS }, (_, i) => `worker-${i + 1}`);
 
-/** Recipes in which one program works for all, and which parts they have. */
+/** Recipes in which any one program does the work, with their parts. */
 const shared: Readonly<Record<string, readonly string[]>> = {
   election: ["anybody"],
   partitions: Array.from({ length: PARTITIONS }, (_, id) => `partition ${id}`),
@@ -54,7 +54,7 @@ const shared: Readonly<Record<string, readonly string[]>> = {
   "queue, consume": ["anybody"],
 };
 
-/** By recipe, what has to work: in most, each program. */
+/** The parts of each recipe that must succeed. Most recipes have one part per program. */
 export const parts: ReadonlyMap<string, readonly string[]> = new Map(
   [services, followers, requests].flatMap(Object.keys).map((recipe) => [recipe, shared[recipe] ?? programs]),
 );

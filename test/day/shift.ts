@@ -2,33 +2,31 @@ import type { Quorate } from "@quorate/sdk";
 
 /** What a recipe reports each time that it has worked. */
 export interface Deed {
-  /**
-   * Which part of the recipe has worked, where that is no matter of the program: a partition, or "anybody".
-   */
+  /** The part of the recipe that succeeded, if it is not per program: a partition, or "anybody". */
   readonly part?: string;
   /** An effect that must not happen twice. */
   readonly once?: string;
-  /** Something that has been promised, and must be kept. */
+  /** Identifies accepted work that must eventually complete. */
   readonly promised?: string;
-  /** A promise that has been kept. */
+  /** Identifies accepted work that has completed. */
   readonly kept?: string;
 }
 
-/** What a recipe has to work with. */
+/** The context in which a recipe runs. */
 export interface Shift {
   readonly quorate: Quorate;
   /** Name of the program. */
   readonly name: string;
   /** Aborted when the program is to end. */
   readonly signal: AbortSignal;
-  /** The heartbeat of the recipe. */
+  /** Reports that the recipe succeeded once more. */
   readonly worked: (deed?: Deed) => void;
 }
 
-/** A recipe, as a program of a user has it. */
+/** A recipe, used as an application would use it. */
 export type Recipe = (shift: Shift) => Promise<unknown>;
 
-/** Programs that run at a time, all the same. */
+/** Number of identical programs that run concurrently. */
 export const PROGRAMS = 2;
 
 /** How long programs pause between two things that they do, in milliseconds. */

@@ -3,18 +3,18 @@ import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import type { Report } from "./journal.js";
 
-/** Compiled by `tsc -b`: the tests run the others of these files as they are. */
+/** The program runs as compiled by `tsc -b`, whereas the tests run this folder's other files from source. */
 const PROGRAM = fileURLToPath(
   new URL(/\/dist\//.test(import.meta.url) ? "program.js" : "../dist/day/program.js", import.meta.url),
 );
 
-/** How much of what a program says on stderr is kept, in characters. */
+/** Maximum number of characters kept of a program's stderr. */
 const SAID_MAX = 10_000;
 
 /** How a program ended. */
 export interface ProgramEnd {
   readonly code: number | string | null;
-  /** The end of what it said on stderr. */
+  /** The tail of the program's stderr. */
   readonly said: string;
 }
 

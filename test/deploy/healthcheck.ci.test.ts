@@ -25,7 +25,7 @@ async function healthcheck(commandLine: readonly string[], httpListen: string): 
   }
 }
 
-it("asks a node whether it lives, where it was told to listen", async () => {
+it("the health check probes liveness at the node's configured address", async () => {
   let status = 200;
   const server = createServer((request, response) => {
     response.writeHead(request.url === "/livez" ? status : 404).end();
@@ -49,7 +49,7 @@ it("asks a node whether it lives, where it was told to listen", async () => {
   }
 });
 
-it("asks by HTTPS where the node has a certificate", async () => {
+it("the health check uses HTTPS when the node has a certificate", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-health-tls-"));
   try {
     expect(await cli(["cert", "init", "--dir", folder])).toMatchObject({ code: 0 });

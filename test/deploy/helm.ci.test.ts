@@ -12,10 +12,7 @@ type Configured = ConfigMap & KubernetesObject;
 
 const fileOf = (name: string): string => readFileSync(deployed(`helm/quorate/${name}`), "utf8");
 
-/**
- * The objects by kind and name, without what a chart has to add: labels of its release, and when an image is
- * pulled.
- */
+/** The objects by kind and name, without the chart's additions: release labels and image pull policy. */
 function essence(objects: readonly KubernetesObject[]): Record<string, unknown> {
   const plain = JSON.stringify(objects, (key, value) => {
     const ofCharts = ["imagePullPolicy", "labels", "app.kubernetes.io/instance", "checksum/configuration"];
@@ -30,7 +27,7 @@ function essence(objects: readonly KubernetesObject[]): Record<string, unknown> 
 }
 
 describe("the chart", () => {
-  it("makes what deploy/kubernetes does, as it comes", ({ skip }) => {
+  it("the chart's defaults render the same objects as deploy/kubernetes", ({ skip }) => {
     expect(essence(renderChart({}, skip, ["--no-hooks"]))).toEqual(essence(renderFolder("base", skip)));
   });
 
@@ -40,7 +37,7 @@ describe("the chart", () => {
     );
   });
 
-  it("makes five nodes with TLS as well", ({ skip }) => {
+  it("the chart renders five nodes with TLS", ({ skip }) => {
     const five = found<Configured>(renderFolder("overlays/five-nodes", skip), "ConfigMap");
     const secured = found(renderFolder("overlays/tls", skip), "StatefulSet");
     const chart = renderChart({ founders: 5, replicas: 3, tlsSecret: "quorate-tls" }, skip, ["--is-upgrade"]);
@@ -48,7 +45,7 @@ describe("the chart", () => {
     expect(essence([found(chart, "StatefulSet")])).toEqual(essence([secured]));
   });
 
-  it("makes what Kubernetes takes, whatever is chosen", ({ skip }) => {
+  it("the chart renders valid Kubernetes objects for every option", ({ skip }) => {
     const storage = { className: "fast", size: "20Gi" };
     const chosen = {
       replicas: 4,
@@ -121,7 +118,7 @@ describe("the chart", () => {
     expect(() => templateOf({ founders: 5, replicas: 3 })).toThrow("needs all its founders");
   });
 
-  it("asks nodes for their health by HTTPS when their HTTP port speaks that", ({ skip }) => {
+  it("the chart's probes use HTTPS when the HTTP port has TLS", ({ skip }) => {
     const probesOf = (options: object): unknown[] => {
       const { spec } = found<StatefulSet & KubernetesObject>(renderChart({ options }, skip), "StatefulSet");
       const [node] = spec?.template.spec?.containers ?? [];
@@ -133,7 +130,7 @@ describe("the chart", () => {
     expect(probesOf({})).toEqual([undefined, undefined, undefined]);
   });
 
-  it("has a schema that takes its own values, and refuses mistakes", () => {
+  it("the chart's schema accepts the default values, and rejects invalid ones", () => {
     const takes = new Ajv().compile(JSON.parse(fileOf("values.schema.json")));
     const values = parse(fileOf("values.yaml"));
     expect(takes(values), JSON.stringify(takes.errors)).toBe(true);

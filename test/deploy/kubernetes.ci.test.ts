@@ -20,13 +20,13 @@ const podOf = (objects: KubernetesObject[]) => found<Nodes>(objects, "StatefulSe
 describe.each(["base", "overlays/tls", "overlays/five-nodes", "overlays/etcd"])(
   "deploy/kubernetes/%s",
   (folder) => {
-    it("is what Kubernetes takes", ({ skip }) => {
+    it("the manifests are valid Kubernetes objects", ({ skip }) => {
       const objects = renderFolder(folder, skip);
       expect(objects.map(({ kind }) => kind)).toContain("StatefulSet");
       for (const object of objects) validate(object);
     });
 
-    it("founds a cluster of the nodes that it starts, at the names that they get", ({ skip }) => {
+    it("the initial cluster lists the DNS names of the StatefulSet's pods", ({ skip }) => {
       const objects = renderFolder(folder, skip);
       const { metadata, spec } = found<Nodes>(objects, "StatefulSet");
       const names = Array.from({ length: spec?.replicas ?? 0 }, (_, at) => `${metadata?.name}-${at}`);
@@ -40,7 +40,9 @@ describe.each(["base", "overlays/tls", "overlays/five-nodes", "overlays/etcd"])(
       expect(data?.QUORATE_ENDPOINTS).toBe(at(7400).join());
     });
 
-    it("restarts no node for what others do, and removes no member when one stops", ({ skip }) => {
+    it("a pod is not restarted because its peers fail, and stopping it does not remove its member", ({
+      skip,
+    }) => {
       const [container] = podOf(renderFolder(folder, skip))?.containers ?? [];
       expect(container?.livenessProbe?.httpGet?.path).toBe("/livez");
       expect(container?.startupProbe?.httpGet?.path).toBe("/livez");
@@ -48,7 +50,7 @@ describe.each(["base", "overlays/tls", "overlays/five-nodes", "overlays/etcd"])(
       expect(container?.lifecycle).toBeUndefined();
     });
 
-    it("gives each node a machine of its own", ({ skip }) => {
+    it("each pod is scheduled on a separate machine", ({ skip }) => {
       const apart = podOf(renderFolder(folder, skip))?.affinity?.podAntiAffinity;
       const labelSelector = { matchLabels: { "app.kubernetes.io/name": "quorate" } };
       expect(apart?.requiredDuringSchedulingIgnoredDuringExecution).toEqual([
@@ -56,7 +58,7 @@ describe.each(["base", "overlays/tls", "overlays/five-nodes", "overlays/etcd"])(
       ]);
     });
 
-    it("selects the nodes, and not everything, wherever it selects", ({ skip }) => {
+    it("every selector matches the server pods, and none is empty", ({ skip }) => {
       const text = JSON.stringify(renderFolder(folder, skip));
       expect(text).toMatch(/"(?:podSelector|labelSelector|selector)":/);
       expect(text).not.toMatch(/"(?:podSelector|labelSelector|selector|matchLabels)":\{\}/);
@@ -77,11 +79,11 @@ it("exposes the etcd port in the overlay for it, and only there", ({ skip }) => 
   expect(JSON.stringify(renderFolder("base", skip))).not.toMatch(/etcd/i);
 });
 
-it("has a monitor that the Prometheus operator takes", () => {
+it("the monitor is valid for the Prometheus operator", () => {
   validate(parse(readFileSync(deployed("kubernetes/components/pod-monitor/pod-monitor.yaml"), "utf8")));
 });
 
-it("makes a cluster of one out of what a volume has, and keeps what was there", async () => {
+it("recovery creates a one-node cluster from a volume, and keeps the original data", async () => {
   const pod = parse(readFileSync(deployed("kubernetes/recover.yaml"), "utf8")) as Pod & KubernetesObject;
   validate(pod);
   const [{ args: [script = ""] = [], env = [] } = {}] = pod.spec?.containers ?? [];
@@ -92,7 +94,7 @@ it("makes a cluster of one out of what a volume has, and keeps what was there", 
   const { dataDir } = cluster.node(0);
   mkdirSync(join(dataDir, "lost+found"));
   installCommand(cluster.dir);
-  // The image names it, since the root of the container is read-only.
+  // The image sets the temporary directory, since the container's root is read-only.
   const [, temporary = "/missing"] =
     /\bTMPDIR=(\S+)/.exec(readFileSync(deployed("../Dockerfile"), "utf8")) ?? [];
   const { status, stderr } = spawnSync("sh", ["-ec", script.replaceAll("/data", dataDir)], {
@@ -110,7 +112,7 @@ it("makes a cluster of one out of what a volume has, and keeps what was there", 
   expect([code, stdout]).toEqual([0, expect.stringContaining("quorate-0")]);
 });
 
-it("refuses what Kubernetes would, and what it would ignore", () => {
+it("the manifest validator rejects invalid and unknown fields", () => {
   const service = { apiVersion: "v1", kind: "Service", metadata: { name: "a" } };
   const port = { port: 1 };
   expect(() => validate({ ...service, spec: { ports: [port] } } as KubernetesObject)).not.toThrow();

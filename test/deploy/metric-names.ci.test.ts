@@ -15,7 +15,7 @@ const names = new Set(
 describe.each(["prometheus/alerts.yml", "prometheus/alerts.test.yml", "grafana/quorate.json"])(
   "deploy/%s",
   (file) => {
-    it("speaks of metrics that the server has", () => {
+    it("the monitoring file refers only to metrics that the server exports", () => {
       const spoken = readFileSync(deployed(file), "utf8").match(/\bquorate_\w+/g) ?? [];
       expect(spoken.length).toBeGreaterThan(0);
       expect(spoken.filter((name) => !names.has(name))).toEqual([]);

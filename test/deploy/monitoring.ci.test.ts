@@ -17,8 +17,7 @@ beforeAll(async () => {
   if (!installed) return;
   cluster = await LocalCluster.start({ flags: ["--space-bytes-max", "1048576"] });
   const targets = [0, 1, 2].map((index) => `127.0.0.1:${cluster.node(index).httpPort}`);
-  // As shipped, but that a fault need not last, nor be large: alerts.test.yml tests for how long, and how
-  // large.
+  // The shipped alerts with reduced durations and thresholds. alerts.test.yml tests the real values.
   const quick = alerts.replace(/for: \w+/g, "for: 1s").replace("> 10000", "> 100");
   prometheus = await PrometheusProcess.start(targets, quick);
 });
@@ -32,7 +31,7 @@ function needPrometheus(skip: TestContext["skip"]): void {
   if (!installed) skip("prometheus is not installed: apt-get install prometheus");
 }
 
-/** Waits until an alert fires, doing something again and again meanwhile, and says for what it does. */
+/** Repeats `act` until the alert fires, and returns what it fires for. */
 async function fires(alert: string, act = async () => {}): Promise<Readonly<Record<string, string>>> {
   let firing: Series | undefined;
   await eventually(
@@ -47,14 +46,14 @@ async function fires(alert: string, act = async () => {}): Promise<Readonly<Reco
   return firing?.metric ?? {};
 }
 
-/** Takes errors of one kind for an answer. */
+/** Returns a handler that ignores errors of one class. */
 function only(kind: typeof MembershipRefused | typeof SpaceExceeded): (error: unknown) => void {
   return (error) => {
     if (!(error instanceof kind)) throw error;
   };
 }
 
-it("has alerts that fire under their faults, and not without", ({ skip }) => {
+it("each alert fires under its fault, and not otherwise", ({ skip }) => {
   needPrometheus(skip);
   const tests = deployed("prometheus/alerts.test.yml");
   expect(outputOf("promtool", ["test", "rules", tests])).toContain("SUCCESS");
@@ -64,7 +63,7 @@ it("has alerts that fire under their faults, and not without", ({ skip }) => {
   expect(names.filter((name) => !tested.includes(`alertname: ${name}\n`))).toEqual([]);
 });
 
-it("has a dashboard whose every panel shows something of a cluster that works", async ({ skip }) => {
+it("every dashboard panel has data for a healthy cluster", async ({ skip }) => {
   needPrometheus(skip);
   await using quorate = await cluster.connect();
   const dashboard = JSON.parse(readFileSync(deployed("grafana/quorate.json"), "utf8")) as {
@@ -78,7 +77,7 @@ it("has a dashboard whose every panel shows something of a cluster that works", 
   };
   let empty = shown;
   for (let round = 0; empty.length > 0 && round < 60; round++) {
-    // Enough that one of sixteen is timed, and one that fails.
+    // Enough puts for the 1-in-16 latency sampling, plus one failing request.
     for (let i = 0; i < 32; i++) await quorate.put("/monitored", "1");
     await quorate.put("/monitored", "1", { fence: { key: "/none", token: 1 } }).catch(() => undefined);
     await sleep(500);
@@ -89,19 +88,19 @@ it("has a dashboard whose every panel shows something of a cluster that works", 
   expect(await prometheus.query("ALERTS")).toEqual([]);
 });
 
-it("calls somebody when the leader changes again and again", async ({ skip }) => {
+it("an alert fires when the leader changes repeatedly", async ({ skip }) => {
   needPrometheus(skip);
   await using quorate = await cluster.connect();
-  // Refused while the others are not quite up to date.
+  // A transfer is rejected while the followers lag.
   const change = () => quorate.transferLeadership().then(() => {}, only(MembershipRefused));
   expect(await fires("QuorateLeaderChanges", change)).toMatchObject({ job: "quorate" });
 });
 
-it("calls somebody when the store is full", async ({ skip }) => {
+it("an alert fires when the store is full", async ({ skip }) => {
   needPrometheus(skip);
   await using quorate = await cluster.connect();
   let written = 0;
-  // Once it is full, history makes room for some more.
+  // Keep filling, because compaction frees some space once the store is full.
   const fill = async (): Promise<void> => {
     for (let i = 0; i < 20; i++) {
       await quorate.put(`/full/${written++}`, "x".repeat(20_000)).then(() => {}, only(SpaceExceeded));
@@ -110,7 +109,7 @@ it("calls somebody when the store is full", async ({ skip }) => {
   await fires("QuorateSpace", fill);
 });
 
-it("calls somebody when no backup can be made", async ({ skip }) => {
+it("an alert fires when backups fail", async ({ skip }) => {
   needPrometheus(skip);
   await using quorate = await cluster.connect();
   const index = ((await cluster.waitForLeader()) + 1) % cluster.size;
@@ -122,7 +121,7 @@ it("calls somebody when no backup can be made", async ({ skip }) => {
   await fires("QuorateBackupOld", lead);
 });
 
-it("calls somebody when a disk is nearly full", async ({ skip }) => {
+it("an alert fires when a disk is nearly full", async ({ skip }) => {
   needPrometheus(skip);
   const index = ((await cluster.waitForLeader()) + 1) % cluster.size;
   await cluster.shutDown(index);
@@ -131,7 +130,7 @@ it("calls somebody when a disk is nearly full", async ({ skip }) => {
   expect(await fires("QuorateDiskLow")).toMatchObject({ instance });
 });
 
-it("calls somebody when a member is left behind", async ({ skip }) => {
+it("an alert fires when a member lags", async ({ skip }) => {
   needPrometheus(skip);
   await using quorate = await cluster.connect();
   const leader = await cluster.waitForLeader();
@@ -144,7 +143,7 @@ it("calls somebody when a member is left behind", async ({ skip }) => {
   });
 });
 
-it("calls somebody when a majority is gone, and when all are", async ({ skip }) => {
+it("alerts fire when a majority is down, and when all nodes are", async ({ skip }) => {
   needPrometheus(skip);
   await cluster.killLeader();
   expect(await fires("QuorateNoLeader")).toMatchObject({ job: "quorate", severity: "critical" });

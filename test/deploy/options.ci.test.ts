@@ -5,9 +5,9 @@ import { environmentVariable, optionName } from "../../server/src/options/option
 import { optionDefinitions } from "../../server/src/options/server-options.js";
 import { deployed } from "./program.js";
 
-it("sets options that there are, in every file", () => {
+it("every deployment file sets only options that exist", () => {
   const ofServer = Object.keys(optionDefinitions).map((name) => environmentVariable(optionName(name)));
-  // Those of the command line are told there, out of its code.
+  // The command line's variables are listed in its generated reference.
   const ofCommands = readFileSync(deployed("../docs/cli.md"), "utf8").match(/\bQUORATE_\w+/g) ?? [];
   const known = new Set([...ofServer, ...ofCommands]);
   const below = readdirSync(deployed(""), { recursive: true, encoding: "utf8" });
@@ -19,7 +19,7 @@ it("sets options that there are, in every file", () => {
   );
   expect(set.length).toBeGreaterThan(30);
   expect(set.filter(({ name }) => !known.has(name))).toEqual([]);
-  // Whoever is let in by a certificate can be shut out again.
+  // Every configured CA needs a revocation list, so that access can be revoked.
   const authorities = set.filter(({ name }) => /^QUORATE_(?:CLIENT|PEER)_TLS_CA$/.test(name));
   expect(authorities.length).toBeGreaterThan(5);
   const lists = authorities.map(({ file, name }) => ({ file, name: name.replace(/CA$/, "CRL") }));

@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 
 /** Minor version of the oldest kubectl 1.x to test with: the manifests need a Kubernetes at least as new. */
 export const KUBECTL_MINOR_MIN = 27;
-/** The first version that judges a unit which is not installed. */
+/** The first systemd version that can analyze a unit without installing it. */
 export const SYSTEMD_MIN = 250;
 
 /** The path of a file or folder in `deploy`. */

@@ -6,7 +6,7 @@ import { parseAllDocuments } from "yaml";
 import type { KubernetesObject } from "./kubernetes-objects.js";
 import { deployed, hasKubectl, KUBECTL_MINOR_MIN, outputOf } from "./program.js";
 
-/** By folder, since rendering takes a while. */
+/** Cached output by folder, since rendering is slow. */
 const kustomized = new Map<string, string | undefined>();
 
 /**

@@ -5,18 +5,18 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { deployed, hasSystemdAnalyze, outputOf, SYSTEMD_MIN } from "./program.js";
 
-/** Of 10, as systemd-analyze counts what a service may do: 1.1 when this was written. */
+/** Maximum exposure score of systemd-analyze, out of 10. The unit scores about 1.1. */
 const EXPOSURE_MAX = 1.2;
 
-it("has a unit that systemd takes, and that may do little else than serve", ({ skip }) => {
+it("the systemd unit is valid and tightly sandboxed", ({ skip }) => {
   if (!hasSystemdAnalyze()) skip(`systemd-analyze ${SYSTEMD_MIN} or newer is not installed`);
   const folder = mkdtempSync(join(tmpdir(), "quorate-systemd-"));
   try {
     const unit = join(folder, "quorate.service");
     const text = readFileSync(deployed("systemd/quorate.service"), "utf8");
-    // Only programs that are there pass, and `quorate` need not be installed.
+    // Verification requires the executable to exist, and `quorate` may not be installed.
     writeFileSync(unit, text.replace("ExecStart=quorate", `ExecStart=${process.execPath}`));
-    // What it does not know it passes over, with a word on stderr.
+    // systemd ignores unknown settings, with a warning on stderr.
     const { stderr } = spawnSync("systemd-analyze", ["verify", unit], { encoding: "utf8" });
     expect(stderr.split("\n").filter((line) => line.includes("quorate.service"))).toEqual([]);
     const judged = outputOf("systemd-analyze", ["security", "--offline=true", "--no-pager", unit]);

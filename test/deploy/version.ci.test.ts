@@ -6,7 +6,7 @@ it.each([
   ["../Dockerfile", /image\.version="(.+)"/],
   ["helm/quorate/Chart.yaml", /^appVersion: (.+)$/m],
   ["kubernetes/base/kustomization.yaml", /newTag: (.+)/],
-])("%s names the version that this is", (file, version) => {
+])("%s names the current version", (file, version) => {
   const { version: ours } = JSON.parse(readFileSync(deployed("../package.json"), "utf8")) as {
     version: string;
   };

@@ -8,7 +8,7 @@ const path = fileURLToPath(new URL("../../docs/errors.md", import.meta.url));
 
 const retries = { automatic: "automatic", later: "may help", never: "no" };
 
-/** Of what the SDK throws, OutcomeUnknown alone leaves anything open. */
+/** Among the SDK's errors, only OutcomeUnknown leaves the outcome open. */
 function row([code, definition]: [string, ErrorDefinition]): string[] {
   const { meaning, remedy, retry, exitCode, grpcStatus } = definition;
   const plain =
@@ -19,8 +19,8 @@ function row([code, definition]: [string, ErrorDefinition]): string[] {
   return [`\`${code}\``, text, retries[retry], String(exitCode), grpcStatus ?? ""];
 }
 
-// `npx vitest run test/docs -u` writes the table anew.
-it("tells what each error code means as the code does", async () => {
+// `npx vitest run test/docs -u` regenerates the table.
+it("the documented error codes match their definitions", async () => {
   const head = ["Code", "Meaning and remedy", "Retry", "Exit code", "gRPC status"];
   const table = markdownTable([head, ...Object.entries(errorDefinitions).map(row)]);
   await expect(withTable(readFileSync(path, "utf8"), "# Errors", table)).toMatchFileSnapshot(path);

@@ -6,8 +6,8 @@ import { markdownTable, withTable } from "./markdown-table.js";
 
 const path = fileURLToPath(new URL("../../docs/migration.md", import.meta.url));
 
-// `npx vitest run test/docs -u` writes the table anew.
-it("the page for users of other services has the commands that the command line knows of them", async () => {
+// `npx vitest run test/docs -u` regenerates the table.
+it("the documented equivalents of other tools' commands match the command line's suggestions", async () => {
   const byAnswer = new Map<string, string[]>();
   for (const habit of habits) {
     const there = byAnswer.get(answerOf(habit)) ?? [];

@@ -32,7 +32,7 @@ function textOf(page: string): string {
   return readFileSync(join(root, page), "utf8").replace(/^```[\s\S]*?^```$/gm, "");
 }
 
-/** Where a page leads within the repository: the file, and the heading in it, or "". */
+/** A page's links within the repository: the target file, and its anchor or "". */
 function linksOf(page: string): { readonly file: string; readonly heading: string }[] {
   return [...textOf(page).matchAll(/\]\((?![a-z]+:)([^)#\s]*)#?([^)\s]*)\)/g)].map(
     ([, path = "", heading = ""]) => ({
@@ -42,7 +42,7 @@ function linksOf(page: string): { readonly file: string; readonly heading: strin
   );
 }
 
-/** What links call the headings of a page. */
+/** The anchors of a page's headings. */
 function headingsOf(page: string): string[] {
   return [...textOf(page).matchAll(/^#+ (.+)$/gm)].map(([, heading = ""]) =>
     heading
@@ -52,7 +52,7 @@ function headingsOf(page: string): string[] {
   );
 }
 
-it("every link leads to a file that there is, and to a heading in it", () => {
+it("every link points to an existing file and heading", () => {
   const dead = pages.flatMap((page) =>
     linksOf(page)
       .filter(
@@ -64,7 +64,7 @@ it("every link leads to a file that there is, and to a heading in it", () => {
   expect(dead).toEqual([]);
 });
 
-it("every document is found from README", () => {
+it("every document is reachable from the README", () => {
   const found = new Set(["README.md"]);
   for (const page of found) {
     for (const { file } of linksOf(page)) if (isPage(file)) found.add(file);
@@ -73,7 +73,7 @@ it("every document is found from README", () => {
   expect(documents.filter((page) => !found.has(page))).toEqual([]);
 });
 
-it("every test that a document names is there", () => {
+it("every test that a document mentions exists", () => {
   const tests = filesBelow(".").filter((file) => file.endsWith(".test.ts"));
   const names = new Set([...tests, ...tests.map((file) => basename(file))]);
   const gone = pages.flatMap((page) =>

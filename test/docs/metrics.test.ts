@@ -6,8 +6,8 @@ import { markdownTable, withTable } from "./markdown-table.js";
 
 const path = fileURLToPath(new URL("../../docs/monitoring.md", import.meta.url));
 
-// `npx vitest run test/docs -u` writes the table anew.
-it("tells of each metric of the server what the server says", async () => {
+// `npx vitest run test/docs -u` regenerates the table.
+it("the documented metrics match the server's definitions", async () => {
   const rows = Object.entries(metricDefinitions).map(([name, { type, help }]) => [
     `\`quorate_${name}\``,
     type,

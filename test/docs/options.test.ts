@@ -21,8 +21,8 @@ function row([property, option]: [string, Option<unknown>]): string[] {
   ];
 }
 
-// `npx vitest run test/docs -u` writes the table anew.
-it("tells of each option of the server what the server says", async () => {
+// `npx vitest run test/docs -u` regenerates the table.
+it("the documented options match the server's definitions", async () => {
   const head = ["Flag", "Default", "Allowed", ""];
   const table = markdownTable([head, ...Object.entries(optionDefinitions).map(row)]);
   await expect(withTable(readFileSync(path, "utf8"), "## Options", table)).toMatchFileSnapshot(path);

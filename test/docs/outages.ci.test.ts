@@ -11,21 +11,17 @@ import { codeBlocks } from "../readme/code-block.js";
 
 const root = join(import.meta.dirname, "../..");
 
-/** How long the outages last, and a session by default, in seconds of the test's own clock. */
+/** Durations of the outages, and the default session TTL, in seconds of fake time. */
 const outagesSeconds = [3, 7, 12, 60];
 const TTL_SECONDS = 10;
 
-/**
- * The clock goes on in such steps, in milliseconds, and after each the process reads its sockets this many
- * times.
- */
+/** The fake clock's step in milliseconds, and the number of socket polls after each step. */
 const STEP_MS = 100;
 const TURNS_PER_STEP = 8;
 const immediately = setImmediate;
 
 /**
- * Passes time until the condition holds, or for so many seconds. If it never does, the test hangs, and so
- * fails.
+ * Advances time for a number of seconds, or until a condition holds. If it never holds, the test times out.
  */
 async function pass(until: number | (() => boolean)): Promise<void> {
   const isOver = typeof until === "number" ? (passedMs: number) => passedMs >= until * 1_000 : until;
@@ -36,8 +32,8 @@ async function pass(until: number | (() => boolean)): Promise<void> {
 }
 
 /**
- * The only printed recipe with this call, as a function. The program that it is part of goes on, so nothing
- * is let go.
+ * Returns the documented recipe that contains this call, as a function. It disposes of nothing, as in a
+ * program that keeps running.
  */
 async function recipe(call: string): Promise<(quorate: Quorate) => Promise<unknown>> {
   const blocks = codeBlocks(readFileSync(join(root, "docs/recipes.md"), "utf8"));
@@ -92,7 +88,7 @@ interface Outage {
 }
 
 const outages: Readonly<Record<string, Outage>> = {
-  // Nobody can end a session then, and the next leader gives each its full time.
+  // No session can expire without a quorum, and the next leader gives each its full TTL.
   "no quorum": { expires: false, begin: () => loseQuorum(nodes), end: () => regainQuorum(nodes) },
   "frozen connections": {
     expires: true,
@@ -126,9 +122,9 @@ async function suffer({ expires, begin, end }: Outage, seconds: number): Promise
   await end();
 }
 
-describe("recipes as they are printed", () => {
+describe("the documented recipes", () => {
   it.each(Object.entries(outages))(
-    "go on after %s",
+    "the documented recipes recover after %s",
     async (_, outage) => {
       const printed: string[] = [];
       vi.spyOn(console, "log").mockImplementation((...said) => void printed.push(said.join(" ")));
@@ -144,7 +140,7 @@ describe("recipes as they are printed", () => {
       await pass(() => printed.includes("0,1,2,3,4,5,6,7"));
       for (const [index, seconds] of outagesSeconds.entries()) {
         const suffering = suffer(outage, seconds);
-        // Somebody wants to lead meanwhile.
+        // Start a campaign during the outage.
         void lead(client);
         await suffering;
         const { revision, entries } = store.current;

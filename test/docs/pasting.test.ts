@@ -6,7 +6,7 @@ import { pastes } from "../runbooks/pastes.js";
 
 const docs = join(import.meta.dirname, "../../docs");
 const runbooks = readdirSync(join(docs, "runbooks")).map((page) => `runbooks/${page}`);
-/** The pages whose commands are pasted into machines that matter. */
+/** The pages whose commands are pasted into production machines. */
 const pages = [
   "backup.md",
   "deployment.md",
@@ -23,13 +23,13 @@ const blocks = pages.flatMap((page) =>
     .map(({ code }) => ({ page, code })),
 );
 
-/** What takes something away, or something out of service. */
+/** Matches commands that delete data or stop a service. */
 const takesAway =
   /\b(?:rm|mv|recover|member remove|del|systemctl (?:stop|kill|restart)|docker compose (?:down|rm)|kubectl (?:delete|scale|patch))\b/;
-/** What asks on a terminal, unless it is told not to. */
+/** Matches commands that prompt for confirmation by default. */
 const asks = /\bquorate (?:member remove|recover|del .*(?:-r\b|--recursive))\b/;
 
-it("what takes something away ends the paste when it fails", () => {
+it("a failed destructive command stops the rest of a pasted block", () => {
   const loose = blocks.flatMap(({ page, code }) =>
     pastes(code).flatMap(({ commands }) =>
       commands.slice(0, -1).flatMap((command) => (takesAway.test(command) ? [`${page}: ${command}`] : [])),
@@ -39,7 +39,7 @@ it("what takes something away ends the paste when it fails", () => {
   expect(loose).toEqual([]);
 });
 
-it("no command asks anything, since the next line would answer", () => {
+it("no pasted command prompts, since the prompt would consume the next line", () => {
   const asking = blocks.flatMap(({ page, code }) =>
     code.split(/\n|&&/).flatMap((line) => {
       return asks.test(line) && !/--(?:yes|dry-run)\b/.test(line) ? [`${page}: ${line}`] : [];

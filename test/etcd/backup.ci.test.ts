@@ -8,9 +8,9 @@ import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { EtcdClient } from "./etcd-client.js";
 
-// Whatever clients of etcd may store must come through everything that copies a store, by Quorate's own API.
+// Everything that etcd clients can store must survive every way of copying a store through the native API.
 
-/** The largest value that clients of etcd may write, and more than their longest TTL in Quorate's own API. */
+/** The largest value that etcd clients may write, and a TTL above the native API's maximum. */
 const LARGEST = 1_572_864;
 const YEARS_S = 8_000_000_000n;
 
@@ -58,7 +58,7 @@ async function expectWhole(): Promise<void> {
   await to().etcd.call("deleteRange", { key: bytes("\0"), rangeEnd: bytes("\0") });
 }
 
-it("a backup has what clients of etcd stored, and brings it back", async () => {
+it("backup and restore preserve the data of etcd clients", async () => {
   const file = join(dir, "all.quorate");
   expect(await cli(["backup", "create", file], from().cluster)).toMatchObject({ code: 0, stderr: "" });
   expect((await cli(["backup", "verify", file])).stdout).toContain("is valid: 4 keys");
@@ -67,18 +67,21 @@ it("a backup has what clients of etcd stored, and brings it back", async () => {
   await expectWhole();
 });
 
-it.each(["jsonl", "yaml"])("an export as %s has it, and an import writes it", async (format) => {
-  const exported = await cli(["export", "--output", format], from().cluster);
-  expect(exported).toMatchObject({ code: 0, stderr: "" });
-  const imported = await cli(["import", "--leased"], {
-    endpoints: to().cluster.endpoints,
-    input: exported.stdout,
-  });
-  expect(imported).toMatchObject({ code: 0, stdout: "imported 4 keys\n" });
-  await expectWhole();
-});
+it.each(["jsonl", "yaml"])(
+  "an export as %s and its import preserve the data of etcd clients",
+  async (format) => {
+    const exported = await cli(["export", "--output", format], from().cluster);
+    expect(exported).toMatchObject({ code: 0, stderr: "" });
+    const imported = await cli(["import", "--leased"], {
+      endpoints: to().cluster.endpoints,
+      input: exported.stdout,
+    });
+    expect(imported).toMatchObject({ code: 0, stdout: "imported 4 keys\n" });
+    await expectWhole();
+  },
+);
 
-it("a lease that lasts longer than any timer is renewed once, not all the time", async () => {
+it("a lease whose TTL exceeds the timer range is not renewed in a busy loop", async () => {
   const { leases } = JSON.parse((await cli(["lease", "ls", "-o", "json"], from().cluster)).stdout);
   await using keeping = new CliProcess(["lease", "keep-alive", String(leases[0].id)], from().cluster);
   await keeping.prints(/renewed lease/);
@@ -96,7 +99,7 @@ it("a request with more than 2 MiB of keys and values is refused, and the store 
   expect(count).toBe(0n);
 });
 
-it("a subtree of a backup has the keys that an export has, also those that are no paths", async () => {
+it("a subtree backup has the same keys as an export, including keys that are not valid paths", async () => {
   const keys = ["/u", "/u/", "/u//c", "/u/a/", "/u/b", "/u/\xe4", "/u2", "u", "u/a", "u2"];
   for (const key of keys) await to().etcd.call("put", { key: bytes(key), value: bytes("1") });
   const file = join(dir, "names.quorate");

@@ -13,16 +13,16 @@ beforeAll(async () => {
 });
 afterAll(() => store?.[Symbol.asyncDispose]());
 
-describe("clients of etcd find what they know", () => {
-  it("in JavaScript", async () => {
+describe("third-party etcd clients", () => {
+  it("the JavaScript etcd client works", async () => {
     await expect(tryNodeClient(store.endpoints)).resolves.toBeUndefined();
   });
 
-  it.runIf(python !== undefined)("in Python", async () => {
+  it.runIf(python !== undefined)("the Python etcd client works", async () => {
     await expect(tryPythonClient(python ?? "", store.endpoints[1] ?? "")).resolves.toBeUndefined();
   });
 
-  it.runIf(isInstalled("curl"))("by curl", async () => {
+  it.runIf(isInstalled("curl"))("curl works with the JSON gateway", async () => {
     await expect(tryGateway(store.urls[2] ?? "")).resolves.toBeUndefined();
   });
 });

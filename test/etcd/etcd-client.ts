@@ -51,7 +51,7 @@ export class EtcdClient {
     this.#client = typeof endpoint === "string" ? new GrpcClient(endpoint) : endpoint;
   }
 
-  /** A client on the same connection whose calls show a token, or several. */
+  /** A client on the same connection that sends these tokens with its calls. */
   withToken(...tokens: readonly string[]): EtcdClient {
     const client = new EtcdClient(this.#client);
     for (const token of tokens) client.#metadata.add("token", token);
@@ -144,7 +144,7 @@ export class WatchCall {
     this.#stream.write(create(WatchRequestSchema, { requestUnion } as never));
   }
 
-  /** Resolves to the answers so far, once they are enough. */
+  /** Resolves with the responses so far, once they satisfy `isEnough`. */
   async until(isEnough: (answers: readonly WatchResponse[]) => boolean): Promise<readonly WatchResponse[]> {
     await new Promise<void>((resolve, reject) => {
       const look = (): void => {

@@ -33,7 +33,7 @@ async function post(path: string, body: object): Promise<{ status: number; body:
 }
 
 describe("the API of etcd", () => {
-  it("has the same keys as Quorate's own", async () => {
+  it("the etcd API and the native API share the same keys", async () => {
     await etcd.call("put", { key: bytes("/app/x"), value: bytes("1") });
     const entry = await quorate.get("/app/x");
     expect(entry?.text()).toBe("1");
@@ -43,7 +43,7 @@ describe("the API of etcd", () => {
     expect(kvs[0]?.createRevision).toBe(BigInt(entry?.createRevision ?? 0));
   });
 
-  it("has keys that are no paths, which Quorate's own names otherwise", async () => {
+  it("etcd keys that are not valid paths have an escaped name in the native API", async () => {
     for (const key of ["foo", "/app/", "\0\xff"])
       await etcd.call("put", { key: bytes(key), value: bytes("1") });
     expect((await quorate.get("etcd:foo"))?.text()).toBe("1");
@@ -69,12 +69,12 @@ describe("the API of etcd", () => {
     expect((await etcd.call("range", { key: bytes("/app/") })).count).toBe(0n);
   });
 
-  it("cannot reach what belongs to the cluster itself", async () => {
+  it("the etcd API cannot access the cluster's internal keys", async () => {
     const { kvs } = await etcd.call("range", { key: bytes("\0"), rangeEnd: bytes("\0"), keysOnly: true });
     expect(kvs.map(({ key }) => textOf(key)).filter((key) => /auth|etcd/.test(key))).toEqual([]);
   });
 
-  it("tells a watch what another node is told, in order and once", async () => {
+  it("an etcd watch receives writes made through another node, once and in order", async () => {
     const other = new EtcdClient(cluster.etcdEndpoint(2));
     const watch = other.watch();
     const value = { key: bytes("/w/"), rangeEnd: bytes("/w0"), prevKv: true, progressNotify: true };
@@ -97,7 +97,7 @@ describe("the API of etcd", () => {
     other.close();
   });
 
-  it("is served as JSON at the same port", async () => {
+  it("the JSON gateway is served on the etcd port", async () => {
     expect((await post("/v3/kv/put", { key: base64("/j"), value: base64("1") })).status).toBe(200);
     const { body } = await post("/v3alpha/kv/range", { key: base64("/j") });
     expect(body).toMatchObject({
@@ -112,7 +112,7 @@ describe("the API of etcd", () => {
     expect(await version.json()).toMatchObject({ etcdserver: expect.stringMatching(/^\d+\.\d+\.\d+$/) });
   });
 
-  it("streams a watch as JSON, one document in a line", async () => {
+  it("the JSON gateway streams a watch as one document per line", async () => {
     const abort = new AbortController();
     const create_request = { key: base64("/js"), start_revision: "1" };
     const response = await fetch(`http://${cluster.etcdEndpoint(0)}/v3/watch`, {
@@ -135,7 +135,7 @@ describe("the API of etcd", () => {
     expect(events).toMatchObject({ result: { events: [{ kv: { key: base64("/js") } }] } });
   });
 
-  it("tells where every member is", async () => {
+  it("the etcd member list includes every member's address", async () => {
     const urls = cluster.etcdEndpoints.map((endpoint) => `http://${endpoint}`).sort();
     await expect
       .poll(async () => {

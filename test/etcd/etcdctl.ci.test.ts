@@ -86,7 +86,7 @@ const commands: readonly (readonly [command: string, written: RegExp, input?: st
 ];
 
 describe(version === undefined ? "without etcdctl on PATH, nothing" : `etcdctl ${version}`, () => {
-  it("works on a cluster of three", async () => {
+  it("etcdctl commands work against a three-node cluster", async () => {
     if (version === undefined) {
       console.warn("no etcdctl on PATH: its commands are not tried");
       return;
@@ -108,7 +108,7 @@ describe(version === undefined ? "without etcdctl on PATH, nothing" : `etcdctl $
     });
   });
 
-  it("tells of members what etcd does", async () => {
+  it("etcdctl's member commands print the same information as with etcd", async () => {
     if (cluster === undefined) return;
     const idIn = (text: string, line: RegExp, column: number): string =>
       text

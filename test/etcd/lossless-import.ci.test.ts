@@ -61,7 +61,7 @@ it("preserves revisions, versions, lease ids and remaining TTLs while etcd chang
   watch.send({ case: "createRequest", value: { key: bytes("/queue/a") } });
   await watch.until((responses) => responses.length > 0);
 
-  // Without a raise, which compacts by itself.
+  // Do not raise the revision, since that would compact the history.
   await using running = new CliProcess(command("--raise-by", "0"), cluster);
   await running.complains(/Following/);
   expect((await watch.until((responses) => responses.length > 1))[1]).toMatchObject({

@@ -51,8 +51,7 @@ async function run(): Promise<number> {
     operations += count;
   };
   /**
-   * Most of the time, servers wait for their disks and each other. So there are several pairs, each with some
-   * of the seeds.
+   * Servers mostly wait for disks and the network, so the seeds are split across several concurrent pairs.
    */
   const compareSome = async (_: unknown, pair: number): Promise<void> => {
     await using cluster = await LocalCluster.start({ nodes, etcd: true });

@@ -1,7 +1,7 @@
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { EtcdProcess, etcdVersion } from "./etcd-process.js";
 
-/** What a test moves from: etcd or, where there is none, a cluster of Quorate by etcd's API. */
+/** The source of a migration test: etcd or, if it is not installed, a Quorate cluster serving etcd's API. */
 export interface Source extends AsyncDisposable {
   readonly endpoint: string;
 }

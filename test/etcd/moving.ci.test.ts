@@ -33,7 +33,7 @@ const put = (key: string, value: string, lease = 0n) =>
   etcd.call("put", { key: bytes(key), value: bytes(value), lease });
 const del = (key: string) => etcd.call("deleteRange", { key: bytes(key) });
 
-/** Every key of the cluster but the place of the mirror. */
+/** Every key in the cluster except the mirror's saved position. */
 async function keysHere(): Promise<Record<string, string>> {
   const found: Record<string, string> = {};
   for await (const entry of quorate.walk("etcd:")) found[entry.path] = entry.text();
@@ -93,7 +93,7 @@ describe("quorate import etcd", () => {
     expect((await quorate.list("/")).revision).toBeGreaterThan(revision);
   });
 
-  it("says what is wrong, and what to do", async () => {
+  it("`import etcd` explains its errors and how to fix them", async () => {
     const nowhere = await cliProcess(["import", "etcd", "--from", "x y"], cluster);
     expect(nowhere).toMatchObject({ code: 2, stderr: expect.stringContaining("write host:port") });
     const native = await cliProcess(["import", "etcd", "--from", cluster.endpoints.join()], cluster);
@@ -133,7 +133,7 @@ describe("quorate import etcd", () => {
 
   // Only Linux has more than one loopback address.
   it.runIf(process.platform === "linux")(
-    "speaks TLS without a warning, and only to the host of the certificate",
+    "connects over TLS without a warning, and verifies the certificate's host name",
     async () => {
       using folder = await CertificateFolder.make(["n1"], ["ann"]);
       const [port = 0] = await freePorts(1);
@@ -166,7 +166,7 @@ describe("quorate import etcd", () => {
         stderr: expect.stringContaining("both sides are the same cluster"),
       });
     }
-    // Another one, whose member has the same name.
+    // A different cluster whose member has the same name.
     expect(await cliProcess(["import", "etcd", "--from", from, "--until-caught-up"], cluster)).toMatchObject({
       code: 0,
     });
@@ -191,7 +191,7 @@ describe("quorate mirror", () => {
     expect(await again.end()).toMatchObject({ code: 0 });
   });
 
-  it("names the keys that are only here when it begins anew, and mirrors them once they are put", async () => {
+  it("a mirror that starts from scratch reports keys that exist only in Quorate, and mirrors them once they are written", async () => {
     await put("app/both", "there");
     await quorate.put("etcd:app/both", "here");
     await quorate.put("etcd:app/mine", "1");
@@ -256,7 +256,7 @@ describe("quorate mirror", () => {
     ]);
   });
 
-  it("keeps both sides the same, whoever changes what, also after it was away", async () => {
+  it("the mirror keeps both sides equal under writes to either, including after downtime", async () => {
     await put("/app/a", "1");
     await put("plain", "1");
     const start = () => new CliProcess(["mirror", "--from", source.endpoint, "-o", "json"], cluster);
@@ -287,7 +287,7 @@ describe("quorate mirror", () => {
       );
       const { revision } = await quorate.list("/");
       await sleep(1_000);
-      // Nothing goes round in circles.
+      // Changes are not mirrored back and forth endlessly.
       expect((await quorate.list("/")).revision).toBeLessThanOrEqual(revision + 2);
       running.signal("SIGINT");
       expect(await running.end()).toMatchObject({ code: 0 });

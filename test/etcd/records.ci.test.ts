@@ -52,8 +52,7 @@ async function signedIn(token: string): Promise<string> {
 let marks = 0;
 
 /**
- * What the audit log gets while `act` runs: of each record the end of the call, subjects, outcome, and those
- * of `fields` that it has.
+ * The audit records written while `act` runs, reduced to method name, subjects, outcome and any of `fields`.
  */
 async function recordsOf(act: () => Promise<unknown>, fields: readonly string[] = []): Promise<string[]> {
   const [from, to] = [`/mark/${marks++}`, `/mark/${marks++}`];
@@ -73,11 +72,11 @@ async function recordsOf(act: () => Promise<unknown>, fields: readonly string[] 
 const failing = (call: Promise<unknown>): Promise<void> => expect(call).rejects.toThrow();
 
 describe("the audit log, for clients of etcd", () => {
-  it("has who takes a snapshot", async () => {
+  it("the audit log records who takes an etcd snapshot", async () => {
     expect(await recordsOf(() => post("/maintenance/snapshot", {}, rootToken))).toEqual(["Snapshot ok"]);
   });
 
-  it("has failures under the codes of Quorate's own API", async () => {
+  it("the audit log records etcd failures with native error codes", async () => {
     const wrong = { name: "root", password: "not this one" };
     const put = { request: { case: "requestPut", value: { key: Buffer.from("/a") } } } as const;
     const records = await recordsOf(async () => {
@@ -94,7 +93,7 @@ describe("the audit log, for clients of etcd", () => {
     ]);
   });
 
-  it("has grants and revocations that are refused before they become operations", async () => {
+  it("the audit log records grants and revocations that are rejected before reaching the operations layer", async () => {
     const client = etcd.withToken(rootToken);
     const records = await recordsOf(async () => {
       await failing(client.call("leaseGrant", { TTL: 2n ** 40n }));
@@ -103,7 +102,7 @@ describe("the audit log, for clients of etcd", () => {
     expect(records).toEqual(["grant INVALID_ARGUMENT", "revoke LEASE_NOT_FOUND"]);
   });
 
-  it("names a new lease, and has nothing of an administrator who only looks", async () => {
+  it("the audit log names a new lease, and omits an administrator's reads", async () => {
     let id = 0n;
     const records = await recordsOf(async () => {
       const client = etcd.withToken(rootToken);
@@ -117,7 +116,7 @@ describe("the audit log, for clients of etcd", () => {
 });
 
 describe("the audit log, by every protocol", () => {
-  it("tells how far a delete went, and whether a transaction's compares held", async () => {
+  it("the audit log records the extent of a delete, and whether a transaction's compares held", async () => {
     for (const path of ["/t/d/1", "/t/d/2", "/t/d1", "/t/e"]) await root.put(path, "");
     const client = etcd.withToken(rootToken);
     const [key, rangeEnd] = [Buffer.from("/t/d"), Buffer.from("/t/f")];
@@ -138,7 +137,7 @@ describe("the audit log, by every protocol", () => {
     ]);
   });
 
-  it("has the doctor tell of lost records, until it can be written again", async () => {
+  it("doctor reports lost audit records until the log is writable again", async () => {
     const isTold = async (): Promise<boolean> => {
       await root.put("/unrecorded", "");
       const { stdout } = await cli(["doctor"], {
@@ -147,7 +146,7 @@ describe("the audit log, by every protocol", () => {
       });
       return stdout.includes("its audit log cannot be written");
     };
-    // Nothing is on its way to the file any more.
+    // Wait until all pending records are written.
     await recordsOf(async () => undefined);
     rmSync(file);
     mkdirSync(file);
@@ -156,7 +155,7 @@ describe("the audit log, by every protocol", () => {
     await eventually(async () => !(await isTold()), "the audit log to go on");
   });
 
-  it("tells who becomes an administrator, but not by a change that was not made", async () => {
+  it("the audit log records a new administrator only if the change succeeded", async () => {
     const cookie = await signedIn(rootToken);
     const records = await recordsOf(async () => {
       await root.auth.setRole("chief", { administrator: true });
@@ -170,7 +169,7 @@ describe("the audit log, by every protocol", () => {
     ]);
   });
 
-  it("has what the console refuses, under the name of the request, and metrics count it", async () => {
+  it("requests that the console rejects are audited by name, and counted in metrics", async () => {
     await root.auth.setUser("plain", []);
     const cookie = await signedIn((await root.auth.createToken("plain")).secret);
     const counted = async (): Promise<number[]> => {
@@ -189,14 +188,14 @@ describe("the audit log, by every protocol", () => {
   });
 });
 
-it("of a token that is sent twice, as by Python's etcd3, the first counts", async () => {
+it("the first token counts when two are sent, as Python's etcd3 does", async () => {
   const put = { key: Buffer.from("/twice") };
   await etcd.withToken(rootToken, rootToken).call("put", put);
   expect((await root.get("/twice"))?.user).toBe("root");
   await expect(etcd.withToken("wrong", rootToken).call("put", put)).rejects.toThrow("invalid auth token");
 });
 
-it("questions about members and users count against a user's rate, by gRPC and by JSON", async () => {
+it("member and user queries count against a user's rate limit, over gRPC and JSON", async () => {
   await root.auth.setUser("slow", [], { requestsPerSecondMax: 1 });
   const { secret } = await root.auth.createToken("slow");
   const many = Array.from({ length: 20 });
@@ -208,7 +207,7 @@ it("questions about members and users count against a user's rate, by gRPC and b
   await expect(Promise.all(asked)).rejects.toThrow("too many requests");
 });
 
-it("of users or roles of one name that are added at once, only one is made", async () => {
+it("only one of several concurrent adds of the same user or role succeeds", async () => {
   const client = etcd.withToken(rootToken);
   const many = Array.from({ length: 4 });
   const users = many.map(() => client.call("userAdd", { name: "twin", options: { noPassword: true } }));
@@ -228,7 +227,7 @@ it("of users or roles of one name that are added at once, only one is made", asy
   ]);
 });
 
-it("the console measures sizes for a user whose rate is below the calls that this takes", async () => {
+it("the console measures sizes even when that takes more calls than the user's rate limit", async () => {
   await root.auth.setRole("reader", {
     rules: [{ rights: ["read", "list"], path: "/sized", recursive: true }],
   });
@@ -240,7 +239,7 @@ it("the console measures sizes for a user whose rate is below the calls that thi
   expect(await sizes.json()).toMatchObject({ keys: 1, parts: [{ path: "/sized/a", keys: 1 }] });
 });
 
-it("a full quota is told from a full store, and too many passwords from a wrong one", async () => {
+it("errors distinguish a full quota from a full store, and login throttling from a wrong password", async () => {
   await root.put("/small/a", "");
   await root.quota.set("/small", { keysMax: 1 });
   const put = etcd.withToken(rootToken).call("put", { key: Buffer.from("/small/b") });
@@ -251,7 +250,7 @@ it("a full quota is told from a full store, and too many passwords from a wrong 
   await expect(guess("one more")).rejects.toThrow("too many wrong passwords: try again in");
 });
 
-it("the right to list shows the names of a subtree by both APIs", async () => {
+it("the list permission reveals a subtree's key names through both APIs", async () => {
   for (const path of ["/names", "/names/a"]) await root.put(path, "secret");
   await root.auth.setRole("names", { rules: [{ rights: ["list"], path: "/names", recursive: true }] });
   await root.auth.setUser("lister", ["names"]);

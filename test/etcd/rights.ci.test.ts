@@ -87,7 +87,7 @@ describe("while authentication is on", () => {
     }
   });
 
-  it("a transaction is refused for what lies deep in it, though it would not come to that", async () => {
+  it("a transaction is denied for a nested operation, even in a branch that would not run", async () => {
     const inner = { request_txn: { failure: [{ request_range: key("/other") }] } };
     const txn = { success: [{ request_put: { ...key("/app/y") } }, inner] };
     expect((await post("/kv/txn", txn, ann)).status).toBe(403);
@@ -128,7 +128,7 @@ describe("while authentication is on", () => {
     expect((await post("/lease/revoke", { ID }, root)).status).toBe(200);
   });
 
-  it("a denied watch says why, and the others on its stream go on", async () => {
+  it("a denied watch reports the reason, and other watches on its stream continue", async () => {
     const abort = new AbortController();
     const requests = [{ create_request: key("/other") }, { create_request: below("/app") }];
     const response = await fetch(`${url}/v3/watch`, {
@@ -166,7 +166,7 @@ describe("users and roles", () => {
     admin("role/grant", { name, perm: { permType: "WRITE", ...range } });
   const numbers = [0, 1, 2, 3, 4, 5, 6, 7];
 
-  it("keep every grant and every revocation of those made at the same time", async () => {
+  it("concurrent grants and revocations are all applied", async () => {
     await Promise.all(numbers.map((at) => admin("role/add", { name: `r${at}` })));
     await admin("user/add", { name: "many", options: { no_password: true } });
     await grant("r0", key("/old"));
@@ -181,7 +181,7 @@ describe("users and roles", () => {
     expect((await admin("user/get", { name: "many" })).roles).toEqual(numbers.map((at) => `r${at}`));
   });
 
-  it("a role that was deleted is nobody's when it is added again", async () => {
+  it("a recreated role is not assigned to the deleted role's users", async () => {
     await admin("role/add", { name: "passing" });
     await admin("user/grant", { user: "ann", role: "passing" });
     await admin("role/delete", { role: "passing" });
@@ -229,7 +229,7 @@ describe("users and roles", () => {
 });
 
 describe("the services for locks and elections", () => {
-  it("give a lock to one after the other, and tell who leads", async () => {
+  it("the Lock service grants a lock to one client at a time, and the Election service reports the leader", async () => {
     const lease = async (): Promise<unknown> => (await post("/lease/grant", { TTL: 100 }, root)).body.ID;
     const name = base64("/app/lock");
     const first = await post("/lock/lock", { name, lease: await lease() }, root);
@@ -303,14 +303,14 @@ describe("a stream", () => {
 
   const rejected = { error: { code: 16, message: "etcdserver: invalid auth token" } };
 
-  it("of keepalives ends when its user is deleted", async () => {
+  it("a keepalive stream ends when its user is deleted", async () => {
     const token = await user("bob");
     const { ID } = (await post("/lease/grant", { TTL: 100 }, token)).body;
     const remove = () => post("/auth/user/delete", { name: "bob" }, root);
     expect(await lastLine("/lease/keepalive", { ID }, token, remove)).toMatchObject(rejected);
   });
 
-  it("of leaders ends when its user's password changes", async () => {
+  it("an Observe stream ends when its user's password changes", async () => {
     const token = await user("eve");
     const name = base64("/app/observed");
     await post("/election/campaign", { name }, root);

@@ -67,7 +67,7 @@ async function states(key: string): Promise<string[]> {
 }
 
 describe("clients of both APIs", () => {
-  it("get a lock in the order of their requests, with rising tokens that work as fences", async () => {
+  it("clients of both APIs get a lock in request order, with increasing tokens that work as fences", async () => {
     const order: number[] = [];
     const waiting = [];
     for (const [at, api] of ["etcd", "sdk", "sdk", "etcd", "etcd", "sdk"].entries()) {
@@ -92,7 +92,7 @@ describe("clients of both APIs", () => {
     expect(order).toEqual([0, 1, 2, 3, 4, 5]);
   });
 
-  it("wait for an etcd holder whose entry sorts behind many other keys", async () => {
+  it("an SDK client waits for an etcd holder whose entry sorts after many other keys", async () => {
     const holder = await etcdLock("/crowded");
     await Promise.all(Array.from({ length: 1_200 }, (_, at) => quorate.put(`/crowded/1-${at}`, "")));
     const waits = firstWait();
@@ -103,7 +103,7 @@ describe("clients of both APIs", () => {
     await (await next).release();
   });
 
-  it("treat an etcd contender as a writer of a read-write lock", async () => {
+  it("a read-write lock treats an etcd contender as a writer", async () => {
     const first = await quorate.readLock("/rw");
     const theirs = etcdLock("/rw");
     await queued("/rw", 2);
@@ -121,7 +121,7 @@ describe("clients of both APIs", () => {
     await (await second).release();
   });
 
-  it("see the same leader", async () => {
+  it("clients of both APIs see the same election leader", async () => {
     const name = btoa("/election");
     const { leader } = await etcd("election/campaign", { name, lease: await newLease(), value: btoa("go") });
     const campaign = quorate.campaign("/election", "node");
@@ -135,7 +135,7 @@ describe("clients of both APIs", () => {
     await leaders.return();
   });
 
-  it("never overtake an etcd holder with a plain sequential put, as released SDKs would", async () => {
+  it("a plain sequential put, as used by released SDKs, never overtakes an etcd holder", async () => {
     const holder = await etcdLock("/old");
     const enter = () => quorate.put("/old", "", { sequential: true, lease: "session" });
     await expect(enter()).rejects.toThrow(/an etcd client holds or waits for "\/old".*upgrade the client/);
@@ -145,14 +145,14 @@ describe("clients of both APIs", () => {
 });
 
 describe("etcd's Lock and Campaign", () => {
-  it("grant a lease of 60 seconds to a call without one", async () => {
+  it("Lock and Campaign grant a 60-second lease to a call without one", async () => {
     await etcd("lock/lock", { name: btoa("/leaseless/lock") });
     expect(await quorate.tryLock("/leaseless/lock")).toBeUndefined();
     const { leader } = await etcd("election/campaign", { name: btoa("/leaseless/election") });
     expect((await etcd("lease/timetolive", { ID: leader?.lease })).grantedTTL).toBe("60");
   });
 
-  it("remove the entry of a cancelled call", async () => {
+  it("Lock and Campaign remove the entry of a cancelled call", async () => {
     await etcdLock("/cancelled");
     const cancel = new AbortController();
     const call = etcdLock("/cancelled", await newLease(), cancel.signal).catch(() => undefined);
@@ -176,7 +176,7 @@ async function resumedLeader(name: string) {
 }
 
 describe("an etcd leader", () => {
-  it("stays the only leader on a new lease, and keeps that lease if it names none", async () => {
+  it("an etcd leader stays the only leader on a new lease, and keeps that lease if it names none", async () => {
     const { leader, fence } = await resumedLeader("/resumed");
     const observed = quorate.observe("/resumed");
     expect((await observed.next()).value?.name).toBe("resumed");
@@ -191,7 +191,7 @@ describe("an etcd leader", () => {
     await observed.return();
   });
 
-  it("is reported with a negative lease ID", async () => {
+  it("an etcd leader with a negative lease ID is reported", async () => {
     await etcd("lease/grant", { ID: "-7", TTL: 300 });
     await etcd("election/campaign", { name: btoa("/negative"), lease: "-7", value: btoa("A") });
     const observed = quorate.observe("/negative");
@@ -202,7 +202,7 @@ describe("an etcd leader", () => {
     await observed.return();
   });
 
-  it("keeps its token through a restore, unless the election has another leader there", async () => {
+  it("an etcd leader keeps its token through a restore, unless the target has another leader", async () => {
     const [kept, lost] = [await resumedLeader("/kept"), await resumedLeader("/lost")];
     const file = join(cluster.dir, "backup");
     expect((await cli(["backup", "create", file], cluster)).code).toBe(0);

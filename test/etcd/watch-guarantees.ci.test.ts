@@ -25,7 +25,7 @@ afterAll(async () => {
   await cluster?.[Symbol.asyncDispose]();
 });
 
-/** Asks one node after the other until one answers. A change may so be made twice. */
+/** Tries each node until one responds, so a write may be applied twice. */
 async function anywhere<Answer>(ask: (client: EtcdClient) => Promise<Answer>): Promise<Answer> {
   for (let at = 0; ; at += 1) {
     try {
@@ -38,7 +38,8 @@ async function anywhere<Answer>(ask: (client: EtcdClient) => Promise<Answer>): P
 }
 
 /**
- * Follows all keys until `isOver`, at another node whenever a stream ends, from the revision after the last.
+ * Watches all keys until `isOver`. When a stream ends, resumes on another node after the last revision
+ * received.
  */
 async function follow(
   first: number,
@@ -59,7 +60,7 @@ async function follow(
         for (const { events, canceled, cancelReason } of answers.slice(taken)) {
           if (canceled) throw new Error(cancelReason);
           seen.push(...events);
-          // Whole revisions come in one answer: whoever remembers its last one misses nothing.
+          // A revision is never split across responses, so resuming after the last one misses nothing.
           next = events.length === 0 ? next : (events.at(-1)?.kv?.modRevision ?? 0n) + 1n;
           if (events.some(isOver)) return seen;
         }
@@ -127,7 +128,7 @@ it("watches are ordered, unique, atomic, resumable and reliable while nodes are 
     expect([at, prevKv === undefined ? undefined : textOf(prevKv.value)]).toEqual([at, before?.value]);
     if (type === 1) state.delete(key);
     else {
-      // No change of the key is missing before it.
+      // No earlier version of the key was skipped.
       expect([at, kv?.version]).toEqual([at, (before?.version ?? 0n) + 1n]);
       state.set(key, { value: textOf(kv?.value), version: kv?.version ?? 0n });
     }
@@ -139,7 +140,7 @@ it("watches are ordered, unique, atomic, resumable and reliable while nodes are 
       textOf(pairs[at + 1]?.kv?.value),
     ]);
   }
-  // What was acknowledged was told.
+  // Every acknowledged write was delivered.
   const values = new Set(pairs.map(({ kv }) => textOf(kv?.value)));
   expect(values.size).toBe(written);
   expect(written).toBeGreaterThan(KILLS);

@@ -7,7 +7,7 @@ import { LocalCluster } from "../cluster/local-cluster.js";
 import { findingText, fuzz } from "./fuzz.js";
 import { surfaces } from "./surfaces.js";
 
-/** Things said at each surface; `npm run fuzz` says as many as one likes. */
+/** Inputs per surface. `npm run fuzz` accepts any number. */
 const INPUTS = 1_000;
 
 const all = Object.entries(surfaces);
@@ -29,14 +29,11 @@ afterAll(async () => {
   rmSync(dir, { recursive: true });
 });
 
-/**
- * Nothing that was said did any harm: nobody fell over, the nodes agree, and whoever has something to say is
- * served.
- */
+/** Checks that no node crashed, that the nodes agree, and that valid requests are still served. */
 async function expectNoHarm(token?: string): Promise<void> {
   await cluster.waitForAgreement();
   await using quorate = await cluster.connect({ token });
-  // Whoever says anything sets a quota, too, that leaves room for nothing.
+  // Random input may have set a quota that blocks all writes.
   for (const { path } of await quorate.quota.list()) await quorate.quota.delete(path);
   await quorate.put("/after", "1");
   expect((await quorate.get("/after"))?.text()).toBe("1");
@@ -53,14 +50,14 @@ async function expectAnswers(surface: (typeof all)[number][1], node: number, tok
   expect([...answers.values()].reduce((sum, count) => sum + count, 0)).toBe(INPUTS);
 }
 
-describe("whatever a stranger says", () => {
-  it.each(all)("is answered, and does no harm: %s", async (_, surface) => {
+describe("random input from an anonymous client", () => {
+  it.each(all)("random input gets a response and leaves the cluster healthy: %s", async (_, surface) => {
     await expectAnswers(surface, 0);
     await expectNoHarm();
   });
 });
 
-describe("whatever a user says, at a node that may not know the token yet", () => {
+describe("random input from a user, at a node that may not have applied the token yet", () => {
   let token: string;
 
   beforeAll(async () => {
@@ -69,7 +66,7 @@ describe("whatever a user says, at a node that may not know the token yet", () =
   });
 
   it.each(all.filter(([, { port }]) => port === "client"))(
-    "is answered, and does no harm: %s",
+    "random input gets a response and leaves the cluster healthy: %s",
     async (_, surface) => {
       await expectAnswers(surface, 1, token);
       await expectNoHarm(token);

@@ -9,11 +9,11 @@ const UNDER_WAY_MAX = 32;
 /** Inputs generated at a time. */
 const BATCH = 500;
 
-/** Answers that no input may get: an unforeseen error, or no answer in time. */
+/** Outcomes that count as bugs: an internal error, or a timeout. */
 const findings = new Set(["INTERNAL", "gRPC INTERNAL", "gRPC UNKNOWN", "500", "no answer"]);
 const NONE_IN_TIME = "gRPC DEADLINE_EXCEEDED";
 
-/** gRPC's own answer to bytes that are not a message. */
+/** gRPC's own error for an undecodable message. */
 const UNREADABLE = "Error deserializing request";
 
 function isFinding({ code, details }: Answer, { losesAnswers = false }: Surface): boolean {
@@ -21,7 +21,7 @@ function isFinding({ code, details }: Answer, { losesAnswers = false }: Surface)
   return findings.has(code) && details !== UNREADABLE;
 }
 
-/** An input with an answer that it should not have got. */
+/** An input that got an unacceptable response. */
 export interface Finding {
   readonly input: Input;
   readonly answer: Answer;
@@ -29,7 +29,7 @@ export interface Finding {
 
 /** The result of fuzzing one surface. */
 export interface Fuzzed {
-  /** How often each answer was given. */
+  /** The count of each response code. */
   readonly answers: ReadonlyMap<string, number>;
   readonly findings: readonly Finding[];
 }

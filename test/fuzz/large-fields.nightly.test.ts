@@ -32,7 +32,7 @@ it.each([
   },
 );
 
-it("afterwards a put succeeds, and every node restarts", async () => {
+it("after the oversized requests, a put succeeds and every node restarts", async () => {
   await holder.put("/after", "1");
   await holder.close();
   const nodes = [0, 1, 2];

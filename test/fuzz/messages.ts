@@ -93,7 +93,7 @@ function fieldOf(field: DescField, depth: number): fc.Arbitrary<unknown> {
       return fc.array(item, { maxLength: 3 });
     }
     case "map":
-      // These messages contain none.
+      // The fuzzed messages have no fields of this kind.
       return fc.constant({});
   }
 }
@@ -126,12 +126,12 @@ export function messageOf(kind: DescMessage, depth = DEPTH_MAX): fc.Arbitrary<Me
   return message;
 }
 
-/** Such messages, encoded. */
+/** Generates messages like `messageOf`, encoded. */
 export function bytesOf(kind: DescMessage): fc.Arbitrary<Buffer> {
   return messageOf(kind).map((message) => Buffer.from(toBinary(kind, message)));
 }
 
-/** The same with some bytes changed, cut off or repeated. */
+/** Generates encoded messages with some bytes changed, truncated or repeated. */
 export function damagedBytesOf(kind: DescMessage): fc.Arbitrary<Buffer> {
   const change = fc.record({
     kind: fc.constantFrom("turn", "cut", "repeat", "insert"),

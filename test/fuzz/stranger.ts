@@ -9,7 +9,7 @@ const ANSWER_TIMEOUT_MS = 20_000;
 /** Milliseconds for which a stream stays open after the last message, unless something ends it. */
 const STREAM_STAYS_MS = 5;
 
-/** The answer to an input. */
+/** The response to an input. */
 export interface Answer {
   /** The error code, or "ok". */
   readonly code: string;

@@ -12,7 +12,7 @@ const old = { key: "/locks/report", token: 7 };
 const next = { key: "/locks/report", token: 12 };
 
 describe("the gate on SQLite", () => {
-  it("lets the owner with the highest token through, and nobody whom it has overtaken", () => {
+  it("the fence gate accepts the highest token, and rejects lower ones", () => {
     const db = new Database(":memory:");
     db.exec(`${fenceGate.table}; CREATE TABLE report (state TEXT); INSERT INTO report VALUES ('new')`);
     const write = db.transaction((lock: typeof old, state: string) => {
@@ -40,7 +40,7 @@ if (programs === undefined) console.warn("PostgreSQL is not installed: the gate 
 
 describe.runIf(programs !== undefined)("the gate on PostgreSQL", () => {
   const bin = programs ?? "";
-  // It does not run as root.
+  // PostgreSQL refuses to run as root.
   const nobody = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
   let dir: string;
   let server: ChildProcess;
@@ -87,7 +87,7 @@ describe.runIf(programs !== undefined)("the gate on PostgreSQL", () => {
     rmSync(dir, { recursive: true, force: true });
   });
 
-  it("lets the owner with the highest token through, and nobody whom it has overtaken", () => {
+  it("the fence gate accepts the highest token, and rejects lower ones", () => {
     fenceGate.check(old, rows(old));
     fenceGate.check(old, rows(old));
     fenceGate.check(next, rows(next));
@@ -95,7 +95,7 @@ describe.runIf(programs !== undefined)("the gate on PostgreSQL", () => {
     fenceGate.check(next, rows(next));
   });
 
-  it("has who comes late wait for the transaction of the next owner, and refuses it then", async () => {
+  it("a stale owner blocks on the new owner's transaction, and is then rejected", async () => {
     const begun = spawn(join(bin, "psql"), ["-h", dir, "-U", "test", "-d", "postgres", "-qtA"], nobody);
     const told = once(begun.stdout, "data");
     begun.stdin.write(`${prepared}; BEGIN; EXECUTE gate('/locks/slow', 2);\n`);

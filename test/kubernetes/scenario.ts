@@ -19,7 +19,7 @@ export interface Scenario {
 
 const chart = join(root, "deploy/helm/quorate");
 
-/** Takes an upgraded and a new installation through the events of their lives, while clients use them. */
+/** Runs an upgraded and a new installation through lifecycle events, under client load. */
 export async function runScenario({
   kubeconfig,
   image,

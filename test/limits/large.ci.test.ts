@@ -44,8 +44,8 @@ async function watched(options: { initial: true } | { fromRevision: number }): P
   return seen;
 }
 
-describe("more than one gRPC message can carry", () => {
-  test("is listed in pages", async () => {
+describe("data larger than one gRPC message", () => {
+  test("a subtree larger than one gRPC message is listed in pages", async () => {
     const seen: string[] = [];
     let pages = 0;
     for (let after: string | undefined; ; pages++) {
@@ -61,15 +61,15 @@ describe("more than one gRPC message can carry", () => {
     expect(pages).toBeGreaterThan(1);
   });
 
-  test("is watched from the present entries on", async () => {
+  test("a watch delivers initial entries larger than one gRPC message", async () => {
     expect(await watched({ initial: true })).toEqual(paths);
   });
 
-  test("is watched from the beginning of history", async () => {
+  test("a watch replays a history larger than one gRPC message", async () => {
     expect((await watched({ fromRevision: 1 })).sort()).toEqual(paths);
   });
 
-  test("reaches a follower that comes back", async () => {
+  test("a restarted follower catches up on more than one gRPC message of data", async () => {
     const leader = await cluster.waitForLeader();
     const away = (leader + 1) % cluster.size;
     await cluster.kill(away);
@@ -80,7 +80,7 @@ describe("more than one gRPC message can carry", () => {
   });
 });
 
-test("a transaction's answer leaves out the values for which it has no room, and says so", async () => {
+test("a transaction's response omits and flags the values that do not fit", async () => {
   const { results } = await client.txn({ then: paths.map((path) => op.get(path)) });
   const entries = results.map((result) => (result.kind === "get" ? result.entry : undefined));
   const whole = entries.filter((entry) => entry?.value.length === value.length);
@@ -89,10 +89,10 @@ test("a transaction's answer leaves out the values for which it has no room, and
   expect(() => entries.at(-1)?.text()).toThrow(TooLarge);
 });
 
-test("a deleted subtree is returned as far as it fits, and watched in whole with what was there", async () => {
+test("a large delete returns as many entries as fit, and a watch receives all of them with previous values", async () => {
   const watch = client.watch("/large", { recursive: true, previous: true });
   const first = watch.next();
-  // Until the watch has begun there is nothing that it could miss: a change of another key shows that it has.
+  // Write another key until the watch reports it, to be sure that the watch has started.
   const deleted = eventually(async () => {
     await client.put("/large/begun", "x");
     return await Promise.race([first.then(() => true), sleep(100)]).then((begun) => begun === true);
@@ -113,7 +113,7 @@ test("a deleted subtree is returned as far as it fits, and watched in whole with
   expect(seen.sort()).toEqual(paths);
 });
 
-test("a number that does not fit is refused, and the node goes on", async () => {
+test("an out-of-range number is rejected without crashing the node", async () => {
   using raw = new RawClient(cluster.endpoints[0] ?? "");
   for (const number of [2n ** 63n - 1n, 2n ** 53n, -1n]) {
     const request = create(TxnRequestSchema, {

@@ -17,7 +17,7 @@ afterEach(() => {
   rmSync(clone, { recursive: true, force: true });
 });
 
-it("lets programs in a clone import the SDK by the name that it has where it is installed", async () => {
+it("programs in a clone can import the SDK by its installed package name", async () => {
   cpSync(join(root, "package.json"), join(clone, "package.json"));
   const { parts, linkParts } = await import(join(root, "scripts/parts.mjs"));
   for (const folder of Object.values<string>(parts)) {

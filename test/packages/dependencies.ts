@@ -20,8 +20,8 @@ function resolved(from: string, name: string): string | undefined {
 }
 
 /**
- * Copies what the packages in `target`'s node_modules declare as dependencies, and those in turn, from where
- * `source` has them: what npm does, without a registry. What is not declared is not there.
+ * Copies the declared dependencies of the packages in `target`'s node_modules from `source`, recursively.
+ * This imitates npm without a registry, so undeclared dependencies are missing.
  */
 export function installDependencies(packages: readonly string[], target: string, source: string): void {
   const installed = new Set(packages);

@@ -14,19 +14,19 @@ import type { Runtime } from "./runtimes.js";
 
 const run = promisify(execFile);
 
-/** What an installation in an empty folder took. */
+/** The cost of an installation in an empty folder. */
 export interface Installation {
   readonly folder: string;
-  /** By the clock, which depends on the network and on what else the machine does. */
+  /** Wall-clock time, which depends on the network and on machine load. */
   readonly seconds: number;
-  /** Of a processor. */
+  /** CPU time. */
   readonly processorSeconds: number;
-  /** Of a processor, for each time that SQLite was compiled. */
+  /** CPU time of each SQLite compilation. */
   readonly compilationSeconds: readonly number[];
   readonly megabytes: number;
 }
 
-/** Has npm install something in an empty folder. */
+/** Runs `npm install` in an empty folder. */
 export async function install(
   { env }: Runtime,
   folder: string,
@@ -54,7 +54,7 @@ export async function install(
 }
 
 /**
- * What each call of the shell's `times` says of its commands: the second of its two lines, such as `1m2.5s
+ * Parses the child CPU time from each output of the shell's `times`: its second line, such as `1m2.5s
  * 0m0.3s`.
  */
 function secondsIn(times: string): number[] {

@@ -39,8 +39,8 @@ async function pack(folder: string): Promise<(name: string) => string> {
 }
 
 /**
- * Installs in all ways under one runtime, lets what was installed talk to each other, and prints a row for
- * each.
+ * Tries every installation method on one runtime, checks that the installations interoperate, and prints a
+ * row for each.
  */
 async function tryOut(packed: (name: string) => string, folder: string, runtime: Runtime): Promise<void> {
   const show = (what: string, { compilationSeconds, ...took }: Installation): void => {

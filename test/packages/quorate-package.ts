@@ -14,8 +14,8 @@ const root = join(import.meta.dirname, "../..");
 export async function installQuorate(folder: string, others: readonly string[] = []): Promise<void> {
   const installed = join(folder, "node_modules/quorate");
   mkdirSync(installed, { recursive: true });
-  // Without its scripts, which would put its files together anew while another test packs them:
-  // `bundle.setup.ts` has done that.
+  // Skip the package's scripts, which would reassemble its files while another test packs them.
+  // `bundle.setup.ts` has already assembled them.
   await run("npm", ["pack", "--ignore-scripts", "--pack-destination", folder], { cwd: root });
   const [file = ""] = readdirSync(folder).filter((name) => /^quorate-\d.*\.tgz$/.test(name));
   await run("tar", ["-xzf", join(folder, file), "-C", installed, "--strip-components=1"]);

@@ -76,7 +76,7 @@ describe("a release", () => {
     vi.stubEnv("PATH", `${join(copy, "bin")}${delimiter}${process.env.PATH}`);
   }
 
-  it("has the public packages, each after those that it needs", () => {
+  it("a release lists the public packages in dependency order", () => {
     const scoped = ["proto", "server", "sdk", "testing", "cli", "jepsen-style"];
     expect(names()).toEqual(["quorate", ...scoped.map((name) => `@quorate/${name}`)]);
   });
@@ -85,7 +85,7 @@ describe("a release", () => {
     [`"version": "${version}"`, '"version": "97.8.9"', /@quorate\/sdk is not at/],
     [`"@quorate/proto": "${version}"`, '"@quorate/proto": "*"', /depends on @quorate\/proto \*/],
     ['"@quorate/proto"', '"@quorate/reference"', /@quorate\/reference, which is private/],
-  ])("is refused if the SDK's %s becomes %s", (from, to, message) => {
+  ])("a release is rejected if the SDK's %s becomes %s", (from, to, message) => {
     edit("sdk/package.json", from, to);
     expect(names).toThrow(message);
   });
@@ -98,7 +98,7 @@ describe("a release", () => {
     checkTag(copy, `v${version}`);
   });
 
-  it("names the repository only while it packs, even if packing fails", () => {
+  it("the manifests name the repository only during packing, even if packing fails", () => {
     fakeNpm("cp proto/package.json packed.json; exit 1");
     const proto = publicPackages(copy).filter(({ folder }: { folder: string }) => folder === "proto");
     expect(() => pack(copy, proto, copy, "https://example.com/a/b")).toThrow(/npm pack/);

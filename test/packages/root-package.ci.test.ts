@@ -20,7 +20,7 @@ import { typeErrors } from "./type-check.js";
 
 const run = promisify(execFile);
 const root = join(import.meta.dirname, "../..");
-/** Its parts, and where they come from. */
+/** The package's components, and their source folders. */
 const parts = {
   proto: "proto",
   sdk: "sdk",
@@ -59,7 +59,7 @@ afterAll(() => {
 });
 
 describe("the package quorate", () => {
-  it("has every folder of the packages that it is made of, all that its manifest names, and nothing else", () => {
+  it("the quorate package contains exactly its components' folders and the files in its manifest", () => {
     const { bin, exports } = manifestOf("");
     const named = [...Object.values(bin), ...Object.values(exports).flatMap((door) => Object.values(door))];
     const folders = Object.entries(parts).flatMap(([name, source]) =>
@@ -75,7 +75,7 @@ describe("the package quorate", () => {
     expect(files.filter((path) => /\.map$|\.tsbuildinfo$|\.test[.-]/.test(path))).toEqual([]);
   });
 
-  it("offers all that its parts do, under its own name", () => {
+  it("the quorate package re-exports every entry point of its components", () => {
     const offered = (part: "sdk" | "testing"): Manifest["exports"] =>
       JSON.parse(
         JSON.stringify(manifestOf(parts[part]).exports).replaceAll('"./dist/', `"./packages/${part}/dist/`),
@@ -83,7 +83,7 @@ describe("the package quorate", () => {
     expect(manifestOf("").exports).toEqual({ ...offered("sdk"), "./testing": offered("testing")["."] });
   });
 
-  it("needs what its parts need, in the same versions", () => {
+  it("the quorate package declares its components' dependencies, with the same versions", () => {
     const whole = manifestOf("");
     const [proto, sdk, server] = [parts.proto, parts.sdk, parts.server].map(manifestOf);
     const needed = [proto, sdk, manifestOf(parts["jepsen-style"])].flatMap((part) =>
@@ -96,18 +96,21 @@ describe("the package quorate", () => {
     expect(whole.peerDependencies).toEqual(sdk?.peerDependencies);
   });
 
-  it.each(["node16", "esnext"] as const)("has types that hold, with module %s", async (module) => {
-    const source = `import { connect, type Entry } from "quorate";
+  it.each(["node16", "esnext"] as const)(
+    "the quorate package's types compile with module %s",
+    async (module) => {
+      const source = `import { connect, type Entry } from "quorate";
       import { startCluster } from "quorate/testing";
       const cluster = await startCluster();
       const quorate = await connect(cluster.endpoints);
       export const entry: Entry | undefined = await quorate.get("/a");
       // @ts-expect-error: a value is text or bytes
       await quorate.put("/a", 5);`;
-    expect(await typeErrors(source, folder, root, module)).toBe("");
-  });
+      expect(await typeErrors(source, folder, root, module)).toBe("");
+    },
+  );
 
-  it("has quorate-jepsen, which finds the other parts", async () => {
+  it("the packaged quorate-jepsen finds the other components", async () => {
     const jepsen = join(installed, manifestOf("").bin["quorate-jepsen"] ?? "");
     const { stdout } = await run(process.execPath, [jepsen, "--version"], { cwd: folder });
     expect(stdout.trim()).toBe(manifestOf("").version);
@@ -130,14 +133,14 @@ describe("the package quorate", () => {
       stderr: expect.stringMatching(
         /better-sqlite3.*--omit=optional.*npm install better-sqlite3@12.*quorate dev --memory/,
       ),
-      // No help for using a cluster that there is not.
+      // No usage hints are printed, since no cluster started.
       stdout: expect.not.stringContaining("In another terminal"),
     });
     const { "better-sqlite3": version } = manifestOf("").optionalDependencies;
     expect(version).toMatch(/^12\./);
   });
 
-  it("runs a server without SQLite that says it keeps nothing, and a program that holds a lock there", async () => {
+  it("without SQLite, an in-memory server warns that it persists nothing, and serves a lock", async () => {
     const temporary = join(folder, "temporary");
     mkdirSync(temporary);
     const cluster = spawn(process.execPath, [command, "dev", "--memory", "--port", "0"], {
@@ -170,10 +173,7 @@ describe("the package quorate", () => {
   });
 });
 
-/**
- * What `quorate dev` prints until it serves. Its output must be read on afterwards, or it ends for want of a
- * reader.
- */
+/** The output of `quorate dev` until it is ready. Keep reading afterwards, or it exits on a closed pipe. */
 function untilReady(cluster: ChildProcess): Promise<string> {
   return new Promise((resolve, reject) => {
     let printed = "";

@@ -15,7 +15,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { installDependencies } from "./dependencies.js";
 import { typeErrors } from "./type-check.js";
 
-// The SDK outside the repository, as README installs it, and what its users test with.
+// Tests the SDK and the testing package outside the repository, installed as the README describes.
 
 const run = promisify(execFile);
 const root = join(import.meta.dirname, "../..");
@@ -24,7 +24,7 @@ const documented = (
   /^npm pack (.+)$/m.exec(readFileSync(join(root, "docs/sdk.md"), "utf8"))?.[1] ?? ""
 ).split(" ");
 let folder: string;
-/** The files that this makes. */
+/** The archives that the documented command creates. */
 let made: readonly string[];
 
 beforeAll(async () => {
@@ -49,7 +49,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** Uses something of everything: classes, values, and a connection that nobody takes. */
+/** A program that uses classes, values, and a connection that is refused. */
 const program = `
   try {
     compare.missing("/a", { recursive: true });
@@ -60,7 +60,7 @@ const program = `
 `;
 
 describe("the SDK in a project of its own", () => {
-  it("is made as two packages, which are installed by the names that the page has", () => {
+  it("the documented command packs the SDK as two archives with the documented names", () => {
     const page = readFileSync(join(root, "docs/sdk.md"), "utf8");
     const installed = /^npm install (.+\.tgz)$/m
       .exec(page)?.[1]
@@ -69,14 +69,14 @@ describe("the SDK in a project of its own", () => {
     expect([...made].sort()).toEqual(installed);
   });
 
-  it.each(["proto", "sdk", "testing"])("comes with its licence and a word about itself: %s", (name) => {
+  it.each(["proto", "sdk", "testing"])("the package includes its licence and README: %s", (name) => {
     const at = join(folder, "node_modules/@quorate", name);
     expect(readFileSync(join(at, "LICENSE"), "utf8")).toContain("Apache License");
     expect(readFileSync(join(at, "CHANGELOG.md"), "utf8")).toMatch(/^## \d/m);
     expect(readFileSync(join(at, "README.md"), "utf8")).toMatch(new RegExp(`^# @quorate/${name}\n\n.+`));
   });
 
-  it("shows its own name in its README", () => {
+  it("the SDK's README uses its own package name", () => {
     for (const name of ["sdk", "testing"]) {
       const text = readFileSync(join(folder, "node_modules/@quorate", name, "README.md"), "utf8");
       const imported = [...text.matchAll(/ from "([^"]*quorate[^"]*)"/g)].map(([, from]) => from);
@@ -91,13 +91,13 @@ describe("the SDK in a project of its own", () => {
       "main.cjs",
       `const { compare, connect, Unavailable } = require("@quorate/sdk");\n(async () => {${program}})();`,
     ],
-  ])("is loaded by %s", async (_, file, source) => {
+  ])("the installed SDK loads with %s", async (_, file, source) => {
     writeFileSync(join(folder, file), source);
     const { stdout } = await run(process.execPath, [file], { cwd: folder });
     expect(stdout).toBe("true UNAVAILABLE true\n");
   });
 
-  it("has a cluster to test with, which needs nothing but the SDK", async () => {
+  it("the testing package starts a cluster with only the SDK installed", async () => {
     writeFileSync(
       join(folder, "cluster.mjs"),
       `import { connect } from "@quorate/sdk";
@@ -114,7 +114,7 @@ describe("the SDK in a project of its own", () => {
   });
 
   it.each(["node16", "esnext"] as const)(
-    "has types that hold under strict, also in themselves, with module %s",
+    "the SDK's declarations compile in strict mode with module %s",
     async (module) => {
       const source = `import { experimental } from "@grpc/grpc-js";
         import { connect, type Entry, type Quorate } from "@quorate/sdk";

@@ -6,8 +6,7 @@ import { promisify } from "node:util";
 const run = promisify(execFile);
 
 /**
- * What the compiler says about a program in `folder`, in which packages are installed: nothing if all is
- * well, also in their own types.
+ * The compiler's errors for a program in `folder`, including errors in the installed packages' declarations.
  */
 export async function typeErrors(
   program: string,

@@ -16,8 +16,8 @@ await lock.release();
 await quorate.close();`;
 
 /**
- * Starts a cluster with one `quorate`, has a program of each module type hold a lock there, and asks another
- * `quorate` what it wrote.
+ * Starts a cluster with one `quorate`, runs a locking program of each module type against it, and reads their
+ * writes with another `quorate`.
  */
 export async function use(
   { env, version }: Runtime,

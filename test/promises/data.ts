@@ -93,7 +93,7 @@ function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** What of a version's data no longer opens, or reads differently. */
+/** Reports a released version's data that no longer opens, or reads differently. */
 export async function brokenData(
   version: string,
   file: string,

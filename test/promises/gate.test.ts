@@ -23,7 +23,7 @@ function lost(change: Partial<Surface>): string[] {
 }
 
 describe("the surface of a released version", () => {
-  it("may grow, and accept what it refused", () => {
+  it("the compatibility check allows additions, and accepting previously rejected input", () => {
     const now = {
       commands: { ...before.commands, who: ["<1>"] },
       metrics: ["quorate_keys", "quorate_leases"],
@@ -32,7 +32,7 @@ describe("the surface of a released version", () => {
     expect(lost(now)).toEqual([]);
   });
 
-  it("may lose nothing", () => {
+  it("the compatibility check reports every removal from a released interface", () => {
     expect(lost({ commands: { get: ["<1>"], stat: ["<1>"] } })).toEqual(["get: --revision is gone"]);
     expect(lost({ variables: [] })).toEqual(["the variable QUORATE_TOKEN is gone"]);
     expect(lost({ serverOptions: [] })).toEqual(["the server's --name is gone"]);
@@ -44,13 +44,13 @@ describe("the surface of a released version", () => {
     expect(lost({ output: fewer })).toEqual(["the field value of `get /a -o json` is gone"]);
   });
 
-  it("names a command that is gone, not what it printed", () => {
+  it("reports a removed command, but not its output fields as well", () => {
     const output = { ...before.output, "stat / -o json": { code: 2, fields: [] } };
     expect(lost({ commands: { get: ["<1>", "--revision"] }, output })).toEqual(["the command stat is gone"]);
   });
 });
 
-it("names the member that changed once, by the type that has it", () => {
+it("reports a changed member once, under the type that declares it", () => {
   const errors = `types.ts(3,1): error TS1360: Type 'Strict<import("/new").Cache>' does not satisfy the expected type 'Cache'.
   The types returned by 'get(...)' are incompatible between these types.
     Property 'text' is missing in type 'import("/new").Entry' but required in type 'import("/old").Entry'.
@@ -64,7 +64,7 @@ types.ts(9,1): error TS1360: Type 'PutEvent' is not assignable to type 'WatchEve
   ]);
 });
 
-it("says on one line what several versions promised", () => {
+it("reports a break that affects several versions on one line", () => {
   const what = "the command stat is gone";
   expect(
     linesOf([

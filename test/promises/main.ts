@@ -11,9 +11,9 @@ import { brokenSurface, type Surface, surfaceOf } from "./surface.js";
 import { brokenTypes } from "./types.js";
 import { brokenWire } from "./wire.js";
 
-// Says on a line each what users of released versions would lose, and where it was promised. `--record
-// VERSION LAST` keeps what the present code promises, with the data of the version LAST. `--record-behaviour
-// VERSION CHECKOUT` runs the probes in a built checkout of that version, and keeps their results.
+// Prints one line for each incompatibility with a released version, and where the old behaviour is recorded.
+// `--record VERSION LAST` records the current interface, with the data of version LAST. `--record-behaviour
+// VERSION CHECKOUT` runs the probes in a built checkout of that version, and records their results.
 
 const work = mkdtempSync(join(tmpdir(), "quorate-promises-"));
 

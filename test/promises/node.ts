@@ -2,10 +2,7 @@ import { eventually } from "../cluster/eventually.js";
 import { freePorts } from "../cluster/free-ports.js";
 import { SERVER, ServerRun } from "../cluster/server-run.js";
 
-/**
- * How long a node may take until it serves, in milliseconds: far longer than it does, as machines of tests
- * are busy.
- */
+/** Startup timeout in milliseconds, generous enough for busy test machines. */
 const START_MS = 120_000;
 
 /** A cluster of one node on a data directory. */

@@ -8,12 +8,12 @@ import { SingleNode } from "./node.js";
 import { unpack } from "./released.js";
 import type { Surface } from "./surface.js";
 
-/** Members of classes that would make those of two versions strangers to each other. */
+/** Class members that would make the same class in two versions incompatible types. */
 const identities = /^\s*(?:#private;|(?:private|protected) [^;{]*;|\[inspectCustom\]\([^;]*\)[^;]*;)\n/gm;
 
 /**
- * Keeps what the present code promises as that of a version: its names, types, protocol, documented programs,
- * and the data of the version `last` as it goes on with them.
+ * Records the current code as a released version: its names, types, protocol and documented programs, and the
+ * data of version `last` after an upgrade to it.
  */
 export async function record(version: string, last: string, surface: Surface, work: string): Promise<void> {
   const released = join(root, "test", "promises", "released");
@@ -31,7 +31,7 @@ export async function record(version: string, last: string, surface: Surface, wo
   await recordData(join(released, last, "data.tar.gz"), version, join(work, "data"), folder);
 }
 
-/** Copies a file of declarations, and all that it names. */
+/** Copies a declaration file and, recursively, its imports. */
 function copyDeclarations(from: string, to: string, file: string, copied: Set<string>): void {
   if (copied.has(file)) return;
   copied.add(file);
@@ -45,7 +45,7 @@ function copyDeclarations(from: string, to: string, file: string, copied: Set<st
   }
 }
 
-/** The data of the last version, as the present one goes on with it. */
+/** Records the previous version's data after the current version has run on it. */
 async function recordData(archive: string, version: string, into: string, folder: string): Promise<void> {
   unpack(archive, into);
   const expected = JSON.parse(readFileSync(join(into, "expected.json"), "utf8"));

@@ -12,22 +12,22 @@ export interface Released {
   readonly folder: string;
 }
 
-/** A promise that the present code breaks. */
+/** An incompatibility between the current code and a released version. */
 export interface Broken {
-  /** What no longer works, on a line. */
+  /** A one-line description of what no longer works. */
   readonly what: string;
-  /** Where it is written. */
+  /** Where the released behaviour is recorded. */
   readonly promised: string;
 }
 
-/** The broken promises on a line each, even if several versions made them. */
+/** One line per incompatibility, even if it affects several versions. */
 export function linesOf(broken: readonly Broken[]): string[] {
   const places = new Map<string, Set<string>>();
   for (const { what, promised } of broken) places.set(what, (places.get(what) ?? new Set()).add(promised));
   return [...places].map(([what, promised]) => `${what} (promised in ${[...promised].join(", ")})`);
 }
 
-/** Where a file of a version is written, as seen from the repository. */
+/** The repository-relative path of a version's recorded file. */
 export function placeOf(version: string, file: string): string {
   return `test/promises/released/${version}/${file}`;
 }

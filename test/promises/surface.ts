@@ -11,21 +11,21 @@ import { cases } from "./cases.js";
 import type { SingleNode } from "./node.js";
 import { type Broken, placeOf } from "./released.js";
 
-/** What scripts, configuration and dashboards name. It may only grow. */
+/** The names that scripts, configuration and dashboards depend on. Only additions are allowed. */
 export interface Surface {
   /** Every command, with its arguments and options. */
   readonly commands: Readonly<Record<string, readonly string[]>>;
   /** Environment variables of command line and server. */
   readonly variables: readonly string[];
   readonly serverOptions: readonly string[];
-  /** Of the HTTP port, each with its status, as that of a node that serves. */
+  /** The routes of the HTTP port, each with its status code on a healthy node. */
   readonly routes: Readonly<Record<string, number>>;
   readonly metrics: readonly string[];
   /** Exit code and fields of the output of each of the `cases`. */
   readonly output: Readonly<Record<string, { readonly code: number; readonly fields: readonly string[] }>>;
 }
 
-/** Those of the command line that are told apart here. */
+/** The command-line exit codes that this check distinguishes. */
 const exitCode = { ok: 0, usage: 2 };
 
 const flagOf = (name: string): string => name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
@@ -99,7 +99,7 @@ async function outputOf(root: string, node: SingleNode): Promise<Surface["output
   return output;
 }
 
-/** The fields of a document, or of documents on a line each: `nodes[].name`. */
+/** The field paths in JSON or JSON Lines output, such as `nodes[].name`. */
 function fieldsOf(stdout: string): string[] {
   const fields = new Set<string>();
   const visit = (value: unknown, path: string): void => {
@@ -125,14 +125,14 @@ function documentsIn(stdout: string): unknown[] {
 }
 
 /**
- * Whether an exit code keeps its promise. What was refused as wrong usage may work later, and whether
- * `doctor` finds something depends on the machine.
+ * Whether an exit code is compatible with the recorded one. A usage error may become a success, and
+ * `doctor`'s result depends on the machine.
  */
 function keepsCode(line: string, before: number, now: number): boolean {
   return before === now || (before === exitCode.usage && now === exitCode.ok) || line.startsWith("doctor ");
 }
 
-/** What of a version's surface is no longer there. */
+/** Reports the parts of a version's surface that were removed. */
 export function brokenSurface(version: string, before: Surface, now: Surface): Broken[] {
   const gone = (what: string, were: readonly string[], are: readonly string[] = []): string[] =>
     were.filter((each) => !are.includes(each)).map((each) => `${what}${each} is gone`);
@@ -153,8 +153,8 @@ export function brokenSurface(version: string, before: Surface, now: Surface): B
 }
 
 /**
- * Exit codes and fields that changed, but for command lines with words that are gone. A field is named once,
- * not for each command.
+ * Reports changed exit codes and fields, skipping cases whose command or option was removed. Each field is
+ * reported once.
  */
 function brokenOutput(before: Surface, now: Surface): string[] {
   const broken: string[] = [];

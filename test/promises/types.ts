@@ -9,8 +9,8 @@ import { type Broken, placeOf } from "./released.js";
 const run = promisify(execFile);
 
 /**
- * Types of what programs give, or look for: those that fitted must fit still. All others are what programs
- * get.
+ * Types that programs pass in or match on, which must still accept all old values. All other types are
+ * outputs.
  */
 const given =
   /(?:Options|Spec|Branches|Choice|Limits|Ownership|Compare|Op|Schemas|Condition|Update|ErrorCode)$/;
@@ -76,7 +76,7 @@ function exportsOf(declarations: string, index = "index.d.ts"): Exported[] {
   return [...named, ...whole];
 }
 
-/** Lets a version's errors have the codes that were added since, which programs must bear. */
+/** Adds newer error codes to a version's declarations, since programs must tolerate new codes. */
 function allowNewCodes(declarations: string): void {
   const file = join(declarations, "errors", "quorate-error.d.ts");
   const text = readFileSync(file, "utf8");
@@ -87,12 +87,12 @@ function allowNewCodes(declarations: string): void {
   writeFileSync(file, grown);
 }
 
-/** A line for each exported name, which compiles as long as its promise holds. */
+/** Generates one line per export, which compiles only if the export is still compatible. */
 function comparison(exported: readonly Exported[]): string[] {
   return [
     'import type * as Old from "./sdk/index.js"; import type * as New from "@quorate/sdk";',
-    // Methods are compared loosely, functions strictly: what a call takes may grow, and what it returns as
-    // well.
+    // TypeScript compares methods bivariantly, so convert them to functions. A call may accept more, and may
+    // return more fields.
     "type Strict<T> = { [K in keyof T]: T[K] extends (...given: infer G) => infer R ? (...given: G) => R : T[K] };",
     ...exported.map(({ name, isValue, isGeneric }) => {
       if (isGeneric) return `export type { ${name} } from "@quorate/sdk";`;
@@ -115,9 +115,8 @@ interface Cause {
 }
 
 /**
- * The causes of the compiler's errors. A member that changed breaks all types that lead to it, and the
- * programs that use it: of the errors that end at the same member, the one that says it with the fewest steps
- * stands for all.
+ * The root causes of the compiler's errors. A changed member breaks every type and program that uses it, so
+ * only the error with the shortest path to that member is kept.
  */
 export function causesIn(stdout: string): Cause[] {
   const causes = new Map<string, Cause & { readonly steps: number; readonly member: string | undefined }>();
@@ -141,14 +140,14 @@ export function causesIn(stdout: string): Cause[] {
       causes.set(key, { file, line: Number(line), message, member, steps: steps.length });
     }
   }
-  // Of unions the compiler names no member: they fail with their parts, which say more.
+  // The compiler names no member for a union. Its constituents fail too, with more useful errors.
   const found = [...causes.values()];
   const telling = found.filter(({ member, file }) => member !== undefined || file !== "types.ts");
   return telling.length > 0 ? telling : found;
 }
 
 /**
- * What programs written against a version no longer compile with. `folder` holds its declarations and
+ * Reports type changes that break programs written against a version. `folder` holds its declarations and
  * documentation.
  */
 export async function brokenTypes(version: string, folder: string): Promise<Broken[]> {

@@ -7,7 +7,7 @@ import { type Broken, placeOf } from "./released.js";
 const run = promisify(execFile);
 const wire = JSON.stringify({ version: "v2", breaking: { use: ["WIRE"] } });
 
-/** What clients and nodes of a version would misread on the wire. `before` holds its `.proto` files. */
+/** Reports wire incompatibilities with a version's clients and nodes. `before` holds its `.proto` files. */
 export async function brokenWire(version: string, before: string): Promise<Broken[]> {
   const buf = join(root, "node_modules", ".bin", "buf");
   const args = ["breaking", join(root, "proto"), "--against", before, "--config", wire];

@@ -1,6 +1,6 @@
 /** A fenced block of code in a Markdown text. */
 export interface CodeBlock {
-  /** What stands after the opening fence: `ts`, `sh`, `text`, or `ts no-run` for what is no whole program. */
+  /** The info string: `ts`, `sh`, `text`, or `ts no-run` for a fragment. */
   readonly language: string;
   readonly code: string;
 }

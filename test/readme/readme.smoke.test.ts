@@ -15,7 +15,7 @@ const blocks = codeBlocks(readFileSync(join(root, "README.md"), "utf8"));
 const tour = codeBlocks(readFileSync(join(root, "docs/sdk.md"), "utf8")).filter(
   ({ language }) => language === "ts",
 );
-/** What starts a cluster, runs every test or builds a container is not run inside a test. */
+/** Skip blocks that start a cluster, run the test suite or build a container. */
 const shellBlocks = blocks.filter(
   ({ language, code }) => language === "sh" && !/^(?:npm|docker) /m.test(code),
 );
@@ -49,7 +49,7 @@ it("README's commands work, from top to bottom", async () => {
   });
   expect(stderr).toBe("");
   expect(stdout).toMatch(/^NAME +ENDPOINT +ROLE/);
-  // The value as it is, without a newline of its own.
+  // `get` prints the value without a trailing newline.
   expect(stdout).toMatch(/postgres:\/\/db1\d+\tPUT\t\/app\/db\tpostgres:\/\/db1$/m);
   expect(stdout).toMatch(/^illegal: key "x" is not linearizable$/m);
   expect(stdout).toMatch(/^exit code 1$/m);
@@ -57,7 +57,7 @@ it("README's commands work, from top to bottom", async () => {
 });
 
 it("the programs of README and of the SDK's tour compile and work, from top to bottom", async () => {
-  // What README's own installation brings, and nothing else of this repository.
+  // Install only what the README's installation provides.
   await installQuorate(dir, ["@types/node"]);
   writeFileSync(join(dir, "package.json"), '{ "type": "module" }');
   const first = programBlocks.map(({ code }) => code).join("\n");

@@ -12,7 +12,7 @@ import { codeBlocks } from "./code-block.js";
 
 const run = promisify(execFile);
 
-/** The code of a page of recipes. What only shows a shape is marked `ts no-run`. */
+/** The code blocks of a recipes page, except fragments marked `ts no-run`. */
 function examplesOf(page: string): string[] {
   return codeBlocks(readFileSync(page, "utf8"))
     .filter(({ language }) => language === "ts")
@@ -39,7 +39,7 @@ afterEach(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-/** What a line prints stands behind it: `console.log(a, b); // 1 2`. */
+/** Extracts the expected output from trailing comments: `console.log(a, b); // 1 2`. */
 function printed(code: string): string[] {
   return [...code.matchAll(/console\.log\(.*\); \/\/ (.+)$/gm)].map(([, output = ""]) => output);
 }
@@ -75,7 +75,7 @@ async function runExamples(page: string, folder: string, sdk: "quorate" | "@quor
   expect(stdout.trimEnd().split("\n")).toEqual(examples.flatMap(printed));
 }
 
-it("shows recipes that compile, work, and print what stands beside them", async () => {
+it("the documented recipes compile, run, and print the output in their comments", async () => {
   await installQuorate(dir, others);
   await runExamples(join(root, "docs/recipes.md"), dir, "quorate");
 });

@@ -38,7 +38,7 @@ it("a clock that jumps: the node refuses tokens until the clock is set", async (
   await machines.expectWell();
 });
 
-/** Of what `date` printed. */
+/** The year in the output of `date`. */
 function yearOf(date = ""): number {
   return Number(/\b\d{4}\b/.exec(date)?.[0]);
 }

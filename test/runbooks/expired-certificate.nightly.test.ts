@@ -5,7 +5,9 @@ import { Machines } from "./machines.js";
 import { Page } from "./page.js";
 
 const names = ["n1", "n2", "n3"];
-/** Has a command of Node.js believe that it runs two years ago, when certificates for one year were made. */
+/**
+ * Sets a Node.js command's clock back two years, so that the one-year certificates it issues have expired.
+ */
 const twoYearsAgo =
   "NODE_OPTIONS='--import=data:text/javascript,const{now}=Date;Date.now=()=>now()-730*864e5;'";
 

@@ -9,7 +9,7 @@ import { Page } from "./page.js";
 
 const MIB = 1_048_576;
 
-it("a full disk: the node ends, and goes on when there is room", async (context) => {
+it("a full disk: the node exits, and recovers once space is freed", async (context) => {
   leaveOutUnless(SmallDisk.isPossible, context, "only root may mount a small disk");
   await using machines = await Machines.start({ "disk-space-min-bytes": String(8 * MIB) });
   const machine = machines.machine("n3");
@@ -21,11 +21,11 @@ it("a full disk: the node ends, and goes on when there is room", async (context)
   machine.start();
   await using own = await machines.connectTo("n3");
   await own.get("/kept", { timeoutMs: 30_000 });
-  // With nothing left it might end at its next write, before it has looked.
+  // Leave some space, or the node might exit at its next write before it detects the shortage.
   disk.fillBut(MIB / 2);
   await eventually(() => /low on disk space/.test(machine.log), "the node to see it");
   const page = new Page("full-disk");
-  // What is written fills what is left.
+  // These writes use up the remaining space.
   await machines.expectSymptoms(
     page,
     "quorate status; head --bytes 100000 /dev/urandom | quorate put /grows -",

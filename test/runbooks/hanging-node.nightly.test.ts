@@ -3,7 +3,7 @@ import { eventually } from "../cluster/eventually.js";
 import { Machines } from "./machines.js";
 import { Page } from "./page.js";
 
-it("a node that hangs while it leads: it is ended, and comes back with all that it had", async () => {
+it("a hung leader: the node is killed, and restarts with all its data", async () => {
   await using machines = await Machines.start();
   await using client = await machines.connect();
   await eventually(

@@ -5,7 +5,7 @@ import { expect, it } from "vitest";
 import { Machines } from "./machines.js";
 import { Page } from "./page.js";
 
-it("a lost administrator's token: whoever has a machine makes another one, once, and that is on record", async () => {
+it("a lost administrator token: an operator with machine access creates a new one, once, and it is audited", async () => {
   await using machines = await Machines.start({ "audit-log": "/var/lib/quorate/audit.log" });
   const page = new Page("lost-administrator");
   {
@@ -27,7 +27,7 @@ it("a lost administrator's token: whoever has a machine makes another one, once,
   expect(await root.auth.whoAmI()).toMatchObject({ enabled: true, user: "root", administrator: true });
   expect((await root.auth.listUsers()).map(({ name }) => name)).toEqual(["anna", "root"]);
 
-  // What was made once is not made again by the next start.
+  // The next start must not recreate the token.
   for (const { id, user } of await root.auth.listTokens()) {
     if (user === "root") await root.auth.deleteToken(id);
   }

@@ -265,7 +265,7 @@ export class Machines implements AsyncDisposable {
     return outputs;
   }
 
-  /** Runs the last command under a heading where it must not go through, and expects it to fail. */
+  /** Runs the last command under a heading in an unsafe situation, and expects it to fail. */
   async expectStop(
     page: Page,
     heading: string,

@@ -5,7 +5,7 @@ import { cli, root } from "../cli/cli-run.js";
 
 const pages = readdirSync(join(root, "docs/runbooks"));
 
-it("`quorate runbook` prints every page, with no link that leads nowhere there", async () => {
+it("`quorate runbook` prints every page without dangling links", async () => {
   const { stdout } = await cli(["runbook", "--output", "json"]);
   const listed = (JSON.parse(stdout) as { pages: { name: string }[] }).pages.map(({ name }) => `${name}.md`);
   expect(listed.sort()).toEqual(pages);
@@ -16,7 +16,7 @@ it("`quorate runbook` prints every page, with no link that leads nowhere there",
   }
 });
 
-it("every page is rehearsed, and found from docs/troubleshooting.md", () => {
+it("every runbook has a test, and is linked from docs/troubleshooting.md", () => {
   const troubleshooting = readFileSync(join(root, "docs/troubleshooting.md"), "utf8");
   expect(pages.length).toBeGreaterThan(5);
   expect(pages.filter((page) => !troubleshooting.includes(`(runbooks/${page})`))).toEqual([]);

@@ -4,13 +4,13 @@ export interface Paste {
    * The machines to paste them on, one after the other; undefined where the page leaves that to its reader.
    */
   readonly machines: readonly string[] | undefined;
-  /** Complete commands, as a shell takes them from what is pasted: one may have several lines. */
+  /** The complete shell commands, each of which may span several lines. */
   readonly commands: readonly string[];
 }
 
 /**
- * What a block of shell commands has its reader paste. A line `# on n1, n2` names the machines for the lines
- * below it; `# on ca` is the machine that has the keys of the CAs.
+ * Splits a shell block into pastes. A line `# on n1, n2` names the machines for the lines below it; `# on ca`
+ * is the machine with the CA keys.
  */
 export function pastes(code: string): Paste[] {
   return code.split(/^(?=# on (?:n\d|ca$))/m).map((part) => {
@@ -19,7 +19,7 @@ export function pastes(code: string): Paste[] {
   });
 }
 
-/** What a line ends with if the shell waits for the next one. */
+/** Matches a line that the shell continues on the next one. */
 const isOpen = /(?:&&|\|\||\||\\|\bdo)(?:\s+#.*)?$/;
 
 function commandsOf(part: string): string[] {

@@ -3,7 +3,7 @@ import { it } from "vitest";
 import { Machines } from "./machines.js";
 import { Page } from "./page.js";
 
-it("a quorum that is lost for good: what one machine has goes on as a new cluster", async () => {
+it("a permanently lost quorum: one machine's data becomes a new cluster", async () => {
   await using machines = await Machines.start();
   const page = new Page("quorum-lost");
   for (const name of ["n2", "n3"]) {

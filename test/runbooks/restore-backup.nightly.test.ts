@@ -3,7 +3,7 @@ import { it } from "vitest";
 import { Machines } from "./machines.js";
 import { Page } from "./page.js";
 
-it("all data are gone: a new cluster goes on with what the backup has", async () => {
+it("total data loss: a new cluster is restored from the backup", async () => {
   await using machines = await Machines.start();
   const page = new Page("restore-backup");
   await machines.type("n1", "quorate backup create /mnt/backup.quorate");

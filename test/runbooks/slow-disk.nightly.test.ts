@@ -9,32 +9,30 @@ import { Page } from "./page.js";
 
 const hasStrace = spawnSync("strace", ["--version"], { stdio: "ignore" }).status === 0;
 
-/** Milliseconds that no write to the log takes on a disk that is well. */
+/** A log write latency that a healthy disk never reaches, in milliseconds. */
 const FAR_TOO_MUCH_MS = 250;
 
-/**
- * What the page has its reader look at, by node: the 99th percentile of writes to the log, in milliseconds.
- */
+/** The figure that the runbook checks: each node's 99th percentile of log write latency, in milliseconds. */
 function logWrites(table = ""): Map<string, number> {
   const lines = table.split("\n").map((line) => line.trim().split(/\s{2,}/));
   const column = lines.find(([first]) => first === "NODE")?.indexOf("LOG P99") ?? -1;
   return new Map(lines.map((cells) => [cells[0] ?? "", milliseconds(cells[column])]));
 }
 
-/** Of a time as the table has it; 0 where no write was measured. */
+/** Parses a duration from the table; 0 if no write was measured. */
 function milliseconds(time = ""): number {
   const [, number = "0", unit] = /^([\d.]+)(ms|s)$/.exec(time) ?? [];
   return Number(number) * (unit === "s" ? 1_000 : 1);
 }
 
-it("a slow disk: it is found by its writes, and the node moves to another one", async (context) => {
+it("a slow disk: write latency identifies it, and the node moves to another disk", async (context) => {
   leaveOutUnless(hasStrace, context, "strace, which makes a disk slow, is not installed");
   await using machines = await Machines.start();
   const calls = "fsync,fdatasync";
   const inject = ["-e", `trace=${calls}`, "-e", `inject=${calls}:delay_exit=400000`];
   const pid = String(machines.machine("n3").pid);
   const tracer = spawn("strace", ["-f", "-q", "-o", "/dev/null", ...inject, "-p", pid], { stdio: "ignore" });
-  // It ends with what it traces.
+  // strace exits with the traced process.
   const traced = once(tracer, "exit");
   await using client = await machines.connect({ session: true });
   const page = new Page("slow-disk");

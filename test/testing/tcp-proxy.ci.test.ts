@@ -119,7 +119,7 @@ test("severing resets the connections on both sides and lets new ones through", 
   expect(await received(next)).toBe("y");
 });
 
-test("a slow link brings everything late, in its order, and the end after that", async () => {
+test("a slow link delays data and the final close, and preserves their order", async () => {
   const LATENCY_MS = 60;
   const end = proxy.disturb({ latencyMs: () => LATENCY_MS });
   const client = await dial();
@@ -148,7 +148,7 @@ test("a refusing proxy closes new connections without dialing its target", async
   expect(accepted).toHaveLength(0);
 });
 
-test("a disturbance can tell directions and connections apart", async () => {
+test("a fault can target one direction or one connection", async () => {
   const flows: Flow[] = [];
   proxy.disturb({
     alter(bytes, flow) {

@@ -8,7 +8,7 @@ import { afterEach, describe, expect, it, vi } from "vitest";
 import { root } from "../cli/cli-run.js";
 import { eventually } from "../cluster/eventually.js";
 
-// What users test their programs with.
+// Tests of `@quorate/testing`, the in-process cluster for users' tests.
 
 const open: AsyncDisposable[] = [];
 
@@ -19,13 +19,13 @@ afterEach(async () => {
 async function start(...given: Parameters<typeof startCluster>): Promise<[TestCluster, Quorate]> {
   const cluster = await startCluster(...given);
   open.push(cluster);
-  // So long that no session ends when the clock goes on.
+  // A TTL long enough that advancing the clock does not expire the session.
   const quorate = await connect(cluster.endpoints, { sessionTtlMs: 3_600_000 });
   open.push(quorate);
   return [cluster, quorate];
 }
 
-/** Has a process of its own start a cluster, and then do something else than close it. */
+/** Starts a cluster in a child process, which then runs `then` instead of closing it. */
 function run(then: string): SpawnSyncReturns<string> {
   const program = `import { startCluster } from "@quorate/testing"; await startCluster(); ${then}`;
   return spawnSync(process.execPath, ["--input-type=module", "--eval", program], {
@@ -43,7 +43,7 @@ function foldersOf(pid: number): string[] {
 }
 
 describe("a cluster in the process of a test", () => {
-  it("serves, with nothing of native code in it", async () => {
+  it("the test cluster serves requests without loading native code", async () => {
     const [, quorate] = await start();
     await using lock = await quorate.lock("/lock");
     const { revision } = await quorate.put("/a", "1", { fence: lock });
@@ -53,7 +53,7 @@ describe("a cluster in the process of a test", () => {
     expect(bundle).not.toMatch(/from "better-sqlite3"|require\("better-sqlite3"\)/);
   });
 
-  it("keeps what its clients did when their connections end, and answers that got lost", async () => {
+  it("the test cluster keeps writes across dropped connections and lost responses", async () => {
     const [cluster, quorate] = await start();
     await quorate.put("/n", "0");
     cluster.dropConnections();
@@ -69,7 +69,7 @@ describe("a cluster in the process of a test", () => {
     expect((await quorate.get("/n"))?.text()).toBe("2");
   });
 
-  it("serves tests that have a clock of their own", async () => {
+  it("the test cluster works with fake timers", async () => {
     const [, quorate] = await start({ nodes: 3 });
     vi.useFakeTimers();
     try {
@@ -80,7 +80,7 @@ describe("a cluster in the process of a test", () => {
     }
   });
 
-  it("refuses what cannot be meant", async () => {
+  it("the test cluster rejects invalid arguments", async () => {
     const wrong = (options: string): Promise<TestCluster> => startCluster(JSON.parse(options));
     for (const options of ['{"node":3}', '{"nodes":2}', '{"nodes":0}', "3", "null"]) {
       await expect(async () => wrong(options)).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
@@ -93,7 +93,7 @@ describe("a cluster in the process of a test", () => {
     expect([cluster.reachable, cluster.delayMs]).toEqual([true, 0]);
   });
 
-  it("takes longer when it is told to", async () => {
+  it("the test cluster adds the configured latency", async () => {
     const [cluster, quorate] = await start();
     await quorate.get("/a");
     cluster.delayMs = 100;
@@ -102,7 +102,7 @@ describe("a cluster in the process of a test", () => {
     expect(performance.now() - beganMs).toBeGreaterThan(190);
   });
 
-  it("keeps the order of what is under way when that is to take less time from now on", async () => {
+  it("in-flight requests keep their order when the latency is reduced", async () => {
     const [cluster, quorate] = await start();
     const numbers = Array.from({ length: 40 }, (_, n) => String(n));
     const watch = quorate.watch("/n", { initial: true, progress: true });
@@ -110,7 +110,7 @@ describe("a cluster in the process of a test", () => {
     for (const n of numbers) {
       cluster.delayMs = Number(n) % 2 === 0 ? 30 : 0;
       quorate.put("/n", n).catch(() => undefined);
-      // In a message of its own.
+      // Yield, so that the next request is sent in a separate message.
       await new Promise((resolve) => setImmediate(resolve));
     }
     const seen: string[] = [];
@@ -121,7 +121,7 @@ describe("a cluster in the process of a test", () => {
     expect(seen).toEqual(numbers);
   });
 
-  it("ends a session, and leases that nobody keeps alive when its clock goes on", async () => {
+  it("the test cluster expires a session on request, and unrenewed leases when its clock advances", async () => {
     const [cluster, quorate] = await start();
     const { id } = await quorate.grantLease(60_000);
     await quorate.put("/leased", "1", { lease: id });
@@ -134,7 +134,7 @@ describe("a cluster in the process of a test", () => {
     await eventually(() => lock.signal.aborted, "the owner to be told");
   });
 
-  it("is full when it is told to be, whatever was written before, and has room again at once", async () => {
+  it("the test cluster simulates a full store regardless of its contents, and recovers immediately", async () => {
     const [cluster, quorate] = await start();
     for (let round = 1; round <= 2; round += 1) {
       for (let n = 0; n < 20; n += 1) await quorate.put("/a", "x".repeat(5_000));
@@ -145,13 +145,13 @@ describe("a cluster in the process of a test", () => {
     }
   });
 
-  it("has room for what tests write, however often they write it", async () => {
+  it("repeated writes do not fill the test cluster", async () => {
     const [, quorate] = await start();
     await Promise.all(Array.from({ length: 3_000 }, () => quorate.put("/a", "x".repeat(1_000))));
     for (let n = 0; n < 30; n += 1) await quorate.put("/a", "x".repeat(900_000));
   });
 
-  it("has three servers where the leader is to change", async () => {
+  it("a three-node test cluster supports leader changes", async () => {
     const [cluster, quorate] = await start({ nodes: 3 });
     const leader = async () => (await quorate.members()).find((member) => member.leader)?.name;
     const before = await leader();
@@ -160,12 +160,12 @@ describe("a cluster in the process of a test", () => {
     await quorate.put("/a", "1");
   });
 
-  it("leaves nothing behind when its process ends without closing it", () => {
+  it("the test cluster leaves no files when its process exits without closing it", () => {
     const { pid, status, stderr } = run("process.exit();");
     expect([status, stderr, foldersOf(pid)]).toEqual([0, "", []]);
   });
 
-  it("removes what a process that was killed has left, and at last that of other containers", async () => {
+  it("the test cluster removes files left by killed processes, and eventually those from other containers", async () => {
     const killed = run('process.kill(process.pid, "SIGKILL");');
     expect(foldersOf(killed.pid)).toHaveLength(1);
     const { pid } = run('process.kill(process.pid, "SIGKILL");');
@@ -181,7 +181,7 @@ describe("a cluster in the process of a test", () => {
     expect(foldersOf(pid)).toEqual([]);
   });
 
-  it("changes its leader as often as it is asked to", async () => {
+  it("the test cluster changes its leader on every request", async () => {
     const [cluster] = await start({ nodes: 3 });
     for (let n = 0; n < 20; n += 1) await cluster.changeLeader();
   });

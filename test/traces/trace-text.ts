@@ -1,6 +1,6 @@
-/** A span as it was told. */
+/** An exported span. */
 export interface ToldSpan {
-  /** Who told it: a node, or the client. */
+  /** The exporter of the span: a node, or the client. */
   readonly by: string;
   readonly name: string;
   readonly traceId: string;
@@ -11,8 +11,8 @@ export interface ToldSpan {
 }
 
 /**
- * A trace as lines: each span below its parent, with who told it, in an order that does not rest on times.
- * One whose parent is missing shows as one that has none.
+ * Formats a trace as a tree of spans with their exporters, in an order that does not depend on timing. A span
+ * whose parent is missing appears as a root.
  */
 export function traceText(spans: readonly ToldSpan[]): string {
   const ids = new Set(spans.map(({ spanId }) => spanId));

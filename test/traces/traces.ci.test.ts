@@ -39,7 +39,7 @@ function clientSpan(): ToldSpan {
   return { by: "client", name: span.name, ...span.spanContext(), parentId: "", attributes: {} };
 }
 
-/** A put at node `asked`, and the trace of it, in which the nodes are called by what they are. */
+/** Makes a put at node `asked`, and returns its trace with the nodes named by role. */
 async function tracedPut(asked: number, session: boolean): Promise<ToldSpan[]> {
   const leader = await cluster.waitForLeader();
   await using quorate = instrument(await cluster.connectTo(asked, { session }));
@@ -60,7 +60,7 @@ async function tracedPut(asked: number, session: boolean): Promise<ToldSpan[]> {
   return [client, ...nodes().map((span) => ({ ...span, by: names.get(span.by) ?? span.by }))];
 }
 
-describe("a put of a client that traces is one trace over all nodes", () => {
+describe("a traced put", () => {
   const atTheLeader = `
 put (client)
   quorate.v1.KVService/Put (leader)
@@ -77,7 +77,7 @@ put (client)
   it.each([
     ["on a session", true],
     ["by a unary call", false],
-  ])("%s, at the leader", async (_way, session) => {
+  ])("a put at the leader produces one trace across all nodes: %s", async (_way, session) => {
     const spans = await tracedPut(await cluster.waitForLeader(), session);
     expect(`\n${traceText(spans)}`).toBe(atTheLeader);
     const served = spans.find(({ name }) => name === "quorate.v1.KVService/Put");
@@ -90,7 +90,7 @@ put (client)
     expect(JSON.stringify(spans)).not.toContain("secret");
   });
 
-  it("at a follower, which proposes it to the leader", async () => {
+  it("a put forwarded by a follower produces one trace across all nodes", async () => {
     const spans = await tracedPut(((await cluster.waitForLeader()) + 1) % 3, true);
     expect(`\n${traceText(spans)}`).toBe(`
 put (client)
@@ -108,7 +108,7 @@ put (client)
   });
 });
 
-it("a client that does not sample has the nodes tell nothing", async () => {
+it("nodes export no spans for an unsampled request", async () => {
   const leader = await cluster.waitForLeader();
   await using quorate = instrument(await cluster.connectTo(leader));
   const traceId = "0af7651916cd43dd8448eb211c80319c";

@@ -9,17 +9,15 @@ export interface ExampleLine {
 export function exampleLines(reference: string): ExampleLine[] {
   return reference.split(/^## /m).flatMap((section) => {
     const [command = ""] = section.split("\n", 1);
-    // Each has its description above it.
+    // Each example follows a comment line that describes it.
     return [...section.matchAll(/^# .+\n(.+)$/gm)].map(([, line = ""]) => ({ command, line }));
   });
 }
 
-/** A word as a shell reads it without doing anything: quoted parts, and signs that mean nothing to it. */
+/** Matches a shell word without expansions: quoted parts, and characters that are not special. */
 const plainWord = /(?:'[^']*'|"[^"$`\\]*"|[\w./:=,@%+-])+/g;
 
-/**
- * The arguments of a line that calls `quorate` and asks nothing more of the shell; undefined for any other.
- */
+/** The arguments of a line that calls `quorate` without other shell features; otherwise undefined. */
 export function plainArguments(line: string): string[] | undefined {
   const words = line.match(plainWord) ?? [];
   if (words[0] !== "quorate" || words.join(" ") !== line) return undefined;

@@ -2,7 +2,7 @@
 export interface ExampleRun {
   /** Commands that run at the same time. */
   readonly beside?: readonly string[];
-  /** What each of those must have printed before the example starts. */
+  /** Output that each of the concurrent commands must print before the example starts. */
   readonly besidePrinted?: RegExp;
   /** Replacements for names and ports of other machines. */
   readonly instead?: readonly (readonly [printed: string, here: string])[];
@@ -19,7 +19,7 @@ export interface ExampleRun {
 /** Facts about the environment that the examples run in. */
 export interface Place {
   readonly endpoints: string;
-  /** Those of an empty cluster. */
+  /** The endpoints of an empty cluster. */
   readonly newEndpoints: string;
   readonly history: string;
   readonly freePort: number;
@@ -29,11 +29,11 @@ export interface Place {
   readonly httpUrl: string;
   /** A node that speaks etcd's API. */
   readonly etcdUrl: string;
-  /** The cluster that takes the place of that one. */
+  /** The endpoints of the cluster that replaces the one at `etcdUrl`. */
   readonly movedEndpoints: string;
 }
 
-/** So that nobody has to wait for three at night. */
+/** Replaces the example's 3 a.m. schedule. */
 const everySecond = "* * * * * *";
 const barrier = "quorate barrier /barriers/load-test --parties 5";
 
@@ -134,7 +134,7 @@ export const exampleRuns = ({
   // The new member is never started, and only a running one can become a voter.
   "quorate member promote n4": { code: 1, prints: /not caught up/ },
   "quorate member scale quorate 5": { code: 2, prints: /no member is named like quorate-0/ },
-  // The examples need their voters.
+  // Expected to fail: the other examples need all voters running.
   "quorate member replace n2": { code: 1, prints: /is running/ },
   "quorate member remove n1": { instead: [["n1", "n4"]], prints: /^removed n4/m },
   "quorate context remove staging": {

@@ -66,7 +66,7 @@ afterAll(async () => {
   await Promise.all([cluster, newCluster, stopped, etcd, moved].map((each) => each[Symbol.asyncDispose]()));
 });
 
-/** The examples speak of a lease, and of revisions 42, 51 and 120. */
+/** Creates the lease and the revisions 42, 51 and 120 that the examples refer to. */
 async function numberedAsPrinted(): Promise<void> {
   lease = (await client.grantLease(600_000)).id;
   for (let revision = 0; revision < 121; ) {
@@ -77,7 +77,7 @@ async function numberedAsPrinted(): Promise<void> {
   }
 }
 
-/** What the examples find there. */
+/** Creates the data that the examples expect. */
 async function furnish(): Promise<void> {
   for (const key of ["db", "logo", "nginx.conf", "blue/a"]) await client.put(`/app/${key}`, "{}");
   await client.put("/app/url", "postgres://db");
@@ -86,14 +86,14 @@ async function furnish(): Promise<void> {
   for (const key of ["/app/owner", "/app/green"]) await client.delete(key, { recursive: true });
 }
 
-describe("examples of the help do what they say:", () => {
-  it.each(commands)("%s", async (command) => {
+describe("examples in the command help", () => {
+  it.each(commands)("the help example works: %s", async (command) => {
     for (const { line } of examples.filter((example) => example.command === command)) {
       await shown(line, runs[line] ?? {});
     }
   });
 
-  it("none is described that does not exist", () => {
+  it("every entry in exampleRuns matches an existing example", () => {
     const lines = examples.map(({ line }) => line);
     expect(Object.keys(runs).filter((line) => !lines.includes(line))).toEqual([]);
   });
@@ -123,7 +123,7 @@ async function shown(line: string, run: ExampleRun): Promise<void> {
   }
 }
 
-/** Runs a line that ends by itself: in this process unless it takes a shell, or may start a program. */
+/** Runs a line to completion: in-process, unless it needs a shell or may spawn a program. */
 async function ran(line: string): Promise<LineEnd> {
   const args = plainArguments(line);
   if (args === undefined || args.includes("--")) return await workshop.run(line);
@@ -131,7 +131,7 @@ async function ran(line: string): Promise<LineEnd> {
   return { code, output: stdout + stderr };
 }
 
-/** Whoever watches sees something. */
+/** Makes a change, so that the watch examples print something. */
 function change(): void {
   const changes = [
     client.put("/app/db", "changed"),

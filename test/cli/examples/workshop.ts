@@ -32,7 +32,7 @@ const files = {
   "etc/hosts": "127.0.0.1 localhost\n",
 };
 
-/** How to run a line, where not until it ends and in bash. */
+/** Overrides for running a line. By default it runs to completion in bash. */
 export interface LineOptions {
   /** For a line that runs until it is interrupted: Ctrl-C is sent once its output matches. */
   readonly until?: RegExp | undefined;
@@ -134,6 +134,6 @@ function signal({ pid = 0 }: ChildProcess, name: NodeJS.Signals): void {
   try {
     process.kill(-pid, name);
   } catch {
-    // They have ended already.
+    // The processes have already exited.
   }
 }

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { PACE_MS, PROGRAMS, type Shift } from "../shift.js";
 
-/** While all is well, a node has confirmed the instances within so many milliseconds. */
+/** Maximum milliseconds since a node last confirmed the instance list, in a healthy cluster. */
 const SILENT_MAX_MS = 5_000;
 
 export async function discovery({ quorate, name, signal, worked }: Shift): Promise<void> {

@@ -26,7 +26,7 @@ export class Authenticating implements AsyncDisposable {
     return new Authenticating({ root, ann, bob, nobody });
   }
 
-  /** Empties the store and the roles, and asks the steps. */
+  /** Clears the store and the roles, and runs the steps. */
   async transcriptOf(steps: readonly AuthStep[]): Promise<Transcript> {
     const { root } = this.#clients;
     await root.call("deleteRange", all);

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import type { UnaryName } from "../etcd-client.js";
 
-/** Who makes a call. `nobody` shows no token. */
+/** The callers. `nobody` sends no token. */
 export const callers = ["root", "ann", "bob", "nobody"] as const;
 export type Caller = (typeof callers)[number];
 
@@ -122,7 +122,7 @@ export const authSteps: fc.Arbitrary<readonly AuthStep[]> = fc.array(
     step(12, anybody, "range", asked),
     step(6, anybody, "deleteRange", remove),
     step(8, anybody, "txn", txn),
-    // Of a watch without an upper end, etcd checks the right to the first key only.
+    // For an unbounded watch, etcd checks permission only on the first key.
     step(4, anybody, "watch", bounded),
   ),
   { minLength: 1, maxLength: 60, size: "max" },

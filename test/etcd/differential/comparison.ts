@@ -6,7 +6,7 @@ import { authSteps } from "./auth-steps.js";
 import { type Transcript, transcriptOf } from "./run.js";
 import { steps } from "./steps.js";
 
-/** What only the state can tell of a put or a range. */
+/** Errors of a put or range that depend on the store's state. */
 const faults = [
   "etcdserver: key not found",
   "etcdserver: requested lease not found",
@@ -14,15 +14,15 @@ const faults = [
   "etcdserver: mvcc: required revision is a future revision",
 ];
 
-/** Why two answers may differ, as docs/etcd.md says. Everything else is a defect. */
+/** The differences in responses that docs/etcd.md documents. Any other difference is a bug. */
 const allowed: readonly ((ours: unknown, etcds: unknown, step: unknown) => boolean)[] = [
-  // A transaction that may change a key twice, which etcd finds out only in part.
+  // A transaction that may write a key twice, which etcd detects only in some cases.
   (ours) => isError(ours, "etcdserver: duplicate key given in txn request"),
   // During an alarm, etcd overlooks the puts of nested transactions.
   (ours, _, step) =>
     isError(ours, "etcdserver: mvcc: database space exceeded") &&
     /"requestTxn".*"requestPut"/.test(textOf(step)),
-  // A request with two faults, of which each server tells the one that it finds first.
+  // A request with two errors: each server reports the one that it finds first.
   (ours, etcds) => faults.some((text) => isError(ours, text)) && faults.some((text) => isError(etcds, text)),
 ];
 
@@ -36,9 +36,9 @@ function isError(answer: unknown, details: string): boolean {
 
 /** How two transcripts compare. */
 export interface Compared {
-  /** Steps that were answered the same, or differently as {@link allowed}. */
+  /** Number of steps whose responses matched, or differed only as {@link allowed}. */
   readonly steps: number;
-  /** The first step that was answered differently, or what a watch was told; undefined if all is the same. */
+  /** The first difference in a response or in watch events; undefined if there is none. */
   readonly difference?: string;
 }
 
@@ -50,7 +50,7 @@ export function compared(given: readonly unknown[], ours: Transcript, etcds: Tra
       const difference = `step ${at + 1}, ${textOf(given[at])}\n  Quorate: ${textOf(answer)}\n  etcd:    ${textOf(other)}`;
       return { steps: at, difference };
     }
-    // Where only one of them refuses, the stores hold different things from here on.
+    // If only one server rejects the request, the stores diverge from here on.
     if (!isRefusal(other)) return { steps: at + 1 };
   }
   for (const [at, watch] of ours.watches.entries()) {
@@ -61,7 +61,7 @@ export function compared(given: readonly unknown[], ours: Transcript, etcds: Tra
   return { steps: given.length };
 }
 
-/** Steps or answers, for people to read. */
+/** Formats steps or responses for display. */
 export function textOf(value: unknown): string {
   return JSON.stringify(value, (_, each: unknown) => {
     if (typeof each === "bigint") return Number(each);
@@ -77,15 +77,15 @@ export interface Comparison {
   readonly runs: number;
   /** Sequences of steps about users, roles and what they allow. */
   readonly authRuns: number;
-  /** Is told of operations that were answered the same. */
+  /** Receives the number of operations whose responses matched. */
   readonly told?: (operations: number) => void;
 }
 
 type Ask<Step> = (given: readonly Step[]) => Promise<Transcript>;
 
 /**
- * Asks both servers the same. Returns the shortest steps found that are answered differently, with what
- * differs; undefined if there are none.
+ * Sends the same requests to both servers. Returns the shortest sequence found with different responses, and
+ * the difference; undefined if there is none.
  */
 export async function compare(
   quorate: EtcdClient,

@@ -1,4 +1,4 @@
-/** What the numbers of an answer are relative to. */
+/** The baseline for the revisions and lease IDs in a response. */
 export interface Beginning {
   /** The revision at which the run began; undefined if revisions are not compared. */
   readonly base: bigint | undefined;
@@ -7,20 +7,23 @@ export interface Beginning {
 
 const hidden = new Set(["$typeName", "$unknown", "clusterId", "memberId", "raftTerm"]);
 
-/** An answer as it can be compared: without who gave it, and relative to the beginning of the run. */
+/**
+ * Normalizes a response for comparison: removes the server's identity, and makes numbers relative to the
+ * start of the run.
+ */
 export function plain(answer: unknown, beginning: Beginning, name = ""): unknown {
   if (typeof answer === "bigint") {
     const { base, firstLease = 0n } = beginning;
     if (/revision$/i.test(name)) return answer === 0n || base === undefined ? 0 : Number(answer - base);
     if (name === "lease" || name === "ID") return answer === 0n ? 0 : Number(answer - firstLease);
-    // Of what is left of a lease, one server may tell a second more than the other.
+    // The remaining TTL may differ by a second between the servers.
     if (name === "TTL" && answer > 0n) return 100 * Math.ceil(Number(answer) / 100);
     return Number(answer);
   }
   if (answer instanceof Uint8Array) return Buffer.from(answer).toString("latin1");
   if (Array.isArray(answer)) {
     const items = answer.map((each) => plain(each, beginning, name));
-    // etcd tells the keys of a lease in any order.
+    // etcd returns a lease's keys in no particular order.
     return name === "keys" ? items.sort() : items;
   }
   if (typeof answer !== "object" || answer === null) return answer;

@@ -3,7 +3,7 @@ import { LocalCluster } from "../../cluster/local-cluster.js";
 import { EtcdClient } from "../etcd-client.js";
 import { compareWithRecording } from "./recording.js";
 
-it("a follower among three nodes answers generated operations as etcd did", async () => {
+it("a follower's responses to generated operations match etcd's recorded responses", async () => {
   await using cluster = await LocalCluster.start({ etcd: true });
   const client = new EtcdClient(cluster.etcdEndpoint(((await cluster.waitForLeader()) + 1) % 3));
   const sequences = await compareWithRecording(client).finally(() => client.close());

@@ -1,4 +1,4 @@
-// A short comparison that needs no etcd: with the answers that etcd gave to the steps of one seed.
+// A short comparison that needs no etcd, because it uses etcd's recorded responses for one seed.
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -10,7 +10,7 @@ import { type Compared, compared, textOf } from "./comparison.js";
 import { type Transcript, transcriptOf } from "./run.js";
 import { steps } from "./steps.js";
 
-/** A line that says what was recorded, and one for each sequence of steps. */
+/** The recording: a header line, then one line per sequence of steps. */
 const FILE = fileURLToPath(new URL("recording.jsonl", import.meta.url.replace("/test/dist/", "/test/")));
 
 const ofKeys = fc.sample(steps, { seed: 1, numRuns: 15 });
@@ -26,7 +26,7 @@ async function transcriptsOf(client: EtcdClient): Promise<Transcript[]> {
   return transcripts;
 }
 
-/** Asks an etcd of that version, and keeps its answers. Returns the file. */
+/** Records the responses of an etcd of the given version. Returns the file. */
 export async function record(etcd: EtcdClient, version: string): Promise<string> {
   const lines = [{ etcd: version, stepsHash }, ...(await transcriptsOf(etcd))];
   writeFileSync(FILE, lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
@@ -34,16 +34,16 @@ export async function record(etcd: EtcdClient, version: string): Promise<string>
 }
 
 /**
- * Asks Quorate what etcd was asked, and compares each sequence.
+ * Replays the recorded requests against Quorate, and compares each sequence.
  *
- * @throws Error if other steps are generated than were recorded.
+ * @throws Error if the generated steps differ from the recorded ones.
  */
 export async function compareWithRecording(quorate: EtcdClient): Promise<Compared[]> {
   const [about = "{}", ...lines] = readFileSync(FILE, "utf8").trimEnd().split("\n");
   if ((JSON.parse(about) as { stepsHash?: string }).stepsHash !== stepsHash) {
     throw new Error("the steps have changed: with etcd 3.5 on PATH, run npm run compare-etcd -- --record");
   }
-  // Through JSON, as the recording has been.
+  // Round-trip through JSON, like the recording.
   const ours = JSON.parse(JSON.stringify(await transcriptsOf(quorate))) as Transcript[];
   return ours.map((transcript, at) =>
     compared(sequences[at] ?? [], transcript, JSON.parse(lines[at] ?? "") as Transcript),

@@ -7,12 +7,12 @@ import { plain } from "./plain.js";
 import { type Contention, disarm, rebased, type Step } from "./steps.js";
 
 /**
- * What a server answered to each step, and what each watch was told, with revisions and leases as the steps
- * have them.
+ * A server's response to each step, and each watch's events, with revisions and lease IDs relative to the
+ * run.
  */
 export interface Transcript {
   readonly answers: readonly unknown[];
-  /** The first watch is one of everything. */
+  /** The first watch covers all keys. */
   readonly watches: readonly unknown[];
 }
 
@@ -23,7 +23,7 @@ const last = Buffer.from("zz-last");
 /** Where the lease ids of a run begin: small, beyond what a number holds, the largest, and negative. */
 const firstLeases = [1_000_000_000n, 2n ** 53n - 2n, 2n ** 63n - 4n, -(2n ** 63n) - 1n];
 
-/** Empties a store and asks it the steps. */
+/** Clears a store and runs the steps against it. */
 export async function transcriptOf(client: EtcdClient, steps: readonly Step[]): Promise<Transcript> {
   const firstLease = firstLeases[steps.length % firstLeases.length] ?? 0n;
   await client.call("put", { key: last });
@@ -70,10 +70,10 @@ async function contend(client: EtcdClient, { holder, waiter, revokes }: Contenti
   return [held, released, ...waited, await unlock(waiter)];
 }
 
-/** Milliseconds after which progress is asked for again: etcd answers only if no watch lags. */
+/** Milliseconds between progress requests. etcd responds only when no watch lags. */
 const ASK_MS = 20;
 
-/** Milliseconds after which a stream is cancelled that never tells progress. */
+/** Milliseconds after which a stream that reports no progress is cancelled. */
 const SYNCED_WITHIN_MS = 20_000;
 
 /** Watches on one stream. */
@@ -85,7 +85,7 @@ class Watches {
     this.#call = call;
   }
 
-  /** Resolves to the answer, once the watch has been told everything that had happened. */
+  /** Creates a watch, and resolves with the response once it has received all past events. */
   async begin(request: MessageInitShape<typeof WatchCreateRequestSchema>): Promise<unknown> {
     const before = this.#call.answers.filter(({ created }) => created).length;
     this.#call.send({ case: "createRequest", value: request as never });
@@ -97,9 +97,9 @@ class Watches {
       header,
     } = answers.filter(({ created }) => created)[before] ?? {};
     const start = request.startRevision ?? 0n;
-    // Both servers tell no progress while a watch of the stream waits for its first revision.
+    // Neither server reports progress while a watch on the stream waits for its start revision.
     if (start > (header?.revision ?? 0n)) await this.#cancel(watchId);
-    // Else a compaction might overtake it.
+    // Wait for the watch to catch up, or a compaction might overtake it.
     else if (start !== 0n) await this.caughtUp(0n);
     return { watchId: Number(watchId), canceled, cancelReason };
   }
@@ -109,7 +109,7 @@ class Watches {
     await this.#call.until((answers) => answers.some(({ watchId, canceled }) => watchId === id && canceled));
   }
 
-  /** etcd keeps a watch that ended by a compaction until it is cancelled, and tells no progress meanwhile. */
+  /** etcd keeps a compacted watch until it is cancelled, and reports no progress meanwhile. */
   #cancelCompacted(): void {
     for (const answer of this.#call.answers) {
       if (answer.compactRevision === 0n || this.#compacted.has(answer)) continue;
@@ -143,7 +143,7 @@ class Watches {
     this.#call.end();
   }
 
-  /** What each watch was told after a revision, however many answers that took. */
+  /** The events that each watch received after a revision, regardless of how they were batched. */
   told(base: bigint): unknown[] {
     const byId = new Map<bigint, { events: unknown[]; ends: unknown[] }>();
     const compacted = new Set<bigint>();
@@ -164,7 +164,7 @@ class Watches {
   }
 }
 
-/** The answer to a call, or its refusal. */
+/** The response to a call, or its error. */
 export async function answerTo(
   client: EtcdClient,
   kind: UnaryName | "keepAlive",
@@ -178,7 +178,7 @@ export async function answerTo(
   }
 }
 
-/** What is compared of a call that failed. */
+/** The fields of an error that are compared. */
 export function refusalOf(error: unknown): unknown {
   const { code, details } = error as ServiceError;
   return { code, details };

@@ -17,8 +17,8 @@ type Compare = MessageInitShape<typeof CompareSchema>;
 export type Txn = MessageInitShape<typeof TxnRequestSchema>;
 
 /**
- * Something to ask of both servers. Revisions in it count from the beginning of the run, where both stores
- * are empty, so that they can be sent to stores with different pasts: see {@link rebased}. So do lease ids.
+ * A request for both servers. Its revisions and lease IDs are relative to the start of the run, when both
+ * stores are empty, so it works on stores with different histories: see {@link rebased}.
  */
 export type Step =
   | { readonly kind: "range"; readonly request: Range }
@@ -50,8 +50,8 @@ export const disarm = { action: 2, memberID: 2n ** 64n - 1n, alarm: 1 } as const
 const bytes = (text: string): Uint8Array => Buffer.from(text, "latin1");
 
 /**
- * Paths, keys that are none, and those at the borders of what Quorate keeps for itself. Few, so that sorting
- * is stable in etcd, too.
+ * Paths, non-path keys, and keys next to Quorate's reserved range. There are few, so that etcd's sort is
+ * stable too.
  */
 const keys = ["", "\0", "\0a", "\x01", "/a", "/a/", "/a/b", "/a0", "a", "b", "\xff\xfe"].map(bytes);
 const key = fc.constantFrom(...keys);
@@ -119,7 +119,7 @@ const watch: fc.Arbitrary<Watch> = fc.record({
   prevKv: fc.boolean(),
   filters: fc.constantFrom([], [], [0], [1], [0, 1]),
   fragment: fc.boolean(),
-  // 0 has the server choose. The first of a stream has that id.
+  // 0 lets the server choose the ID. It is also the ID of a stream's first watch.
   watchId: fc.constantFrom(0n, 0n, 0n, 1n, 7n),
 });
 
@@ -193,7 +193,7 @@ export const steps: fc.Arbitrary<readonly Step[]> = fc.array(
     { weight: 4, arbitrary: step("leaseTimeToLive", fc.record({ ID, keys: fc.boolean() })) },
     { weight: 4, arbitrary: step("alarm", alarm) },
     { weight: 4, arbitrary: step("locks", contention) },
-    // etcd lets one that begins in the past wait for a tenth of a second.
+    // Rare, because etcd delays a watch from a past revision by 100 ms.
     { weight: 1, arbitrary: step("watch", watch) },
   ),
   { minLength: 1, maxLength: 60, size: "max" },

@@ -1,4 +1,4 @@
-/** What a trial has found. Each check is a line, as soon as it is known. */
+/** The results of a trial. Each check prints a line as soon as it finishes. */
 export class Checks {
   #faults = 0;
 
@@ -6,7 +6,7 @@ export class Checks {
     return this.#faults > 0;
   }
 
-  /** Runs a check, which throws when it does not hold, and may return what else to tell. */
+  /** Runs a check, which throws on failure and may return details to print. */
   async that(what: string, holds: () => Promise<string | undefined> | string | undefined): Promise<void> {
     const startedMs = performance.now();
     try {

@@ -24,7 +24,7 @@ export async function tryCoreDns(store: Store, checks: Checks): Promise<void> {
   const resolver = new Resolver({ timeout: 2_000, tries: 1 });
   resolver.setServers([`127.0.0.1:${port}`]);
 
-  /** Waits until a question is answered like this. What cannot be resolved is answered by a code. */
+  /** Waits until a DNS query has the expected result. A failed lookup yields its error code. */
   const answers = async (ask: () => Promise<unknown>, wanted: unknown): Promise<undefined> => {
     let answer: unknown;
     await eventually(

@@ -26,7 +26,7 @@ export class Keys {
         const init = { method: "POST", body: JSON.stringify(body) };
         const response = await fetch(url + path, init).catch(() => undefined);
         if (response?.ok) return;
-        // Both requests may be made twice. A node without a leader refuses them.
+        // Both requests are idempotent, so retry when a node without a leader rejects them.
         if (response !== undefined && response.status < 500) throw new Error(await response.text());
       }
       await sleep(100);

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Store } from "./store.js";
 
-/** Seconds between two kills, and until a killed node is started again. */
+/** Milliseconds between two kills, and until a killed node is restarted. */
 const EVERY_MS = 30_000;
 const GONE_MS = 5_000;
 

@@ -36,7 +36,7 @@ const trials: Readonly<Record<string, Trial>> = {
   coredns: { needed: coredns.needed, run: onStore(coredns.tryCoreDns) },
 };
 
-/** A trial on the store that was asked for. */
+/** Wraps a trial so that it runs on the selected store. */
 function onStore(trial: (store: Store, checks: Checks) => Promise<void>): Trial["run"] {
   return async (checks) => {
     await using store = await Store.start(given.store);

@@ -3,14 +3,14 @@ import { once } from "node:events";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { spawnFollower } from "../../bench/systems/follower.js";
 
-/** A program of somebody else that runs until it is ended, and ends with this process. */
+/** A third-party program that runs until it is stopped, or until this process exits. */
 export class Running implements AsyncDisposable {
   /** Resolves when it has ended. */
   readonly gone: Promise<unknown>;
   readonly #child: ChildProcess;
   readonly #logFile: string;
 
-  /** What it writes is appended to `logFile`. */
+  /** The program's output is appended to `logFile`. */
   constructor(command: readonly string[], logFile: string, options: SpawnOptions = {}) {
     this.#logFile = logFile;
     const log = openSync(logFile, "a");

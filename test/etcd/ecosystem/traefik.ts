@@ -42,7 +42,7 @@ export async function tryTraefik(store: Store, checks: Checks): Promise<void> {
   ];
   await using traefik = new Running(command, join(tmpdir(), "traefik.log"));
 
-  /** Waits until a path is answered like this. */
+  /** Waits until a request for `path` gets the expected response. */
   const answers = async (path: string, wanted: string): Promise<undefined> => {
     let text = "";
     await eventually(async () => {

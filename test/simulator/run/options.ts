@@ -151,7 +151,7 @@ const RIGHTS_SHARE = 0.05;
 const LARGE_SHARE = 0.03;
 /** Share of runs that focus on etcd clients. */
 const ETCD_SHARE = 0.1;
-/** Share of runs with links that lose large writes. */
+/** Share of runs that focus on links that lose large writes. */
 const NARROW_THEME_SHARE = 0.03;
 /** Share of runs that focus on containers. */
 const CONTAINERS_SHARE = 0.1;

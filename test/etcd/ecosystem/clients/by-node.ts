@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { Etcd3, EtcdLockFailedError } from "etcd3";
 
 /**
- * What the package `etcd3` of npm offers, on the nodes at these endpoints. Rejects when something is not as
- * its documentation says.
+ * Exercises the npm package `etcd3` against these endpoints. Rejects if anything differs from its
+ * documentation.
  */
 export async function tryNodeClient(endpoints: readonly string[]): Promise<void> {
   const client = new Etcd3({ hosts: endpoints.map((endpoint) => `http://${endpoint}`) });

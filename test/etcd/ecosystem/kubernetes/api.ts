@@ -2,10 +2,10 @@ import { Agent, type RequestOptions, request } from "node:https";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** Milliseconds for which a call is made again. */
+/** Milliseconds for which a call is retried. */
 const INSIST_MS = 90_000;
 
-/** An object of Kubernetes, as far as the trials look at it. */
+/** The fields of a Kubernetes object that the trials use. */
 export interface KubernetesObject {
   readonly metadata: { readonly name: string; readonly resourceVersion?: string; readonly uid?: string };
   readonly data?: Readonly<Record<string, string>>;
@@ -75,8 +75,8 @@ export class Api {
   }
 
   /**
-   * Makes a call again while the server cannot carry it out, as clients of Kubernetes do. A create that was
-   * made after all is not refused.
+   * Retries a call while the server is unavailable, as Kubernetes clients do. A create whose earlier attempt
+   * succeeded is not an error.
    * @throws ApiError
    */
   async insist<Answer>(method: string, path: string, body?: object, type?: string): Promise<Answer> {
@@ -105,8 +105,8 @@ export class Api {
   }
 
   /**
-   * Tells of each event after a revision until the returned function is called. A server ends watches from
-   * time to time, and they are begun again where they ended.
+   * Reports each event after a revision until the returned function is called. Resumes the watch whenever the
+   * server closes it.
    */
   follow(path: string, revision: string, seen: (event: WatchEvent) => void): () => void {
     let last = revision;

@@ -12,7 +12,7 @@ const COMPACTIONS_MS = 45_000;
 /** Milliseconds that controllers may take for their work on a busy machine. */
 const PATIENCE_MS = 120_000;
 
-/** What a Kubernetes cluster does with its store, in a namespace of its own. */
+/** Exercises the Kubernetes features that depend on the store, in a separate namespace. */
 export async function checkBehaviours(api: Api, checks: Checks, name: string): Promise<void> {
   const maps = configMaps(name);
   const read = async <Answer>(path: string): Promise<Answer> => await api.insist("GET", path);
@@ -37,7 +37,7 @@ export async function checkBehaviours(api: Api, checks: Checks, name: string): P
         for (const { metadata } of page.items) seen.add(metadata.name);
         next = page.metadata.continue;
       }
-      // The certificate that a controller puts into each namespace is one more.
+      // There may be one extra object: the CA certificate that a controller adds to each namespace.
       must(seen.size >= OBJECTS, `only ${seen.size} were listed`);
       must((first.metadata.remainingItemCount ?? 0) >= OBJECTS - 50, "the first page does not");
       return undefined;

@@ -28,7 +28,7 @@ export class ControlPlane implements AsyncDisposable {
   readonly api: Api;
   /** The path of an administrator's kubeconfig file. */
   readonly kubeconfig: string;
-  /** The last words of each program that ended by itself. */
+  /** The final output of each program that exited unexpectedly. */
   readonly ends: string[] = [];
   readonly #running = new Map<string, Running>();
   #isEnding = false;

@@ -8,7 +8,7 @@ const NAMESPACE = "default";
 /** Milliseconds between two objects. */
 const PAUSE_MS = 50;
 
-/** Makes objects all the time, and remembers which the API server said it has. */
+/** Creates objects continuously, and records those that the API server acknowledged. */
 export class Journal {
   readonly #api: Api;
   readonly #made = new Set<string>();
@@ -25,7 +25,7 @@ export class Journal {
         this.#seen.push({ name, revision: Number(resourceVersion) });
     });
     this.#loop = this.#write();
-    // It is waited for at the end.
+    // The loop's error is handled in `end`.
     this.#loop.catch(() => undefined);
   }
 
@@ -41,7 +41,7 @@ export class Journal {
         await this.#api.call("POST", configMaps(NAMESPACE), configMap(name, { n: `${i}` }));
         this.#made.add(name);
       } catch (error) {
-        // Whether it was made is unknown, so that it proves nothing.
+        // A create with an unknown outcome is not recorded.
         if (error instanceof ApiError && error.status < 500 && error.status !== 429) throw error;
       }
       await sleep(PAUSE_MS);
@@ -49,8 +49,8 @@ export class Journal {
   }
 
   /**
-   * Ends it. Resolves to the number of objects that were made, all of which are there, and were seen by a
-   * watch once and in order.
+   * Stops writing, and checks that every created object exists and was watched once, in order. Resolves with
+   * their number.
    */
   async end(): Promise<number> {
     this.#isEnding = true;

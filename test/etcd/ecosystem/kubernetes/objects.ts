@@ -5,7 +5,7 @@ export function configMap(name: string, data: Readonly<Record<string, string>>):
   return { apiVersion: "v1", kind: "ConfigMap", metadata: { name }, data };
 }
 
-/** A machine that says it is ready, so that pods are bound to it. */
+/** A fake node that reports itself ready, so that pods are bound to it. */
 export const readyNode = {
   status: {
     capacity: { cpu: "64", memory: "64Gi", pods: "110" },

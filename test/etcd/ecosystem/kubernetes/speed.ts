@@ -10,18 +10,18 @@ import { configMap, configMaps } from "./objects.js";
 const OBJECTS = 5_000;
 const CLIENTS = 20;
 const VALUE = "x".repeat(1_000);
-/** Objects of a page, as kubectl asks for them. */
+/** The page size that kubectl uses. */
 const PAGE = 500;
 const MAPS = configMaps("default");
-/** Objects made first, elsewhere, so that no program is measured while it is loading. */
+/** Number of warm-up objects, created separately before the measurement. */
 const WARM_UP = 3_000;
 const WARM_UP_MAPS = configMaps("kube-public");
 
-/** What one round on one store has given. */
+/** The measurements of one round on one store. */
 interface Figures {
   readonly "objects created/s": number;
   readonly "p99 ms of a create": number;
-  /** Of all nodes of the store. The rest of the machine affects it least. */
+  /** Summed over all nodes of the store. This figure is the least sensitive to other load on the machine. */
   readonly "processor ms of a create": number;
   readonly "objects listed/s": number;
   readonly "p99 ms of a page of 500": number;
@@ -29,8 +29,8 @@ interface Figures {
 }
 
 /**
- * Calls `work` for each of `count` numbers, by all clients at once. Resolves to the microseconds of each
- * call, and seconds of all.
+ * Calls `work` `count` times across concurrent clients. Resolves with each call's microseconds, and the total
+ * seconds.
  */
 async function byAll(
   count: number,

@@ -5,7 +5,7 @@ import { postgresPrograms } from "../../../gate/postgres-programs.js";
 export const CLUSTER = "trial";
 /** Seconds that a primary may stay silent: the least that Patroni allows. */
 export const TTL_SECONDS = 20;
-/** Seconds between two looks at the cluster, and for how long a request to the store is tried again. */
+/** Seconds between Patroni's polls of the cluster, and its retry timeout for store requests. */
 const LOOP_SECONDS = 5;
 const PASSWORD = "trial-of-a-moment";
 

@@ -7,7 +7,7 @@ import { configurationOf, type MemberPorts } from "./configuration.js";
 /** PostgreSQL does not run as root. */
 export const nobody = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
 
-/** A member, as Patroni tells of it. */
+/** A member, as Patroni reports it. */
 export interface Seen {
   readonly name: string;
   readonly role: string;
@@ -44,7 +44,7 @@ export class Member {
     this.#patroni = new Running(["patroni", this.configurationFile], `${this.#dir}.log`, options);
   }
 
-  /** Ends all of it at once, as when its machine dies. */
+  /** Kills Patroni and PostgreSQL together, as a machine failure would. */
   async kill(): Promise<void> {
     const gone = this.#patroni?.end("SIGKILL");
     this.killServer();

@@ -5,7 +5,7 @@ import { eventually } from "../../../cluster/eventually.js";
 import { environment } from "./configuration.js";
 import type { Member } from "./member.js";
 
-/** Milliseconds between the answer to a write and the next one at the same member. */
+/** Milliseconds between a write's response and the next write to the same member. */
 const PAUSE_MS = 20;
 
 /** A row that a member has acknowledged. */
@@ -17,9 +17,9 @@ interface Acknowledged {
 }
 
 /**
- * Write rows to every member all the time. Only the primary takes them. PostgreSQL begins a timeline each
- * time that a replica becomes the primary, so a row that is taken on one timeline after a row of a later one
- * shows two primaries.
+ * Writes rows to every member continuously; only the primary accepts them. PostgreSQL starts a new timeline
+ * at each promotion, so a row accepted on an earlier timeline after a row on a later one proves that there
+ * were two primaries.
  */
 export class Writers {
   /** What was acknowledged, by the number of the row. */
@@ -46,8 +46,7 @@ export class Writers {
   }
 
   /**
-   * Waits for a row that is sent from now on and taken, by any member but `not`. Resolves to the milliseconds
-   * that it took.
+   * Waits until a member other than `not` accepts a newly sent row. Resolves with the elapsed milliseconds.
    */
   async next(not?: string): Promise<number> {
     const fromMs = performance.now();
@@ -59,7 +58,7 @@ export class Writers {
     return (this.#latest?.atMs ?? 0) - fromMs;
   }
 
-  /** The longest time from one row that was taken to the next, in milliseconds, since `sinceMs`. */
+  /** The longest gap between two accepted rows since `sinceMs`, in milliseconds. */
   longestGapMs(sinceMs: number): number {
     let beforeMs = sinceMs;
     let longest = 0;

@@ -1,4 +1,5 @@
-// What etcd's own client and its package concurrency offer, on the nodes at the endpoints given. Panics when something is not as documented.
+// Exercises etcd's Go client and its concurrency package against the given endpoints. Panics if anything
+// differs from the documentation.
 package main
 
 import (
