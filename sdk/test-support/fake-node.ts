@@ -67,15 +67,15 @@ export class FakeNode {
   /** Every session message received, hellos included. */
   readonly requests: SessionRequest[] = [];
   readonly watches: FakeWatches;
-  /** How many sessions it says it has. */
+  /** The session count that the node reports. */
   sessions = 1n;
   clusterSessions = 1n;
   leaderEndpoint = "";
   /** Refuses every hello with this code. */
   refuseHello: ErrorCode | undefined;
-  /** Welcomes wait for this; the session is made before. */
+  /** Delays welcomes until it resolves. The session is created first. */
   welcomeAfter: Promise<void> | undefined;
-  /** Answers to operations wait for this; they are carried out before. */
+  /** Delays responses until it resolves. The operations are applied first. */
   answersAfter: Promise<void> | undefined;
   /** Every keepalive received. */
   readonly keepAlives: KeepAliveRequest[] = [];

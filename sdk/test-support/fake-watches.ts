@@ -32,7 +32,7 @@ export class FakeWatches {
   /** How many streams there ever were. */
   opened = 0;
   readonly #node: WatchedNode;
-  /** For each stream, what ends its watches, by their ids. */
+  /** For each stream, the cancel functions of its watches, by watch ID. */
   readonly #calls = new Map<WatchCall, Map<bigint, () => void>>();
 
   constructor(node: WatchedNode) {
@@ -82,7 +82,7 @@ export class FakeWatches {
     }
   }
 
-  /** Tells every watch that there is nothing new. */
+  /** Sends a progress response to every watch. */
   markProgress(): void {
     const revision = BigInt(this.#node.store.revision);
     for (const [call, watches] of this.#calls) {

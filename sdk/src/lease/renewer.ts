@@ -2,7 +2,7 @@ import type { HistoryChanged, QuorateError } from "../errors/quorate-error.js";
 import type { LeaseId } from "../kv/lease-id.js";
 import type { CallOptions } from "../process/call-options.js";
 
-/** A keepalive that was answered. */
+/** The result of a keepalive. */
 export interface Renewal {
   /** The lease's time to live in milliseconds; 0 when it does not exist. */
   readonly ttlMs: number;
@@ -12,7 +12,7 @@ export interface Renewal {
   readonly changed?: HistoryChanged | undefined;
 }
 
-/** How long to try, and how patient to be with each node. */
+/** The overall timeout of a renewal, and its timeout for each node. */
 export interface RenewOptions extends CallOptions {
   readonly timeoutMs: number;
   /** How long to wait for an answer, in milliseconds, before another node is asked as well. */

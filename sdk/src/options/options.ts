@@ -124,8 +124,7 @@ export interface ClientOptions {
 }
 
 /**
- * Where nobody listens, calls go on over the next session as if nothing had happened: the loss must show
- * somewhere.
+ * The default state listener. Calls continue silently on the next session, so a warning must reveal the loss.
  */
 function warnOfLoss(change: StateChange): void {
   if (change !== "expired") return;

@@ -2,7 +2,7 @@ import { getEventListeners } from "node:events";
 import { expect, it } from "vitest";
 import { onAbort } from "./abort-listeners.js";
 
-it("tells all who wait, with one listener on the signal, and none once nobody waits", () => {
+it("notifies all subscribers through one abort listener, which is removed with the last subscriber", () => {
   const controller = new AbortController();
   const { signal } = controller;
   const told: number[] = [];
@@ -22,7 +22,7 @@ it("tells all who wait, with one listener on the signal, and none once nobody wa
   expect(getEventListeners(signal, "abort")).toHaveLength(0);
 });
 
-it("does not tell whoever was let go by another that was told", () => {
+it("skips an abort listener that an earlier listener unsubscribed", () => {
   const controller = new AbortController();
   const told: string[] = [];
   onAbort(controller.signal, () => {

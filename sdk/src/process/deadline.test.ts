@@ -13,7 +13,7 @@ describe("a deadline", () => {
     vi.useRealTimers();
   });
 
-  it("passes at its time, once what has arrived was read, and tells once", async () => {
+  it("a deadline fires once, on time, after pending I/O has been read", async () => {
     const passed = vi.fn();
     const deadline = new Deadline(500, passed);
     vi.advanceTimersByTime(499);
@@ -25,7 +25,7 @@ describe("a deadline", () => {
     expect(passed).toHaveBeenCalledOnce();
   });
 
-  it("never passes once it is cancelled, nor for Infinity, and leaves no timer", () => {
+  it("a cancelled or infinite deadline never fires and leaves no timer", () => {
     const passed = vi.fn();
     new Deadline(500, passed).cancel();
     expect(new Deadline(Number.POSITIVE_INFINITY, passed).leftMs).toBe(Number.POSITIVE_INFINITY);
@@ -35,7 +35,7 @@ describe("a deadline", () => {
   });
 });
 
-describe("after the process stood still", () => {
+describe("after a process pause", () => {
   let server: Server;
   let socket: Socket;
   beforeEach(async () => {
@@ -47,7 +47,7 @@ describe("after the process stood still", () => {
     server.close();
   });
 
-  it("what has arrived is read before a deadline passes", async () => {
+  it("data that arrived during a pause is read before a deadline fires", async () => {
     const address = server.address();
     if (address === null || typeof address === "string") throw new Error("no port");
     const order: string[] = [];
@@ -65,13 +65,13 @@ describe("after the process stood still", () => {
   });
 });
 
-describe("deadlines that are looked at together", () => {
-  it("are judged by the present time while the process runs", () => {
+describe("deadlines that share a ticker", () => {
+  it("deadlines use the current time while the process runs normally", () => {
     const ticks = new DeadlineTicks(20, 0);
     expect([20, 41, 65, 100].map((nowMs) => ticks.tick(nowMs))).toEqual([20, 41, 65, 100]);
   });
 
-  it("do not pass while it catches up, which takes as long as it stood still, within a bound", () => {
+  it("deadlines are deferred after a pause by its length, up to a limit", () => {
     const ticks = new DeadlineTicks(20, 0);
     expect([320, 340, 600, 620, 640].map((nowMs) => ticks.tick(nowMs))).toEqual([0, 0, 0, 620, 640]);
     const laterMs = 100_000;
@@ -79,7 +79,7 @@ describe("deadlines that are looked at together", () => {
     expect(ticks.tick(laterMs + CATCH_UP_MAX_MS)).toBe(laterMs + CATCH_UP_MAX_MS);
   });
 
-  it("pass in a process that is always late, too", () => {
+  it("deadlines still fire in a process whose timers are always late", () => {
     const ticks = new DeadlineTicks(20, 0);
     const judged = [200, 400, 600, 800].map((nowMs) => ticks.tick(nowMs));
     expect(judged).toEqual([0, 400, 400, 800]);

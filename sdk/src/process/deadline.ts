@@ -1,25 +1,24 @@
 import { clearImmediately, immediately } from "./immediate.js";
 import { after, type LongTimer } from "./long-timer.js";
 
-/** A timer this late means that the process stood still: a turn of a busy event loop is shorter. */
+/** A timer this late indicates a process pause, since even a busy event-loop iteration is shorter. */
 const STOOD_STILL_MS = 50;
 
 /**
- * The longest that a process may catch up after it stood still: time for several answers of a working
- * cluster, and hardly more than the user waited already.
+ * The maximum grace period after a process pause. It allows several round trips to a healthy cluster, and
+ * adds little to the user's wait.
  */
 export const CATCH_UP_MAX_MS = 1_000;
 
 /**
- * When to give something up.
+ * A timeout that tolerates process pauses.
  *
- * Invariant: whatever arrived before the deadline counts. Timers run before sockets are read, so after a
- * stall of the process (a long computation, a suspended container) a plain timer would fire before answers
- * that have already arrived are seen. So the deadline passes only once the sockets were read. If the process
- * stood still beyond it, the deadline is extended by as long as the process was late, `catchUpMaxMs` at most,
- * since the process may not even have sent its request.
+ * Invariant: a response that arrived before the deadline counts. Timers run before sockets are read, so after
+ * a pause (a long computation, a suspended container) a plain timer would fire ahead of responses that have
+ * already arrived. This deadline fires only after the sockets have been read. If a pause overran it, it is
+ * extended by the overrun, up to `CATCH_UP_MAX_MS`, since the request may not even have been sent.
  *
- * Not for leases: `LeaseClock` judges at once whether one may have expired.
+ * Do not use it for leases: `LeaseClock` reports a possible expiry immediately.
  */
 export class Deadline {
   readonly #onPass: () => void;
@@ -47,7 +46,7 @@ export class Deadline {
     return this.#passed ? 0 : Math.max(1, this.#atMs - performance.now());
   }
 
-  /** Keeps it from passing. */
+  /** Cancels the deadline. */
   cancel(): void {
     this.#timer.cancel();
     clearImmediately(this.#reading);
@@ -70,7 +69,10 @@ export class Deadline {
   }
 }
 
-/** The same for many deadlines that one ticker checks: gives the time to judge them by. */
+/**
+ * Applies the rules of {@link Deadline} to many deadlines that share a ticker, by providing the time to
+ * compare them with.
+ */
 export class DeadlineTicks {
   readonly #tickMs: number;
   #tickedAtMs: number;

@@ -12,7 +12,7 @@ afterEach(() => {
 let isCutOff = true;
 const late = (): Unavailable => new Unavailable("no answer");
 
-/** How long a handle waits that is given up now: 10 s at most. */
+/** Measures how long a release started now waits, up to 10 s. */
 async function waitedMs(departures: Departures, departure: Promise<void>): Promise<number> {
   const beganMs = performance.now();
   let endedMs: number | undefined;
@@ -27,7 +27,7 @@ async function waitedMs(departures: Departures, departure: Promise<void>): Promi
   return Math.round(((endedMs ?? Number.NaN) - beganMs) / 100) * 100;
 }
 
-it("wait together as long as one of them, while the cluster does not answer", async () => {
+it("consecutive releases share one timeout while the cluster is unreachable", async () => {
   isCutOff = true;
   const departures = new Departures(5_000, () => isCutOff);
   let arrive = (): void => undefined;
@@ -38,7 +38,7 @@ it("wait together as long as one of them, while the cluster does not answer", as
   expect(await waitedMs(departures, first)).toBe(5_000);
   expect(await waitedMs(departures, never)).toBe(100);
   expect(await waitedMs(departures, never)).toBe(100);
-  // Each has its own time again once the cluster has answered, or is not known to be away.
+  // Each release gets its own timeout again once the cluster responds, or is not known to be unreachable.
   arrive();
   await first;
   expect(await waitedMs(departures, never)).toBe(5_000);

@@ -2,14 +2,14 @@ import type { QuorateError } from "../errors/quorate-error.js";
 import { untilDeadline } from "./timeout.js";
 
 /**
- * How long a client's handles (locks, registrations, messages …) wait for the cluster to hear that they were
- * given up. Without an answer they wait together no longer than one of them alone: a program that shuts down
- * gives up one after the other, and is killed if that takes too long.
+ * Limits how long a client's handles (locks, registrations, messages …) wait for their release to be
+ * confirmed. During an outage they share one timeout, because a program that shuts down releases them one by
+ * one, and is killed if that takes too long.
  */
 export class Departures {
   readonly #timeoutMs: number;
   readonly #isCutOff: () => boolean;
-  /** When the first one began to wait in this outage. */
+  /** When the first release began to wait in this outage. */
   #sinceMs: number | undefined;
 
   /** `isCutOff` tells whether the client knows that the cluster does not answer it. */
@@ -18,7 +18,9 @@ export class Departures {
     this.#isCutOff = isCutOff;
   }
 
-  /** Waits for a departure, which goes on in the background when this rejects with `late`. */
+  /**
+   * Waits for a release. On timeout this rejects with `late`, and the release continues in the background.
+   */
   wait(departure: Promise<void>, late: () => QuorateError): Promise<void> {
     const nowMs = performance.now();
     if (this.#sinceMs === undefined || !this.#isCutOff()) this.#sinceMs = nowMs;

@@ -11,7 +11,7 @@ class Door extends Handle {
   }
 }
 
-it("shows what it says of itself, and nothing else, when it is logged or written as JSON", () => {
+it("a handle shows only its toJSON fields when logged or serialized", () => {
   expect(inspect(new Door())).toBe("Door { open: true }");
   expect(inspect({ doors: [new Door()] })).toBe("{ doors: [ Door { open: true } ] }");
   expect(JSON.stringify([new Door()])).toBe('[{"open":true}]');

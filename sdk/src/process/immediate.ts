@@ -1,6 +1,6 @@
 /**
- * `setImmediate` as it was when the SDK was loaded. Tests that replace it (`vi.useFakeTimers()`) mean their
- * program's timers: with this one, the SDK still sends requests and receives answers.
+ * `setImmediate`, captured when the SDK is loaded, so that the SDK keeps working when an application's tests
+ * call `vi.useFakeTimers()`.
  */
 export const immediately = setImmediate;
 

@@ -17,7 +17,7 @@ async function* oneThenSilence(
   }
 }
 
-it("is left while it waits, and cleans up first", async () => {
+it("return() interrupts a waiting generator and runs its cleanup", async () => {
   let ended = 0;
   const numbers = interruptible((signal) =>
     oneThenSilence(signal, () => {
@@ -32,7 +32,7 @@ it("is left while it waits, and cleans up first", async () => {
   expect(await numbers.next()).toEqual({ done: true, value: undefined });
 });
 
-it("ends with the reason of its caller's signal, and lets go of it", async () => {
+it("the generator throws the abort reason and unsubscribes from the signal", async () => {
   const { signal, abort } = abortable();
   const numbers = interruptible((stop) => oneThenSilence(stop, () => undefined), signal);
   expect(getEventListeners(signal, "abort")).toHaveLength(0);
@@ -43,7 +43,7 @@ it("ends with the reason of its caller's signal, and lets go of it", async () =>
   expect(getEventListeners(signal, "abort")).toHaveLength(0);
 });
 
-it("lets go of its caller's signal when the loop is left", async () => {
+it("the generator unsubscribes from the caller's signal when the loop exits", async () => {
   const { signal } = abortable();
   for await (const _ of interruptible((stop) => oneThenSilence(stop, () => undefined), signal)) break;
   expect(getEventListeners(signal, "abort")).toHaveLength(0);

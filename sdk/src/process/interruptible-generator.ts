@@ -33,7 +33,7 @@ class InterruptibleGenerator<T> implements AsyncGenerator<T, void, undefined> {
       return result;
     } catch (error) {
       this.#forget?.();
-      // A caller that has left does not care how the wait was broken off.
+      // After `return()`, ignore the error that the interruption caused.
       if (this.#left) return { done: true, value: undefined };
       throw error;
     }
@@ -41,7 +41,7 @@ class InterruptibleGenerator<T> implements AsyncGenerator<T, void, undefined> {
 
   async return(): Promise<IteratorResult<T, void>> {
     this.#leave();
-    // Errors of what was broken off do not concern the caller.
+    // Ignore errors from the interrupted generator.
     await this.#values.return().catch(() => undefined);
     return { done: true, value: undefined };
   }

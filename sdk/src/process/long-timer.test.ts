@@ -10,7 +10,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-it("calls back after longer than a timer can wait, once", () => {
+it("fires once after a delay beyond setTimeout's maximum", () => {
   const called = vi.fn();
   after(60 * DAY_MS, called);
   vi.advanceTimersByTime(60 * DAY_MS - 1);
@@ -20,7 +20,7 @@ it("calls back after longer than a timer can wait, once", () => {
   expect(vi.getTimerCount()).toBe(0);
 });
 
-it("never calls back for Infinity, nor once it is cancelled, and holds no timer then", () => {
+it("a cancelled or infinite long timer never fires and holds no timer", () => {
   const called = vi.fn();
   after(Number.POSITIVE_INFINITY, called);
   expect(vi.getTimerCount()).toBe(0);

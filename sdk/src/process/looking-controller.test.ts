@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { lookingController } from "./looking-controller.js";
 
-it("a signal that looks is right before any timer ran, whichever way it is asked", () => {
+it("a lazily checked signal is up to date through every accessor before any timer fires", () => {
   const reason = new Error("lost");
   const asks: ((signal: AbortSignal) => void)[] = [
     (signal) => expect(signal.aborted).toBe(true),
@@ -26,7 +26,7 @@ it("a signal that looks is right before any timer ran, whichever way it is asked
   }
 });
 
-it("is a signal to all who take one", async () => {
+it("a lazily checked signal works wherever an AbortSignal is accepted", async () => {
   const controller = lookingController(() => undefined);
   const waits = new Promise((resolve) =>
     AbortSignal.any([controller.signal]).addEventListener("abort", resolve),

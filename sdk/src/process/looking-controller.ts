@@ -1,8 +1,8 @@
 /**
- * A controller whose signal calls `look` before it answers. A plain signal is told by timers, and after a
- * long computation or a pause of the process these run only later: work that asks `signal.aborted` first
- * would go on with what it has lost. `look` aborts the controller, at once, if there is reason to; its result
- * does not matter.
+ * An AbortController whose signal calls `check` whenever its state is read. A plain signal is aborted by
+ * timers, which run late after a long computation or a process pause, so work that reads `signal.aborted`
+ * first would continue without its lock. `check` must abort the controller synchronously if needed; its
+ * result is ignored.
  */
 export function lookingController(look: () => unknown): AbortController {
   const controller = new AbortController();

@@ -7,7 +7,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-it("warns once of refusals that last, and again only after a success", async () => {
+it("warns once about persistent rejections, and again only after a success", async () => {
   vi.useFakeTimers({ toFake: ["performance"] });
   const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
   const warning = new RefusalWarning("work: it waits");

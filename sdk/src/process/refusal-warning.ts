@@ -2,14 +2,14 @@ import { isRefusal } from "../errors/classification.js";
 import type { QuorateError } from "../errors/quorate-error.js";
 
 /**
- * For how long attempts must have been refused before the process warns, in milliseconds: the room that
- * compaction makes is there by then.
+ * How long attempts must be rejected before a warning, in milliseconds. This gives compaction time to free
+ * space.
  */
 export const REFUSED_TO_WARN_MS = 2_000;
 
 /**
- * Speaks for a recipe that tries again for ever while it lacks a right or room. Somebody has to do something
- * about that, and the program sees no error: it only stands still.
+ * Emits a warning for a recipe that retries indefinitely after permission or quota errors. These need
+ * operator action, but the application sees only a stall.
  */
 export class RefusalWarning {
   readonly #stalled: string;
@@ -17,7 +17,7 @@ export class RefusalWarning {
   #hasWarned = false;
   #refusal: QuorateError | undefined;
 
-  /** `stalled` names the call and says what does not happen. */
+  /** `stalled` names the call and describes what is blocked. */
   constructor(stalled: string) {
     this.#stalled = stalled;
   }

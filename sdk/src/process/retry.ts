@@ -5,7 +5,10 @@ import { onceAborted } from "./abort-listeners.js";
 import { type BackoffOptions, backoffMs } from "./backoff.js";
 import { Deadline } from "./deadline.js";
 
-/** Pause before retrying after a disturbance, in milliseconds: an election takes several such pauses. */
+/**
+ * The delay before retrying after a transient error, in milliseconds. An election takes several times as
+ * long.
+ */
 export const DISTURBED_PAUSE_MS = 200;
 
 /** Resolves after `ms` milliseconds. */
@@ -18,7 +21,7 @@ export function pause(ms: number): Promise<void> {
  */
 const REFUSED_PAUSE_MAX_MS = 10_000;
 
-/** Pauses between attempts: they grow while these are refused, and stay short after any other disturbance. */
+/** Delays between attempts. They grow after permission or quota errors, and stay short after other errors. */
 export class RefusalPause {
   #nextMs = DISTURBED_PAUSE_MS;
 
@@ -36,8 +39,7 @@ export class RefusalPause {
 }
 
 /**
- * Bounds of the pauses before work that failed begins again: after an outage, it runs within half of a usual
- * TTL.
+ * The backoff before failed work restarts. After an outage, the work runs again within half of a typical TTL.
  */
 const restartPauses: BackoffOptions = { baseMs: DISTURBED_PAUSE_MS, maxMs: 5_000 };
 
@@ -45,7 +47,9 @@ const restartPauses: BackoffOptions = { baseMs: DISTURBED_PAUSE_MS, maxMs: 5_000
 export class RestartPause {
   #failures = 0;
 
-  /** How many runs have failed in a row, given that one has now which had begun at `begunAtMs`. */
+  /**
+   * Records the failure of a run that started at `begunAtMs`, and returns the number of consecutive failures.
+   */
   failed(begunAtMs: number): number {
     if (performance.now() - begunAtMs > restartPauses.maxMs) this.#failures = 0;
     this.#failures += 1;
@@ -71,7 +75,7 @@ export function pauseUnlessAborted(ms: number, signal: AbortSignal): Promise<voi
   });
 }
 
-/** Repeats a call while it fails for reasons that pass by themselves. Rejects once the signal is aborted. */
+/** Retries a call after transient errors. Rejects once the signal is aborted. */
 export async function patiently<T>(call: () => Promise<T>, signal: AbortSignal): Promise<T> {
   for (;;) {
     try {

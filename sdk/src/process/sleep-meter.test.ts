@@ -24,7 +24,7 @@ const sleep = (ms: number): void => {
   if (uptimeMs !== undefined) uptimeMs += ms;
 };
 
-it("tells how long the machine was suspended, once", () => {
+it("reports the length of a system suspend once", () => {
   pass(7_000);
   expect(meter.look()).toBe(0);
   sleep(20_000);
@@ -35,7 +35,7 @@ it("tells how long the machine was suspended, once", () => {
   expect(meter.look()).toBe(7_000);
 });
 
-it("takes a clock that was set for what it is", () => {
+it("does not mistake a wall clock change for a suspend", () => {
   for (const setMs of [3_600_000, -3_600_000]) {
     pass(1_000);
     wallMs += setMs;
@@ -46,7 +46,7 @@ it("takes a clock that was set for what it is", () => {
   expect(meter.look()).toBe(20_000);
 });
 
-it("believes in no suspend where the system tells no uptime", () => {
+it("reports no suspend if the system uptime is unavailable", () => {
   uptimeMs = undefined;
   wallMs += 20_000;
   expect(meter.look()).toBe(0);

@@ -1,17 +1,17 @@
 import { uptime } from "node:os";
 
-/** Differences between two clocks below this are no jump of one of them, in milliseconds. */
+/** Smaller differences between two clocks do not count as a jump, in milliseconds. */
 const JUMP_MS = 50;
-/** Steps in which the system tells its uptime, in milliseconds, with some room. */
+/** The resolution of the system uptime in milliseconds, with a margin. */
 const uptimeStepMs = process.platform === "darwin" ? 1_050 : JUMP_MS;
 
 /** The clocks of a machine, in milliseconds. */
 export interface Clocks {
-  /** Stands still while the machine is suspended. */
+  /** Stops while the machine is suspended. */
   readonly monotonicMs: () => number;
-  /** Goes on, but can be set. */
+  /** Advances during a suspend, but can be set. */
   readonly wallMs: () => number;
-  /** Goes on, and cannot be set, but takes a system call. Undefined where the system does not tell it. */
+  /** Advances during a suspend and cannot be set, but needs a system call. Undefined if unavailable. */
   readonly uptimeMs: () => number | undefined;
 }
 
@@ -28,9 +28,8 @@ const machine: Clocks = {
 };
 
 /**
- * Measures how long the machine was suspended. The wall clock shows at little cost that there may have been a
- * suspend; the uptime tells it from a clock that somebody has set. Not noticed is a pause of a virtual
- * machine that stops all of its clocks.
+ * Measures how long the machine was suspended. A wall clock jump cheaply indicates a possible suspend, and
+ * the uptime distinguishes it from a clock change. A VM pause that stops all clocks is not detected.
  */
 export class SleepMeter {
   readonly #clocks: Clocks;
@@ -46,7 +45,7 @@ export class SleepMeter {
     this.#uptimeAheadMs = this.#uptimeAhead(monotonicMs);
   }
 
-  /** Milliseconds that the machine was suspended since the last look. */
+  /** Milliseconds for which the machine was suspended since the last call. */
   look(): number {
     // In this order: a process stopped between the two must not seem to have been suspended.
     const wallMs = this.#clocks.wallMs();

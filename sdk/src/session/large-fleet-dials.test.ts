@@ -75,12 +75,12 @@ describe("a session in a large fleet whose stream breaks late in its TTL", () =>
     return { dials, connected: streams.map(({ endpoint }) => endpoint) };
   }
 
-  it("gets past a node that never welcomes it", async () => {
+  it("a session fails over from a node that never sends a welcome", async () => {
     const { dials, connected } = await resumed((dial) => (dial === 1 ? NEVER : 10));
     expect(connected).toEqual([dials[1]]);
   });
 
-  it("keeps its attempt at a slow node, and dials only one more", async () => {
+  it("a session keeps its dial to a slow node, and dials only one other", async () => {
     const { dials, connected } = await resumed(() => 3_900);
     expect(dials).toHaveLength(2);
     expect(connected).toEqual([dials[0]]);
@@ -94,14 +94,14 @@ describe("a session in a large fleet whose keepalive is stuck", () => {
     ["the next node never welcomes it", [NEVER]],
     ["its first move fails", [down, down, down]],
     ["its node hangs during an election", [new NoQuorum("no leader"), new NoQuorum("no leader"), NEVER]],
-  ])("stays valid when %s", async (_, results) => {
+  ])("a session with a stuck keepalive stays valid when %s", async (_, results) => {
     const { session, dials } = await largeFleetSession((dial) => results[dial - 1] ?? 10);
     await vi.advanceTimersByTimeAsync(2 * TTL_MS);
     expect(session.lostSignal.aborted).toBe(false);
     expect(dials).toHaveLength(results.length + 1);
   });
 
-  it("stays valid when an earlier move hangs", async () => {
+  it("a session stays valid when an earlier migration hangs", async () => {
     const { session, dials } = await largeFleetSession((dial) => (dial === 1 ? NEVER : 10));
     await vi.advanceTimersByTimeAsync(5_500);
     void session
@@ -116,7 +116,7 @@ describe("a session in a large fleet whose keepalive is stuck", () => {
   it.each([
     ["no node has a quorum", new NoQuorum("no leader"), 5],
     ["no node can be reached", down, 9],
-  ])("dials sparingly while %s", async (_, error, dialsPerTtlMax) => {
+  ])("a session limits its dials while %s", async (_, error, dialsPerTtlMax) => {
     const { dials } = await largeFleetSession(() => error);
     await vi.advanceTimersByTimeAsync(6 * TTL_MS);
     expect(dials.length).toBeGreaterThan(6);

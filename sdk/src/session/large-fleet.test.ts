@@ -36,7 +36,7 @@ it("an early session stops following the leader once its node reports that the f
   expect(leader.requests).toEqual([]);
 });
 
-it("its keepalive is retried on the same node during an election", async () => {
+it("in a large fleet, a keepalive is retried on the same node during an election", async () => {
   const nodes = await largeFleetNodes();
   let rejections = 2;
   const renewedAt: number[] = [];
@@ -52,7 +52,7 @@ it("its keepalive is retried on the same node during an election", async () => {
   expect(new Set(renewedAt).size).toBe(1);
 });
 
-it("it waits for a slow welcome on one connection, and its watches wait for the session", async () => {
+it("in a large fleet, a session waits for a slow welcome on one connection, and watches wait for it", async () => {
   const [node] = await largeFleetNodes();
   const client = await open(node.endpoint, { sessionTtlMs: 60_000 });
   await using _watch = client.watch("/a");
@@ -73,7 +73,7 @@ it("it waits for a slow welcome on one connection, and its watches wait for the 
   await until(() => node.watches.creates.length === 2);
 });
 
-it("it moves to another node when its own stops responding to keepalives, and stays valid", async () => {
+it("in a large fleet, a session migrates and stays valid when its node ignores keepalives", async () => {
   const nodes = await largeFleetNodes();
   const client = await open(
     nodes.map(({ endpoint }) => endpoint),

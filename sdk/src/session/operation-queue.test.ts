@@ -83,7 +83,7 @@ describe("the operation queue", () => {
     expect(harness.take(stream)).toEqual([]);
   });
 
-  it("cuts batches by number and by bytes, but never to nothing", () => {
+  it("limits batches by count and bytes, but always includes one operation", () => {
     const harness = new Harness();
     for (let i = 0; i < 5; i++) harness.add(put);
     const stream = {};
@@ -92,7 +92,7 @@ describe("the operation queue", () => {
     expect(harness.queue.take(stream, 10, 1, 0)).toHaveLength(1);
   });
 
-  it("states the lowest sequence still waited for, past those answered or given up and settled", () => {
+  it("advances the lowest pending sequence past completed and settled operations", () => {
     const harness = new Harness();
     const operations = [harness.add(put), harness.add(put), harness.add(put)];
     const stream = {};
@@ -109,7 +109,7 @@ describe("the operation queue", () => {
     expect(harness.queue.lowestPending).toBe(4);
   });
 
-  it("keeps what is in doubt from being forgotten until it is settled, or too much has followed", () => {
+  it("retains an in-doubt sequence until it is settled or too many operations follow", () => {
     const harness = new Harness();
     const stream = {};
     const doubtful = harness.add(put);
@@ -129,7 +129,7 @@ describe("the operation queue", () => {
     expect(harness.queue.lowestPending).toBe(12);
   });
 
-  it("holds nothing back for what certainly did not happen, nor for a read", () => {
+  it("does not retain the sequence of a read, or of a mutation that certainly failed", () => {
     const harness = new Harness();
     const unsent = harness.add(put);
     harness.queue.giveUp(unsent, new Cancelled("enough"));
@@ -140,7 +140,7 @@ describe("the operation queue", () => {
     expect(harness.queue.lowestPending).toBe(3);
   });
 
-  it("gives up what is in doubt rather than have a full session refuse the rest", () => {
+  it("drops in-doubt sequences when the session is full", () => {
     const harness = new Harness();
     const stream = {};
     const doubtful = harness.add(put);
@@ -154,7 +154,7 @@ describe("the operation queue", () => {
   });
 
   it.each(errorCodes)(
-    "ends a mutation answered with code %i as not happened or as unknown, and never resolves it",
+    "fails a mutation with error code %i as not applied or unknown, and never resolves it",
     (code) => {
       const harness = new Harness();
       const stream = {};
@@ -171,7 +171,7 @@ describe("the operation queue", () => {
   );
 
   it.each([ErrorCode.INVALID_ARGUMENT, ErrorCode.TOO_LARGE, ErrorCode.SESSION_EXPIRED, 999])(
-    "does not take a refusal with code %i of a repetition for one of the attempt before it",
+    "a retry rejected with code %i does not prove that the earlier attempt failed",
     (code) => {
       const harness = new Harness();
       const first = {};
@@ -185,7 +185,7 @@ describe("the operation queue", () => {
     },
   );
 
-  it("leaves open what an answer without a case means for a mutation", () => {
+  it("treats a mutation's empty result as an unknown outcome", () => {
     const harness = new Harness();
     const stream = {};
     const operation = harness.add(put);
@@ -194,7 +194,7 @@ describe("the operation queue", () => {
     expect(harness.errors).toEqual([expect.objectContaining({ outcome: "unknown" })]);
   });
 
-  it("hands out again, in order, what a lost stream still owed, but nothing given up", () => {
+  it("resends a lost stream's pending operations in order, except abandoned ones", () => {
     const harness = new Harness();
     const stream = {};
     const first = harness.add(put);
@@ -208,13 +208,13 @@ describe("the operation queue", () => {
     expect(harness.take({})).toEqual([third.sequence, 4]);
   });
 
-  it("refuses more than its bound", () => {
+  it("rejects operations beyond the pending limit", () => {
     const harness = new Harness();
     for (let i = 0; i < 100; i++) harness.add(put);
     expect(() => harness.add(put)).toThrow(expect.objectContaining({ code: "OVERLOADED" }));
   });
 
-  it("retries a transient refusal after a pause, under the same sequence", () => {
+  it("retries a transient rejection after a delay, with the same sequence", () => {
     const harness = new Harness();
     const stream = {};
     const operation = harness.add(put);
@@ -226,7 +226,7 @@ describe("the operation queue", () => {
     expect(harness.take(stream)).toEqual([1]);
   });
 
-  it("fails a mutation never sent with the session's trouble", () => {
+  it("fails an unsent mutation with the session's last error", () => {
     const harness = new Harness();
     harness.add(put);
     harness.queue.expire(1_000, new NoQuorum("no leader"));
@@ -235,7 +235,7 @@ describe("the operation queue", () => {
     ]);
   });
 
-  it("fails a mutation definitely refused with that refusal", () => {
+  it("fails a definitely rejected mutation with that rejection", () => {
     const harness = new Harness();
     const stream = {};
     const operation = harness.add(put);
@@ -245,7 +245,7 @@ describe("the operation queue", () => {
     expect(harness.errors).toEqual([expect.objectContaining({ code: "NO_QUORUM" })]);
   });
 
-  it("does not risk an unknown outcome with an attempt that could hardly be answered in time", () => {
+  it("skips a retry too close to the deadline, to avoid an unknown outcome", () => {
     const harness = new Harness();
     const stream = {};
     const operation = harness.add(put);
@@ -266,7 +266,7 @@ describe("the operation queue", () => {
     expect(harness.errors.map((error) => error.code)).toEqual(["OUTCOME_UNKNOWN", "DEADLINE_EXCEEDED"]);
   });
 
-  it("never forgets that an attempt may have been applied, whatever later attempts are told", () => {
+  it("keeps the outcome unknown after an uncertain attempt, even if later attempts are rejected", () => {
     const harness = new Harness();
     const first = {};
     const second = {};
@@ -281,7 +281,7 @@ describe("the operation queue", () => {
     ]);
   });
 
-  it("trusts a verdict of the state machine even after an uncertain attempt", () => {
+  it("treats a state machine rejection as final even after an uncertain attempt", () => {
     const harness = new Harness();
     const first = {};
     const second = {};
@@ -293,7 +293,7 @@ describe("the operation queue", () => {
     expect(harness.errors).toEqual([expect.objectContaining({ code: "FENCED" })]);
   });
 
-  it("does not take an expired session's word for an attempt before it", () => {
+  it("SESSION_EXPIRED does not prove that an earlier attempt failed", () => {
     const harness = new Harness();
     const first = {};
     const second = {};
@@ -305,7 +305,7 @@ describe("the operation queue", () => {
     expect(harness.errors).toEqual([expect.objectContaining({ code: "OUTCOME_UNKNOWN" })]);
   });
 
-  it("ignores a late answer to what was given up", () => {
+  it("ignores a late response to an abandoned operation", () => {
     const harness = new Harness();
     const stream = {};
     const operation = harness.add(put);
@@ -316,7 +316,7 @@ describe("the operation queue", () => {
     expect(harness.errors).toHaveLength(1);
   });
 
-  it("accepts an answer from a replaced stream, and ignores its refusals", () => {
+  it("accepts results from a replaced stream, but ignores its rejections", () => {
     const harness = new Harness();
     const old = {};
     const present = {};

@@ -21,10 +21,10 @@ const LAST_RETRY_MARGIN_MS = 100;
 
 /** Options of {@link OperationQueue}. */
 export interface OperationQueueOptions {
-  /** Names a mutation of the session that the operations belong to. */
+  /** Builds the MutationId for a sequence of this session. */
   readonly mutationId: (sequence: number) => MutationId;
   readonly pendingMax: number;
-  /** Operations after one in doubt for which its result is still kept; less than `pendingMax`. */
+  /** How many later operations an in-doubt result is retained for; less than `pendingMax`. */
   readonly doubtSpanMax: number;
   readonly backoff: BackoffOptions;
   readonly random: () => number;
@@ -66,7 +66,10 @@ export class OperationQueue {
   readonly #options: OperationQueueOptions;
   /** By sequence, in ascending order, since sequences only rise. */
   readonly #pending = new Map<number, PendingOperation>();
-  /** Sequences of mutations that were given up, or answered unreadably, and may have been applied. */
+  /**
+   * Sequences of mutations that may have been applied: they were abandoned, or their responses were
+   * unreadable.
+   */
   readonly #doubts = new Set<number>();
   readonly #writes = new WritePipeline();
   /** The sequence of the newest mutation. */
@@ -288,7 +291,7 @@ export class OperationQueue {
 
   #retryLater(operation: PendingOperation, stream: StreamId, error: QuorateError, nowMs: number): void {
     if (error.code === "OUTCOME_UNKNOWN") operation.uncertain = true;
-    // Another stream owes the answer by now: this one's refusal changes nothing.
+    // The operation has been resent on another stream, so ignore this stream's rejection.
     if (operation.stream !== stream) return;
     operation.stream = undefined;
     if (operation.isPipelined) {
@@ -308,10 +311,7 @@ export class OperationQueue {
     if (operation.retryAtMs < this.#earliestRetryMs) this.#earliestRetryMs = operation.retryAtMs;
   }
 
-  /**
-   * A stream is gone: whatever it still owed waits to be sent again, under the same sequences and in their
-   * order.
-   */
+  /** Requeues the in-flight operations of a stream that has ended, in order and with the same sequences. */
   streamEnded(stream: StreamId): void {
     const ready: PendingOperation[] = [];
     for (const operation of this.#pending.values()) {
@@ -329,7 +329,7 @@ export class OperationQueue {
     this.#readyHead = 0;
   }
 
-  /** When the first operation was sent that a stream still owes an answer to; undefined when it owes none. */
+  /** When the stream's oldest in-flight operation was sent; undefined if it has none. */
   owedSinceMs(stream: StreamId): number | undefined {
     let sinceMs: number | undefined;
     for (const operation of this.#pending.values()) {
@@ -398,7 +398,7 @@ export class OperationQueue {
     operation.fail(error);
   }
 
-  /** Gives up every operation, except those that the stream `owing`, if given, still owes answers to. */
+  /** Fails all operations, except those in flight on the stream `owing`, if given. */
   giveUpAll(reason: QuorateError, owing?: StreamId): void {
     for (const operation of [...this.#pending.values()]) {
       if (owing === undefined || operation.stream !== owing) this.giveUp(operation, reason);
@@ -454,8 +454,7 @@ function isTooLate(operation: PendingOperation, atMs: number, latencyMs: number)
 
 function deadlineError(operation: PendingOperation, trouble: QuorateError | undefined): QuorateError {
   const timeout = `gave up after ${duration(operation.timeoutMs)}`;
-  // While a stream owes the answer, the operation is late, not refused: its last refusal explains nothing,
-  // only trouble of the whole session does.
+  // An in-flight operation is late rather than rejected, so only a session-wide error explains its timeout.
   const reason = operation.stream === undefined ? (operation.trouble ?? trouble) : trouble;
   return gaveUp(`${callName(operation.request.case)}: ${timeout}`, reason);
 }

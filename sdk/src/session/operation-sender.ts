@@ -30,9 +30,9 @@ export interface SenderOptions extends Pick<ClientOptions, "backoff" | "requestT
   readonly stream: () => SessionStream | undefined;
   /** What keeps the session from working, if anything. */
   readonly trouble: () => QuorateError | undefined;
-  /** Nothing waits for an answer any more. */
+  /** Called when no operation is pending any more. */
   readonly onDrained: () => void;
-  /** The stream has owed an answer for `silentMs` and said nothing. Called again while that lasts. */
+  /** Called repeatedly while the stream has operations in flight and has been silent for `silentMs`. */
   readonly onSilent: (silentMs: number) => void;
 }
 
@@ -136,15 +136,15 @@ export class OperationSender {
   }
 
   /**
-   * Whether a stream that is replaced may still bring answers: it owes some, and has not been silent for
-   * long.
+   * Whether a replaced stream may still deliver responses: it has operations in flight, and has not been
+   * silent for long.
    */
   expectsOf(stream: SessionStream): boolean {
     const owes = this.queue.owedSinceMs(stream) !== undefined;
     return owes && this.#silentMs(stream, performance.now()) < bounds.silenceTimeoutMs;
   }
 
-  /** How long a stream has owed an answer and said nothing, in milliseconds; 0 if not for long. */
+  /** How long a stream has been silent with operations in flight, in milliseconds; 0 below the threshold. */
   #silentMs(stream: SessionStream, nowMs: number): number {
     const unheardMs = nowMs - stream.heardAtMs;
     if (unheardMs < bounds.silenceTimeoutMs) return 0;
@@ -157,10 +157,7 @@ export class OperationSender {
     this.queue.unsendable(Number(sequence), new InvalidArgument(message, { cause }));
   }
 
-  /**
-   * Gives up every operation, except those that the stream `owing`, if given, still owes answers to. Nothing
-   * is sent any more.
-   */
+  /** Stops sending, and fails all operations except those in flight on the stream `owing`, if given. */
   stop(reason: QuorateError, owing?: SessionStream): void {
     this.queue.giveUpAll(reason, owing);
     if (this.queue.size === 0) this.#stopTicking();

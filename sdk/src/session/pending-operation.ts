@@ -22,17 +22,17 @@ export interface PendingOperation {
   readonly timeoutMs: number;
   succeed: (response: OperationResponse) => void;
   fail: (error: QuorateError) => void;
-  /** The stream that owes an answer; undefined when none does. */
+  /** The stream on which it is in flight; undefined if it is not in flight. */
   stream: StreamId | undefined;
   /** Whether some attempt may have been applied though no answer said so. Once true it stays true. */
   uncertain: boolean;
   /** When it was last handed to a stream. */
   sentAtMs: number;
-  /** Answers that asked to retry. */
+  /** The number of retryable rejections so far. */
   retries: number;
   /** When to send it again; 0 if no retry is scheduled. */
   retryAtMs: number;
-  /** The error in the last such answer. */
+  /** The error of the last retryable rejection. */
   trouble: QuorateError | undefined;
   /** Whether it left the queue. */
   settled: boolean;

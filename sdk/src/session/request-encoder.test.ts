@@ -3,7 +3,7 @@ import { type Operation, SessionRequestSchema } from "@quorate/proto";
 import { expect, it } from "vitest";
 import { encodeRequest } from "./request-encoder.js";
 
-/** A put, of a value that may be of any type, as JavaScript has it. */
+/** A put whose value may have any type, as from untyped JavaScript. */
 function put(sequence: bigint, value: Uint8Array): Operation {
   return {
     $typeName: "quorate.v1.Operation",
@@ -22,7 +22,7 @@ function put(sequence: bigint, value: Uint8Array): Operation {
   };
 }
 
-it("leaves out and tells what cannot be encoded, and sends the rest", () => {
+it("omits and reports operations that cannot be encoded, and sends the rest", () => {
   const notBytes: Uint8Array = JSON.parse("5");
   const operations = [put(1n, new Uint8Array(1)), put(2n, notBytes), put(3n, new Uint8Array(1))];
   const told: bigint[] = [];

@@ -4,7 +4,7 @@ import type { ClientInfo } from "../options/client-info.js";
 import { freshSecret } from "./session-secret.js";
 import type { Hello } from "./session-stream.js";
 
-/** Identifies a session to the servers, and its mutations to whoever asks about them. */
+/** Identifies a session to the servers, and its mutations in outcome queries. */
 export class SessionIdentity {
   /** 0 until a server has made the session. */
   id = 0;
@@ -25,7 +25,7 @@ export class SessionIdentity {
     return this.#secret.value;
   }
 
-  /** What each of its streams begins with. */
+  /** The first message of each of the session's streams. */
   get hello(): Hello {
     const { id, secret } = this;
     const { seenRevision } = this.#history;

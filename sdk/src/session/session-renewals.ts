@@ -13,8 +13,8 @@ import type { SessionStream } from "./session-stream.js";
 /** With more operations pending, a keepalive would have to wait for them on the session's stream. */
 const FEW_OPERATIONS = 8;
 /**
- * Share of a keepalive's patience after which a silent node counts as hanging: below 1, since timers are
- * never exact.
+ * The fraction of a keepalive's attempt timeout after which a silent node counts as hung. Below 1, since
+ * timers are imprecise.
  */
 const SILENT_SHARE = 0.75;
 /**
@@ -31,14 +31,15 @@ export interface RenewalsOptions extends Pick<ClientOptions, "backoff"> {
   readonly secret: string;
   /** The present stream; undefined while there is none. */
   readonly stream: () => SessionStream | undefined;
-  /** Whether the client is closing: then it waits for the answers that its node owes, even if that hangs. */
+  /** Whether the client is closing, in which case it waits for pending responses even from a hung node. */
   readonly isClosing: () => boolean;
   readonly sessionId: () => number;
 }
 
 /**
- * Renews leases for a session: on its own stream while that owes few answers, otherwise on separate
- * connections, so that no keepalive queues behind operations. Also leaves a node that turns out to hang.
+ * Renews leases for a session: on its stream while few operations are pending, and otherwise on separate
+ * connections, so that keepalives never queue behind operations. Also triggers a migration away from a hung
+ * node.
  */
 export class SessionRenewals implements Renewer {
   readonly #options: RenewalsOptions;
@@ -89,8 +90,8 @@ export class SessionRenewals implements Renewer {
   }
 
   /**
-   * Leaves the node of the present stream if it hangs: others answer, but this one has been silent on all its
-   * connections for about as long as a keepalive waits. The operations that it owes answers to hang with it.
+   * Leaves the current node if it hangs: other nodes respond, but this one has been silent on all connections
+   * for about one keepalive attempt timeout. Its pending operations are stuck too.
    */
   #leaveIfSilent(patienceMs: number): void {
     const stream = this.#options.stream();

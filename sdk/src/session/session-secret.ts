@@ -4,12 +4,12 @@ import { metadataNames } from "@quorate/proto";
 /** Name of the metadata that carries a session's secret. */
 export const sessionSecretHeader = metadataNames.sessionSecret;
 
-/** What only a session's client knows: without it, the session's id is useless. */
+/** The secret that only a session's client knows. The session ID is useless without it. */
 export interface SessionSecret {
   readonly value: string;
   /**
-   * Allows asking for the outcome of the session's mutations, and nothing else: it is kept with each that was
-   * given up.
+   * Authorizes only outcome queries for the session's mutations. It is included in the ID of each abandoned
+   * mutation.
    */
   readonly proof: string;
 }

@@ -15,13 +15,13 @@ function reports(steps: readonly Step[]): StateChange[] {
   return told;
 }
 
-describe("what an application is told of its session", () => {
-  it("is that it was resumed, whenever it works again after a suspension", () => {
+describe("session state notifications", () => {
+  it("reports `resumed` whenever a session recovers from a suspension", () => {
     const steps: Step[] = ["connected", "suspended", "connected", "suspended", "connected", "closed"];
     expect(reports(steps)).toEqual(["connected", "suspended", "resumed", "suspended", "resumed", "closed"]);
   });
 
-  it("is never the same twice, nor anything after the end but that an expired one was closed", () => {
+  it("never repeats a state, and reports only `closed` after `expired`", () => {
     expect(reports(["connected", "connected", "suspended", "suspended", "expired", "connected"])).toEqual([
       "connected",
       "suspended",

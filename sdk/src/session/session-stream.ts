@@ -49,8 +49,8 @@ export interface Dialled {
 /** What a stream reports to its session. */
 export interface StreamHandlers {
   /**
-   * Checks the history `told` by a node in answer to a hello that named `named`, "" for none. Returns an
-   * error if the client must not continue with that node.
+   * Checks the history ID in a node's response (`told`) against the hello's (`named`); "" means none. Returns
+   * an error if the client must not use that node.
    */
   onHistory(told: string, named: string, endpoint: string): QuorateError | undefined;
   onReply(stream: SessionStream, reply: SessionReply): void;
@@ -117,8 +117,8 @@ export class SessionStream {
   }
 
   /**
-   * Dials the endpoint, says hello, and resolves with the stream once it is welcome. Rejects with the
-   * server's refusal (SessionExpired, NoQuorum …) or Unavailable.
+   * Dials the endpoint, sends the hello, and resolves with the stream after the welcome. Rejects with the
+   * server's error (SessionExpired, NoQuorum …) or Unavailable.
    */
   static async open(
     endpoint: string,
@@ -240,7 +240,10 @@ export class SessionStream {
     this.#call.on("status", () => deadline.cancel());
   }
 
-  /** Another stream took its place: ends at once, or after some time if it still owes answers. */
+  /**
+   * Called when another stream replaces this one. Ends it immediately, or after a drain period if responses
+   * are pending.
+   */
   replaced(owesAnswers: boolean): void {
     const end = (): void => this.destroy(new Unavailable("replaced by another stream"));
     if (!owesAnswers) {
@@ -264,7 +267,7 @@ export class SessionStream {
     if (this.#ended) return;
     this.#heardAtMs = performance.now();
     if (reply.stopping) this.#isStopping = true;
-    // Later replies name the history only when that is news.
+    // Later replies include the history ID only when it is new.
     const told = reply.historyId;
     if (reply.welcome !== undefined || told !== "") {
       const strange = this.#handlers.onHistory(told, this.#historyId, this.endpoint);

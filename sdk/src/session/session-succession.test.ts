@@ -18,14 +18,14 @@ async function expire(node: FakeNode, client: Quorate): Promise<void> {
   await until(() => sessionSignal.aborted);
 }
 
-/** A schema that takes whatever there is. */
+/** A schema that accepts any value. */
 const anything: StandardSchemaV1 = {
   "~standard": { version: 1, vendor: "test", validate: (value) => ({ value }) },
 };
 
 const isPut = ({ operation }: Operation): boolean => operation.case === "put";
 
-it("a session lives through the moment in which its client has no good token", async () => {
+it("a session survives a brief period without a valid token", async () => {
   const node = await startNode();
   const client = await open(node);
   const { sessionId } = client;
@@ -42,7 +42,7 @@ it("a session lives through the moment in which its client has no good token", a
 });
 
 describe("a client that opens its session again", () => {
-  it("applies the writes that waited for it before those of a state listener", async () => {
+  it("writes that waited for a new session are applied before those of a state listener", async () => {
     const node = await startNode();
     const writes: Promise<unknown>[] = [];
     const client: Quorate = await open(node, {
@@ -56,7 +56,7 @@ describe("a client that opens its session again", () => {
     expect((await client.get("/a"))?.text()).toBe("connected");
   });
 
-  it("goes on under a new one, and tells so", async () => {
+  it("opens a new session after expiry, and reports the state changes", async () => {
     const node = await startNode();
     const told: [StateChange, number][] = [];
     let client: Quorate | undefined;
@@ -77,7 +77,7 @@ describe("a client that opens its session again", () => {
     ]);
   });
 
-  it("has calls wait for it, within their own time", async () => {
+  it("calls wait for the new session, up to their own timeouts", async () => {
     const node = await startNode();
     let early: Promise<unknown> | undefined;
     const client = await open(node, {
@@ -100,7 +100,7 @@ describe("a client that opens its session again", () => {
     expect(node.store.applied).toEqual(["/early"]);
   });
 
-  it("leaves open what became of a mutation that was under way, and sends it no more", async () => {
+  it("a mutation in flight at session expiry has an unknown outcome and is not resent", async () => {
     const node = await startNode();
     const client = await reopening(node);
     node.onOperation = (operation) => (isPut(operation) ? { kind: "ignore" } : { kind: "serve" });
@@ -116,7 +116,7 @@ describe("a client that opens its session again", () => {
     expect(node.store.applied).toEqual(["/b"]);
   });
 
-  it("gives no lock back that it had, nor lets it be used or released on the new one; a lease lives on", async () => {
+  it("locks do not carry over to a new session, but independent leases survive", async () => {
     const node = await startNode();
     const client = await reopening(node);
     const lock = await client.lock("/l");
@@ -135,7 +135,7 @@ describe("a client that opens its session again", () => {
     expect([...node.store.entries.keys()]).toEqual([again.path]);
   });
 
-  it("keeps its watches, without a gap", async () => {
+  it("watches continue without a gap across sessions", async () => {
     const node = await startNode();
     const client = await reopening(node);
     const watch = client.watch("/a");
@@ -152,7 +152,7 @@ describe("a client that opens its session again", () => {
     expect(values).toEqual(["1", "2", "3"]);
   });
 
-  it("has who waits for a key, or follows a leader, go on though that was just being read", async () => {
+  it("until() and observe() survive a session expiry during their read", async () => {
     const node = await startNode();
     const client = await reopening(node);
     await client.put("/a", "1");
@@ -171,7 +171,7 @@ describe("a client that opens its session again", () => {
     await leaders.return();
   });
 
-  it("ends the session that was being opened when it is closed", async () => {
+  it("close() ends a session that is still being opened", async () => {
     const node = await startNode();
     const client = await reopening(node);
     let welcome = (): void => undefined;
@@ -191,7 +191,7 @@ describe("a client that opens its session again", () => {
     expect(client.state).toBe("closed");
   });
 
-  it("does not go on in another history", async () => {
+  it("does not open a new session under another history ID", async () => {
     const node = await startNode();
     node.historyId = "0123456789abcdef";
     const client = await reopening(node);
@@ -204,7 +204,7 @@ describe("a client that opens its session again", () => {
     expect(node.store.sessions.size).toBe(0);
   });
 
-  it("does so for what it made before, and is used for as long as the program runs", async () => {
+  it("long-lived objects created earlier keep working on the new session", async () => {
     const node = await startNode();
     const [ids, queue, config] = [await open(node), await open(node), await open(node)];
     const numbers = ids.ids("/ids", { block: 1 });
@@ -218,7 +218,7 @@ describe("a client that opens its session again", () => {
     expect(shop.documents.name).toBe("Ann's");
   });
 
-  it("stays expired where it was told to", async () => {
+  it("the client stays expired with reopenSession: false", async () => {
     const node = await startNode();
     const client = await open(node, { reopenSession: false });
     await expire(node, client);

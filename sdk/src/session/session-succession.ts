@@ -68,8 +68,8 @@ export class SessionSuccession {
   }
 
   /**
-   * Whether calls have to wait: for the next session, or until it is known whether the present one lives on.
-   * After a process stood still for longer than the TTL, what it sent at once would be refused.
+   * Whether calls must wait, either for the next session or for confirmation that the current one is alive.
+   * After a process pause longer than the TTL, requests sent immediately would be rejected.
    */
   get isUnsettled(): boolean {
     return this.#waiting > 0 || this.isReopening || this.#current.isInDoubt;
@@ -178,7 +178,8 @@ export class SessionSuccession {
       } catch (error) {
         if (signal.aborted) throw signal.reason;
         if (isFinal(error)) throw error;
-        // For example, that no node admits the client: the callback above is not told of that.
+        // Covers errors that the callback above does not receive, such as all nodes rejecting the
+        // credentials.
         if (error instanceof QuorateError) this.#trouble = error;
         await refusal.wait(error);
       }

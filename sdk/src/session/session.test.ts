@@ -17,7 +17,7 @@ const isPut = (operation: Operation): boolean => operation.operation.case === "p
 const isKeepAlive = (operation: Operation): boolean => operation.operation.case === "keepAlive";
 const puts = (node: FakeNode): Operation[] => node.operations.filter(isPut);
 
-describe("a mutation that was given up", () => {
+describe("the outcome of an abandoned mutation", () => {
   async function giveUp(client: Quorate, path: string): Promise<OutcomeUnknown> {
     const error = await client.put(path, "1", { timeoutMs: 100 }).then(
       () => undefined,
@@ -27,7 +27,7 @@ describe("a mutation that was given up", () => {
     return error;
   }
 
-  it("was applied: asking tells its result, once", async () => {
+  it("outcome() returns an applied mutation's result once", async () => {
     const node = await startNode();
     node.onOperation = (operation) => (isPut(operation) ? { kind: "apply-silently" } : serve);
     const client = await open(node.endpoint);
@@ -44,7 +44,7 @@ describe("a mutation that was given up", () => {
     });
   });
 
-  it("was not applied, and is not once that was said, whoever asked", async () => {
+  it("a mutation reported as not applied is never applied later, whichever client queried it", async () => {
     const node = await startNode();
     const late: Operation[] = [];
     node.onOperation = (operation) => {
@@ -61,7 +61,7 @@ describe("a mutation that was given up", () => {
     expect(node.store.applied).toEqual([]);
   });
 
-  it("whose answer cannot be read was applied, and is told by its number too", async () => {
+  it("outcome() reports a mutation with an unreadable response as applied", async () => {
     const node = await startNode();
     const client = await open(node.endpoint);
     node.onOperation = (operation) => (isPut(operation) ? { kind: "apply-and-garble" } : serve);
@@ -73,13 +73,13 @@ describe("a mutation that was given up", () => {
       sessionId: client.sessionId,
       sequence: Number(puts(node)[0]?.sequence),
     });
-    // Until somebody asks, the servers are to keep the result.
+    // The servers must keep the result until it is queried.
     await client.get("/a");
     expect(node.requests.at(-1)?.lowestPending).toBe(BigInt(mutation.sequence));
     expect(await client.outcome(mutation)).toMatchObject({ kind: "applied", result: { kind: "put" } });
   });
 
-  it("is forgotten once its session ended", async () => {
+  it("a mutation's outcome is forgotten once its session ends", async () => {
     const node = await startNode();
     node.onOperation = (operation) => (isPut(operation) ? { kind: "apply-silently" } : serve);
     const client = await open(node.endpoint);
@@ -92,7 +92,7 @@ describe("a mutation that was given up", () => {
     expect(await client.outcome(mutation)).toEqual({ kind: "forgotten" });
   });
 
-  it("is asked about by mistake before its client comes to it, which goes on all the same", async () => {
+  it("a mutation still succeeds if its sequence was queried before it was sent", async () => {
     const node = await startNode();
     const [client, other] = [await open(node.endpoint), await open(node.endpoint)];
     for (let sequence = 1; sequence <= 20; sequence += 1) {
@@ -103,7 +103,7 @@ describe("a mutation that was given up", () => {
     expect(node.store.applied).toEqual(["/a", "/a"]);
   });
 
-  it("cannot be one that is still waited for, or not yet begun", async () => {
+  it("outcome() rejects a pending or unused sequence", async () => {
     const node = await startNode();
     node.onOperation = (operation) => (isPut(operation) ? { kind: "ignore" } : serve);
     const client = await open(node.endpoint);
@@ -119,7 +119,7 @@ describe("a mutation that was given up", () => {
     await fails;
   });
 
-  it("outside a session has no id, since nobody keeps its result", async () => {
+  it("a mutation without a session has no ID for outcome queries", async () => {
     const node = await startNode();
     node.onOperation = () => ({ kind: "apply-silently" });
     const client = await open(node.endpoint, { session: false });
@@ -128,7 +128,7 @@ describe("a mutation that was given up", () => {
 });
 
 describe("a session", () => {
-  it("sends what one turn issues in one message", async () => {
+  it("batches the operations of one event-loop iteration into one message", async () => {
     const node = await startNode();
     const client = await open(node.endpoint);
     const before = node.requests.length;
@@ -153,7 +153,7 @@ describe("a session", () => {
     const refused = expect(lost).rejects.toMatchObject({ code: "OUTCOME_UNKNOWN", outcome: "unknown" });
     await client.put("/b", "1");
     expect(node.requests.at(-1)?.lowestPending).toBe(ignored?.sequence);
-    // Given up, it is in doubt: until somebody has asked, its result must not be forgotten.
+    // The abandoned mutation is in doubt, so its result must be retained until it is queried.
     await refused;
     await client.put("/c", "1");
     expect(node.requests.at(-1)?.lowestPending).toBe(ignored?.sequence);
@@ -198,7 +198,7 @@ describe("a session", () => {
     await expect(client.put("/a", "2")).rejects.toMatchObject({ code: "CLOSED", outcome: "did-not-happen" });
   });
 
-  it("ends with its client though its stream broke just before, after what was under way", async () => {
+  it("close() finishes pending operations and ends the session, even just after the stream broke", async () => {
     const node = await startNode();
     const client = await open(node.endpoint);
     node.breakSessions();
@@ -208,7 +208,7 @@ describe("a session", () => {
     expect([node.store.sessions.size, node.store.applied]).toEqual([0, ["/last"]]);
   });
 
-  it("hears what became of a mutation that came after its end", async () => {
+  it("receives the response to a mutation that reached the server after the session expired", async () => {
     const node = await startNode();
     const client = await open(node.endpoint, { sessionTtlMs: 300, reopenSession: false });
     let answer = (): void => undefined;
@@ -225,7 +225,7 @@ describe("a session", () => {
     await expect(late).rejects.toMatchObject({ code: "SESSION_EXPIRED", outcome: "did-not-happen" });
   });
 
-  it("fails everything with SESSION_EXPIRED once a server says so", async () => {
+  it("fails all operations with SESSION_EXPIRED once a server reports the expiry", async () => {
     const node = await startNode();
     const states: StateChange[] = [];
     const client = await open(node.endpoint, {
@@ -245,7 +245,7 @@ describe("a session", () => {
     await expect(client.get("/b")).rejects.toMatchObject({ code: "SESSION_EXPIRED" });
   });
 
-  it("warns by its own clock that the session may have expired, and resumes it all the same", async () => {
+  it("signals a possible expiry by the local clock, and still resumes the session", async () => {
     const node = await startNode();
     const client = await open(node.endpoint, { sessionTtlMs: 200 });
     node.stop();
@@ -257,7 +257,7 @@ describe("a session", () => {
     expect(client.state).toBe("connected");
   });
 
-  it("keeps its session alive while idle, with no more than its stream", async () => {
+  it("keeps an idle session alive using only its stream", async () => {
     const node = await startNode();
     const client = await open(node.endpoint, { sessionTtlMs: 900 });
     await until(() => node.operations.filter(isKeepAlive).length >= 6);
@@ -265,7 +265,7 @@ describe("a session", () => {
     expect(node.keepAlives).toHaveLength(0);
   });
 
-  it("lives though its stream is dead and nothing else shows it", async () => {
+  it("a session survives a stream that fails silently", async () => {
     const node = await startNode();
     const onStream = (operation: Operation): boolean => operation.sequence > 0n;
     node.onOperation = (operation) => (onStream(operation) ? { kind: "ignore" } : serve);
@@ -274,7 +274,7 @@ describe("a session", () => {
     expect(client.sessionSignal.aborted).toBe(false);
   });
 
-  it("and a lease outlive refusals for want of a quorum: a keepalive is sent again within the TTL", async () => {
+  it("a session and a lease survive NO_QUORUM, because keepalives are retried within the TTL", async () => {
     const node = await startNode();
     const client = await open(node.endpoint, { sessionTtlMs: 900 });
     const lease = await client.lease(900);
@@ -295,7 +295,7 @@ describe("a session", () => {
     expect(client.state).toBe("connected");
   });
 
-  it("is resumed after refusals for want of a quorum, which say nothing of its end", async () => {
+  it("a session resumes after NO_QUORUM rejections", async () => {
     const node = await startNode();
     const states: StateChange[] = [];
     const client = await open(node.endpoint, { onStateChange: (state) => states.push(state) });
@@ -310,7 +310,7 @@ describe("a session", () => {
     expect(node.store.sessions.has(BigInt(client.sessionId))).toBe(true);
   });
 
-  it("retries refused operations until they succeed", async () => {
+  it("retries rejected operations until they succeed", async () => {
     const node = await startNode();
     let refusals = 3;
     node.onOperation = () => (refusals-- > 0 ? { kind: "answer", code: ErrorCode.NO_QUORUM } : serve);
@@ -320,7 +320,7 @@ describe("a session", () => {
     expect(puts(node)).toHaveLength(4);
   });
 
-  it("tells at the deadline that nothing happened when every attempt was refused", async () => {
+  it("reports a mutation as not applied at its deadline if every attempt was rejected", async () => {
     const node = await startNode();
     node.onOperation = () => ({ kind: "answer", code: ErrorCode.NO_QUORUM });
     const client = await open(node.endpoint, { requestTimeoutMs: 150 });
@@ -331,14 +331,14 @@ describe("a session", () => {
     await expect(client.get("/a")).rejects.toMatchObject({ code: "NO_QUORUM" });
   });
 
-  it("leaves the outcome open when a server does", async () => {
+  it("reports an unknown outcome when the server does", async () => {
     const node = await startNode();
     node.onOperation = () => ({ kind: "answer", code: ErrorCode.OUTCOME_UNKNOWN });
     const client = await open(node.endpoint, { requestTimeoutMs: 150 });
     await expect(client.put("/a", "1")).rejects.toMatchObject({ code: "OUTCOME_UNKNOWN" });
   });
 
-  it("gives a call up when its signal is aborted", async () => {
+  it("cancels a call when its signal is aborted", async () => {
     const node = await startNode();
     node.onOperation = (operation) => (operation.operation.case === "keepAlive" ? serve : { kind: "ignore" });
     const client = await open(node.endpoint);
@@ -370,7 +370,7 @@ describe("a session", () => {
     expect(second.requests[0]?.hello?.sessionId).toBe(BigInt(client.sessionId));
   });
 
-  it("stays where it is when the named leader cannot be reached", async () => {
+  it("stays on its node when the announced leader is unreachable", async () => {
     const node = await startNode();
     const gone = await startNode();
     gone.stop();
@@ -394,7 +394,10 @@ describe("a session", () => {
     expect(store.applied).toEqual(["/a"]);
   });
 
-  /** A client at a node that takes operations and is silent from now on; the other node says who leads. */
+  /**
+   * Opens a client on a node that then accepts operations without responding. The other node reports the
+   * leader.
+   */
   async function openAtSilentNode(
     sessions = 1n,
   ): Promise<{ client: Quorate; silent: FakeNode; other: FakeNode }> {
@@ -409,7 +412,7 @@ describe("a session", () => {
     return { client, silent, other };
   }
 
-  it("goes on at another node when its own is silent and another one leads", async () => {
+  it("migrates when its node is silent and another node is the leader", async () => {
     const { client, silent, other } = await openAtSilentNode();
     other.leaderEndpoint = other.endpoint;
     await client.put("/a", "1");
@@ -417,7 +420,7 @@ describe("a session", () => {
     await until(() => silent.sessionStreams === 0);
   });
 
-  it("takes its watches along when it leaves a silent node, of which their connections would tell much later", async () => {
+  it("moves watches off a silent node with the session, before their own connections time out", async () => {
     const { client, silent, other } = await openAtSilentNode();
     other.leaderEndpoint = other.endpoint;
     other.watches.refusal = ErrorCode.NO_QUORUM;
@@ -446,7 +449,7 @@ describe("a session", () => {
     expect([puts(silent).length, puts(other).length]).toEqual([2, 0]);
   });
 
-  it("leaves a silent node later when many are there, who would all go at once", async () => {
+  it("delays leaving a silent node that has many sessions, to avoid a stampede", async () => {
     const random = vi.spyOn(Math, "random").mockReturnValue(0.5);
     const { client, silent, other } = await openAtSilentNode(BigInt(2 * bounds.suspectingPerSecond));
     random.mockRestore();
@@ -486,7 +489,7 @@ describe("a session", () => {
     await until(() => node.store.sessions.size === 0 && node.sessionStreams === 0);
   });
 
-  it("names each endpoint that it cannot connect to, with the reason in words", async () => {
+  it("a connect error lists each endpoint with a readable reason", async () => {
     const [dead, other] = [await startNode(), createHttpServer()];
     dead.stop();
     await new Promise<void>((resolve) => other.listen(0, "127.0.0.1", resolve));
@@ -505,7 +508,7 @@ describe("a session", () => {
     expect(message).toContain("no-such-host.invalid:1: unknown host");
   });
 
-  it("says why it cannot connect: no quorum, nobody there, aborted", async () => {
+  it("connect() distinguishes no quorum, unreachable nodes and cancellation", async () => {
     const node = await startNode();
     node.refuseHello = ErrorCode.NO_QUORUM;
     await expect(connect(node.endpoint, { connectTimeoutMs: 1_000 })).rejects.toMatchObject({

@@ -44,7 +44,7 @@ export class Session implements OperationRunner, Renewer {
   readonly #connection: SessionConnection;
   readonly #renewals: SessionRenewals;
   readonly #lapseListeners = new Set<(reason: QuorateError) => void>();
-  /** Told once it is known whether a session that may have expired lives on. */
+  /** Callbacks to run once it is known whether a possibly expired session is still alive. */
   readonly #undecided = new Set<() => void>();
   /** Looks at the clock, so that a process that was paused sees a loss even before its timers run. */
   readonly #lost = lookingController(() => this.#keeper?.lapsed);
@@ -54,7 +54,7 @@ export class Session implements OperationRunner, Renewer {
   readonly #identity: SessionIdentity;
   #current: SessionStream | undefined;
   #keeper: LeaseKeeper | undefined;
-  /** Undefined where the application does not ask for one. */
+  /** The renewal thread; undefined unless the application enabled it. */
   readonly #thread: LeaseThread | undefined;
   /** Why there is no stream, or why the servers refuse. */
   #trouble: QuorateError | undefined;
@@ -169,12 +169,12 @@ export class Session implements OperationRunner, Renewer {
     return this.#keeper === undefined || this.#keeper.lapsed;
   }
 
-  /** Whether the servers may have ended it, and none has said so or renewed it yet. */
+  /** Whether the session may have expired, and no server has yet confirmed the expiry or renewed it. */
   get isInDoubt(): boolean {
     return this.refusal === undefined && this.lapsed;
   }
 
-  /** Resolves once the session is not in doubt, and has it renewed for that. */
+  /** Sends a keepalive if the session is in doubt, and resolves once its state is known. */
   async decided(): Promise<void> {
     if (!this.isInDoubt) return;
     this.#keeper?.renew();
@@ -276,7 +276,10 @@ export class Session implements OperationRunner, Renewer {
     });
   }
 
-  /** Makes a welcomed stream the current one. The one before, if any, delivers what it still owes. */
+  /**
+   * Makes a welcomed stream the current one. The previous stream, if any, still delivers its pending
+   * responses.
+   */
   #adopt(dialled: Dialled): void {
     const { stream, welcome, sentAtMs } = dialled;
     if (this.#keeper === undefined) this.#begin(dialled);
@@ -323,7 +326,7 @@ export class Session implements OperationRunner, Renewer {
   #streamEnded(stream: SessionStream, failure: CallFailure): void {
     this.#queue.streamEnded(stream);
     if (this.#endReason !== undefined) {
-      // No other stream will bring the outcome of the operations that this one owed answers to.
+      // No other stream will deliver the results of this stream's in-flight operations.
       this.#sender.stop(this.#endReason);
       this.#closer.drained();
       return;
@@ -386,7 +389,7 @@ export class Session implements OperationRunner, Renewer {
     this.#renewals.close();
     const stream = this.#current;
     this.#current = undefined;
-    // Wait for the answers still owed: the servers refuse what came too late, and a refusal is better than an
+    // Wait for pending responses: the servers reject late operations, and a rejection is better than an
     // unknown outcome.
     const owing = state === "expired" && stream !== undefined && this.#sender.expectsOf(stream);
     this.#sender.stop(reason, owing ? stream : undefined);

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { bounds } from "../bounds.js";
 import { WaitingCalls } from "./waiting-calls.js";
 
-it("forgets calls that have given up, lets the others go on together, and refuses too many", async () => {
+it("drops cancelled waiters, resumes the others together, and rejects waiters beyond the limit", async () => {
   const events: { readonly resolve: () => void; readonly reject: (reason: Error) => void }[] = [];
   const calls = new WaitingCalls(() => new Promise((resolve, reject) => events.push({ resolve, reject })));
   const late = new Error("too late");

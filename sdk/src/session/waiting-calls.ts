@@ -9,8 +9,8 @@ interface Waiter {
 }
 
 /**
- * Calls that wait for the same event, each for as long as it likes. One that has given up leaves nothing
- * behind, however long the event takes; and there are never more than may be pending at once.
+ * Calls that wait for the same event, each with its own timeout. A cancelled call leaks nothing, however long
+ * the event takes. Their number is capped at the limit on pending operations.
  */
 export class WaitingCalls {
   readonly #event: () => Promise<void>;
@@ -18,21 +18,21 @@ export class WaitingCalls {
   #isWatching = false;
 
   /**
-   * `event` settles when the calls can go on, or cannot for good. It is called again for those that come
-   * later.
+   * `event` resolves when the calls can proceed, and rejects if they never can. It is called again for later
+   * waiters.
    */
   constructor(event: () => Promise<void>) {
     this.#event = event;
   }
 
-  /** How many wait. */
+  /** The number of waiting calls. */
   get size(): number {
     return this.#waiters.size;
   }
 
   /**
-   * `patience` waits for the event that it is given, or gives up. Rejects with Overloaded if too many wait
-   * already.
+   * The callback waits for the given event with the caller's timeout. Rejects with Overloaded if too many
+   * calls are waiting.
    */
   async wait(patience: (event: Promise<void>) => Promise<void>): Promise<void> {
     if (this.#waiters.size >= bounds.pendingOperationsMax) {

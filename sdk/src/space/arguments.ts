@@ -7,7 +7,7 @@ import type { QuotaLimits } from "./space.js";
 
 const quotaLimits = optionsOf<QuotaLimits>({ keysMax: wholeNumber, bytesMax: wholeNumber });
 
-/** Calls of `client.quota`. */
+/** Argument validators for `client.quota`. */
 export const quotaCalls = {
   set: call("quota.set", path, argument("limits", quotaLimits), options(mutationOptions)),
   get: call("quota.get", path, options(callOptions)),

@@ -8,7 +8,7 @@ import type { Quota, QuotaLimits, Quotas, SubtreeStat } from "./space.js";
 
 const service = grpcServiceDefinition(SpaceService);
 
-/** The client behind {@link Quotas}: single requests, to whichever node answers. */
+/** Implements {@link Quotas} with unary requests to any available node. */
 export class SpaceClient implements Quotas {
   readonly #unary: UnaryRunner;
 

@@ -42,7 +42,7 @@ afterEach(async () => {
   context.disable();
 });
 
-it("tells of each call with its path and how it ended, and never of a value", async () => {
+it("records a span for each call with its path and outcome, but never its value", async () => {
   expect(instrument(client)).toBe(client);
   await client.put("/a", "secret");
   await expect(client.put("/a", "secret", { ifModRevision: 7 })).rejects.toThrow();
@@ -74,7 +74,7 @@ it("tells of each call with its path and how it ended, and never of a value", as
   ]);
 });
 
-it("tells the servers below which span an operation belongs, and of none where there is none", async () => {
+it("propagates the active span to the servers, and nothing if there is none", async () => {
   context.setGlobalContextManager(new AsyncLocalStorageContextManager().enable());
   await client.put("/a", "1");
   const call = spans.getFinishedSpans()[0]?.spanContext();

@@ -5,7 +5,7 @@ import type { Quorate } from "../client/quorate.js";
 import { InvalidArgument, QuorateError } from "../errors/quorate-error.js";
 
 /**
- * Calls that end, and get one span each. Iterations, and what is kept, such as a watch, have no meaningful
+ * The calls that get one span each. Iterators and long-lived objects, such as watches, have no meaningful
  * end.
  */
 const tracedCalls = [

@@ -17,7 +17,7 @@ import type { WatcherOptions } from "./watch-event.js";
 export const watchOptions = optionsOf<Omit<WatcherOptions, "onTurn" | "isOfLock">>({
   recursive: flag,
   initial: flag,
-  // 0 is no revision: as without one, the watch begins now.
+  // 0 is treated as unset, so the watch starts at the current revision.
   fromRevision: (given) => wholeNumber(given) || undefined,
   history: historyId,
   previous: flag,

@@ -24,12 +24,12 @@ export class DeliveryBuffer {
   #head = 0;
   #bytes = 0;
 
-  /** What is taken next; undefined when it is empty. */
+  /** The next item; undefined if the buffer is empty. */
   get next(): Delivered | undefined {
     return this.#events[this.#head];
   }
 
-  /** What was put in last; undefined when it is empty. */
+  /** The most recently added item; undefined if the buffer is empty. */
   get last(): Delivered | undefined {
     return this.#events.at(-1);
   }
@@ -52,12 +52,12 @@ export class DeliveryBuffer {
     this.#bytes += bytesOf(event);
   }
 
-  /** Replaces the mark that was put in last. */
+  /** Replaces the progress notification at the end of the buffer. */
   replaceLast(mark: Delivered): void {
     this.#events[this.#events.length - 1] = mark;
   }
 
-  /** Takes out what is next. */
+  /** Removes and returns the next item. */
   take(): Delivered | undefined {
     const event = this.next;
     if (event === undefined) return undefined;

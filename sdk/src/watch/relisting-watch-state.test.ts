@@ -6,10 +6,7 @@ import type { Listing } from "../kv/outcome.js";
 import { type RelistedClient, RelistingWatch } from "./relisting-watch.js";
 import type { Delivered, Watch, WatchEvent, WatcherOptions } from "./watch-event.js";
 
-/**
- * A store that keeps every revision, whose answers say what a server's do, and whose reads can be made to
- * fail.
- */
+/** A stub store that keeps every revision, responds like a server, and can fail reads. */
 class Versions implements RelistedClient {
   readonly requestTimeoutMs = 1_000;
   /** Asked before each read; throws to make it fail. */
@@ -87,7 +84,7 @@ class Versions implements RelistedClient {
   }
 }
 
-/** The changes there are, without those to come. */
+/** A stub watch that delivers only past changes. */
 class PlainWatch implements Watch<Delivered> {
   readonly #events: AsyncGenerator<WatchEvent, void, undefined>;
   readonly #options: WatcherOptions;
@@ -145,7 +142,7 @@ function entryAt(path: string, revision: number, createRevision = revision): Ent
 
 type Seen = readonly [kind: string, path: string, revision: number, synthesized: boolean];
 
-/** Everything that a watch delivers until it has delivered all there is. */
+/** Collects a watch's events until it has caught up. */
 async function all(watch: RelistingWatch): Promise<Seen[]> {
   const seen: Seen[] = [];
   for await (const event of watch) {
@@ -154,37 +151,43 @@ async function all(watch: RelistingWatch): Promise<Seen[]> {
   return seen;
 }
 
-describe("a watch that relists, from a revision of the past,", () => {
-  it.each([true, false])("delivers every event since, recursive: %s", async (recursive) => {
-    const store = new Versions();
-    store.put("/a");
-    store.put("/b");
-    store.delete("/a");
-    store.put("/a");
-    const watch = new RelistingWatch(store, "/a", { recursive, fromRevision: 2 });
-    expect(await all(watch)).toEqual([
-      ["delete", "/a", 3, false],
-      ["put", "/a", 4, false],
-    ]);
-  });
+describe("a relisting watch from a past revision", () => {
+  it.each([true, false])(
+    "a relisting watch delivers every event since its start revision (recursive: %s)",
+    async (recursive) => {
+      const store = new Versions();
+      store.put("/a");
+      store.put("/b");
+      store.delete("/a");
+      store.put("/a");
+      const watch = new RelistingWatch(store, "/a", { recursive, fromRevision: 2 });
+      expect(await all(watch)).toEqual([
+        ["delete", "/a", 3, false],
+        ["put", "/a", 4, false],
+      ]);
+    },
+  );
 
-  it.each([true, false])("knows what existed then, not what exists now, recursive: %s", async (recursive) => {
-    const store = new Versions();
-    store.put("/a");
-    store.put("/b");
-    store.delete("/a");
-    const watch = new RelistingWatch(store, "/a", { recursive, fromRevision: 3 });
-    // What it starts with has been read by the time the history after it is gone.
-    await new Promise((resolve) => setImmediate(resolve));
-    store.put("/b");
-    store.compactedRevision = 4;
-    const { value } = await watch.next();
-    expect(value).toMatchObject({ kind: "delete", path: "/a", synthesized: true });
-    await watch.return();
-  });
+  it.each([true, false])(
+    "a relist compares with the keys at the start revision, not the current keys (recursive: %s)",
+    async (recursive) => {
+      const store = new Versions();
+      store.put("/a");
+      store.put("/b");
+      store.delete("/a");
+      const watch = new RelistingWatch(store, "/a", { recursive, fromRevision: 3 });
+      // Let the watch read its initial state before later history is compacted.
+      await new Promise((resolve) => setImmediate(resolve));
+      store.put("/b");
+      store.compactedRevision = 4;
+      const { value } = await watch.next();
+      expect(value).toMatchObject({ kind: "delete", path: "/a", synthesized: true });
+      await watch.return();
+    },
+  );
 });
 
-describe("a watch that relists, from the oldest revision of history,", () => {
+describe("a relisting watch from the oldest retained revision", () => {
   function overwritten(): Versions {
     const store = new Versions();
     store.put("/a/kept");
@@ -194,7 +197,10 @@ describe("a watch that relists, from the oldest revision of history,", () => {
     return store;
   }
 
-  /** Deletes /a/kept once the watch has begun, and compacts that: only who knew of the key can tell. */
+  /**
+   * Deletes /a/kept after the watch starts, and compacts the delete. The watch can report it only if it knew
+   * the key.
+   */
   async function expectKeptKnown(store: Versions): Promise<void> {
     const watch = new RelistingWatch(store, "/a", { recursive: true, fromRevision: 3 });
     await new Promise((resolve) => setImmediate(resolve));
@@ -205,7 +211,7 @@ describe("a watch that relists, from the oldest revision of history,", () => {
     await watch.return();
   }
 
-  it("delivers its events, and no difference", async () => {
+  it("a watch from the oldest revision delivers real events without relisting", async () => {
     const store = overwritten();
     store.put("/a/new");
     const watch = new RelistingWatch(store, "/a", { recursive: true, fromRevision: 3 });
@@ -215,12 +221,12 @@ describe("a watch that relists, from the oldest revision of history,", () => {
     ]);
   });
 
-  it("knows what existed before, when that is compacted after all", async () => {
+  it("a watch from the oldest revision detects the compacted delete of an older key", async () => {
     const store = overwritten();
     await expectKeptKnown(store);
   });
 
-  it("knows what existed before and was overwritten in it, too", async () => {
+  it("a watch from the oldest revision also tracks keys that were overwritten in that revision", async () => {
     const store = new Versions();
     store.put("/a/kept");
     store.put("/b");
@@ -229,7 +235,7 @@ describe("a watch that relists, from the oldest revision of history,", () => {
     await expectKeptKnown(store);
   });
 
-  it("delivers a change of that revision that is compacted before it was delivered", async () => {
+  it("delivers a change of the start revision that is compacted before delivery", async () => {
     const store = new Versions();
     store.put("/b");
     store.put("/a/new");
@@ -244,7 +250,7 @@ describe("a watch that relists, from the oldest revision of history,", () => {
 
 describe("a relist", () => {
   it.each([true, false])(
-    "whose very first reading is compacted begins again, recursive: %s",
+    "a relist restarts if its first read is compacted (recursive: %s)",
     async (recursive) => {
       const store = new Versions();
       store.put("/a");
@@ -253,7 +259,7 @@ describe("a relist", () => {
       const watch = new RelistingWatch(store, "/a", { recursive, fromRevision: 1, knownPaths: [] });
       let gets = 0;
       store.onRead = ({ kind }) => {
-        // Between the list that says the revision and the get as of it.
+        // Compact between the list that returns the revision and the get at that revision.
         if (kind !== "get" || ++gets > 1) return;
         store.put("/b");
         store.compactedRevision = 3;
@@ -263,7 +269,7 @@ describe("a relist", () => {
     },
   );
 
-  it("fails with what kept it from beginning, once it has waited as long as it is to", async () => {
+  it("a relist that cannot start fails with the underlying error after its timeout", async () => {
     const store = new Versions();
     store.put("/a");
     store.put("/b");
@@ -275,14 +281,14 @@ describe("a relist", () => {
     };
     const watch = new RelistingWatch(store, "/a", { fromRevision: 1, knownPaths: [], unservedTimeoutMs: 1 });
     await expect(all(watch)).rejects.toMatchObject({ code: "UNAVAILABLE" });
-    // One after the pause; a relist that waited anew for each of its attempts would have asked many times.
+    // At most one retry. Restarting the timeout on each attempt would cause many more reads.
     expect(reads).toBeLessThanOrEqual(2);
   });
 
   it.each<[string, WatcherOptions["events"]]>([
     ["all kinds", undefined],
     ["puts alone", ["put"]],
-  ])("that is compacted in the middle delivers nothing twice, of %s", async (_name, events) => {
+  ])("a relist interrupted by compaction delivers no duplicates: %s", async (_name, events) => {
     const store = new Versions();
     store.pageNodes = 2;
     for (let i = 1; i <= 5; i++) store.put(`/a/${i}`);

@@ -37,7 +37,7 @@ async function missing(node: FakeNode, change: () => Promise<unknown>): Promise<
 }
 
 describe("a watch that relists", () => {
-  it("of puts alone begins when it is made, however late it is looked at", async () => {
+  it("a put-only relisting watch starts when created, not when first iterated", async () => {
     const { client } = await start();
     await client.put("/a/before", "1");
     await using watch = client.watch("/a", { ...relist, events: ["put"] });
@@ -54,40 +54,43 @@ describe("a watch that relists", () => {
       "a revision, with what was known",
       { fromRevision: 4, knownPaths: ["/a/kept", "/a/gone", "/a/changed"] },
     ],
-  ])("from %s delivers what it missed as the difference, then goes on", async (_name, options) => {
-    const { node, client } = await start();
-    await client.put("/a/kept", "1");
-    await client.put("/a/gone", "1");
-    await client.put("/a/changed", "1");
-    await using watch = client.watch("/a", { ...relist, ...options });
-    if (options.initial === true) expect(await take(watch, 3)).toHaveLength(3);
-    const first = take(watch, 1);
-    while (node.watches.creates.length === 0) await new Promise((resolve) => setTimeout(resolve, 5));
-    await client.put("/a/seen", "1");
-    expect(await first).toEqual([["put", "/a/seen", false]]);
-    await missing(node, async () => {
-      await client.put("/a/changed", "2");
-      await client.delete("/a/gone");
-      await client.put("/a/new", "1");
-      await client.put("/a/passing", "1");
-      await client.delete("/a/passing");
-      await client.put("/b", "elsewhere");
-    });
-    expect(await take(watch, 3)).toEqual([
-      ["put", "/a/changed", true],
-      ["put", "/a/new", true],
-      ["delete", "/a/gone", true],
-    ]);
-    await client.put("/a/kept", "2");
-    await client.delete("/a/seen");
-    expect(await take(watch, 2)).toEqual([
-      ["put", "/a/kept", false],
-      ["delete", "/a/seen", false],
-    ]);
-    expect(watch.revision).toBe(node.store.revision);
-  });
+  ])(
+    "a relisting watch from %s delivers missed changes as a diff, then continues",
+    async (_name, options) => {
+      const { node, client } = await start();
+      await client.put("/a/kept", "1");
+      await client.put("/a/gone", "1");
+      await client.put("/a/changed", "1");
+      await using watch = client.watch("/a", { ...relist, ...options });
+      if (options.initial === true) expect(await take(watch, 3)).toHaveLength(3);
+      const first = take(watch, 1);
+      while (node.watches.creates.length === 0) await new Promise((resolve) => setTimeout(resolve, 5));
+      await client.put("/a/seen", "1");
+      expect(await first).toEqual([["put", "/a/seen", false]]);
+      await missing(node, async () => {
+        await client.put("/a/changed", "2");
+        await client.delete("/a/gone");
+        await client.put("/a/new", "1");
+        await client.put("/a/passing", "1");
+        await client.delete("/a/passing");
+        await client.put("/b", "elsewhere");
+      });
+      expect(await take(watch, 3)).toEqual([
+        ["put", "/a/changed", true],
+        ["put", "/a/new", true],
+        ["delete", "/a/gone", true],
+      ]);
+      await client.put("/a/kept", "2");
+      await client.delete("/a/seen");
+      expect(await take(watch, 2)).toEqual([
+        ["put", "/a/kept", false],
+        ["delete", "/a/seen", false],
+      ]);
+      expect(watch.revision).toBe(node.store.revision);
+    },
+  );
 
-  it("whose start was compacted delivers what changed since, and with known paths what is gone", async () => {
+  it("a watch with a compacted start delivers changed keys, and deletes for missing known paths", async () => {
     const { store, client } = await start();
     await client.put("/a/old", "1");
     await client.put("/a/gone", "1");
@@ -107,7 +110,7 @@ describe("a watch that relists", () => {
     ]);
   });
 
-  it("delivers of the difference only the kinds asked for", async () => {
+  it("a relist delivers only the requested event kinds", async () => {
     const { node, client } = await start();
     await client.put("/a/gone", "1");
     await using puts = client.watch("/a", { ...relist, events: ["put"], fromRevision: 2 });
@@ -122,7 +125,7 @@ describe("a watch that relists", () => {
     expect(await deleted).toEqual([["delete", "/a/gone", true]]);
   });
 
-  it("begins its reading again when that is compacted meanwhile, and delivers nothing twice", async () => {
+  it("a relist restarts its read after compaction, without duplicates", async () => {
     const { store, client } = await start();
     const count = bounds.listPageNodes + 1;
     for (let i = 0; i < count; i++) await client.put(`/a/${String(i).padStart(5, "0")}`, "1");
@@ -136,7 +139,7 @@ describe("a watch that relists", () => {
     expect(rest.map(([, path]) => path)).toEqual(expected);
   });
 
-  it("watches one key as well", async () => {
+  it("relisting also works for a single key", async () => {
     const { node, client } = await start();
     await client.put("/a", "1");
     await using watch = client.watch("/a", { onCompacted: "relist", initial: true });
@@ -151,7 +154,7 @@ describe("a watch that relists", () => {
     expect(await take(watch, 1)).toEqual([["delete", "/a", true]]);
   });
 
-  it("fails with a typed error rather than remember more than its bound", async () => {
+  it("a relisting watch fails with a typed error when its known keys exceed the memory limit", async () => {
     const { client } = await start();
     vi.spyOn(bounds, "watchKnownBytesMax", "get").mockReturnValue(1_000);
     await Promise.all(Array.from({ length: 10 }, (_, i) => client.put(`/a/${i}`, "1")));
@@ -162,7 +165,7 @@ describe("a watch that relists", () => {
     });
   });
 
-  it("ends quietly when left, with Cancelled on abort, and refuses options that contradict each other", async () => {
+  it("a relisting watch ends cleanly on return, throws Cancelled on abort, and rejects conflicting options", async () => {
     const { client } = await start();
     const left = client.watch("/a", relist);
     const done = left.next();

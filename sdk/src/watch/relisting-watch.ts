@@ -16,7 +16,7 @@ export interface RelistedClient extends WalkedClient {
   readonly requestTimeoutMs: number;
 }
 
-/** What is watched, as of one revision. */
+/** The watched keys at one revision. */
 interface State {
   readonly revision: number;
   readonly entries: AsyncIterable<Entry>;
@@ -80,7 +80,7 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
     try {
       return await this.#deliveries.next();
     } catch (error) {
-      // A consumer that has left the loop does not care what that interrupted.
+      // After `return()`, ignore the error that the interruption caused.
       if (this.#left) return { done: true, value: undefined };
       throw error;
     }
@@ -211,8 +211,8 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
           if (isNew && this.#wants("put")) yield synthesized(path, entry, state.revision);
         }
       } catch (error) {
-        // Compacted or interrupted in the middle: what was delivered is known, and the next reading has the
-        // rest. A reading that could not even begin was retried for as long as a watch waits.
+        // The read was compacted or interrupted. The delivered keys are recorded, so the next read delivers
+        // the rest. A read that could not start has already been retried for the watch's timeout.
         if (!(error instanceof Compacted) && !(state !== undefined && isPassing(error))) throw error;
         if (attempt >= bounds.watchRelistAttemptsMax) throw error;
         continue;

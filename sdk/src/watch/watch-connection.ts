@@ -16,8 +16,8 @@ import { type StreamUser, WatchStream } from "./watch-stream.js";
 import { Watcher, type WatchFeed } from "./watcher.js";
 
 /**
- * Milliseconds after which a watch is asked for again that a server refused once; each time in a row twice as
- * many.
+ * The delay before restarting a watch that a server rejected, in milliseconds. It doubles with each
+ * consecutive rejection.
  */
 const RESTART_MS = 50;
 
@@ -39,7 +39,10 @@ export class WatchConnection implements WatchFeed, StreamUser {
   #size = 0;
   /** Ends the stream when nothing was watched for long enough. */
   #idle: NodeJS.Timeout | undefined;
-  /** Why no node has served it since: a watch that begins in an outage may see no attempt of its own. */
+  /**
+   * The last connection error. A watch that starts during an outage may time out before any attempt of its
+   * own.
+   */
   #trouble: QuorateError | undefined;
   #closed = false;
   #nextId = 1n;
@@ -122,7 +125,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
       return;
     }
     clearTimeout(this.#idle);
-    // Nobody has tried since the last watch ended.
+    // The error is stale, since no connection was attempted after the last watch ended.
     if (this.#wanted.size === 0) this.#trouble = undefined;
     this.#wanted.add(watcher);
     watcher.unserved(this.#trouble);
@@ -237,7 +240,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
     switch (error.code) {
       case "NO_QUORUM":
       case "UNAVAILABLE":
-        // This node is no place to watch from: take every watch elsewhere. Without a quorum it still serves
+        // This node cannot serve watches, so move them all. A node that only lacks a quorum can still serve
         // other calls.
         if (error.code === "UNAVAILABLE") this.#pool.failed(this.#stream.endpoint, performance.now());
         this.#stream.replace(error);
@@ -247,7 +250,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
         return;
       case "CANCELLED":
       case "OVERLOADED":
-        // Too slow for the server's buffer: what was received is safe, go on after it.
+        // The watch overflowed the server's buffer. Resume after the last received event.
         this.#restartLater(watcher, error);
         return;
       case "FUTURE_REVISION":

@@ -1,6 +1,6 @@
 import type { Entry } from "../kv/entry.js";
 
-/** What every event of a watch has. */
+/** The fields common to all watch events. */
 interface Change {
   readonly path: string;
   /** The entry before the change, if the watch requested it and that version has not been compacted. */

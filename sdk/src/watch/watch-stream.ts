@@ -31,7 +31,7 @@ interface Present {
 
 /** The watches that a stream is for. */
 export interface StreamUser {
-  /** Whether there are any to be served. */
+  /** Whether any watch needs a stream. */
   readonly wantsStream: boolean;
   /** Whether they wait for locks. The leader reports a release one message earlier than a follower. */
   readonly prefersLeader: boolean;
@@ -62,10 +62,13 @@ export class WatchStream {
    * be reached for a while.
    */
   readonly #avoided = new Set<string>();
-  /** It lasts until a watch is served, which an open stream alone does not show. */
+  /**
+   * The search continues until a watch is served, since an open stream alone does not prove that the node
+   * works.
+   */
   readonly #search: NodeSearch;
   #connecting = false;
-  /** The place of the session to which the stream last tried to move. */
+  /** The session's location when the stream last tried to follow it. */
   #followed: SessionPlace;
   readonly #retryPause = new InterruptiblePause();
 
@@ -101,7 +104,7 @@ export class WatchStream {
     this.#present?.call.write(message);
   }
 
-  /** Opens it, unless that is under way. */
+  /** Opens the stream, unless it is already being opened. */
   open(): void {
     if (this.#present === undefined && !this.#connecting) void this.#connect();
   }
@@ -216,7 +219,7 @@ export class WatchStream {
     if (present === this.#present) this.#user.receive(shared);
   }
 
-  /** The stream serves a watch, which an open connection alone does not show. */
+  /** Records that the stream has served a watch, which an open connection alone does not prove. */
   serves(): void {
     const present = this.#present;
     if (present === undefined) return;

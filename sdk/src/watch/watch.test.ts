@@ -44,7 +44,7 @@ describe("a watch", () => {
     expect(events[1]?.entry).toBeUndefined();
   });
 
-  it("marks where its initial entries end, also where there are none", async () => {
+  it("a watch marks the end of its initial entries, even if there are none", async () => {
     const { client } = await cluster(1);
     await client.put("/a/1", "x");
     const kinds = async (path: string): Promise<unknown[]> => {
@@ -63,7 +63,7 @@ describe("a watch", () => {
     expect(await kinds("/empty")).toEqual([["progress", 1, true]]);
   });
 
-  it("is one of any number: beyond what one stream takes they go on further ones", async () => {
+  it("opens additional streams when watches exceed the per-stream limit", async () => {
     vi.spyOn(bounds, "connectionWatchesMax", "get").mockReturnValue(2);
     const { client, members } = await cluster(1);
     const watches = Array.from({ length: 5 }, () => client.watch("/a", { fromRevision: 1 }));
@@ -71,7 +71,7 @@ describe("a watch", () => {
     expect(members[0]?.watches.streams).toBe(3);
     await client.put("/a", "1");
     for (const watch of watches) expect((await take(watch, 1))[0]?.revision).toBe(1);
-    // The place of one that ended is taken again.
+    // The slot of an ended watch is reused.
     await watches[0]?.return();
     watches.push(client.watch("/a", { fromRevision: 1 }));
     await until(() => members[0]?.watches.creates.length === 6);
@@ -79,7 +79,7 @@ describe("a watch", () => {
     await Promise.all(watches.map((watch) => watch.return()));
   });
 
-  it("leaves its stream to the next one, for a while; without a session it ends at once", async () => {
+  it("keeps an idle watch stream briefly for reuse, but closes it at once without a session", async () => {
     const idle = vi.spyOn(bounds, "idleWatchStreamMs", "get").mockReturnValue(3_600_000);
     const { client, members } = await cluster(1);
     const [node] = members;
@@ -102,7 +102,7 @@ describe("a watch", () => {
     await until(() => node.watches.opened === 3 && node.watches.streams === 1);
   });
 
-  it("has its stream for as long as it lasts, however many ended while nothing was watched", async () => {
+  it("idle timers from earlier watches do not close an active watch's stream", async () => {
     const idleMs = 30;
     vi.spyOn(bounds, "idleWatchStreamMs", "get").mockReturnValue(idleMs);
     const { client } = await cluster(1);
@@ -123,7 +123,7 @@ describe("a watch", () => {
     expect(await events).toHaveLength(1);
   });
 
-  it("has a stream of its own after one that ended for what its maker did, or who he is", async () => {
+  it("opens a new watch stream after the last one failed with a request or authentication error", async () => {
     const { client, members } = await cluster(1);
     const [node] = members;
     if (node === undefined) throw new Error("there is no node");
@@ -137,7 +137,7 @@ describe("a watch", () => {
     expect(await take(after, 1)).toHaveLength(1);
   });
 
-  it("resumes after the last revision when its stream breaks: none twice, none missing", async () => {
+  it("a watch resumes without duplicates or gaps when its stream breaks", async () => {
     const { client, members } = await cluster(2);
     await using watch = client.watch("/a", { recursive: true, fromRevision: 1 });
     const revisions: number[] = [];
@@ -162,7 +162,7 @@ describe("a watch", () => {
     expect(await take(watch, 1)).toMatchObject([{ path: "/a/3", initial: false, revision: 3 }]);
   });
 
-  it("reads an initial snapshot that broke off again, and delivers it once", async () => {
+  it("rereads an interrupted initial snapshot, and delivers it once", async () => {
     const { client, members } = await cluster(1);
     for (const path of ["/a/1", "/a/2", "/a/3"]) await client.put(path, "x");
     for (const node of members) {
@@ -176,7 +176,7 @@ describe("a watch", () => {
     expect(members[0]?.watches.creates.map((create) => create.initial)).toEqual([true, true]);
   });
 
-  it("delivers a revision that comes in parts whole", async () => {
+  it("reassembles a revision that arrives in several replies", async () => {
     const { client, store, members } = await cluster(1);
     for (const node of members) node.watches.replyEvents = 2;
     await using watch = client.watch("/a", { recursive: true, fromRevision: 1 });
@@ -190,7 +190,7 @@ describe("a watch", () => {
     ]);
   });
 
-  it("gets a revision again of which it got a part when its stream broke, and delivers it once", async () => {
+  it("refetches a partly received revision after the stream breaks, and delivers it once", async () => {
     const { client, store, members } = await cluster(2);
     await using watch = client.watch("/a", { recursive: true, fromRevision: 1 });
     await client.put("/a/0", "x");
@@ -210,7 +210,7 @@ describe("a watch", () => {
     expect(members.some((node) => !node.watches.breakPartsOnce)).toBe(true);
   });
 
-  it("throws Compacted when its start is gone", async () => {
+  it("a watch throws Compacted when its start revision is compacted", async () => {
     const { client, store } = await cluster(1);
     await client.put("/a", "1");
     await client.put("/a", "2");
@@ -220,7 +220,7 @@ describe("a watch", () => {
     expect(await take(watch, 1)).toMatchObject([{ revision: 2 }]);
   });
 
-  it("begins its initial entries again when they are compacted before the last of them, but not for ever", async () => {
+  it("restarts a compacted initial snapshot a limited number of times", async () => {
     const { client, members } = await cluster(1);
     const [node] = members;
     if (node === undefined) throw new Error("no node");
@@ -239,7 +239,7 @@ describe("a watch", () => {
     expect(node.watches.creates).toHaveLength(3 + bounds.watchRelistAttemptsMax);
   });
 
-  it("waits for a node that has not heard of the start revision yet", async () => {
+  it("a watch waits for a node that has not reached its start revision", async () => {
     const { client } = await cluster(1);
     await using watch = client.watch("/a", { fromRevision: 3 });
     const events = take(watch, 1);
@@ -250,7 +250,7 @@ describe("a watch", () => {
     expect(await events).toMatchObject([{ revision: 3 }]);
   });
 
-  it("asks less and less often while it is refused", async () => {
+  it("a rejected watch is retried with backoff", async () => {
     const { client, members } = await cluster(1);
     const creates = members[0]?.watches.creates ?? [];
     const beganMs = performance.now();
@@ -264,7 +264,7 @@ describe("a watch", () => {
   });
 
   it.each([ErrorCode.UNAVAILABLE, ErrorCode.CANCELLED])(
-    "goes on when a server ends it with code %i",
+    "a watch resumes when the server ends it with code %i",
     async (code) => {
       const { client, members } = await cluster(1);
       await using watch = client.watch("/a", { fromRevision: 1 });
@@ -276,7 +276,7 @@ describe("a watch", () => {
     },
   );
 
-  it("fails with NoQuorum when it is to wait no longer and no node serves it, having delivered what it got", async () => {
+  it("an unserved watch delivers its buffered events, then fails with NoQuorum after its timeout", async () => {
     const { client, members } = await cluster(2);
     await using patient = client.watch("/a", { fromRevision: 1 });
     const watch = client.watch("/a", { fromRevision: 1, unservedTimeoutMs: 200 });
@@ -292,14 +292,14 @@ describe("a watch", () => {
     expect(() => client.watch("/a", { unservedTimeoutMs: 0 })).toThrow(/unservedTimeoutMs/);
   });
 
-  it("goes to a node that came back rather than stay with those that have no quorum", async () => {
+  it("a watch moves to a recovered node instead of retrying nodes without a quorum", async () => {
     const { client, members } = await cluster(3);
     const [gone, ...cutOff] = members;
     if (gone === undefined) throw new Error("no node");
     for (const node of cutOff) node.watches.refusal = ErrorCode.NO_QUORUM;
     gone.stop();
     await using watch = client.watch("/a", { fromRevision: 1 });
-    // Long enough for the one that is gone to be left alone for a while.
+    // Long enough for the stopped node's circuit breaker to open.
     await until(() => cutOff.reduce((sum, node) => sum + node.watches.creates.length, 0) >= 8);
     await client.put("/a", "1");
     await gone.start();
@@ -331,7 +331,7 @@ describe("a watch", () => {
   });
 
   it.each(["fail", "relist"] as const)(
-    "delivers no initial entries, which are puts, when deletes alone are asked for, onCompacted: %s",
+    "a delete-only watch delivers no initial entries (onCompacted: %s)",
     async (onCompacted) => {
       const { client } = await cluster(1);
       await client.put("/a", "1");
@@ -344,7 +344,7 @@ describe("a watch", () => {
     },
   );
 
-  it("says how far it was taken, and marks that when nothing happens, if asked to", async () => {
+  it("a watch reports its consumed revision, and delivers progress notifications on request", async () => {
     const { client, store, members } = await cluster(1);
     const watch = client.watch("/a", { fromRevision: 1, progress: true });
     await using silent = client.watch("/a", { fromRevision: 1 });
@@ -365,7 +365,7 @@ describe("a watch", () => {
   });
 
   it.each(["fail", "relist"] as const)(
-    "still says how far it was taken once the loop is left, whatever had come in (onCompacted: %s)",
+    "a watch's revision excludes unconsumed events after the loop exits (onCompacted: %s)",
     async (onCompacted) => {
       const { client, store, members } = await cluster(1);
       const watch = client.watch("/a", { fromRevision: 1, onCompacted });
@@ -375,7 +375,7 @@ describe("a watch", () => {
       await until(() => members[0]?.watches.creates.length === 2);
       for (let i = 0; i < 3; i++) store.apply(putOf("/a"));
       expect(await first).toMatchObject([{ revision: 1 }]);
-      // On the same stream, and started later: what it has, the other has too.
+      // This watch started later on the same stream, so the other has received these events too.
       expect(await take(later, 3)).toHaveLength(3);
       await watch.return();
       expect(watch.revision).toBe(1);
@@ -384,7 +384,7 @@ describe("a watch", () => {
     },
   );
 
-  it("says the revision of the mark that comes next, not that of the events behind it", async () => {
+  it("a watch's revision is that of the next progress notification, not of the events after it", async () => {
     const { client, store, members } = await cluster(1);
     await using watch = client.watch("/a", { fromRevision: 1, progress: true });
     await using second = client.watch("/a", { fromRevision: 1 });
@@ -393,14 +393,14 @@ describe("a watch", () => {
     members[0]?.watches.markProgress();
     store.apply(putOf("/a"));
     store.apply(putOf("/a"));
-    // On the same stream, and started later: what it has, the other has too.
+    // This watch started later on the same stream, so the other has received these events too.
     expect(await take(second, 2)).toHaveLength(2);
     expect(watch.revision).toBe(1);
     expect((await watch.next()).value).toEqual({ kind: "progress", revision: 1, initial: false });
     expect(watch.revision).toBe(1);
   });
 
-  it("pauses at the server when its consumer lags, and loses nothing", async () => {
+  it("pauses a watch on the server when its consumer lags, and loses no events", async () => {
     const { client, store, members } = await cluster(1);
     await using lagging = client.watch("/a", { recursive: true, fromRevision: 1 });
     const count = bounds.watchBufferEventsMax + 500;
@@ -414,7 +414,7 @@ describe("a watch", () => {
     expect(members[0]?.watches.creates.length).toBeGreaterThan(2);
   });
 
-  it("is paused by the bytes that wait for its consumer as well", async () => {
+  it("also pauses a watch when its buffered bytes exceed the limit", async () => {
     vi.spyOn(bounds, "watchBufferBytesMax", "get").mockReturnValue(2_000);
     const { client, store, members } = await cluster(1);
     await using lagging = client.watch("/a", { recursive: true, fromRevision: 1 });
@@ -428,7 +428,7 @@ describe("a watch", () => {
     expect(members[0]?.watches.creates.length).toBeGreaterThan(2);
   });
 
-  it("fails with TOO_LARGE when its initial entries take more than their bound", async () => {
+  it("a watch fails with TOO_LARGE when its initial entries exceed the size limit", async () => {
     vi.spyOn(bounds, "watchInitialBytesMax", "get").mockReturnValue(2_000);
     const { client, store } = await cluster(1);
     for (let i = 0; i < 3; i++) store.apply(putOf(`/a/${i}`, 300));
@@ -439,7 +439,7 @@ describe("a watch", () => {
     await expect(large.next()).rejects.toMatchObject({ code: "TOO_LARGE" });
   });
 
-  it("fails with TOO_LARGE when one revision that comes in parts takes more than its bound", async () => {
+  it("a watch fails with TOO_LARGE when a multi-part revision exceeds the size limit", async () => {
     vi.spyOn(bounds, "watchRevisionBytesMax", "get").mockReturnValue(1_000);
     const { client, store, members } = await cluster(1);
     for (const node of members) node.watches.replyEvents = 1;
@@ -450,7 +450,7 @@ describe("a watch", () => {
     await expect(watch.next()).rejects.toMatchObject({ code: "TOO_LARGE" });
   });
 
-  it("ends with Cancelled on abort, Closed with its client, and quietly when left", async () => {
+  it("a watch throws Cancelled on abort and Closed on client close, and ends cleanly on return", async () => {
     const { client } = await cluster(1);
     const abort = new AbortController();
     const aborted = client.watch("/a", { signal: abort.signal }).next();

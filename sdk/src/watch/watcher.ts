@@ -69,11 +69,11 @@ export class Watcher extends Handle implements Watch<Delivered> {
    * complete.
    */
   #restarts = 0;
-  /** The history that the last request to start it named; "" for none. */
+  /** The history ID in the last create request; "" for none. */
   named = "";
-  /** The history that a server named. */
+  /** The history ID that a server reported. */
   #history: string | undefined;
-  /** Since when the server has called the start a future revision. */
+  /** When the server first rejected the start revision as being in the future. */
   futureSinceMs: number | undefined;
   /** How often in a row a server has refused it. */
   refusals = 0;
@@ -102,8 +102,8 @@ export class Watcher extends Handle implements Watch<Delivered> {
     if (this.#leftAt !== undefined) return this.#leftAt.revision;
     const { next } = this.#buffer;
     if (next === undefined) return this.#position;
-    // Everything up to a mark came before it, so it was taken; `#position` may already include events after
-    // the mark.
+    // All events before a progress notification have been consumed, whereas `#position` may include later
+    // ones.
     if (next.kind === "progress") return next.revision;
     return next.initial ? undefined : next.revision - 1;
   }
@@ -297,17 +297,17 @@ export class Watcher extends Handle implements Watch<Delivered> {
     }
   }
 
-  /** Everything up to `revision` was delivered, and nothing for a while. */
+  /** Handles a progress response: all events up to `revision` have been delivered. */
   progress(revision: number): void {
     if (this.#paused || this.#position === undefined || this.#over !== undefined) return;
     this.#reached(revision);
     this.#mark(this.#position, false);
   }
 
-  /** Marks how far everything was delivered; `initial` at the end of the initial entries. */
+  /** Buffers a progress notification; `initial` marks the end of the initial entries. */
   #mark(revision: number, initial: boolean): void {
     if (this.#options.progress !== true) return;
-    // A consumer that lags needs the last mark only.
+    // A lagging consumer needs only the latest progress notification.
     const { last } = this.#buffer;
     const before = last?.kind === "progress" ? last : undefined;
     const mark: WatchProgress = { kind: "progress", revision, initial: initial || before?.initial === true };
@@ -356,7 +356,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
     this.#leftAt ??= { revision: this.revision };
     this.#buffer.clear();
     this.end(undefined);
-    // A consumer that has left the loop does not care why it would have ended.
+    // Discard any pending error, since the consumer has left the loop.
     this.#over = { error: undefined };
     return Promise.resolve({ done: true, value: undefined });
   }

@@ -16,12 +16,12 @@ export interface TestClusterOptions {
   readonly nodes?: 1 | 3 | 5 | undefined;
 }
 
-/** How often a start is tried: two programs seldom choose the same port. */
+/** The maximum number of start attempts. Port collisions with other programs are rare. */
 const START_TRIES_MAX = 5;
 const fillerPath = "/quorate-testing/filler";
 /** The largest value allowed, so that few puts fill the space. */
 const FILLER_BYTES = 1_048_576;
-/** What must fit in for the space to count as free. */
+/** The size of a put that must succeed for the cluster to count as having free space. */
 const ROOM_BYTES = 65_536;
 /**
  * Pause between two checks whether the servers have reached a state, in milliseconds, and the most checks.

@@ -5,8 +5,8 @@ import { join } from "node:path";
 
 const memoryFolder = "/dev/shm";
 /**
- * What must be free there, in bytes: room for some twenty servers. Containers usually have 64 MiB, which four
- * would fill.
+ * The free space required on the RAM disk, in bytes: enough for about twenty servers. Containers usually have
+ * 64 MiB, which four would fill.
  */
 const MEMORY_BYTES_MIN = 268_435_456;
 /** Precedes the process id, and tells containers apart, where the same ids belong to other processes. */

@@ -10,8 +10,8 @@ export const CLOCK_STEP_MS = 400;
 export const HEARTBEAT_MS = 20;
 const ELECTION_TIMEOUT_MS = 200;
 /**
- * Quickly filled on purpose, but never by what tests write: even with half a second of history, a quarter
- * stays free.
+ * The space limit: small enough for `fillSpace` to be quick, but a quarter stays free under ordinary test
+ * writes, even with half a second of history.
  */
 const SPACE_BYTES = 8_388_608;
 /** Only the response matters, so this can be any key. */

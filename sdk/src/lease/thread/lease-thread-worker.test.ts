@@ -10,7 +10,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-it("makes its first keepalive, which is slow, before it is needed, whatever its own clock shows", async () => {
+it("the lease thread sends its slow first keepalive early, regardless of its clock offset", async () => {
   const node = await startNode();
   const ttlMs = 3_600_000;
   const { id } = await (await open(node)).grantLease(ttlMs);

@@ -9,7 +9,7 @@ import { patienceMsOf } from "../lease-keeper.js";
 import type { ClockReading, LeaseThreadData, LeaseThreadMessage, LeaseThreadNews } from "./lease-thread.js";
 import { SharedLease } from "./shared-lease.js";
 
-// The thread of `LeaseThread`.
+// The worker entry point of `LeaseThread`.
 
 /** How often per TTL the thread checks the lease. */
 const LOOKS_PER_TTL = 12;
@@ -27,8 +27,8 @@ const pool = new EndpointPool(data.endpoints, breakerOptions, Math.random, true,
 const keepAlives = new KeepAlives(pool, resolveOptions({}).backoff, () => undefined, { secret });
 let renewing = false;
 /**
- * The first keepalive has to dial and to compile, and takes many times as long as the others: it is not left
- * for when less than half a TTL remains.
+ * The first keepalive must dial and compile code, so it is much slower than later ones. Send it early rather
+ * than with less than half a TTL left.
  */
 let isFirst = true;
 

@@ -6,7 +6,7 @@ import { Internal } from "../../errors/quorate-error.js";
 import type { BusyOptions } from "../../options/options.js";
 import { SharedLease } from "./shared-lease.js";
 
-/** What may change while the thread runs, and is sent to it regularly. */
+/** Settings that may change while the thread runs, and are sent to it periodically. */
 export interface LeaseThreadNews {
   /** The members' endpoints, as far as the client knows. */
   readonly endpoints: readonly string[];
@@ -18,7 +18,7 @@ export interface ClockReading {
   readonly clockMs: number;
 }
 
-/** What the thread sends: a request for a `ClockReading`, or that it runs. */
+/** A message from the thread: a request for a `ClockReading`, or a ready notification. */
 export type LeaseThreadMessage = "clock" | "ready";
 
 /** What the thread is started with. */
@@ -33,7 +33,7 @@ export interface LeaseThreadData extends LeaseThreadNews, ClockReading {
   readonly tls: boolean | TlsOptions | undefined;
 }
 
-/** Pause before a thread that has ended is replaced, in milliseconds: what ended it may last. */
+/** The delay before restarting a thread that has exited, in milliseconds, since the cause may persist. */
 const REPLACE_AFTER_MS = 1_000;
 
 /** The file that the thread runs. */
@@ -54,7 +54,7 @@ function program(): URL {
  * thread was last seen.
  */
 export class LeaseThread {
-  /** What both threads know of the lease. */
+  /** The lease state shared by both threads. */
   readonly lease = new SharedLease();
   readonly #pool: EndpointPool;
   readonly #ttlMs: number;
@@ -92,7 +92,7 @@ export class LeaseThread {
       const worker = new Worker(program(), {
         workerData,
         name: "quorate-lease",
-        // Not the application's own, such as a debugger port or preloaded modules.
+        // Do not inherit the application's flags, such as a debugger port or preloaded modules.
         execArgv: [],
         env: { ...process.env, NODE_OPTIONS: "" },
       });

@@ -10,7 +10,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-it("is one lease to all who share its memory, and lives as long as the last of them knows", () => {
+it("instances that share memory see the same lease, with the latest deadline", () => {
   const own = new SharedLease();
   const other = new SharedLease({ memory: own.memory, clockMs: performance.now() });
   expect(own.validUntilMs).toBeLessThan(performance.now());

@@ -35,7 +35,7 @@ export class SharedLease {
     return this.#read(VALID_UNTIL);
   }
 
-  /** When the application's own thread last looked after it. */
+  /** When the application's thread last checked the lease. */
   get lookedAfterAtMs(): number {
     return this.#read(LOOKED_AFTER_AT);
   }
@@ -49,7 +49,7 @@ export class SharedLease {
     }
   }
 
-  /** The application's own thread is looking after the lease now. */
+  /** Records that the application's thread is responsive. */
   lookAfter(): void {
     Atomics.store(this.#times, LOOKED_AFTER_AT, this.#micros(performance.now()));
   }

@@ -11,5 +11,5 @@ export const parties: Reader<number> = (given) => {
   throw new Refusal(`expected ${bounds.barrierPartiesMax} at most, got ${count}`);
 };
 
-/** Calls of a `Barrier`. */
+/** Argument validators for the methods of `Barrier`. */
 export const barrierCalls = { leave: call("barrier.leave", options(acquireOptions)) };

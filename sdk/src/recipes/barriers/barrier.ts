@@ -136,7 +136,10 @@ function roundOf(entry: Entry): number {
   return Number(entry.text());
 }
 
-/** Resolves with what `look` first finds in the cache, now or after a change. Rejects when the cache ends. */
+/**
+ * Resolves with the callback's first defined result, evaluated now and after each cache change. Rejects when
+ * the cache ends.
+ */
 function firstSeen<T>(cache: Cache, look: () => T | undefined): Promise<T> {
   return new Promise((resolve, reject) => {
     const again = (): void => {
@@ -157,7 +160,7 @@ function firstSeen<T>(cache: Cache, look: () => T | undefined): Promise<T> {
   });
 }
 
-/** A party that waits at the barrier, and starts the round if it is the first of enough. */
+/** A party that waits at the barrier. The first party starts the round once enough have arrived. */
 class Entrance {
   readonly #client: SessionClient;
   readonly #cache: Cache;

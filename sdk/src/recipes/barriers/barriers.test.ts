@@ -34,7 +34,7 @@ async function one(): Promise<Quorate> {
 const entries = (key: string): string[] =>
   [...node.store.entries.keys()].filter((path) => path.startsWith(`${key}/`));
 
-/** What a promise has come to so far. */
+/** Tracks whether and how a promise has settled. */
 function state(promise: Promise<unknown>): { done: boolean } {
   const seen = { done: false };
   promise.then(
@@ -48,8 +48,8 @@ function state(promise: Promise<unknown>): { done: boolean } {
 
 const aMoment = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 80));
 
-describe("waiting until a key is as it should be", () => {
-  it("ends at once when it is, and with the state that made it so", async () => {
+describe("until", () => {
+  it("until() resolves immediately if the condition holds, or with the entry that satisfies it", async () => {
     const client = await one();
     expect(await client.until("/gate", (entry) => entry === undefined)).toBeUndefined();
     const open = client.until("/gate", (entry) => entry?.text() === "open");
@@ -57,7 +57,7 @@ describe("waiting until a key is as it should be", () => {
     expect((await open)?.text()).toBe("open");
   });
 
-  it("wakes everybody who waits when a barrier is lifted", async () => {
+  it("until() wakes all waiters when a barrier key is removed", async () => {
     const parties = await open(5);
     await parties[0]?.put("/gate", "");
     const waiting = parties.map((each) => each.until("/gate", (entry) => entry === undefined));
@@ -68,7 +68,7 @@ describe("waiting until a key is as it should be", () => {
     await Promise.all(waiting);
   });
 
-  it("is not woken by another key that begins alike", async () => {
+  it("until() ignores another key with the same prefix", async () => {
     const client = await one();
     await client.put("/gate", "");
     await client.put("/gate-2", "");
@@ -83,7 +83,7 @@ describe("waiting until a key is as it should be", () => {
     await waiting;
   });
 
-  it("goes on when the changes that it missed were compacted", async () => {
+  it("until() continues after missed changes are compacted", async () => {
     const client = await one();
     await client.put("/gate", "");
     const waiting = client.until("/gate", (entry) => entry === undefined);
@@ -93,13 +93,13 @@ describe("waiting until a key is as it should be", () => {
     await waiting;
   });
 
-  it("takes no promise for an answer", async () => {
+  it("until() rejects a condition that returns a promise", async () => {
     const client = await one();
     const later = (): boolean => Object(Promise.reject(new Error("no")));
     await expect(client.until("/gate", later)).rejects.toThrow("it must be synchronous");
   });
 
-  it("ends as its options and its condition say", async () => {
+  it("until() honours its options and propagates an error from its condition", async () => {
     const client = await one();
     const never = (): boolean => false;
     await expect(client.until("/gate", never, { timeoutMs: 30 })).rejects.toMatchObject({
@@ -120,7 +120,7 @@ describe("waiting until a key is as it should be", () => {
 });
 
 describe("a barrier", () => {
-  it("lets nobody go on before all are there, and then everybody", async () => {
+  it("a barrier blocks all parties until the last arrives, then releases them all", async () => {
     const [first, second, third] = await open(3);
     const entering = [first, second].map(
       (each) => each?.barrier("/b", 3) ?? Promise.reject(new Error("no client")),
@@ -134,7 +134,7 @@ describe("a barrier", () => {
     expect(new Set(rounds.map((each) => each?.round)).size).toBe(1);
   });
 
-  it("counts nobody twice, and leaves who is too many to the next round", async () => {
+  it("a barrier counts each party once, and defers extra parties to the next round", async () => {
     const parties = await open(5);
     const entered: Barrier[] = [];
     const entering = parties.map((each) => each.barrier("/b", 2).then((round) => entered.push(round)));
@@ -148,7 +148,7 @@ describe("a barrier", () => {
     await Promise.all(entering);
   });
 
-  it("does not count who gave up, and leaves nothing of it behind", async () => {
+  it("a barrier does not count a party that gave up, and removes its entry", async () => {
     const [first, second, third] = await open(3);
     await expect(first?.barrier("/b", 2, { timeoutMs: 50 })).rejects.toMatchObject({
       code: "DEADLINE_EXCEEDED",
@@ -195,7 +195,7 @@ describe("a barrier", () => {
     expect(waiting.map((entry) => entry?.text())).toEqual([""]);
   });
 
-  it("opens though the first who came died before it could", async () => {
+  it("a barrier opens even if the first party dies before opening it", async () => {
     const [first, second, third] = await open(3);
     const given = first?.barrier("/b", 2);
     given?.catch(() => undefined);
@@ -207,7 +207,7 @@ describe("a barrier", () => {
     await Promise.all(entering);
   });
 
-  it("is left when everybody has left or is gone", async () => {
+  it("leave() resolves once all parties have left or expired", async () => {
     const [first, second, third] = await open(3);
     const rounds = await Promise.all([first, second, third].map((each) => each?.barrier("/b", 3)));
     const left = rounds[0]?.leave() ?? Promise.reject(new Error("no round"));
@@ -223,7 +223,7 @@ describe("a barrier", () => {
     expect(entries("/b")).toEqual([]);
   });
 
-  it("is left without waiting for others at the end of a block", async () => {
+  it("disposing of a barrier leaves it without waiting for the other parties", async () => {
     const [first, second] = await open(2);
     const other = second?.barrier("/b", 2);
     {

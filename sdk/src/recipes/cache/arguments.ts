@@ -19,7 +19,7 @@ export const cacheOptions = optionsOf<CacheOptions>({
   signal: abortSignal,
 });
 
-/** Calls of a `Cache`. */
+/** Argument validators for the methods of `Cache`. */
 export const cacheCalls = {
   get: call("cache.get", path),
   entries: call("cache.entries"),

@@ -8,7 +8,7 @@ import type { CacheUpdate } from "./cache-update.js";
 
 const { startNode, open } = fakeCluster();
 
-/** What it holds, by path. */
+/** The cache's values by path. */
 function contents(cache: Cache): Record<string, string> {
   return Object.fromEntries(
     cache
@@ -32,14 +32,14 @@ function nextUpdate(cache: Cache): Promise<CacheUpdate> {
 }
 
 describe("a cache", () => {
-  it("gives everybody the same entries, which nobody can change", async () => {
+  it("the cache returns the same frozen entries to all callers", async () => {
     const client = await open(await startNode());
     await client.put("/a/1", "one");
     const entry = (await client.cache("/a")).get("/a/1");
     expect(() => Object.assign(Object(entry), { path: "/b" })).toThrow(TypeError);
   });
 
-  it("holds the subtree when it opens, also an empty one, and follows it", async () => {
+  it("the cache loads its subtree on open, even if empty, and follows changes", async () => {
     const client = await open(await startNode());
     await client.put("/a", "own");
     await client.put("/a/1", "1");
@@ -59,7 +59,7 @@ describe("a cache", () => {
     ]);
   });
 
-  it("shows the changes of a revision together, and tells what was before", async () => {
+  it("the cache reports a revision's changes together, with the previous entries", async () => {
     const node = await startNode();
     node.watches.replyEvents = 1;
     const client = await open(node);
@@ -75,7 +75,7 @@ describe("a cache", () => {
     expect(seen).toEqual([[2, ["old", undefined, undefined], all]]);
   });
 
-  it("goes on after a moment without the right to it", async () => {
+  it("the cache recovers from a temporary loss of permission", async () => {
     const node = await startNode();
     const client = await open(node);
     await using cache = await client.cache("/a");
@@ -88,7 +88,7 @@ describe("a cache", () => {
     expect(contents(cache)).toEqual({ "/a/1": "1" });
   });
 
-  it("takes a change as a whole where it is full: a new entry in the place of another", async () => {
+  it("a full cache accepts a transaction that replaces one entry with another", async () => {
     const client = await open(await startNode());
     await client.put("/a/1", "1");
     await using cache = await client.cache("/a", { entriesMax: 1 });
@@ -97,7 +97,7 @@ describe("a cache", () => {
     expect(contents(cache)).toEqual({ "/a/2": "2" });
   });
 
-  it("tells nobody any more once it is closed, or was told not to, by another who was told before", async () => {
+  it("skips cache listeners after an earlier listener closes the cache or unsubscribes them", async () => {
     const client = await open(await startNode());
     const cache = await client.cache("/a");
     const told: string[] = [];
@@ -117,7 +117,7 @@ describe("a cache", () => {
     expect(told).toEqual(["first", "last"]);
   });
 
-  it("goes on without a gap when its stream breaks, and after an outage longer than it waits to open", async () => {
+  it("the cache resumes without a gap after a broken stream, or an outage longer than its open timeout", async () => {
     const node = await startNode();
     const client = await open(node);
     await using cache = await client.cache("/a", { unservedTimeoutMs: 50 });
@@ -135,7 +135,7 @@ describe("a cache", () => {
     expect(updates).toEqual([{ "/a/1": "1" }, { "/a/2": "2" }]);
   });
 
-  it("goes from one whole state to the next when what it missed was compacted", async () => {
+  it("the cache switches atomically to a new snapshot when missed changes were compacted", async () => {
     const node = await startNode();
     const client = await open(node);
     for (const name of ["kept", "gone", "changed"]) await client.put(`/a/${name}`, "1");
@@ -154,7 +154,7 @@ describe("a cache", () => {
     expect(contents(cache)).toEqual({ "/a/changed": "2", "/a/kept": "1", "/a/new": "1" });
   });
 
-  it("goes on in another history, where its client does not, and says so", async () => {
+  it("the cache survives and reports a history change, unlike its client", async () => {
     const [old, later] = ["aaaaaaaaaaaaaaaa", "bbbbbbbbbbbbbbbb"];
     const node = await startNode(undefined, { historyId: old });
     const client = await open(node, { session: false });
@@ -173,7 +173,7 @@ describe("a cache", () => {
     expect(() => cache.size).toThrow(Closed);
   });
 
-  it("finds entries by what a function says of them", async () => {
+  it("indexes cache entries by a key function", async () => {
     const client = await open(await startNode());
     await client.put("/a/1", '{"zone":"north","tags":["x","y"]}');
     await client.put("/a/2", "no JSON");
@@ -202,7 +202,7 @@ describe("a cache", () => {
     expect([byZone.keys(), paths(byZone.get("south")), byTag.keys()]).toEqual([["south"], ["/a/1"], []]);
   });
 
-  it("is refused beyond its bounds, and ends when the subtree grows beyond them", async () => {
+  it("the cache fails to open above its limits, and ends when the subtree outgrows them", async () => {
     const client = await open(await startNode());
     await client.put("/a/1", "1");
     await client.put("/a/2", "x".repeat(2_000));
@@ -210,7 +210,7 @@ describe("a cache", () => {
     await expect(client.cache("/a", { bytesMax: 2_000 })).rejects.toBeInstanceOf(TooLarge);
     const cache = await client.cache("/a", { entriesMax: 2 });
     const ended = new Promise((resolve) => cache.signal.addEventListener("abort", resolve));
-    // What takes another's place takes no more room.
+    // Overwriting an entry uses no additional space.
     await client.put("/a/1", "2");
     await cache.reach(3);
     await client.put("/a/3", "3");
@@ -219,7 +219,7 @@ describe("a cache", () => {
     await expect(cache.reach(9)).rejects.toBeInstanceOf(TooLarge);
   });
 
-  it("ends with its signal, when it is closed, and with its client, and is never silently old then", async () => {
+  it("the cache ends on abort, close or client close, and then serves no stale data", async () => {
     const node = await startNode();
     const client = await open(node);
     const stop = new AbortController();
@@ -240,7 +240,7 @@ describe("a cache", () => {
     expect(() => left.size).toThrow(Closed);
   });
 
-  it("gives the opening up where no node serves it", async () => {
+  it("opening a cache times out if no node serves it", async () => {
     const node = await startNode();
     const client = await open(node);
     node.watches.refusal = ErrorCode.NO_QUORUM;

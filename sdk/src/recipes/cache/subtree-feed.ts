@@ -8,16 +8,13 @@ import { CachedEntries } from "./cached-entries.js";
 /** What a cache needs from a client. */
 export interface CachedClient {
   watch(path: string, options: ProgressWatchOptions): Watch<WatchEvent | WatchProgress>;
-  /**
-   * A client of the same endpoints, owned by this one, that goes on where this one cannot: when their nodes
-   * have another history.
-   */
+  /** A second client for the same endpoints, owned by this one, which takes over after a history change. */
   readonly successor: CachedClient;
   /** Default deadline of one operation, in milliseconds. */
   readonly requestTimeoutMs: number;
 }
 
-/** A place in a history. */
+/** A revision and its history ID. */
 export interface Position {
   readonly revision: number;
   /** Undefined while the cluster has none. */
@@ -35,7 +32,7 @@ export type FeedEvent =
 
 /** How a subtree is followed. */
 export interface FeedOptions {
-  /** Limits on its state. */
+  /** The size limits of the subtree. */
   readonly limits: CacheLimits;
   readonly unservedTimeoutMs: number | undefined;
   readonly signal: AbortSignal;

@@ -22,7 +22,7 @@ const publishOptions = optionsOf<PublishOptions>({
   note: textValue,
 });
 
-/** Calls of a `Config`. */
+/** Argument validators for the methods of `Config`. */
 export const configCalls = {
   onChange: call("config.onChange", argument("listener", listener<unknown>)),
   onProblem: call("config.onProblem", argument("listener", listener<unknown>)),

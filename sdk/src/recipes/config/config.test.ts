@@ -33,7 +33,7 @@ async function open(): Promise<Quorate> {
   return client;
 }
 
-/** A cluster that has the first state, and one who reads it. */
+/** Starts a cluster with an initial configuration, and opens a reader. */
 async function published() {
   const client = await open();
   for (const [name, value] of Object.entries(first)) await client.put(`/c/${name}`, JSON.stringify(value));
@@ -41,7 +41,7 @@ async function published() {
 }
 
 describe("a configuration", () => {
-  it("has typed documents as their schemas make them, and follows them", async () => {
+  it("a config exposes typed schema output and follows changes", async () => {
     const { config, client } = await published();
     const url: string = config.documents.database.url;
     expect([url, config.documents.limits, config.revision]).toEqual(["db1", { requests: 5, burst: 10 }, 2]);
@@ -53,7 +53,7 @@ describe("a configuration", () => {
     expect([config.documents.limits.requests, config.signal.aborted]).toEqual([6, true]);
   });
 
-  it("tells nothing of keys below it that are no documents", async () => {
+  it("a config ignores keys that are not documents", async () => {
     const { config, client } = await published();
     const told: number[] = [];
     config.onChange(({ revision }) => told.push(revision));
@@ -63,17 +63,17 @@ describe("a configuration", () => {
     expect(told).toEqual([revision]);
   });
 
-  it("is published in the time that its caller has, whether it is seen here or not", async () => {
+  it("publish() respects its timeout even if the change has not reached the local cache", async () => {
     const { config } = await published();
     node.watches.refusal = ErrorCode.UNAVAILABLE;
     node.watches.end(ErrorCode.UNAVAILABLE);
     const startedMs = performance.now();
     await config.publish({ limits: { requests: 7 } }, { timeoutMs: 200 });
-    // Three times as long as a request may take would be without it.
+    // Ignoring the caller's timeout would take three times the request timeout.
     expect(performance.now() - startedMs).toBeLessThan(4_000);
   });
 
-  it("tells nobody who was taken back by another that was told", async () => {
+  it("skips a config listener that an earlier listener unsubscribed", async () => {
     const { config, client } = await published();
     const told: string[] = [];
     const next = new Promise<void>((resolve) => {
@@ -90,7 +90,7 @@ describe("a configuration", () => {
     expect(told).toEqual(["first", "first"]);
   });
 
-  it("keeps the last good state when a new one is invalid, and tells what is wrong", async () => {
+  it("a config keeps the last valid version when a new one is invalid, and reports the problem", async () => {
     const { config, client } = await published();
     const problem = new Promise((resolve) => config.onProblem(resolve));
     await client.put("/c/limits", '{"requests":"many"}');
@@ -112,7 +112,7 @@ describe("a configuration", () => {
     ]);
   });
 
-  it("is published at one revision, so that no reader sees half of it", async () => {
+  it("publishes all documents atomically at one revision", async () => {
     const { config } = await published();
     const reader = await (await open()).config("/c", schemas);
     const seen: unknown[] = [];
@@ -132,9 +132,9 @@ describe("a configuration", () => {
     ]);
   });
 
-  it("is not published over what its publisher has not seen, nor when it is invalid", async () => {
+  it("publish() rejects invalid documents and does not overwrite unseen changes", async () => {
     const { config, client } = await published();
-    // As if the news were still under way: it is there, and this reader does not know it.
+    // Simulates a change that is committed but has not reached this reader yet.
     const told = new Promise((resolve) => config.onChange(resolve));
     const written = client.put("/c/limits", '{"requests":6}');
     await expect(config.publish({ limits: { requests: 7 } })).rejects.toBeInstanceOf(CompareFailed);
@@ -151,7 +151,7 @@ describe("a configuration", () => {
     expect([config.documents.limits.requests, node.store.revision]).toEqual([6, 3]);
   });
 
-  it("is published by one of two who begin at the same state, also with different documents", async () => {
+  it("only one of two concurrent publishers succeeds, even with different documents", async () => {
     const optional = {
       limits: v.optional(schemas.limits, { requests: 1 }),
       database: v.optional(schemas.database, { url: "" }),
@@ -166,7 +166,7 @@ describe("a configuration", () => {
     });
   });
 
-  it("keeps what was published, and goes back to it", async () => {
+  it("a config retains published versions and rolls back to one", async () => {
     const { config, client } = await published();
     const second = await config.publish({ limits: { requests: 6 } }, { note: "busy" });
     await config.publish({ database: { url: "db2" } });
@@ -180,7 +180,7 @@ describe("a configuration", () => {
       { path: ["limits", "requests"], from: 5, to: 6 },
     ]);
     expect(config.diff(2, second.revision)).toHaveLength(1);
-    // What is wrong now may be an invalid document that somebody wrote by other means.
+    // Rollback must also replace an invalid document that was written directly.
     const problem = new Promise((resolve) => config.onProblem(resolve));
     await client.put("/c/limits", "{}");
     await problem;
@@ -194,7 +194,7 @@ describe("a configuration", () => {
     expect(() => config.diff(1)).toThrow(/revision 1 is not kept; the kept revisions are 6, 5, 4, 3, 2/);
   });
 
-  it("has no document that was deleted by hand, and goes back to the state that had it", async () => {
+  it("a config drops a directly deleted document, and rollback restores it", async () => {
     const client = await open();
     const numbers = { a: v.optional(v.number()), b: v.optional(v.number()) };
     const config = await client.config("/d", numbers);
@@ -208,7 +208,7 @@ describe("a configuration", () => {
     expect(config.documents).toEqual({ a: 1, b: 2 });
   });
 
-  it("keeps no state of which a document could not be read", async () => {
+  it("does not retain a version that has an unparsable document", async () => {
     const { config, client } = await published();
     const problem = new Promise((resolve) => config.onProblem(resolve));
     await client.put("/c/limits", "no JSON");
@@ -217,7 +217,7 @@ describe("a configuration", () => {
     expect(config.versions().map(({ revision }) => revision)).toEqual([4]);
   });
 
-  it("takes a state for invalid to which a schema has no answer, and goes on", async () => {
+  it("treats a version as invalid if a schema returns no result, and continues", async () => {
     const { client } = await published();
     const answers = JSON.parse('{ "1": { "value": 1 }, "3": { "issues": [null] }, "4": { "value": 4 } }');
     const schema: Schemas[string] = {
@@ -235,7 +235,7 @@ describe("a configuration", () => {
     expect(await next).toMatchObject({ documents: { n: 4 } });
   });
 
-  it("waits for no schema that never answers, once it is given up", async () => {
+  it("a cancelled config does not wait for a schema that never resolves", async () => {
     const { config, client } = await published();
     let answers = true;
     const schema: Schemas[string] = {
@@ -256,7 +256,7 @@ describe("a configuration", () => {
     expect(config.revision).toBe(slow.revision);
   });
 
-  it("is published only as its schema in the cluster says, whatever schemas a program has", async () => {
+  it("publish() enforces the schema stored in the cluster, regardless of local schemas", async () => {
     const { config, client } = await published();
     const schema = { properties: { limits: { properties: { requests: { maximum: 9 } } } } };
     await expect(config.keepSchema({ type: "nonsense" })).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
@@ -286,7 +286,7 @@ describe("a configuration", () => {
     await expect(config.keepSchema(schema)).rejects.toBeInstanceOf(InvalidDocument);
   });
 
-  it("keeps a bounded number of states", async () => {
+  it("a config retains a bounded number of versions", async () => {
     const { config } = await published();
     for (let i = 0; i < configBounds.versionsMax + 5; i += 1)
       await config.publish({ limits: { requests: i } });
@@ -294,7 +294,7 @@ describe("a configuration", () => {
     expect(config.diff(config.revision - 5)).toEqual([{ path: ["limits", "requests"], from: 19, to: 24 }]);
   });
 
-  it("opens with the last good state that was published where the present one is invalid, or not at all", async () => {
+  it("a config opens with the last valid version if the current one is invalid, and fails if there is none", async () => {
     const { config, client } = await published();
     await config.publish({ limits: { requests: 6 } });
     await client.put("/c/limits", "{}");

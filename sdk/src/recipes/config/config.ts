@@ -324,7 +324,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     return { revision };
   }
 
-  /** Resolves once the cache shows a change, or does not in time: the change is made in any case. */
+  /** Waits until the cache shows a change, or until the timeout. The change is committed in either case. */
   async #shownAt(revision: number, options: CallOptions): Promise<void> {
     const { requestTimeoutMs } = this.#client;
     const shown = this.#cache.reach(revision, options).then(() => this.#catchingUp);
@@ -398,7 +398,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
   }
 }
 
-/** A schema as it is stored. Throws Internal if it is none: `keepSchema` writes no other. */
+/** Parses a stored schema. Throws Internal if it is invalid, which `keepSchema` never writes. */
 function parsed(text: string): JsonSchema {
   try {
     return JSON.parse(text);

@@ -46,7 +46,7 @@ export async function validated<Of extends Schemas>(
       if (result.issues === undefined) documents[name] = result.value;
       else issues.push(...result.issues.map((issue) => issueOf(name, issue)));
     } catch (error) {
-      // What a schema throws counts as an issue of the document, and so does a missing answer.
+      // An exception or a missing result from a schema counts as a validation issue.
       issues.push({ document: name, path: [], message: String(error) });
     }
   }
@@ -55,7 +55,7 @@ export async function validated<Of extends Schemas>(
   return { issues };
 }
 
-/** A handwritten schema may forget to answer. */
+/** A handwritten schema may fail to return a result. */
 type Answer = StandardSchemaV1.Result<unknown> | undefined;
 
 function issueOf(document: string, { message, path = [] }: StandardSchemaV1.Issue): DocumentIssue {

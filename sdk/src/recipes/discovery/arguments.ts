@@ -43,14 +43,14 @@ const pickedInstance = fieldsOf<Pick<ServiceInstance, "id" | "address">>({
   address: nonEmptyText,
 });
 
-/** Calls of a `DiscoveredService`. */
+/** Argument validators for the methods of `DiscoveredService`. */
 export const discoveredServiceCalls = {
   pick: call("pick", options(pickOptions)),
   reportFailure: call("reportFailure", argument("instance", pickedInstance)),
   onChange: call("onChange", argument("listener", listener<readonly ServiceInstance[]>)),
 };
 
-/** Calls of a `Registration`. */
+/** Argument validators for the methods of `Registration`. */
 export const registrationCalls = {
   update: call("update", argument("update", instanceUpdate)),
   leave: call("leave", options(leaveOptions)),

@@ -7,7 +7,7 @@ import type { DiscoveredService } from "./discovered-service.js";
 const service = "/services/orders";
 const { startNode, open } = fakeCluster();
 
-/** Resolves once the service is as asked for. */
+/** Resolves once the service satisfies the condition. */
 async function seen(orders: DiscoveredService, condition: () => boolean): Promise<void> {
   if (condition()) return;
   await new Promise<void>((resolve) => {
@@ -22,7 +22,7 @@ async function seen(orders: DiscoveredService, condition: () => boolean): Promis
 const ids = (orders: DiscoveredService): string[] => orders.instances.map(({ id }) => id);
 
 describe("a discovered service", () => {
-  it("has the instances that are there, and follows those that come and go", async () => {
+  it("discovery lists the existing instances, and follows additions and removals", async () => {
     const node = await startNode();
     const [server, client] = [await open(node), await open(node)];
     await server.register(service, "b:80", { id: "b", metadata: { zone: "1" }, weight: 2 });
@@ -38,7 +38,7 @@ describe("a discovered service", () => {
     expect(orders.pick()).toBeUndefined();
   });
 
-  it("picks only who is up, by any strategy", async () => {
+  it("every strategy picks only instances that are up", async () => {
     const node = await startNode();
     const client = await open(node);
     await using orders = await client.discover(service);
@@ -56,7 +56,7 @@ describe("a discovered service", () => {
     }
   });
 
-  it("leaves out who has failed its callers, until it starts anew or nobody else is left", async () => {
+  it("skips an instance with a reported failure until it re-registers or no other is left", async () => {
     const node = await startNode();
     const client = await open(node);
     for (const id of ["1", "2"]) await client.put(`${service}/${id}`, `${id}:80`);
@@ -64,7 +64,7 @@ describe("a discovered service", () => {
     const picked = (): Set<string | undefined> => new Set([1, 2, 3, 4].map(() => orders.pick()?.id));
     const [one, two] = orders.instances;
     if (one === undefined || two === undefined) throw new Error("nobody is there");
-    // Time stands still for as long as it is looked at, which is within one turn.
+    // Freeze the clock for the synchronous checks below.
     const now = vi.spyOn(performance, "now").mockReturnValue(performance.now() + 1_000_000);
     orders.reportFailure({ ...one, address: "where it was:80" });
     const atFirst = picked();
@@ -79,21 +79,21 @@ describe("a discovered service", () => {
       new Set(["1", "2"]),
     ]);
     expect(orders.instances).toHaveLength(2);
-    // Both are ejected for long, by the clock that runs again.
+    // By the real clock, both instances stay ejected for a long time.
     await client.delete(`${service}/1`);
     await client.put(`${service}/1`, "1:81");
     await seen(orders, () => orders.instances.some(({ address }) => address === "1:81"));
     expect(picked()).toEqual(new Set(["1"]));
   });
 
-  it("refuses a key where it would not be obeyed, and the want of one", async () => {
+  it("pick() requires a key for rendezvous, and rejects one for other strategies", async () => {
     await using orders = await (await open(await startNode())).discover(service);
     const refused = expect.objectContaining({ code: "INVALID_ARGUMENT" });
     expect(() => orders.pick({ key: "user-1" })).toThrow(refused);
     expect(() => orders.pick({ strategy: "rendezvous" })).toThrow(refused);
   });
 
-  it("takes an address that a script has put there, and nothing else for an instance", async () => {
+  it("accepts a plain address as an instance, and ignores other keys", async () => {
     const node = await startNode();
     const values = { "/1": "10.0.0.7:80\n", "/1/notes": "x:80", "": "y:80", "/2": "", "/3": '{"weight":1}' };
     for (const [name, value] of Object.entries(values)) {
@@ -106,7 +106,7 @@ describe("a discovered service", () => {
     ]);
   });
 
-  it("goes on with what it knows while no node can be reached, and says when it is over", async () => {
+  it("discovery keeps the known instances during an outage, and signals when it ends", async () => {
     const node = await startNode();
     const client = await open(node);
     await client.put(`${service}/1`, "a:80");

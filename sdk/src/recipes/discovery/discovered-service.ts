@@ -42,7 +42,7 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
     for (const entry of cache.entries()) this.#take(entry.path, entry);
     cache.onChange(({ changes }) => {
       for (const { path, entry, previous } of changes) {
-        // With a new key, it has started anew.
+        // A new create revision means that the instance has restarted.
         if (entry?.createRevision !== previous?.createRevision) this.#ejections.forget(idOf(path));
         this.#take(path, entry);
       }
@@ -109,7 +109,7 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
    */
   reportFailure(...given: [instance: Pick<ServiceInstance, "id" | "address">]): void {
     const [{ id, address }] = discoveredServiceCalls.reportFailure(...given);
-    // One that has moved since is another.
+    // An instance whose address has changed since counts as a different one.
     const isKnown = this.#current.all.some((each) => each.id === id && each.address === address);
     if (isKnown) this.#ejections.failed(id, performance.now());
   }

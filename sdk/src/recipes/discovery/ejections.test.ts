@@ -13,7 +13,7 @@ function left(ejections: Ejections, nowMs: number): string {
     .join("");
 }
 
-it("last a second at first, and longer each time that the instance fails again", () => {
+it("an ejection lasts a second at first, and longer after each further failure", () => {
   const ejections = new Ejections(() => 1);
   expect(left(ejections, 0)).toBe("abc");
   // Ten requests were under way.
@@ -25,7 +25,7 @@ it("last a second at first, and longer each time that the instance fails again",
   expect([left(ejections, 212_999), left(ejections, 213_000)]).toEqual(["ac", "abc"]);
 });
 
-it("begin anew after an instance has worked for a while, or was started again", () => {
+it("the ejection backoff resets after an instance has worked for a while or restarted", () => {
   const ejections = new Ejections(() => 1);
   ejections.failed("b", 0);
   ejections.failed("b", 1_000);
@@ -36,7 +36,7 @@ it("begin anew after an instance has worked for a while, or was started again", 
   expect(left(ejections, 61_001)).toBe("abc");
 });
 
-it("never leave nobody", () => {
+it("ejections are ignored if no instance would remain", () => {
   const ejections = new Ejections(() => 1);
   for (const id of ["a", "b"]) ejections.failed(id, 0);
   expect(left(ejections, 1)).toBe("c");

@@ -21,12 +21,12 @@ export class Ejections {
   /** An instance has failed at `nowMs` of the monotonic clock. */
   failed(id: string, nowMs: number): void {
     let breaker = this.#breakers.get(id);
-    // It has worked for long since.
+    // Reset the backoff if the instance has been healthy for a long time.
     if (breaker === undefined || nowMs - breaker.openUntilMs > ejection.open.maxMs) {
       breaker = new CircuitBreaker(ejection, this.#random);
       this.#breakers.set(id, breaker);
     }
-    // Requests that were under way when it was ejected tell nothing new.
+    // Ignore failures of requests that were in flight when the instance was ejected.
     if (breaker.state(nowMs) !== "open") breaker.failed(nowMs);
   }
 
@@ -35,7 +35,7 @@ export class Ejections {
     this.#breakers.delete(id);
   }
 
-  /** Leaves out the ejected ones. When nobody would be left, all are worth a try. */
+  /** Filters out ejected instances. If none would remain, returns all of them. */
   without(instances: readonly ServiceInstance[], nowMs: number): readonly ServiceInstance[] {
     if (this.#breakers.size === 0) return instances;
     const left = instances.filter(({ id }) => this.#breakers.get(id)?.state(nowMs) !== "open");

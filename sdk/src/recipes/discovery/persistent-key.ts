@@ -29,12 +29,11 @@ interface Waiter {
 const keptBy = new WeakMap<SessionSource, Map<string, PersistentKey>>();
 
 /**
- * Keeps a key in existence: on its client's session and on each one that follows, and puts it again if
- * somebody deletes it.
+ * Keeps a key in existence across its client's sessions, and recreates it if it is deleted.
  *
- * Invariants: the key is always on a session of its client, so that it ends with that at the latest. Its
- * operations run one at a time, each to its end, so that no put can follow the delete. If somebody else puts
- * the same key later, it is theirs: it is not taken back, and the one who lost it is told.
+ * Invariants: the key is always attached to one of its client's sessions, so it never outlives the client.
+ * Its operations run to completion one at a time, so no put can follow the delete. If another writer puts the
+ * same key later, that writer keeps it, and this instance's signal is aborted.
  */
 export class PersistentKey {
   readonly path: string;
@@ -62,7 +61,7 @@ export class PersistentKey {
   #ownRevision = 0;
   /** The newest revision at which the key was seen deleted, or put by somebody else. */
   #goneRevision = 0;
-  /** Whether the client that keeps it has begun to keep it anew. */
+  /** Whether the same client has created a newer instance for this key. */
   #isReplaced = false;
   /** The last session on which the key may have been put, by this instance or by one that it replaces. */
   #session: SessionClient | undefined;
@@ -109,8 +108,8 @@ export class PersistentKey {
   }
 
   /**
-   * What keeps the session from writing it, for a caller that gives up. Always DeadlineExceeded: programs
-   * that start during an outage tell by that code that they may try again.
+   * The timeout error, which describes why the key could not be written. It is always DeadlineExceeded, by
+   * which applications that start during an outage know that they can retry.
    */
   get trouble(): QuorateError | undefined {
     const cause = this.#sessions.trouble;
@@ -145,9 +144,9 @@ export class PersistentKey {
   }
 
   /**
-   * Called when the same client starts to keep the key anew. Resolves once this instance does nothing with it
-   * any more: within one session, a mod revision does not tell which of the two made a put. The key
-   * stays, on the session that this resolves with, and the new instance must delete it if it fails.
+   * Called when the same client creates a new instance for the key. Resolves once this instance has stopped
+   * writing, because within one session a mod revision does not identify the writer. The key remains on the
+   * returned session, and the new instance must delete it if it fails.
    */
   async #giveWay(): Promise<SessionClient | undefined> {
     this.#isReplaced = true;

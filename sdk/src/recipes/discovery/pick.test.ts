@@ -27,8 +27,8 @@ function counts(instances: readonly ServiceInstance[], options: (n: number) => P
 
 const three = [instance("a"), instance("b"), instance("c", { weight: 2 })];
 
-describe("the choice among instances", () => {
-  it("finds none where there are none, and the only one where there is one", () => {
+describe("instance selection", () => {
+  it("picks nothing from an empty list, and the only instance from a list of one", () => {
     for (const options of [
       { strategy: "round-robin" },
       { strategy: "random" },
@@ -41,21 +41,21 @@ describe("the choice among instances", () => {
     }
   });
 
-  it("takes each in turn", () => {
+  it("round-robin picks each instance in turn", () => {
     const picker = new Picker(evenly());
     const turns = Array.from({ length: 6 }, () => picker.pick(three, { strategy: "round-robin" })?.id);
     expect(new Set(turns.slice(0, 3)).size).toBe(3);
     expect(turns.slice(3)).toEqual(turns.slice(0, 3));
   });
 
-  it("draws in proportion to the weights", () => {
+  it("random picks instances in proportion to their weights", () => {
     const found = counts(three, () => ({ strategy: "random" }));
     expect(found.a).toBeGreaterThan(2_300);
     expect(found.b).toBeGreaterThan(2_300);
     expect(found.c).toBeGreaterThan(4_800);
   });
 
-  it("spares the one with the most load for its weight", () => {
+  it("least-loaded avoids the instance with the highest load per weight", () => {
     const loaded = [
       instance("idle", { load: 1 }),
       instance("busy", { load: 10 }),
@@ -66,7 +66,7 @@ describe("the choice among instances", () => {
     expect(found.strong).toBeGreaterThan(found.idle ?? 0);
   });
 
-  it("gives a key to the same one, in proportion to the weights, and moves only the keys of who comes or goes", () => {
+  it("rendezvous maps keys consistently by weight, and moves only the keys of added or removed instances", () => {
     const keyed = (n: number): PickOptions => ({ strategy: "rendezvous", key: `user-${n}` });
     const found = counts(three, keyed);
     for (const id of ["a", "b"]) expect(Math.abs((found[id] ?? 0) - 2_500)).toBeLessThan(250);

@@ -24,7 +24,7 @@ function expire(node: FakeNode, client: Quorate): void {
 }
 
 describe("a registration", () => {
-  it("is there from register to leave, and tells what changes", async () => {
+  it("an instance exists from register() to leave(), and publishes its updates", async () => {
     const node = await startNode();
     const client = await open(node);
     const registration = await client.register(service, "10.0.0.7:80", { metadata: { zone: "a" } });
@@ -46,19 +46,19 @@ describe("a registration", () => {
     await expect(registration.update({ load: 6 })).rejects.toMatchObject({ code: "CLOSED" });
   });
 
-  it("takes its own key over from the session before, where that is there still", async () => {
+  it("a registration takes over its own key from a previous session that still exists", async () => {
     const node = await startNode();
     const client = await open(node);
     await using registration = await client.register(service, "a:80", { id: "1" });
     const entry = node.store.entries.get(registration.path);
     expire(node, client);
-    // As a session that is over for its client, and not yet for the servers.
+    // Simulates a session that has ended for the client, but not yet on the servers.
     if (entry !== undefined) node.store.entries.set(registration.path, entry);
     await until(() => node.store.entries.get(registration.path)?.leaseId === BigInt(client.sessionId));
     expect(registration.signal.aborted).toBe(false);
   });
 
-  it("is put again when somebody deletes it after a moment without the right to watch it", async () => {
+  it("a registration recreates its deleted key after a temporary loss of watch permission", async () => {
     const node = await startNode();
     const client = await open(node);
     await using registration = await client.register(service, "a:80", { id: "1" });
@@ -71,7 +71,7 @@ describe("a registration", () => {
     await until(() => registered(node).length === 1);
   });
 
-  it("comes back by itself after its session expired, as it was last", async () => {
+  it("a registration is restored with its latest details after its session expires", async () => {
     const node = await startNode();
     const client = await open(node);
     await using registration = await client.register(service, "a:80", { id: "1" });
@@ -86,7 +86,7 @@ describe("a registration", () => {
     expect(registration.signal.aborted).toBe(false);
   });
 
-  it("comes back after somebody deleted it, also where history has forgotten that", async () => {
+  it("a registration recreates its deleted key even if the delete was compacted", async () => {
     const node = await startNode();
     await using registration = await (await open(node)).register(service, "a:80");
     const { path } = registration;
@@ -98,7 +98,7 @@ describe("a registration", () => {
     }
   });
 
-  it("gives way to the next one of its client, also while it is being made, and is not checked any more", async () => {
+  it("a newer registration by the same client replaces even a pending one, and stops its health checks", async () => {
     const node = await startNode();
     const client = await open(node);
     const checks: [number, number] = [0, 0];
@@ -124,7 +124,7 @@ describe("a registration", () => {
     expect(checks[0]).toBe(checked);
   });
 
-  it("comes back after a delete that is seen before the answer to its put", async () => {
+  it("a registration recreates its key if the delete event arrives before the put's response", async () => {
     const node = await startNode();
     const client = await open(node);
     await using registration = await client.register(service, "a:80", { id: "1" });
@@ -143,7 +143,7 @@ describe("a registration", () => {
     await until(() => details(node)?.load === 1);
   });
 
-  it("gives way to who registers its id later, and is told", async () => {
+  it("a registration ends and is notified when another client registers its ID", async () => {
     const node = await startNode();
     const [before, after] = [await open(node), await open(node)];
     const replaced = await before.register(service, "old:80", { id: "1" });
@@ -157,7 +157,7 @@ describe("a registration", () => {
     expect(registration.signal.aborted).toBe(false);
   });
 
-  it("gives way to another registration of its id by the same client, and takes nothing along", async () => {
+  it("a registration replaced by the same client does not delete its successor's key", async () => {
     const node = await startNode();
     const client = await open(node);
     const replaced = await client.register(service, "old:80", { id: "1" });
@@ -170,7 +170,7 @@ describe("a registration", () => {
     expect(details(node)).toMatchObject({ address: "new:80", load: 4 });
   });
 
-  it("does not take its id back when its session expired in the meantime", async () => {
+  it("a replaced registration does not reclaim its ID after its session expires", async () => {
     const node = await startNode();
     const [before, after] = [await open(node), await open(node)];
     const replaced = await before.register(service, "old:80", { id: "1" });
@@ -185,7 +185,7 @@ describe("a registration", () => {
     expect(details(node)?.address).toBe("new:80");
   });
 
-  it("leaves no key behind when it is given up while its put is under way", async () => {
+  it("a registration cancelled during its put leaves no key behind", async () => {
     const node = await startNode();
     const client = await open(node);
     const held: Operation[] = [];
@@ -212,7 +212,7 @@ describe("a registration", () => {
     expect(registered(node)).toEqual(["/after"]);
   });
 
-  it("puts nothing under a signal that is aborted already, so that its predecessor stays", async () => {
+  it("register() with an aborted signal writes nothing, and keeps the previous registration", async () => {
     const node = await startNode();
     const [before, after] = [await open(node), await open(node)];
     const registration = await before.register(service, "a:80", { id: "1" });
@@ -222,7 +222,7 @@ describe("a registration", () => {
     expect([node.store.revision, registration.signal.aborted]).toEqual([2, false]);
   });
 
-  it("is gone with its client, also while that opens a new session", async () => {
+  it("closing the client ends a registration, even while a new session is being opened", async () => {
     const node = await startNode();
     const [first, second] = [await open(node), await open(node)];
     const one = await first.register(service, "a:80");
@@ -272,7 +272,7 @@ describe("a registration", () => {
     await until(() => registered(node).length === 0);
   });
 
-  it("tells its health: a check that says no, fails or hangs takes it out of the choice", async () => {
+  it("marks an instance unhealthy when its check returns false, throws or hangs", async () => {
     const node = await startNode();
     const client = await open(node);
     const answers: Record<string, () => unknown> = {
@@ -305,7 +305,7 @@ describe("a registration", () => {
     }
   });
 
-  it("stays as it was when an update is refused, and leaves like any other", async () => {
+  it("a rejected update leaves the registration unchanged, and leave() still works", async () => {
     const node = await startNode();
     const client = await open(node);
     const registration = await client.register(service, "a:80", { id: "1", load: 1 });
@@ -322,7 +322,7 @@ describe("a registration", () => {
     expect(registered(node)).toEqual([]);
   });
 
-  it("does not become later what it was not to be, and is told what follows", async () => {
+  it("later updates do not include the fields of a rejected update", async () => {
     const node = await startNode();
     await using registration = await (await open(node)).register(service, "a:80", { id: "1" });
     const { revision } = node.store;
@@ -343,7 +343,7 @@ describe("a registration", () => {
     expect(details(node)).toMatchObject({ metadata: {}, load: 0, weight: 2 });
   });
 
-  it("is given up in time, whatever its first check waits for", async () => {
+  it("register() times out even if its first health check hangs", async () => {
     const node = await startNode();
     const client = await open(node);
     const check = (): Promise<never> => new Promise(() => undefined);
@@ -352,7 +352,7 @@ describe("a registration", () => {
     expect(registered(node)).toEqual([]);
   });
 
-  it("gives up a check that is under way when it leaves", async () => {
+  it("leave() aborts a health check in progress", async () => {
     const client = await open(await startNode());
     const told: AbortSignal[] = [];
     const check = (signal: AbortSignal): unknown => told.push(signal) === 1 || new Promise(() => undefined);
@@ -363,7 +363,7 @@ describe("a registration", () => {
     expect(told.at(-1)?.aborted).toBe(true);
   });
 
-  it("drains: it is not picked any more, and there until who picked it has been served", async () => {
+  it("a draining instance is not picked, but stays registered for the drain time", async () => {
     const node = await startNode();
     const client = await open(node);
     const registration = await client.register(service, "a:80", {
@@ -375,7 +375,7 @@ describe("a registration", () => {
     await until(() => details(node)?.status === "draining");
     await leaves;
     expect(registered(node)).toEqual([]);
-    // Nobody is served by a client that is closed.
+    // A closed client does not wait for the drain time.
     const other = await client.register(service, "b:80", { drainMs: 60_000 });
     const over = other.leave();
     await client.close();

@@ -24,7 +24,7 @@ export class Registration extends Handle implements AsyncDisposable {
   readonly #health: HealthCheck | undefined;
   readonly #drainMs: number;
   #details: InstanceDetails;
-  /** As of the last update that was accepted. */
+  /** The details as of the last accepted update. */
   #accepted: InstanceDetails;
   #drained: Promise<void> | undefined;
 

@@ -8,7 +8,7 @@ export const observeOptions = optionsOf<ObserveOptions>({
   unservedTimeoutMs: durationOrInfinity,
 });
 
-/** Calls of a `Leadership`. */
+/** Argument validators for the methods of `Leadership`. */
 export const leadershipCalls = {
   proclaim: call("proclaim", argument("value", textValue)),
   resign: call("resign"),

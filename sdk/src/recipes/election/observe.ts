@@ -74,7 +74,7 @@ async function* leaders(
         // A candidate stays until it is deleted, whatever lease it has.
         if (entry === undefined) candidates.delete(path);
         else if (candidates.has(path) || isContender(key, entry)) candidates.set(path, entry);
-        // Wait for the whole revision: whoever is first in the middle of it never led.
+        // Wait for the whole revision: a candidate that is first only partway through it never led.
         if ((watch.revision ?? 0) < event.revision) continue;
         const next = firstOf(candidates);
         if (!changed(last, next)) continue;

@@ -18,13 +18,13 @@ import { awaitsNotification, enterQueue, exclusiveTurn, type Turn, waitForTurn }
 import { atFirst, whileWaiting } from "./waiting.js";
 
 /**
- * One entry in the queue for a key, from the moment it owns the key. Every contender puts a sequential entry
- * on its session. The first entry owns the key; if ownership is shared, so does every other entry whose turn
- * it is. The create revision of an entry is its fencing token. Each contender watches its own entry, since
- * somebody may delete it.
+ * A queue entry that owns its key. Every contender puts a sequential entry, attached to its session. The
+ * first entry owns the key; with shared ownership, so does every entry that no conflicting one precedes. An
+ * entry's create revision is its fencing token. Each contender watches its own entry, since another client
+ * may delete it.
  *
- * The queue always agrees with what owners were told: an ownership that has ended or may have, for whatever
- * reason, leaves the queue, so that the next contender gets the key even if the session lives on.
+ * Once an owner is notified of a loss or a possible loss, its entry is removed, so that the next contender
+ * gets the key even if the session survives.
  */
 export class Contender implements Ownership {
   readonly key: string;

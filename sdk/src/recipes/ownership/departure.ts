@@ -23,7 +23,7 @@ export function leaveQueue(
 }
 
 /**
- * Waits for a departure. Rejects with OutcomeUnknown when that takes longer than an operation may; it goes on
+ * Waits for an entry's removal. Rejects with OutcomeUnknown after the request timeout; the removal continues
  * in the background.
  */
 export function untilLeft(client: QueueClient, key: string, departure: Promise<void>): Promise<void> {
@@ -35,8 +35,8 @@ export function untilLeft(client: QueueClient, key: string, departure: Promise<v
 }
 
 /**
- * Deletes a key of the client's session by `then` if `own` holds, and resolves once it is gone. Never gives
- * up before that, and never rejects: whoever created the key no longer looks after it.
+ * Deletes a key of the client's session with the operations `then`, guarded by `own`. Retries until the key
+ * is gone and never rejects, because nothing else will clean it up.
  */
 export async function deleteFromSession(
   client: QueueClient,

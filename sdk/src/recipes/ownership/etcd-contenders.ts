@@ -36,7 +36,7 @@ export async function etcdContenders(
   }
 }
 
-/** The order of a queue. */
+/** Sorts queue entries by create revision. */
 export function oldestFirst(left: Entry, right: Entry): number {
   return left.createRevision - right.createRevision;
 }

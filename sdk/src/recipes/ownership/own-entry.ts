@@ -67,7 +67,7 @@ export class OwnEntry {
   stop(): void {
     this.#isStopped = true;
     clearTimeout(this.#delay);
-    // Not by a signal, whose errors and their stacks would cost more than the rest of a release.
+    // Avoid an abort signal: creating its error and stack trace would cost more than the rest of a release.
     void this.#events?.return?.();
     this.#reading?.abort();
   }
@@ -77,8 +77,7 @@ export class OwnEntry {
     let fromRevision = token + 1;
     while (!this.#isStopped) {
       try {
-        // Wait however long no node serves the watch: the session's own clock says when the entry may be
-        // gone.
+        // No timeout: the session's own clock detects when the entry may have expired.
         const unservedTimeoutMs = Number.POSITIVE_INFINITY;
         const options = {
           fromRevision,
@@ -101,7 +100,7 @@ export class OwnEntry {
         if (!(error instanceof QuorateError) || error.code !== "COMPACTED")
           return this.#end(this.#unwatched(error));
       }
-      // Disconnected for longer than history goes back: look, then watch from there.
+      // The missed events were compacted: read the entry, then watch from that revision.
       const revision = await this.#look();
       if (revision === undefined) return;
       fromRevision = revision + 1;

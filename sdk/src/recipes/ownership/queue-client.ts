@@ -18,7 +18,7 @@ export interface QueueClient {
   readonly state: ConnectionState;
   /** Default deadline of one operation, in milliseconds. */
   readonly requestTimeoutMs: number;
-  /** How long to wait for what is given up: shared by all handles of a client. */
+  /** The timeout for releases, shared by all handles of a client. */
   readonly departures: Departures;
   /** Whether the session may have expired, by the client's own clock. */
   readonly lapsed: boolean;
@@ -39,17 +39,14 @@ export interface SessionClient extends QueueClient {
   readonly sessionId: number;
 }
 
-/** Gives recipes that outlive a session the one to go on with. */
+/** Provides the current session to recipes that outlive a session. */
 export interface SessionSource {
   /** Aborted once the client is closed. */
   readonly closed: AbortSignal;
   /** Default deadline of one operation, in milliseconds. */
   readonly requestTimeoutMs: number;
   readonly departures: Departures;
-  /**
-   * What keeps the session from working now, or the next one from being opened; undefined when nothing is
-   * known to.
-   */
+  /** Why the session is not working or the next one cannot be opened; undefined if no error is known. */
   readonly trouble: QuorateError | undefined;
   /**
    * The client on the current session; while a new one is being opened, resolves once it is up. Rejects with

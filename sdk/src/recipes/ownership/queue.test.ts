@@ -11,7 +11,7 @@ function named(revision: number): string {
   return `${key}/${String(revision).padStart(16, "0")}`;
 }
 
-/** What lies directly below the key, as a server lists it: by name, a page at a time. */
+/** A stub that lists the children of a key in name order and in pages, like a server. */
 class Directory {
   readonly #nodes: readonly ListedNode[];
   reads = 0;
@@ -58,7 +58,7 @@ const revision = fc.oneof(fc.integer({ min: 1, max: 60 }), fc.integer({ min: 1, 
 const strays = fc.uniqueArray(fc.tuple(revision, fc.constantFrom("", "-x", "0")), { maxLength: 30 });
 
 describe("the queue for a key", () => {
-  it("has who is right before a contender, and who is first, whatever else lies there", async () => {
+  it("finds a contender's predecessor and the first contender, ignoring unrelated keys", async () => {
     const queues = fc.uniqueArray(revision, { minLength: 1, maxLength: 60 });
     await fc.assert(
       fc.asyncProperty(queues, strays, fc.nat(), async (queue, others, pick) => {
@@ -85,7 +85,7 @@ describe("the queue for a key", () => {
     );
   });
 
-  it("is read in part only, however long it is", async () => {
+  it("reads only part of a lock queue, however long it is", async () => {
     const directory = new Directory(
       new Map(Array.from({ length: 2_500 }, (_, at) => [named(at + 1), at + 1])),
     );

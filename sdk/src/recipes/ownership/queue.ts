@@ -10,15 +10,15 @@ import { etcdContenders, oldestFirst } from "./etcd-contenders.js";
 import type { QueueClient } from "./queue-client.js";
 
 /**
- * The queue for a key: the entries that sequential puts made directly below it, and those of etcd clients
- * (`etcd-contenders.ts`), in the order of their create revisions. Other keys below it, a lock below this one
- * for example, are not part of it. The servers' fences see the same queue.
+ * The queue for a key consists of the sequential entries directly below it and the entries of etcd clients
+ * (`etcd-contenders.ts`), ordered by create revision. Other keys below it, such as a nested lock, are not
+ * part of it. The servers' fence checks use the same definition.
  *
- * What a contender reads does not grow with the queue. One near the front finds its place in
- * the answer to its own put. One further back usually needs another round trip: it looks back from its own
- * entry, over `frontNodes` revisions at first, and over sixteen times as many each time that it finds nobody:
- * eight round trips if the last entry came a billion revisions before. A node takes about 80 bytes, so 2,500
- * waiters that come and get their turns read some 6 MB together.
+ * The amount that a contender reads does not grow with the queue. Near the front, the response to its own put
+ * shows its position. Further back, it usually needs one more round trip: it scans backwards from its entry
+ * over `FRONT_NODES` revisions, and widens the window sixteenfold after each empty scan. That takes eight
+ * round trips if the previous entry is a billion revisions older. A node takes about 80 bytes, so 2,500
+ * waiters read about 6 MB in total.
  */
 
 /** What reading a queue needs from a client. */
@@ -41,13 +41,13 @@ export interface QueuePlace {
   readonly revision: number;
 }
 
-/** Nodes read first, and revisions looked back over first: most queues are shorter. */
+/** The size of the first page, and of the first backward scan in revisions. Most queues are shorter. */
 const FRONT_NODES = 16;
 
 /** Nodes listed on entering an exclusive queue. Every member builds, hashes and stores them. */
 const ENTERING_NODES = 2;
 
-/** How much further each look back goes than the one before. */
+/** The factor by which each backward scan widens. */
 const LOOK_BACK_GROWTH = 16;
 
 /** Digits of the revision in the name of a sequential key. */
@@ -103,12 +103,12 @@ export function isBehindContender({ key, token }: QueueEntry, { nodes }: Listing
 }
 
 /**
- * Finds an entry's place, or the place that a token of another queue would have. Nobody can get in ahead of
- * it later, so one look back is as good as a look at the whole queue.
+ * Finds an entry's position, or the position that a token from another queue would have. No entry can be
+ * inserted ahead of it later, so one backward scan is as good as reading the whole queue.
  *
- * With `since`, a revision at or after the entry's, the asked node answers on its own once it has reached
- * that revision, without a round of the cluster. That is safe: an entry that is first as of any revision from
- * its own on is the owner by then, and one that is missing is gone for good.
+ * With `since`, a revision at or after the entry's, the read is serializable and only waits for that
+ * revision. That is safe: an entry that is first at any revision since its creation is the owner, and a
+ * missing entry never returns.
  *
  * `known` is the front of the queue, if it has been read already.
  */
@@ -127,7 +127,7 @@ export async function placeInQueue(
   for (let revisions = FRONT_NODES; ; revisions *= LOOK_BACK_GROWTH) {
     const from = Math.max(0, entry.token - revisions);
     const place = await lookAt(client, entry, entryPath(entry.key, from), options);
-    // All that stood before it at first may be gone by now.
+    // All entries that were ahead of it may have been deleted since.
     if (place.predecessor !== undefined || from === 0) return place;
   }
 }

@@ -20,8 +20,8 @@ const aborted = (signal: AbortSignal): Promise<void> =>
 
 const queue = (node: FakeNode): string[] => [...node.store.entries.keys()];
 
-describe("what runs while something is owned", () => {
-  it("ends with its work, whose result it tells, and leaves nothing behind", async () => {
+describe("runWhileLocked and runWhileLeading", () => {
+  it("resolves with the work's result and leaves no keys behind", async () => {
     const node = await startNode();
     const client = await open(node);
     const led = client.runWhileLeading("/e", "me", async (_, leadership) => {
@@ -35,7 +35,7 @@ describe("what runs while something is owned", () => {
     expect(queue(node)).toEqual(["/led"]);
   });
 
-  it("tells what is refused from the beginning, and waits until somebody has mended what is refused later", async () => {
+  it("fails on an initial rejection, but retries a later one until it is fixed", async () => {
     const node = await startNode();
     const client = await open(node);
     const isPut = ({ operation }: { operation: { case?: string | undefined } }): boolean =>
@@ -66,7 +66,7 @@ describe("what runs while something is owned", () => {
     expect(await runs).toBe("again");
   });
 
-  it("stands by, when its session expires, until it may queue again", async () => {
+  it("a standby whose session expires retries until it can queue again", async () => {
     const node = await startNode();
     const [owner, client] = [await open(node), await open(node)];
     const lock = await owner.lock("/l");
@@ -85,7 +85,7 @@ describe("what runs while something is owned", () => {
     expect(await runs).toBe("led");
   });
 
-  it("says whose a lock is, to who asks for that", async () => {
+  it("stores a value that identifies the lock's holder", async () => {
     const client = await open(await startNode());
     const holder = (): Promise<string | undefined> => client.leader("/l").then((leader) => leader?.name);
     expect(await client.runWhileLocked("/l", holder, { value: "worker-1" })).toBe("worker-1");
@@ -93,7 +93,7 @@ describe("what runs while something is owned", () => {
     expect(await holder()).toBe("worker-2");
   });
 
-  it("ends with work that lets go of it as its last step, or fails after that", async () => {
+  it("does not restart work that releases its own lock, whether it then returns or throws", async () => {
     const client = await open(await startNode());
     const runs: number[] = [];
     const done = client.runWhileLocked("/l", async (_, lock) => {
@@ -108,7 +108,7 @@ describe("what runs while something is owned", () => {
     await expect(closed).rejects.toMatchObject({ code: "CLOSED" });
   });
 
-  it("is stopped by its caller, and waited for", async () => {
+  it("aborting the signal stops the work and waits for it to return", async () => {
     const node = await startNode();
     const client = await open(node);
     const stop = new AbortController();
@@ -131,7 +131,7 @@ describe("what runs while something is owned", () => {
     expect(queue(node)).toEqual([]);
   });
 
-  it("leaves the queue when it is stopped while it waits", async () => {
+  it("leaves the lock queue when aborted while waiting", async () => {
     const node = await startNode();
     const [owner, client] = [await open(node), await open(node)];
     await using _lock = await owner.lock("/l");
@@ -148,7 +148,7 @@ describe("what runs while something is owned", () => {
     expect(ran).toBe(false);
   });
 
-  it("begins nothing once it was stopped, were the lock just acquired", async () => {
+  it("does not start the work after an abort, even if the lock was just acquired", async () => {
     const client = await open(await startNode());
     const stop = new AbortController();
     const begun: string[] = [];
@@ -157,13 +157,13 @@ describe("what runs while something is owned", () => {
       stop.abort();
       return signal.aborted ? Promise.resolve() : aborted(signal);
     };
-    // Both come with one answer.
+    // Both locks are granted in the same response.
     const runs = ["/l", "/m"].map((key) => client.runWhileLocked(key, work, { signal: stop.signal }));
     await Promise.all(runs);
     expect(begun).toEqual(["/l"]);
   });
 
-  it("begins again under a new token after its session expired, once the work before has ended", async () => {
+  it("restarts the work with a new token after session expiry, once the previous run has ended", async () => {
     const node = await startNode();
     const client = await open(node);
     const stop = new AbortController();
@@ -194,7 +194,7 @@ describe("what runs while something is owned", () => {
     expect(queue(node)).toEqual([]);
   });
 
-  it("begins again after somebody broke the lock, or put it out of the queue", async () => {
+  it("restarts the work after another client deletes its lock or queue entry", async () => {
     const node = await startNode();
     const [client, other] = [await open(node), await open(node)];
     const stop = new AbortController();
@@ -202,7 +202,7 @@ describe("what runs while something is owned", () => {
     const work = async (signal: AbortSignal): Promise<void> => {
       runs += 1;
       await aborted(signal);
-      // As a write that comes too late.
+      // Simulates a write after the lock was lost.
       await client.put("/late", "1", { fence: { key: "/l", token: 1 } });
     };
     const done = client.runWhileLocked("/l", work, { signal: stop.signal });
@@ -220,7 +220,7 @@ describe("what runs while something is owned", () => {
     expect(node.store.entries.has("/late")).toBe(false);
   });
 
-  it("fails with what no new session mends", async () => {
+  it("rejects with an error that a new session cannot fix", async () => {
     const node = await startNode();
     const client = await open(node);
     const begun: AbortSignal[] = [];
@@ -234,7 +234,7 @@ describe("what runs while something is owned", () => {
     await fails;
   });
 
-  it("outlives what passes: each such failure ends a run of the work, and is told", async () => {
+  it("restarts the work after each transient error, and reports the error", async () => {
     const node = await startNode();
     const client = await open(node, { requestTimeoutMs: 50 });
     const failures: RunFailure[] = [];
@@ -305,7 +305,7 @@ describe("what runs while something is owned", () => {
     expect(await client.runWhileLocked("/l", work)).toBe(2);
   });
 
-  it("outlives a block that fails and cannot release what it held either, as in an outage", async () => {
+  it("restarts work whose block and `await using` disposal both fail, as in an outage", async () => {
     const client = await open(await startNode());
     const both = (error: Error, suppressed: Error): Error =>
       Object.assign(new Error("both"), { name: "SuppressedError", error, suppressed });
@@ -332,7 +332,7 @@ describe("what runs while something is owned", () => {
     expect(await client.runWhileLocked("/l", stopped, { signal: stop.signal })).toBeUndefined();
   });
 
-  it("warns of trouble that lasts where the program does not listen", async () => {
+  it("warns about repeated failures when there is no onFailure listener", async () => {
     const warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
     const client = await open(await startNode());
     let runs = 0;
@@ -350,7 +350,7 @@ describe("what runs while something is owned", () => {
     ]);
   });
 
-  it("fails with what is the program's own", async () => {
+  it("rejects with an application error from the work", async () => {
     const client = await open(await startNode());
     const own = [
       new Error("own"),
@@ -367,7 +367,7 @@ describe("what runs while something is owned", () => {
     await expect(cancels).rejects.toMatchObject({ code: "CANCELLED" });
   });
 
-  it("tells the work of a loss as soon as it looks, before any timer ran", async () => {
+  it("the work's signal shows a lost lock on first access, before any timer fires", async () => {
     const client = await open(await startNode());
     const seen: boolean[][] = [];
     const runs = client.runWhileLocked("/l", (signal, lock) => {

@@ -20,7 +20,7 @@ export type OwnedWork<Owned, Result> = (signal: AbortSignal, owned: Owned) => Re
 /** Waits for an ownership on one session. */
 type Acquire<Owned> = (client: SessionClient, options: AcquireOptions) => Promise<Owned>;
 
-/** With so many failures in a row the trouble lasts: where nobody listens, the process warns of it. */
+/** The number of consecutive failures that triggers a process warning if there is no listener. */
 const FAILURES_TO_WARN = 3;
 
 /** Options of {@link runWhileOwned}. */
@@ -65,7 +65,7 @@ export async function runWhileOwned<Owned extends Held, Result>(
       const wasTold = signal.aborted || isLost(owned);
       if (wasTold && comesOfStopping(error, stop.signal)) continue;
       const errors = errorsIn(error);
-      // Who has released it meant to end.
+      // Work that released the lock itself intended to stop, so it is not restarted.
       if (wasTold || owned.isReleased || !errors.every(isOvercome)) throw error;
       [failure] = errors;
       if (failure !== undefined && !(await comesOfOutage(failure, client, owned))) throw error;
@@ -86,7 +86,7 @@ function isLost({ signal, isReleased }: Held): boolean {
   return signal.aborted && !isReleased;
 }
 
-/** Speaks for work that keeps failing where the program does not listen. */
+/** The default `onFailure` listener, which warns about work that keeps failing. */
 function warnOf(action: string): (failure: RunFailure) => void {
   return ({ error, key, attempt }) => {
     if (attempt !== FAILURES_TO_WARN) return;
@@ -119,7 +119,7 @@ async function acquireInTheEnd<Owned>(
         return { owned: await acquire(client, { signal }), client };
       } catch (error) {
         if (isFinal(error, !wasQueued) || (!hasOwned && lacksRight(error))) throw error;
-        // A contender that lost its place in the queue had one, and so there is room for it.
+        // The contender has been queued before, so a later rejection is not a setup error.
         wasQueued ||= error instanceof SessionExpired || error instanceof Fenced;
       }
     } catch (error) {

@@ -30,17 +30,17 @@ import type { QueueClient } from "./queue-client.js";
 /** Pause before the session's own clock is checked again, in milliseconds. */
 const LAPSED_PAUSE_MS = 50;
 
-/** What decides when it is a contender's turn. */
+/** The rules that decide when a contender acquires the key. */
 export interface Turn {
   /** Whether others in its own queue may own the key at the same time. */
   readonly shared: boolean;
-  /** Other queues, in which everybody who came before it must be gone. */
+  /** Other queues whose earlier entries the contender must also wait for. */
   readonly others: readonly string[];
   /** The read-write lock that its queue belongs to: etcd clients that queue for that key count as writers. */
   readonly lock?: string;
   /** false to give up with {@link Taken} instead of waiting for anybody. Default true. */
   readonly patient?: boolean;
-  /** Called when it is seen that somebody is ahead. */
+  /** Called when another contender is found to be ahead. */
   readonly onWait?: (() => void) | undefined;
   /** The ownership that must be held for the entry to be queued. */
   readonly fence?: Ownership;
@@ -49,12 +49,15 @@ export interface Turn {
 /** One owner at a time, in the order in which they came. */
 export const exclusiveTurn: Turn = { shared: false, others: [] };
 
-/** Somebody else owns the key, and the contender was not to wait. */
+/** Thrown when another client owns the key and the contender must not wait. */
 export class Taken extends Error {
   override readonly name = "Taken";
 }
 
-/** An entry just queued, and the front of the queue at that moment: if it is first, it need not ask. */
+/**
+ * A newly queued entry, and the front of the queue at that revision, which saves a read if the entry is
+ * first.
+ */
 export interface Entered {
   readonly entry: QueueEntry;
   readonly front: Listing;
@@ -63,8 +66,8 @@ export interface Entered {
 }
 
 /**
- * Puts the queue entry, and never leaves one behind unnoticed. An impatient contender waits no longer than
- * for any other request; a patient one waits until the signal is aborted, as it is when the session ends.
+ * Puts the queue entry, and never leaks one. A non-blocking contender uses the normal request timeout. A
+ * blocking one waits until the signal is aborted, which also happens when the session ends.
  */
 export async function enterQueue(
   client: QueueClient,

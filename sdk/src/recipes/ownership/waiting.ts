@@ -8,7 +8,7 @@ import type { AcquireOptions } from "./options.js";
 import { ownsAny } from "./owned-keys.js";
 import type { QueueClient } from "./queue-client.js";
 
-/** A listener that hears the first call only. */
+/** Wraps a listener so that it is called at most once. */
 export function atFirst(listener: (() => void) | undefined): (() => void) | undefined {
   let wasCalled = false;
   return (

@@ -15,5 +15,5 @@ export const partitionsOptions = optionsOf<PartitionsOptions>({
   onIdle: listener,
 });
 
-/** Calls of a `PartitionWorker`. */
+/** Argument validators for the methods of `PartitionWorker`. */
 export const partitionWorkerCalls = { leave: call("leave") };

@@ -6,7 +6,7 @@ const none: Assignment = new Map();
 const equal = (...ids: string[]): Share[] => ids.map((id) => ({ id, weight: 1 }));
 const sizes = (assignment: Assignment): number[] => [...assignment.values()].map(({ length }) => length);
 
-/** How many partitions have another worker than before, though theirs is still there. */
+/** Counts the partitions that moved even though their previous worker is still in the group. */
 function moved(before: Assignment, after: Assignment): number {
   let count = 0;
   for (const [id, partitions] of before) {
@@ -23,7 +23,7 @@ const workers = fc.uniqueArray(
 const partitions = fc.integer({ min: 0, max: 60 });
 
 describe("an assignment", () => {
-  it("gives each worker its part by weight, and each partition one worker", () => {
+  it("assigns each partition to one worker, in proportion to the weights", () => {
     const shares = [...equal("a", "b"), { id: "c", weight: 2 }, { id: "d", weight: 0 }];
     expect([...assign(none, shares, 8)]).toEqual([
       ["a", [0, 1]],
@@ -33,7 +33,7 @@ describe("an assignment", () => {
     expect(assign(none, [], 8).size).toBe(0);
   });
 
-  it("moves only what it must when one comes, one goes, or there are more partitions", () => {
+  it("moves as few partitions as possible when a worker joins or leaves, or partitions are added", () => {
     const three = assign(none, equal("a", "b", "c"), 12);
     const four = assign(three, equal("a", "b", "c", "d"), 12);
     expect([sizes(four), moved(three, four)]).toEqual([[3, 3, 3, 3], 3]);
@@ -43,7 +43,7 @@ describe("an assignment", () => {
     expect([sizes(more), moved(three, more)]).toEqual([[5, 5, 4], 0]);
   });
 
-  it("is whole and fair after any changes, and the same again when nothing has changed", () => {
+  it("an assignment is complete and balanced after any changes, and stable without changes", () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(workers, partitions), { minLength: 1, maxLength: 6 }), (steps) => {
         let assignment = none;

@@ -4,7 +4,7 @@ import { type Assignment, assign, type Share } from "./assignment.js";
 
 /** A group of workers at one revision. */
 export interface Group {
-  /** By id, in ascending order. */
+  /** The workers, sorted by ID. */
   readonly workers: readonly Share[];
   readonly assignment: Assignment;
   /** The revision at which the assignment was made; 0 while there is none. */

@@ -12,7 +12,7 @@ afterEach(() => {
 
 const trouble = (): QuorateError => new NoQuorum("no leader");
 
-it("tells again and again of a worker that owns nothing for long, and why", () => {
+it("repeatedly reports a worker that owns no partitions, with the reason", () => {
   const told: string[] = [];
   const idle = new IdleWatch("/work", ({ message }) => told.push(message));
   idle.look(true, trouble);
@@ -31,7 +31,7 @@ it("tells again and again of a worker that owns nothing for long, and why", () =
   expect(vi.getTimerCount()).toBe(0);
 });
 
-it("has the process warn once where the program does not listen", () => {
+it("warns once about an idle worker when there is no onIdle listener", () => {
   const warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
   const idle = new IdleWatch("/work", undefined);
   idle.look(true, trouble);

@@ -2,12 +2,12 @@ import { duration } from "../../errors/duration.js";
 import { DeadlineExceeded, type QuorateError } from "../../errors/quorate-error.js";
 
 /**
- * How long a worker may own nothing before it says so, in milliseconds: most outages and changes of the group
- * are over by then.
+ * How long a worker may own no partitions before that is reported, in milliseconds. Most outages and
+ * rebalances end sooner.
  */
 export const IDLE_MAX_MS = 30_000;
 
-/** Says so when a worker should own partitions, and has owned none for long. */
+/** Reports a worker that should own partitions but has owned none for a long time. */
 export class IdleWatch {
   readonly #root: string;
   readonly #tell: (reason: QuorateError) => void;
@@ -23,7 +23,10 @@ export class IdleWatch {
     this.#tell = onIdle ?? ((reason) => this.#warn(reason));
   }
 
-  /** The worker should own partitions and owns none, or does not. `trouble` tells why, if that is known. */
+  /**
+   * Updates whether the worker is idle, meaning that it should own partitions but owns none. The callback
+   * returns the cause, if known.
+   */
   look(isIdle: boolean, trouble: () => QuorateError | undefined): void {
     if (!isIdle) this.stop();
     if (!isIdle || this.#timer !== undefined) return;

@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 
-/** Tells whether a call comes from within a worker's work that has not ended: it must not wait for that. */
+/** Detects calls made from inside a worker's running work, which must not wait for that work to finish. */
 export class OwnWork {
   readonly #runs = new AsyncLocalStorage<{ hasEnded: boolean }>();
 

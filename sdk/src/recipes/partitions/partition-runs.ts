@@ -17,9 +17,9 @@ export interface PartitionRunsOptions extends RunListeners {
   readonly id: string;
   readonly work: OwnedWork<Partition, unknown>;
   readonly drainMs: number;
-  /** The work on a partition threw what does not pass, or nothing can be owned any more. */
+  /** Called when the work throws a non-transient error, or no partition can be acquired any more. */
   readonly onOver: (reason: unknown) => void;
-  /** It has other partitions, wants others, or has ended a run. */
+  /** Called when the owned or assigned partitions change, or a run ends. */
   readonly onChange: () => void;
 }
 
@@ -35,7 +35,7 @@ export class PartitionRuns {
   /** By partition, the controller that stops its run. */
   readonly #runs = new Map<number, AbortController>();
   readonly #owned = new Map<number, Partition>();
-  /** One for all partitions, which may be thousands. */
+  /** One warning shared by all partitions, of which there may be thousands. */
   readonly #refusals: RefusalWarning;
   #wanted: ReadonlySet<number> = new Set();
   #epoch = 0;

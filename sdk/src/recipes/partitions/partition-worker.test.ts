@@ -20,14 +20,14 @@ function join(client: Quorate, id: string, options: PartitionsOptions = {}): Pro
 
 const ids = (worker: PartitionWorker): number[] => worker.owned.map(({ id }) => id);
 
-/** What a test knows to be there. */
+/** Asserts that a value is defined. */
 function there<T>(value: T | undefined): T {
   if (value === undefined) throw new Error("there is none");
   return value;
 }
 
 describe("workers of a group", () => {
-  it("share its partitions, each under a token that fences take", async () => {
+  it("workers share the partitions, each with a valid fencing token", async () => {
     const node = await startNode();
     const [one, two] = [await open(node), await open(node)];
     const a = await join(one, "a");
@@ -47,7 +47,7 @@ describe("workers of a group", () => {
     expect([a.signal.aborted, b.signal.aborted]).toEqual([true, false]);
   });
 
-  it("live on when the work on a partition fails for a reason that passes", async () => {
+  it("a worker survives a transient error in a partition's work", async () => {
     const client = await open(await startNode());
     const failures: string[] = [];
     const work = async (signal: AbortSignal, partition: Partition): Promise<void> => {
@@ -61,7 +61,7 @@ describe("workers of a group", () => {
     await worker.leave();
   });
 
-  it("can be told to leave by their own work, which ends first", async () => {
+  it("a worker's own work can call leave(), and finishes before the handover", async () => {
     const client = await open(await startNode());
     let worker: PartitionWorker | undefined;
     const order: string[] = [];
@@ -78,7 +78,7 @@ describe("workers of a group", () => {
     expect([order, worker.signal.aborted]).toEqual([["told", "ended"], true]);
   });
 
-  it("stay, and get their partitions later, when there is no room for these", async () => {
+  it("a worker stays in the group while storage is full, and acquires its partitions later", async () => {
     const node = await startNode();
     const worker = await join(await open(node), "a");
     let refusals = 0;
@@ -91,7 +91,7 @@ describe("workers of a group", () => {
     expect(worker.signal.aborted).toBe(false);
   });
 
-  it("do not join under a signal that is aborted already", async () => {
+  it("a worker does not join if its signal is already aborted", async () => {
     const node = await startNode();
     const client = await open(node);
     await expect(join(client, "a", { signal: AbortSignal.abort() })).rejects.toMatchObject({
@@ -101,7 +101,7 @@ describe("workers of a group", () => {
     expect(node.store.revision).toBe(1);
   });
 
-  it("end when their client joins again under their id, also while they join", async () => {
+  it("a worker ends when its client rejoins with the same ID, even during the join", async () => {
     const node = await startNode();
     const client = await open(node);
     let answer = (): void => undefined;
@@ -117,7 +117,7 @@ describe("workers of a group", () => {
     await until(() => worker.owned.length === 4);
   });
 
-  it("begin on a partition once the one who had it has finished", async () => {
+  it("a worker starts on a partition only after the previous owner has finished", async () => {
     const node = await startNode();
     const order: string[] = [];
     let finish = (): void => undefined;
@@ -146,7 +146,7 @@ describe("workers of a group", () => {
     expect(order).toEqual(["told 0", "finished 0", "begun 0"]);
   });
 
-  it("get a partition whose work does not come to an end, and its writes are refused", async () => {
+  it("a partition whose work does not stop is reassigned, and its old writes are fenced", async () => {
     const node = await startNode();
     const client = await open(node);
     let stuck: Partition | undefined;
@@ -163,7 +163,7 @@ describe("workers of a group", () => {
     await expect(client.put("/late", "1", { fence: there(stuck) })).rejects.toMatchObject({ code: "FENCED" });
   });
 
-  it("wait for no work once their client is closed", async () => {
+  it("a worker does not wait for its work once its client is closed", async () => {
     const client = await open(await startNode());
     const hang = (): Promise<void> => new Promise(() => undefined);
     const worker = await client.partitions(root, 1, hang, { settleMs: 20, drainMs: 600_000 });
@@ -172,7 +172,7 @@ describe("workers of a group", () => {
     await worker.leave();
   });
 
-  it("wait for nobody to take over once their client is closed", async () => {
+  it("a worker does not wait for a handover once its client is closed", async () => {
     const node = await startNode();
     const client = await open(node);
     const a = await join(client, "a", { drainMs: 600_000 });
@@ -183,14 +183,14 @@ describe("workers of a group", () => {
     await left;
   });
 
-  it("move partitions once, however many come and go together", async () => {
+  it("rebalances once when several workers join or leave together", async () => {
     const node = await startNode();
     const client = await open(node);
     const a = await join(client, "a", { settleMs: 1_500 });
     await until(() => a.owned.length === 4);
     const before = a.epoch;
     const epochs = new Set<number>();
-    // Ready before the first joins: to open one may take longer than the others are waited for.
+    // Connect all clients first, since connecting may take longer than the settle time.
     const ready = await Promise.all(["b", "c", "d"].map(async (id) => ({ id, by: await open(node) })));
     const others = await Promise.all(ready.map(({ id, by }) => join(by, id, { settleMs: 1_500 })));
     await until(() => {
@@ -200,7 +200,7 @@ describe("workers of a group", () => {
     expect([...epochs].filter((epoch) => epoch !== before)).toHaveLength(1);
   });
 
-  it("have as many partitions as the newest programs want", async () => {
+  it("the group adopts the partition count of the newest workers", async () => {
     const node = await startNode();
     const a = await join(await open(node), "a");
     await until(() => a.owned.length === 4);
@@ -209,7 +209,7 @@ describe("workers of a group", () => {
     expect(ids(a)).toEqual([0, 1, 2]);
   });
 
-  it("take over from one whose session expired, which joins again by itself", async () => {
+  it("workers take over from one whose session expired, which then rejoins automatically", async () => {
     const node = await startNode();
     const client = await open(node);
     const a = await join(client, "a");
@@ -223,7 +223,7 @@ describe("workers of a group", () => {
     expect(a.owned[0]?.token).toBeGreaterThan(lost?.token ?? 0);
   });
 
-  it("end with an error that their work throws, and leave nothing behind", async () => {
+  it("a worker ends with the error that its work throws, and leaves no keys behind", async () => {
     const node = await startNode();
     const client = await open(node);
     const fail = (): never => {

@@ -199,7 +199,7 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
     this.#changed();
   }
 
-  /** It has other partitions, or should have. */
+  /** Called when the worker's owned or assigned partitions change. */
   #changed(): void {
     this.#onEnd();
     // An assignment that cannot be written leaves partitions to nobody.

@@ -3,7 +3,7 @@ import { Held } from "../ownership/held.js";
 import type { AcquireOptions } from "../ownership/options.js";
 import type { QueueClient } from "../ownership/queue-client.js";
 
-/** Which partition, and by which assignment. */
+/** A partition number and the assignment that granted it. */
 interface Assigned {
   readonly id: number;
   readonly epoch: number;

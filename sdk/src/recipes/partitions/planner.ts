@@ -39,7 +39,7 @@ export class Planner {
   #timer: NodeJS.Timeout | undefined;
   /** The `cause` of the change that is waited for. */
   #cause: string | undefined;
-  /** Since when there is something to change. */
+  /** When the assignment first became outdated. */
   #sinceMs: number | undefined;
 
   constructor(options: PlannerOptions) {
@@ -52,7 +52,7 @@ export class Planner {
     return this.#refusals.refusal;
   }
 
-  /** The group may have changed. */
+  /** Called when the group may have changed. */
   look(): void {
     const { group, id, settleMs } = this.#options;
     const { next, cause, workers } = group();

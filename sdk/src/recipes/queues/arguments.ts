@@ -43,7 +43,7 @@ const consumeOptions = optionsOf<ConsumeOptions>({
   onFailure: listener,
 });
 
-/** Calls of a `MessageQueue`. */
+/** Argument validators for the methods of `MessageQueue`. */
 export const queueCalls = {
   send: call("queue.send", value, options(sendOptions)),
   sendOp: call("queue.sendOp", value, options(messageOptions)),
@@ -53,7 +53,7 @@ export const queueCalls = {
   redrive: call("queue.redrive", options(callOptions)),
 };
 
-/** Calls of a `Message`. */
+/** Argument validators for the methods of `Message`. */
 export const messageCalls = {
   done: call("message.done", options(callOptions)),
   retry: call("message.retry", options(retryOptions)),

@@ -14,7 +14,7 @@ const { startNode, open } = fakeCluster();
 const keys = (node: FakeNode): string[] => [...node.store.entries.keys()];
 
 describe("a message queue", () => {
-  it("delivers what was sent in order, the greater priority first, and forgets what is done", async () => {
+  it("delivers messages by priority and then in order, and deletes acknowledged ones", async () => {
     const node = await startNode();
     const mail = (await open(node)).queue(path);
     await mail.send("1");
@@ -32,7 +32,7 @@ describe("a message queue", () => {
     expect(keys(node)).toEqual([]);
   });
 
-  it("takes a message with a transaction, so that it is there once, however often that is tried", async () => {
+  it("sendOp() in a guarded transaction enqueues once despite retries", async () => {
     const node = await startNode();
     const client = await open(node);
     const mail = client.queue(path);
@@ -50,7 +50,7 @@ describe("a message queue", () => {
     expect([message.text(), message.priority]).toEqual(["order 7", 3]);
   });
 
-  it("has what is sent at the same time in that order, from the first on", async () => {
+  it("preserves the order of concurrent sends, starting with the first", async () => {
     const node = await startNode();
     const mail = (await open(node)).queue(path);
     const texts = Array.from({ length: 50 }, (_, number) => `${number}`);
@@ -59,7 +59,7 @@ describe("a message queue", () => {
     expect(inStore).toEqual(texts);
   });
 
-  it("is looked at once for all who wait, who go for different messages", async () => {
+  it("waiting receivers share one scan of the queue and claim different messages", async () => {
     const node = await startNode();
     const mail = (await open(node)).queue(path);
     const count = 40;
@@ -76,7 +76,7 @@ describe("a message queue", () => {
     expect(looks).toBeLessThan(count / 2);
   });
 
-  it("gives a message to one receiver at a time, who waits for it", async () => {
+  it("delivers a message to one waiting receiver at a time", async () => {
     const node = await startNode();
     const [one, two] = [(await open(node)).queue(path), (await open(node)).queue(path)];
     const both = [one.receive(), two.receive()];
@@ -90,10 +90,9 @@ describe("a message queue", () => {
     expect(first.text()).toBe("a");
   });
 
-  it("gives its consumer no work that could not be told to stop any more", async () => {
+  it("consume() does not start work under an already aborted signal", async () => {
     const client = await open(await startNode());
-    // Each answer is for all who wait by then, and so one of several consumers may be stopped by another in
-    // that moment.
+    // One response serves all waiting consumers, so one of them may stop another just as it gets a message.
     for (let count = 2; count < 12; count += 1) {
       const mail = client.queue(`${path}/${count}`);
       await Promise.all(Array.from({ length: 12 }, () => mail.send("")));
@@ -108,7 +107,7 @@ describe("a message queue", () => {
     }
   });
 
-  it("delivers a message again whose receiver died, and refuses what that one still writes", async () => {
+  it("redelivers a message whose receiver died, and fences that receiver's writes", async () => {
     const node = await startNode();
     const [client, other] = [await open(node), await open(node)];
     await other.queue(path).send("a");
@@ -127,7 +126,7 @@ describe("a message queue", () => {
     expect(keys(node)).toEqual(["/now"]);
   });
 
-  it("delivers later what is to wait, and what is to be tried again", async () => {
+  it("delivers delayed and retried messages after their delay", async () => {
     const node = await startNode();
     const mail = (await open(node)).queue(path);
     const sentMs = Date.now();
@@ -144,7 +143,7 @@ describe("a message queue", () => {
     expect((await mail.receive()).attempt).toBe(3);
   });
 
-  it("delivers later what its receiver leaves while it is being put back", async () => {
+  it("keeps the retry delay if a message is disposed while its retry is in flight", async () => {
     const node = await startNode();
     const mail = (await open(node)).queue(path);
     await mail.send("later");
@@ -167,7 +166,7 @@ describe("a message queue", () => {
     expect((await mail.receive()).text()).toBe("later");
   });
 
-  it("keeps what is never done with as a dead letter, which can be put back", async () => {
+  it("moves a repeatedly failing message to the dead letters, from where it can be redriven", async () => {
     const node = await startNode();
     const client = await open(node);
     const mail = client.queue(path, { attemptsMax: 2 });
@@ -196,7 +195,7 @@ describe("a message queue", () => {
     expect((await mail.receive()).attempt).toBe(1);
   });
 
-  it("tells how many messages wait, are taken, or dead", async () => {
+  it("counts waiting, claimed and dead messages", async () => {
     const node = await startNode();
     const client = await open(node);
     const mail = client.queue(path, { attemptsMax: 1 });
@@ -214,7 +213,7 @@ describe("a message queue", () => {
     const node = await startNode();
     const client = await open(node);
     const mail = client.queue(path, { attemptsMax: 2 });
-    // One dies where it was sent, the other one where it was put to wait.
+    // One message becomes a dead letter from its original lane, the other from a delayed lane.
     await mail.send("5", { priority: 5 });
     for (let attempt = 1; attempt <= 2; attempt += 1) await (await mail.receive()).retry({ delayMs: 1 });
     await mail.send("7", { priority: 7 });
@@ -230,7 +229,7 @@ describe("a message queue", () => {
     expect(delivered).toEqual(["7 7", "5 5", "0 0"]);
   });
 
-  it("delivers a message again of which nobody could say what is to become of it", async () => {
+  it("redelivers a message whose outcome could not be reported", async () => {
     const node = await startNode();
     const mail = (await open(node)).queue(path);
     await mail.send("a");
@@ -251,7 +250,7 @@ describe("a message queue", () => {
     expect([attempts, refused, keys(node)]).toEqual([[1, 2], 1, []]);
   });
 
-  it("counts the deliveries to those who died without a word", async () => {
+  it("counts deliveries to receivers that died without reporting an outcome", async () => {
     const node = await startNode();
     await (await open(node)).queue(path).send("deadly");
     for (let i = 0; i < 2; i += 1) {
@@ -268,7 +267,7 @@ describe("a message queue", () => {
     expect(keys(node)[0]).toMatch(/^\/queues\/mail\/dead\//);
   });
 
-  it("consumes until it is told to stop, and ends the work under way first", async () => {
+  it("consume() runs until aborted, and finishes the work in progress first", async () => {
     const node = await startNode();
     const mail = (await open(node)).queue(path);
     for (const text of ["1", "2", "3"]) await mail.send(text);
@@ -306,7 +305,7 @@ describe("a message queue", () => {
     expect(await mail.count({ timeoutMs: 15_000 })).toMatchObject(left);
   });
 
-  it("delivers what was delayed, once it is due, before the others of its priority", async () => {
+  it("delivers a due delayed message before others of the same priority", async () => {
     const node = await startNode();
     const mail = (await open(node)).queue(path);
     await mail.send("plain");
@@ -318,7 +317,7 @@ describe("a message queue", () => {
     expect(order).toEqual(["urgent", "delayed", "plain"]);
   });
 
-  it("goes on consuming whatever its work throws", async () => {
+  it("consume() continues after any error from its work", async () => {
     const node = await startNode();
     const mail = (await open(node)).queue(path, { attemptsMax: 1 });
     const unspeakable = Object.create(null);
@@ -335,7 +334,7 @@ describe("a message queue", () => {
     expect(reasons).toHaveLength(4);
   });
 
-  it("goes on with all its consumers when one had a message and the others were refused", async () => {
+  it("keeps all consumers running if some are rejected after one has received a message", async () => {
     const node = await startNode();
     const mail = (await open(node)).queue(path);
     const stop = new AbortController();
@@ -362,7 +361,7 @@ describe("a message queue", () => {
     await consumed;
   });
 
-  it("ends after as many messages as asked for, and takes no other one", async () => {
+  it("consume() stops after countMax messages and claims no more", async () => {
     const node = await startNode();
     const mail = (await open(node)).queue(path);
     for (const text of ["1", "2", "3", "4"]) await mail.send(text);
@@ -378,7 +377,7 @@ describe("a message queue", () => {
     expect([ready + delayed, taken, dead]).toEqual([1, 0, 0]);
   });
 
-  it("counts no failure of what only heeded that it was told to stop", async () => {
+  it("work that stops because of an abort does not count as failed", async () => {
     const node = await startNode();
     const mail = (await open(node)).queue(path);
     await mail.send("1");
@@ -393,7 +392,7 @@ describe("a message queue", () => {
     expect((await mail.receive({ timeoutMs: 500 })).text()).toBe("1");
   });
 
-  it("sends as long as it was told to, while no node looks at its length", async () => {
+  it("send() waits for its full timeout while the queue length cannot be read", async () => {
     const node = await startNode();
     const client = await open(node, { requestTimeoutMs: 600 });
     const mail = client.queue(path);

@@ -252,7 +252,7 @@ export class MessageQueue extends Handle {
   async #consume(consuming: Consuming): Promise<void> {
     const { stopped } = consuming;
     while (!stopped.aborted && consuming.left > 0) {
-      // Before there is a message: the others must not take one more than asked for.
+      // Decrement before receiving, so that concurrent consumers do not exceed `countMax`.
       consuming.left -= 1;
       let isDone = false;
       try {
@@ -295,9 +295,9 @@ export class MessageQueue extends Handle {
     return left().timeoutMs ?? timeoutMs;
   }
 
-  /** Measures the length, and then admits messages for a tenth of the room left. */
+  /** Measures the queue's length, then admits a tenth of the remaining capacity before measuring again. */
   async #measure(): Promise<void> {
-    // Half the usual timeout, so that a sender that waits for the usual time still hears why it fails.
+    // Half the default timeout, so that a sender with the default timeout still gets the underlying error.
     const timeoutMs = Math.max(1, this.#sessions.requestTimeoutMs / 2);
     const { keys } = await this.#client.stat(this.#paths.messages, { timeoutMs }).catch(async (error) => {
       this.#trouble = error;
@@ -324,9 +324,9 @@ interface Consuming {
   readonly failing: Pick<ConsumeOptions, "retryDelayMs" | "onFailure">;
   readonly departures: Departures;
   readonly refusals: RefusalWarning;
-  /** Whether any of them has had a message. */
+  /** Whether any consumer has received a message. */
   hasBegun: boolean;
-  /** How many more messages any of them may take. */
+  /** How many more messages the consumers may receive in total. */
   left: number;
 }
 
@@ -367,8 +367,8 @@ async function deal(message: Message, consuming: Consuming): Promise<boolean> {
 }
 
 /**
- * Waits for a report. Once the consumer is stopped, only as long as for anything that is given up: a program
- * must be able to shut down during an outage. The report then goes on in the background.
+ * Waits for an outcome to be reported. Once the consumer is stopped, the wait is limited to the release
+ * timeout, so that a program can shut down during an outage. The report then continues in the background.
  */
 function untilReported(report: Promise<void>, { stopped, departures }: Consuming): Promise<void> {
   return new Promise((resolve, reject) => {

@@ -44,7 +44,8 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
   readonly #lost = lookingController(() => this.#client.lapsed);
   readonly #unsubscribe: () => void;
   /**
-   * Resolves when the last retry has the time and is sent: whatever else ends the hold must come after it.
+   * Resolves once the last retry has obtained the cluster time and been sent. Any other release of the claim
+   * must wait for it.
    */
   #retried: Promise<unknown> | undefined;
   /** Once the message is no longer held, resolves when its claim is gone. */

@@ -17,7 +17,10 @@ import type { WatchEvent } from "../../watch/watch-event.js";
 import type { QueueClient } from "../ownership/queue-client.js";
 import { type Claim, giveBack } from "./message.js";
 
-/** Fewest and most free messages that one look asks for: that many receivers can go for different ones. */
+/**
+ * The minimum and maximum number of unclaimed messages that one scan finds, so that receivers can claim
+ * different ones.
+ */
 const FREE_MIN = 32;
 const FREE_MAX = 1_024;
 
@@ -25,7 +28,7 @@ const FREE_MAX = 1_024;
 const PAGE_NODES = 128;
 const PAGE_NODES_MAX = 4_096;
 
-/** Most lost rounds in a row that count: after that, receivers go no further back. */
+/** The cap on consecutive lost claim races, which limits how far down the queue receivers pick. */
 const MISSES_MAX = 8;
 
 /** The messages that can be delivered. */
@@ -38,7 +41,7 @@ interface Look {
   readonly dueMs: number;
 }
 
-/** What a look at a queue takes. */
+/** The inputs of a queue scan. */
 interface Looking {
   readonly client: QueueClient;
   readonly paths: QueuePaths;
@@ -49,24 +52,24 @@ interface Looking {
 /** A caller that waits for a message. */
 interface Receiver {
   readonly signal: AbortSignal;
-  /** Returns whether it still wanted one. */
+  /** Delivers a claim. Returns false if the receiver is no longer waiting. */
   readonly take: (claim: Claim) => boolean;
   readonly fail: (reason: unknown) => void;
 }
 
 /**
- * Claims messages for all receivers that a session has at a queue. On their own, they would all go for the
- * first message, and each would read past everything that the others have claimed.
+ * Claims messages for all of a session's receivers on one queue. Independent receivers would all race for the
+ * first message, and each would scan past the others' claims.
  */
 export class Claimant {
   readonly #client: QueueClient;
   readonly #paths: QueuePaths;
   readonly #clock: ClusterClock;
-  /** In the order in which they came. */
+  /** The waiting receivers, in arrival order. */
   readonly #waiting = new Set<Receiver>();
-  /** Aborted once nobody waits; undefined while nobody is being served. */
+  /** Aborted when the last receiver stops waiting; undefined while idle. */
   #deserted: AbortController | undefined;
-  /** How often in a row somebody else was quicker. */
+  /** The number of consecutive claim races lost to other clients. */
   #misses = 0;
 
   constructor(client: QueueClient, paths: QueuePaths, clock: ClusterClock) {
@@ -107,7 +110,7 @@ export class Claimant {
       try {
         while (!signal.aborted) await this.#round(signal);
       } catch (error) {
-        // Those who have come since the abort must not fail.
+        // Receivers that arrived after the abort must not fail.
         if (!signal.aborted) for (const receiver of [...this.#waiting]) receiver.fail(error);
       }
     }
@@ -128,7 +131,7 @@ export class Claimant {
       return;
     }
     const receivers = [...this.#waiting].slice(0, free.length);
-    // Take the first ones; after lost rounds, random ones further back.
+    // Pick the first messages or, after lost races, random ones further down the queue.
     const spare = Math.min(free.length, reach(receivers.length)) - receivers.length;
     const first = Math.floor(Math.random() * (spare + 1));
     const places = free.slice(first, first + receivers.length);
@@ -141,7 +144,7 @@ export class Claimant {
     this.#misses = missed.includes(true) ? Math.min(MISSES_MAX, this.#misses + 1) : 0;
   }
 
-  /** Returns whether nobody else was quicker. */
+  /** Returns false if another client claimed the message first. */
   async #claim(receiver: Receiver, place: MessageLocation): Promise<boolean> {
     const { signal } = receiver;
     try {
@@ -155,7 +158,7 @@ export class Claimant {
   }
 }
 
-/** Finds the free messages that come first, as many as are wanted if there are that many. */
+/** Finds the first `wanted` unclaimed messages, or as many as exist. */
 async function look(queue: Looking, wanted: number): Promise<Look> {
   const count = Math.min(FREE_MAX, Math.max(FREE_MIN, wanted));
   const [later, ready] = await Promise.all([
@@ -180,7 +183,7 @@ async function scan(
   let behind = from;
   let seen: number | undefined;
   let nowMs: number | undefined;
-  // Messages that others have come first, and may be many.
+  // Claimed messages come first and may be numerous, so the page size grows.
   for (let limit = PAGE_NODES; ; limit = Math.min(PAGE_NODES_MAX, 2 * limit)) {
     const { nodes, more, revision } = await client.list(paths.messages, { ...options, limit, after: behind });
     seen ??= revision;
@@ -202,7 +205,7 @@ async function scan(
   }
 }
 
-/** Undefined when somebody else was quicker. */
+/** Claims a message; undefined if another client claimed it first. */
 async function claimOrGiveBack(
   client: QueueClient,
   place: MessageLocation,
@@ -233,7 +236,7 @@ async function claimPlace(client: QueueClient, place: MessageLocation): Promise<
         op.put(claimOf(path), "", { sequential: true, lease: "session" }),
         op.put(deliveriesOf(path), "", { returnPrevious: true }),
       ],
-      // Or a queue that has used up its quota could never be emptied.
+      // Without the reserve, a queue that has used up its quota could never be drained.
       usesReserve: true,
     },
     { timeoutMs: Number.POSITIVE_INFINITY },
@@ -245,7 +248,7 @@ async function claimPlace(client: QueueClient, place: MessageLocation): Promise<
   return { place, entry: read.entry, token: outcome.revision, attempt };
 }
 
-/** Resolves when a message may have become free, or the clock is to be looked at again. */
+/** Resolves when a message may have become available, or the clock needs to be checked again. */
 async function untilNews(
   { client, paths, clock, signal }: Looking,
   fromRevision: number,
@@ -253,7 +256,7 @@ async function untilNews(
 ): Promise<void> {
   const wake = new AbortController();
   const forget = onAbort(signal, () => wake.abort());
-  // Rounded up, since a timer that ends too early costs another look.
+  // Rounded up, since a timer that fires too early costs another scan.
   const leftMs = Math.min(bounds.clockLookMs, Math.max(0, Math.ceil(dueMs - clock.nowMs)));
   const timer = dueMs === Number.POSITIVE_INFINITY ? undefined : setTimeout(() => wake.abort(), leftMs);
   const unservedTimeoutMs = Number.POSITIVE_INFINITY;

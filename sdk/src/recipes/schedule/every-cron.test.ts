@@ -8,7 +8,7 @@ import type { CronRun } from "./every-cron.js";
 const { startNode, open } = fakeCluster();
 const everySecond = "* * * * * *";
 
-/** Runs the job `/jobs/a` until it was done for a time, and returns the times that it was done for. */
+/** Runs the job `/jobs/a` until it has run once, and returns the scheduled times of its runs. */
 async function runOnce(client: Quorate): Promise<Date[]> {
   const stop = new AbortController();
   const runs: Date[] = [];
@@ -21,7 +21,7 @@ async function runOnce(client: Quorate): Promise<Date[]> {
 }
 
 describe("a schedule", () => {
-  it("names the next time, or of several that passed the latest", () => {
+  it("returns the next scheduled time, or the latest of several missed times", () => {
     const nightly = new CronSchedule("0 3 * * *", "UTC");
     const last = new Date("2026-03-01T03:00:00Z");
     const next = (now: string): string | undefined => nightly.next(last, new Date(now))?.toISOString();
@@ -35,8 +35,8 @@ describe("a schedule", () => {
   });
 });
 
-describe("a job of the cluster", () => {
-  it("runs in one of all programs for each time, and in the next one when that is gone", async () => {
+describe("everyCron", () => {
+  it("runs a cron job in one process per scheduled time, and fails over when that process exits", async () => {
     const node = await startNode();
     const runs: string[] = [];
     const begin = async (name: string): Promise<Quorate> => {
@@ -58,11 +58,11 @@ describe("a job of the cluster", () => {
     expect(new Set(runs.map((run) => run.split(" ")[1])).size).toBe(3);
   });
 
-  it("makes up for the latest time that passed while nobody ran, once", async () => {
+  it("catches up once for the latest missed scheduled time", async () => {
     const node = await startNode();
     const client = await open(node);
     await client.put("/jobs/yearly", "2020-01-01T00:00:00.000Z");
-    // No mistake in the setting up, since it has run.
+    // The job has run before, so these rejections are not treated as setup errors.
     let refusals = 0;
     node.onOperation = ({ operation }) => {
       if (operation.case !== "put" || ++refusals > 2) return { kind: "serve" };
@@ -85,7 +85,7 @@ describe("a job of the cluster", () => {
     expect(refusals).toBe(3);
   });
 
-  it("goes on after a run of a machine whose clock was ahead, and says so", async () => {
+  it("a cron job continues with a warning after a run recorded by a clock that was far ahead", async () => {
     const node = await startNode();
     const client = await open(node);
     const warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
@@ -100,7 +100,7 @@ describe("a job of the cluster", () => {
     warnings.mockRestore();
   });
 
-  it("does not do again what a clock that is a little ahead did for a time to come", async () => {
+  it("does not repeat a cron run already made by a machine whose clock is slightly ahead", async () => {
     const node = await startNode();
     const client = await open(node);
     const next = new Date(Date.now() + 2_000);
@@ -110,7 +110,7 @@ describe("a job of the cluster", () => {
     expect(runs[0]?.getTime()).toBeGreaterThan(next.getTime());
   });
 
-  it("ends with an error of its work, and takes no pattern that means nothing", async () => {
+  it("everyCron() rejects with the work's error, and rejects an invalid pattern", async () => {
     const node = await startNode();
     const client = await open(node);
     const fail = (): never => {

@@ -73,7 +73,7 @@ export async function everyCron(
       const at = schedule.next(last, now);
       if (at === undefined) return;
       if (at > now) {
-        // The clock is looked at again and again, since somebody may set it.
+        // Recheck the wall clock periodically, since it may be adjusted.
         await pauseUnlessAborted(Math.min(bounds.clockLookMs, at.getTime() - Date.now()), stop);
         continue;
       }
@@ -110,7 +110,10 @@ async function note(write: () => Promise<PutOutcome>, signal: AbortSignal, isFir
   }
 }
 
-/** The clock that recorded the last run, or this one, was wrong. The job must not stand still until then. */
+/**
+ * Warns that the last run is recorded in the future, so one of the clocks is wrong. The job does not wait for
+ * that time.
+ */
 function warnOfClock(key: string, last: Date, now: Date): void {
   process.emitWarning(
     `everyCron ${key}: the last run was for ${last.toISOString()}, but the local time is ${now.toISOString()}; the clock of one of the machines is wrong. The next run is scheduled from the local time.`,

@@ -9,7 +9,7 @@ import type { IdOptions, TransactionPutOptions } from "./options.js";
 export const idOptions = optionsOf<IdOptions>({ block: positiveNumber });
 const transactionPutOptions = optionsOf<TransactionPutOptions>({ lease: leaseChoice });
 
-/** Calls of a `Transaction`. */
+/** Argument validators for the methods of `Transaction`. */
 export const transactionCalls = {
   get: call("tx.get", path),
   put: call("tx.put", path, value, options(transactionPutOptions)),
@@ -17,5 +17,5 @@ export const transactionCalls = {
   add: call("tx.add", argument("operation", txnOp)),
 };
 
-/** Calls of an `IdAllocator`. */
+/** Argument validators for the methods of `IdAllocator`. */
 export const idAllocatorCalls = { next: call("ids.next", options(callOptions)) };

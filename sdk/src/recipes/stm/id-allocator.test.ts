@@ -18,7 +18,7 @@ afterEach(async () => {
 
 const transactions = (): number => node.operations.filter(({ operation }) => operation.case === "txn").length;
 
-it("gives every number once, whoever asks, and asks once for a block", async () => {
+it("allocates unique IDs across clients, with one reservation per block", async () => {
   const allocators = [client.ids("/ids", { block: 10 }), client.ids("/ids", { block: 5 })];
   const given = await Promise.all(Array.from({ length: 40 }, (_, n) => allocators[n % 2]?.next()));
   expect(new Set(given).size).toBe(40);
@@ -26,7 +26,7 @@ it("gives every number once, whoever asks, and asks once for a block", async () 
   expect(transactions()).toBeLessThan(12);
 });
 
-it("leaves a block alone of which nobody knows whether it was taken", async () => {
+it("skips an ID block whose reservation has an unknown outcome", async () => {
   const ids = client.ids("/ids", { block: 10 });
   node.onOperation = ({ operation }) =>
     operation.case === "txn" ? { kind: "apply-silently" } : { kind: "serve" };
@@ -35,7 +35,7 @@ it("leaves a block alone of which nobody knows whether it was taken", async () =
   expect(await ids.next()).toBe(11);
 });
 
-it("refuses a key that holds no number, and an end of the numbers", async () => {
+it("rejects a non-numeric ID key, and fails when the IDs are exhausted", async () => {
   await client.put("/ids", "abc");
   await expect(client.ids("/ids").next()).rejects.toMatchObject({
     code: "INVALID_ARGUMENT",

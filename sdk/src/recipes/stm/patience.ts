@@ -1,9 +1,9 @@
 import { Deadline } from "../../process/deadline.js";
 
 /**
- * When a transaction gives up. A timeout given by its caller bounds all of it. Without one, the client's
- * default counts from the last answer on: a transaction that others precede takes longer, and does not fail
- * for that.
+ * The deadline of a transaction. An explicit timeout covers the whole call. Otherwise the client's default
+ * timeout restarts with each response, so that a transaction does not fail merely because it queues behind
+ * others.
  */
 export class Patience {
   readonly timeoutMs: number;
@@ -24,7 +24,7 @@ export class Patience {
     return this.#deadline.passed;
   }
 
-  /** The cluster has answered. */
+  /** Records a response from the cluster. */
   answered(): void {
     if (this.isGiven) return;
     this.#deadline.cancel();

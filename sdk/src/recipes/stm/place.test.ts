@@ -24,7 +24,7 @@ function place(timeoutMs?: number): Place {
   return new Place(turns, patience, stop);
 }
 
-/** Lets time pass, and whatever is due in it happen. */
+/** Advances the fake clock and runs the timers that become due. */
 async function pass(ms: number): Promise<void> {
   for (let leftMs = ms; leftMs > 0; leftMs -= 100) {
     vi.advanceTimersByTime(100);
@@ -32,7 +32,7 @@ async function pass(ms: number): Promise<void> {
   }
 }
 
-it("lets the transactions of a client go one after the other that want the same key", async () => {
+it("serializes a client's transactions on the same key", async () => {
   const order: string[] = [];
   const [first, second, third, elsewhere] = [place(), place(), place(), place()];
   expect(await first.queueFor("/a")).toBe(false);
@@ -49,7 +49,7 @@ it("lets the transactions of a client go one after the other that want the same 
   expect(turns.isTaken("/a")).toBe(false);
 });
 
-it("has a transaction that comes now wait for those in line, whichever of its keys they want", async () => {
+it("a new transaction waits for those queued on any of its keys", async () => {
   const [first, newcomer] = [place(), place()];
   const read = { compares: ["/b", "/a"].map((path) => compare.modRevision(path).equals(1)) };
   expect(await newcomer.letOthersPass(read)).toBe(false);
@@ -61,7 +61,7 @@ it("has a transaction that comes now wait for those in line, whichever of its ke
   newcomer.leave();
 });
 
-it("passes over a transaction that takes too long: it may wait for the next one", async () => {
+it("skips a slow transaction, which may be waiting for the next one in the queue", async () => {
   const [stuck, next] = [place(), place()];
   await stuck.queueFor("/a");
   const waiting = next.queueFor("/a");
@@ -70,7 +70,7 @@ it("passes over a transaction that takes too long: it may wait for the next one"
   next.leave();
 });
 
-it("waits as long as others are answered, unless its caller gave it a time", async () => {
+it("a queued transaction without a timeout waits as long as others get responses", async () => {
   const [first, patient, hurried] = [place(), place(), place(5_000)];
   await first.queueFor("/a");
   // Each keeps its turn for a second.
@@ -88,7 +88,7 @@ it("waits as long as others are answered, unless its caller gave it a time", asy
   await Promise.all([refused, ...before]);
 });
 
-it("gives up where nobody is answered any more", async () => {
+it("a queued transaction times out once no transaction gets responses", async () => {
   await place().queueFor("/a");
   const others = Array.from({ length: 10 }, () => place(60_000).queueFor("/a"));
   const refused = expect(place().queueFor("/a")).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED" });
@@ -96,7 +96,7 @@ it("gives up where nobody is answered any more", async () => {
   await Promise.all([refused, ...others]);
 });
 
-it("reads nothing for the next one after nested operations, which may be as many as the cluster takes", async () => {
+it("does not prefetch for the next transaction when nested operations may reach the limit", async () => {
   const [first, second] = [place(), place()];
   await first.queueFor("/a");
   const waiting = second.queueFor("/a");

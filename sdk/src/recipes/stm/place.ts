@@ -7,12 +7,15 @@ import type { Snapshot } from "./snapshot.js";
 import type { PreviousTxnState, Turn, Turns } from "./turns.js";
 
 /**
- * Operations of a transaction from which on it reads nothing for the next one: the cluster takes 128, those
- * in nested ones included.
+ * A transaction with this many operations does not prefetch for the next one. The cluster allows 128,
+ * including nested ones.
  */
 const SHARING_OPS_MAX = 100;
 
-/** Where one transaction stands among those of its client that want the same keys: in one line at a time. */
+/**
+ * A transaction's position among its client's transactions on the same keys. It is in at most one key's queue
+ * at a time.
+ */
 export class Place {
   readonly #turns: Turns;
   readonly #patience: Patience;
@@ -28,15 +31,15 @@ export class Place {
   }
 
   /**
-   * A transaction that has lost to nobody yet joins the line for a key that it has read, if there is one.
-   * Resolves with whether it did.
+   * Before its first conflict, a transaction joins an existing queue for a key that it has read. Resolves
+   * with whether it did.
    */
   async letOthersPass({ compares = [] }: TxnSpec): Promise<boolean> {
     if (this.#turn !== undefined) return false;
     return this.queueFor(compares.find(({ path }) => this.#turns.isTaken(path))?.path);
   }
 
-  /** Joins the line for a key that somebody else has changed. Resolves with whether others went first. */
+  /** Joins the queue for a key that had a conflict. Resolves with whether it had to wait. */
   async queueFor(key: string | undefined): Promise<boolean> {
     if (key === undefined || (this.#turn?.key === key && !this.#turn.isOver())) return false;
     this.leave();
@@ -52,7 +55,7 @@ export class Place {
     return this.#turn?.isOver() === false;
   }
 
-  /** The state that the transaction before it has left, if it has just waited for one. */
+  /** The snapshot passed on by the previous transaction, if this one has just waited for it. */
   get left(): Snapshot | undefined {
     return this.#left;
   }
@@ -70,13 +73,14 @@ export class Place {
     this.#patience.answered();
   }
 
-  /** Lets the next one begin, with what this one has left for it. */
+  /** Lets the next transaction start, and passes it this one's resulting state. */
   leave(previous?: PreviousTxnState): void {
     this.#turn?.end(previous);
   }
 
   /**
-   * Waits for the turn, and for as long as others are answered if the transaction has no timeout of its own.
+   * Waits until first in the queue. Without an explicit timeout, it waits as long as other transactions get
+   * responses.
    */
   async #begun({ key, begun }: Turn): Promise<Snapshot | undefined> {
     const patience = this.#patience;

@@ -9,8 +9,8 @@ export interface Snapshot {
 }
 
 /**
- * The store as the `otherwise` of a transaction read it; without the entries whose values its answer had no
- * room for.
+ * The snapshot that a transaction's `otherwise` branch read, without entries whose values were omitted from
+ * the response.
  */
 export function snapshotOf({ revision, results }: TxnOutcome, { otherwise = [] }: TxnSpec): Snapshot {
   const entries = new Map<string, Entry | undefined>();
@@ -23,8 +23,8 @@ export function snapshotOf({ revision, results }: TxnOutcome, { otherwise = [] }
 }
 
 /**
- * What a transaction read last, after its writes, of the key `path`; without the entry if its answer had no
- * room for it.
+ * The snapshot of `path` that a transaction read after its writes, without the entry if its value was
+ * omitted.
  */
 export function lastRead({ revision, results }: TxnOutcome, path: string): Snapshot {
   const last = results.at(-1);

@@ -33,8 +33,8 @@ const increment =
 
 const transactions = (): number => node.operations.filter(({ operation }) => operation.case === "txn").length;
 
-describe("a transaction that reads first", () => {
-  it("commits what it wrote at one revision", async () => {
+describe("transact", () => {
+  it("transact() commits all writes at one revision", async () => {
     await client.put("/from", "5");
     const moved = await client.transact(async (tx) => {
       const from = await tx.get("/from");
@@ -47,7 +47,7 @@ describe("a transaction that reads first", () => {
     expect(await client.get("/to")).toMatchObject({ modRevision: 2 });
   });
 
-  it("loses no update of several who count together", async () => {
+  it("concurrent increments lose no updates", async () => {
     const counted = await Promise.all(
       Array.from({ length: 40 }, (_, n) => (n % 2 === 0 ? client : other).transact(increment("/n"))),
     );
@@ -55,10 +55,10 @@ describe("a transaction that reads first", () => {
     expect((await client.get("/n"))?.text()).toBe("40");
   });
 
-  it("has the callers of one client take turns, so that more of them cost no more each", async () => {
+  it("serializes one client's conflicting transactions, so that the cost per transaction stays constant", async () => {
     const counted = await Promise.all(Array.from({ length: 50 }, () => client.transact(increment("/n"))));
     expect(new Set(counted).size).toBe(50);
-    // All try at first, and then one after the other.
+    // All make one concurrent attempt, and then run one at a time.
     expect(transactions()).toBeLessThanOrEqual(100);
   });
 
@@ -86,15 +86,15 @@ describe("a transaction that reads first", () => {
     await Promise.all(clients.map((each) => each.close()));
   });
 
-  it("reads nothing where the one before it in line has left what it needs", async () => {
+  it("a queued transaction reuses its predecessor's snapshot instead of reading", async () => {
     const gets = (): number => node.operations.filter(({ operation }) => operation.case === "get").length;
     await Promise.all(Array.from({ length: 50 }, () => client.transact(increment("/n"))));
-    // All read at first; whoever has lost takes over what the one before has made.
+    // All read once at first. After a conflict, each uses its predecessor's snapshot.
     expect(gets()).toBeLessThan(60);
     expect((await client.get("/n"))?.text()).toBe("50");
   });
 
-  it("is done again when something that it read has changed, and reads the new state with the answer", async () => {
+  it("transact() retries after a conflict, with the new state from the failed commit's response", async () => {
     await client.put("/n", "1");
     const seen: unknown[] = [];
     await client.transact(async (tx) => {
@@ -109,7 +109,7 @@ describe("a transaction that reads first", () => {
     expect(gets).toHaveLength(2);
   });
 
-  it("notices a key that came to be after it was not there", async () => {
+  it("detects a conflict when a key that was read as missing is created", async () => {
     const found = await client.transact(async (tx) => {
       const entry = await tx.get("/new");
       if (entry === undefined) await other.put("/new", "theirs");
@@ -119,7 +119,7 @@ describe("a transaction that reads first", () => {
     expect(found).toBe("theirs");
   });
 
-  it("sees one state, whatever changes meanwhile", async () => {
+  it("a transaction reads a consistent snapshot despite concurrent changes", async () => {
     await client.txn({ then: [] });
     await client.put("/a", "1");
     await client.put("/b", "1");
@@ -133,7 +133,7 @@ describe("a transaction that reads first", () => {
     expect(transactions()).toBe(1);
   });
 
-  it("begins anew when what it reads was compacted meanwhile", async () => {
+  it("a transaction restarts when its read revision is compacted", async () => {
     await client.put("/a", "1");
     await client.put("/b", "1");
     let tries = 0;
@@ -149,7 +149,7 @@ describe("a transaction that reads first", () => {
     expect([tries, b]).toEqual([2, "2"]);
   });
 
-  it("reads what it has written itself, and each key once", async () => {
+  it("a transaction reads its own writes, and fetches each key only once", async () => {
     await client.put("/a", "1");
     const seen = await client.transact(async (tx) => {
       const before = await Promise.all([tx.get("/a"), tx.get("/a")]);
@@ -162,7 +162,7 @@ describe("a transaction that reads first", () => {
     expect(await client.get("/a")).toBeUndefined();
   });
 
-  it("writes nothing when its function throws", async () => {
+  it("a transaction writes nothing when its function throws", async () => {
     const reason = new Error("no");
     const failing = client.transact((tx) => {
       tx.put("/a", "1");
@@ -172,7 +172,7 @@ describe("a transaction that reads first", () => {
     expect(transactions()).toBe(0);
   });
 
-  it("is not done again when nobody knows whether it was applied", async () => {
+  it("transact() does not retry after an unknown outcome", async () => {
     let tries = 0;
     node.onOperation = ({ operation }) =>
       operation.case === "txn" ? { kind: "apply-silently" } : { kind: "serve" };
@@ -188,7 +188,7 @@ describe("a transaction that reads first", () => {
     expect(Buffer.from(node.store.entries.get("/n")?.value ?? []).toString()).toBe("1");
   });
 
-  it("gives up when others are always quicker, and says so", async () => {
+  it("transact() fails with an explanation after too many conflicts", async () => {
     const loser = async (tx: Transaction): Promise<void> => {
       await tx.get("/n");
       await other.put("/n", "x");
@@ -218,7 +218,7 @@ describe("a transaction that reads first", () => {
     });
   });
 
-  it("fails with the read that failed, whatever its function made of that", async () => {
+  it("transact() fails with a read's error even if the function catches it", async () => {
     node.onOperation = ({ operation }) =>
       operation.case === "get" ? { kind: "answer", code: ErrorCode.INVALID_ARGUMENT } : { kind: "serve" };
     const careless = client.transact(async (tx) => {
@@ -229,7 +229,7 @@ describe("a transaction that reads first", () => {
     expect(transactions()).toBe(0);
   });
 
-  it("fails with its reads where its function waits for the first of them only", async () => {
+  it("transact() fails with the read error when the function awaits only the first of several reads", async () => {
     const failures: unknown[] = [];
     const note = (reason: unknown): void => {
       failures.push(reason);
@@ -249,7 +249,7 @@ describe("a transaction that reads first", () => {
     expect(failures).toEqual([]);
   });
 
-  it("ends with its time, its signal or its client, whatever its function waits for", async () => {
+  it("transact() ends on timeout, abort or client close, even if its function hangs", async () => {
     const stuck = (): Promise<never> => new Promise(() => undefined);
     await expect(client.transact(stuck, { timeoutMs: 30 })).rejects.toMatchObject({
       code: "DEADLINE_EXCEEDED",
@@ -264,7 +264,7 @@ describe("a transaction that reads first", () => {
     await closed;
   });
 
-  it("writes nothing when its function ends too late", async () => {
+  it("a transaction writes nothing if its function returns after the timeout", async () => {
     const late = async (tx: Transaction): Promise<void> => {
       tx.put("/late", "1");
       await new Promise((resolve) => setTimeout(resolve, 60));
@@ -276,13 +276,13 @@ describe("a transaction that reads first", () => {
     expect(transactions()).toBe(0);
   });
 
-  it("takes nothing any more when its function has ended", async () => {
+  it("a transaction rejects operations after its function has returned", async () => {
     const tx = await client.transact((each) => ({ each }));
     expect(() => tx.each.put("/a", "1")).toThrow(expect.objectContaining({ code: "CLOSED" }));
     await expect(tx.each.get("/a")).rejects.toMatchObject({ code: "CLOSED" });
   });
 
-  it("is committed only under the fence that it was given", async () => {
+  it("a transaction commits only while its fence is valid", async () => {
     const lock = await client.lock("/lock");
     await client.transact(increment("/n"), { fence: lock });
     await lock.release();

@@ -23,15 +23,15 @@ import { Turns } from "./turns.js";
 export type TransactionWork<Result> = (tx: Transaction) => Result | Promise<Result>;
 
 /**
- * Extra time for the function, in milliseconds, so that a read it waits for can still say why there was no
- * answer.
+ * Extra time for the function, in milliseconds, so that a pending read can fail first with a more specific
+ * error.
  */
 const LAST_WORDS_MS = 100;
 
 /**
- * Upper bound of a pause between two tries, in milliseconds. The first takes no longer than the last commit:
- * whoever has lost once must not come after all who begin only now. Each further one may be twice as long:
- * another client is having its turn, and tries that fail only make that longer.
+ * The maximum backoff between attempts, in milliseconds. The first backoff is no longer than the last commit
+ * took, so that a retry does not fall behind new transactions. It then doubles, because failed attempts only
+ * slow the client that is currently committing.
  */
 const CONFLICT_PAUSE_MAX_MS = 100;
 
@@ -68,7 +68,7 @@ export async function transact<Result>(
         tx.end();
         const spec = await tx.spec();
         if (spec === undefined) return result;
-        // Up to here, certainly nothing was written.
+        // Nothing has been written yet, so it is safe to abort.
         stop.throwIfAborted();
         if (patience.passed) throw late();
         if (await place.letOthersPass(spec)) {
@@ -90,7 +90,7 @@ export async function transact<Result>(
         }
         losses += 1;
         pauseMs = Math.random() * Math.min(CONFLICT_PAUSE_MAX_MS, tookMs * 2 ** Math.min(losses - 1, 10));
-        // After a wait, others have changed what this answer shows.
+        // After waiting in the queue, the snapshot in this response is stale.
         if (await place.queueFor(changedKey(outcome, spec))) {
           snapshot = place.left;
           if (snapshot !== undefined) pauseMs = 0;
@@ -113,7 +113,7 @@ export async function transact<Result>(
   }
 }
 
-/** What ends a transaction before its time: its caller's signal, or the end of its client. */
+/** The signal that cancels a transaction when the caller aborts or the client is closed. */
 function stopOf(
   client: TransactionClient,
   signal: AbortSignal | undefined,

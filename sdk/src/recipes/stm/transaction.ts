@@ -21,7 +21,7 @@ export interface TransactionClient {
   readonly requestTimeoutMs: number;
   /** Aborted once the client is closed. */
   readonly closed: AbortSignal;
-  /** The order of its transactions that want the same keys. */
+  /** Queues the client's transactions that use the same keys. */
   readonly turns: Turns;
 }
 

@@ -1,15 +1,15 @@
 import type { Snapshot } from "./snapshot.js";
 
 /**
- * How long a transaction keeps others waiting, at most, in milliseconds. Its function may wait for one of
- * them, and an answer may never come.
+ * The longest time that a transaction may block others, in milliseconds. Its function may be waiting for one
+ * of them, or its response may never arrive.
  */
 const TURN_MAX_MS = 1_000;
 
-/** What a transaction has left behind, for the next one in line. */
+/** The state that a transaction passes to the next one in the queue. */
 export interface PreviousTxnState {
   readonly snapshot: Snapshot;
-  /** When it was sent to be committed: whoever was in line by then may go on from it. */
+  /** When the commit was sent. Only transactions that were queued by then may use this state. */
   readonly sentAtMs: number;
 }
 
@@ -30,26 +30,24 @@ export interface Turn {
 }
 
 /**
- * The transactions of one client that want the same key, in the order in which they came. Made at the same
- * time, one would succeed and all others would have to be repeated. Each leaves the next one the state that
- * it has made: so that one reads nothing, and is ahead of other clients, which have to hear of the change
- * first. Thus clients take turns, too, with all that they have in line.
+ * Queues a client's transactions on the same key, in arrival order. If they ran concurrently, one would
+ * succeed and all others would retry. Each passes its resulting state to the next, which therefore needs no
+ * read and gets ahead of other clients. As a result, clients alternate, each draining its own queue.
  *
- * This only saves work: each transaction is checked when it commits, whether it is in turn or not.
+ * This is only an optimization: every transaction is still validated when it commits.
  */
 export class Turns {
-  /** By key, what lets each one in its line begin. The first has its turn. */
+  /** For each key, the callbacks that start the queued transactions. The first one is running. */
   readonly #lines = new Map<string, Set<(previous?: PreviousTxnState) => void>>();
   #answeredAtMs = Number.NEGATIVE_INFINITY;
 
-  /** Whether the key has a line. */
+  /** Whether any transaction is queued for the key. */
   isTaken(key: string): boolean {
     return this.#lines.has(key);
   }
 
   /**
-   * When a transaction of this client was last answered: as long as some are, those in line do not wait in
-   * vain.
+   * When a transaction of this client last got a response, which shows that the queues are making progress.
    */
   get answeredAtMs(): number {
     return this.#answeredAtMs;
