@@ -69,7 +69,7 @@ export function isFinal(error: unknown, isFirst = false): boolean {
 }
 
 /**
- * Errors caused by a lost lease, session or lock, or by a lack of space that deletes and compaction can free.
+ * Errors caused by a lost session or lock, or by a lack of space that deletes and compaction can free.
  */
 const losses: ReadonlySet<string> = new Set([
   "SESSION_EXPIRED",

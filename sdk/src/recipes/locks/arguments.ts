@@ -16,10 +16,10 @@ export const distinctKeys: Reader<string[]> = (given) => {
 
 const anything: Reader<unknown> = (given) => given;
 
-/** Calls of `fenceGate`. */
+/** Argument validators for `fenceGate`. */
 export const fenceGateCalls = {
   check: call("fenceGate.check", argument("ownership", ownership), argument("rows", listOf(anything, 1))),
 };
 
-/** Calls of a `Lock`. */
+/** Argument validators for the methods of `Lock`. */
 export const lockCalls = { release: call("release") };

@@ -15,8 +15,8 @@ const queue = (node: FakeNode): string[] =>
   [...node.store.entries.keys()].filter((path) => path.startsWith("/l/"));
 
 /**
- * Releases a lock whose delete reaches the node, which does not answer it. In an object, since a promise
- * would be awaited.
+ * Starts a release whose delete reaches the node but gets no response. The promise is wrapped in an object so
+ * that it is not awaited.
  */
 async function releaseUnanswered(node: FakeNode, lock: Lock): Promise<{ promise: Promise<void> }> {
   let deletes = 0;
@@ -30,7 +30,7 @@ async function releaseUnanswered(node: FakeNode, lock: Lock): Promise<{ promise:
   return { promise };
 }
 
-/** Deletes an entry and puts another there, while watches are away for longer than history goes back. */
+/** Deletes and recreates an entry while watches are disconnected, then compacts those events. */
 function replaceUnseen(node: FakeNode, path: string): void {
   node.watches.end(ErrorCode.COMPACTED);
   node.store.apply({ case: "delete", value: create(DeleteRequestSchema, { path }) });
@@ -45,7 +45,7 @@ async function withoutResuming(node: Awaited<ReturnType<typeof startNode>>, cond
 }
 
 describe("a lock", () => {
-  it("is waited for as long as was said, also while no node answers", async () => {
+  it("lock() waits for its full timeout even while no node responds", async () => {
     const node = await startNode();
     const client = await open(node, { requestTimeoutMs: 200 });
     node.onOperation = () => ({ kind: "ignore" });
@@ -56,7 +56,7 @@ describe("a lock", () => {
     expect((await locking).signal.aborted).toBe(false);
   });
 
-  it("is granted in the order of the requests, with rising tokens", async () => {
+  it("grants a lock in request order, with increasing tokens", async () => {
     const node = await startNode();
     const owner = await open(node);
     const waiters = await Promise.all(Array.from({ length: 4 }, () => open(node)));
@@ -82,7 +82,7 @@ describe("a lock", () => {
     expect(queue(node)).toEqual([]);
   });
 
-  it("has waiters watch only their own entry and the one before it, on an older server", async () => {
+  it("on an older server, waiters watch only their own entry and their predecessor's", async () => {
     const node = await startNode();
     const [owner, second, third] = await Promise.all([open(node), open(node), open(node)]);
     const lock = await owner.lock("/l");
@@ -104,7 +104,7 @@ describe("a lock", () => {
     await (await waitsLonger).release();
   });
 
-  it("is not taken by a waiter whose predecessor left while others are still before it", async () => {
+  it("a waiter does not acquire the lock when its predecessor leaves while others are still ahead", async () => {
     const node = await startNode();
     const [owner, quitter, patient] = await Promise.all([open(node), open(node), open(node)]);
     const lock = await owner.lock("/l");
@@ -128,7 +128,7 @@ describe("a lock", () => {
     await acquired?.release();
   });
 
-  it("tells a waiter at once that its entry was deleted, however long the owner keeps the lock", async () => {
+  it("a waiter fails immediately when its entry is deleted, even while the lock stays held", async () => {
     const node = await startNode();
     const [owner, waiter, operator] = await Promise.all([open(node), open(node), open(node)]);
     await using lock = await owner.lock("/l");
@@ -139,7 +139,7 @@ describe("a lock", () => {
     expect(queue(node)).toEqual([lock.path]);
   });
 
-  it("tells a waiter whose session was revoked that its session is over, not that its entry was deleted", async () => {
+  it("a waiter whose session is revoked gets a session error, not a deleted-entry error", async () => {
     const node = await startNode();
     const [owner, waiter] = await Promise.all([open(node), open(node)]);
     await using _ = await owner.lock("/l");
@@ -149,7 +149,7 @@ describe("a lock", () => {
     await waits;
   });
 
-  it("tells a waiter so that finds its entry gone when it looks after the owner's end", async () => {
+  it("a waiter gets SESSION_EXPIRED when the session that it shares with the holder ends", async () => {
     const node = await startNode();
     const client = await open(node);
     await client.lock("/l");
@@ -159,7 +159,7 @@ describe("a lock", () => {
     await waits;
   });
 
-  it("is not granted by an entry that was deleted and put there again", async () => {
+  it("an entry that was deleted and recreated does not grant the lock", async () => {
     const node = await startNode();
     const [owner, waiter] = await Promise.all([open(node), open(node)]);
     const lock = await owner.lock("/l");
@@ -169,12 +169,12 @@ describe("a lock", () => {
     replaceUnseen(node, replaced);
     await lock.release();
     await waits;
-    // What somebody put there is neither deleted nor waited for.
+    // The recreated entry is neither deleted nor waited for.
     await using next = await owner.lock("/l");
     expect(queue(node)).toEqual([replaced, next.path]);
   });
 
-  it("has nothing to do with a lock below it, nor with other keys there", async () => {
+  it("a lock ignores nested locks and other keys below its path", async () => {
     const node = await startNode();
     const client = await open(node);
     await client.put("/l/0000000000000000/x", "data");
@@ -188,7 +188,7 @@ describe("a lock", () => {
     await expect(client.lock("/l", { timeoutMs: 50 })).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED" });
   });
 
-  it("is refused where a sequence has its items, which nobody could wait for", async () => {
+  it("rejects a lock on a path that holds the items of a sequence", async () => {
     const client = await open(await startNode());
     await client.put("/l/a", "two shirts", { sequential: true });
     await expect(client.lock("/l/a")).rejects.toMatchObject({
@@ -199,7 +199,7 @@ describe("a lock", () => {
     expect(await client.leader("/l/a")).toBeUndefined();
   });
 
-  it("reads little of a long queue to find who is before it", async () => {
+  it("reads only a small part of a long lock queue to find the predecessor", async () => {
     const node = await startNode();
     const client = await open(node);
     const leaseId = BigInt(client.sessionId);
@@ -228,7 +228,7 @@ describe("a lock", () => {
     await waits;
   });
 
-  it("tells its owner that its entry was deleted and put there again while no history told of it", async () => {
+  it("a holder detects that its entry was deleted and recreated, even if those events were compacted", async () => {
     const node = await startNode();
     const owner = await open(node);
     const lock = await owner.lock("/l");
@@ -238,7 +238,7 @@ describe("a lock", () => {
     expect(lock.signal.reason).toMatchObject({ code: "FENCED" });
   });
 
-  it("fences the writes of an owner that lost it", async () => {
+  it("fences the writes of a holder that has lost the lock", async () => {
     const node = await startNode();
     const [first, second] = await Promise.all([open(node), open(node)]);
     const lost = await first.lock("/l");
@@ -252,13 +252,13 @@ describe("a lock", () => {
     await expect(first.lease(5_000, { fence: lost })).rejects.toMatchObject({ code: "FENCED" });
     await using lease = await first.lease(5_000);
     await expect(lease.revoke({ fence: lost })).rejects.toMatchObject({ code: "FENCED" });
-    // Nothing happened to it, so it is still kept alive.
+    // The lease was not affected, so it is still kept alive.
     expect(lease.signal.aborted).toBe(false);
     await second.put("/data", "3", { fence: held });
     expect((await second.get("/data"))?.text()).toBe("3");
   });
 
-  it("has writes that each carry its fence, whatever options they have", async () => {
+  it("fenced() attaches the fence to every write, regardless of its options", async () => {
     const node = await startNode();
     const client = await open(node);
     const lock = await client.lock("/l");
@@ -282,7 +282,7 @@ describe("a lock", () => {
     await expect(writes.put("/data", "5", 5)).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
   });
 
-  it("gives up after its timeout and leaves the queue", async () => {
+  it("a lock waiter times out and leaves the queue", async () => {
     const node = await startNode();
     const [owner, waiter] = await Promise.all([open(node), open(node)]);
     await using lock = await owner.lock("/l");
@@ -291,7 +291,7 @@ describe("a lock", () => {
     expect(queue(node)).toEqual([lock.path]);
   });
 
-  it("tells who waits for himself that he does", async () => {
+  it("reports that a client is waiting for a lock that it holds itself", async () => {
     const node = await startNode();
     const [owner, other] = await Promise.all([open(node), open(node)]);
     const lock = await owner.lock("/l");
@@ -302,7 +302,7 @@ describe("a lock", () => {
     await expect(owner.lock("/l", { timeoutMs: 50 })).rejects.not.toThrow(/itself/);
   });
 
-  it("leaves no entry behind when the answer to its own put comes after the timeout", async () => {
+  it("leaves no queue entry behind when the response to its put arrives after the timeout", async () => {
     const node = await startNode();
     const client = await open(node);
     let silent = true;
@@ -315,7 +315,7 @@ describe("a lock", () => {
     await until(() => queue(node).length === 0);
   });
 
-  it("passes on when its owner's session ends, and tells the owner when that may have happened", async () => {
+  it("passes the lock on when the holder's session ends, and signals the possible loss to the holder", async () => {
     const node = await startNode();
     const owner = await open(node, { sessionTtlMs: 200 });
     const waiter = await open(node);
@@ -334,7 +334,7 @@ describe("a lock", () => {
     await lock.release();
   });
 
-  it("goes to the next one once its owner was told that it may be lost, though the session lives on", async () => {
+  it("passes the lock on once a possible loss was signalled, even if the session survives", async () => {
     const node = await startNode();
     const owner = await open(node, { sessionTtlMs: 200 });
     const waiter = await open(node);
@@ -352,7 +352,7 @@ describe("a lock", () => {
     expect(queue(node)).toEqual([next.path]);
   });
 
-  it("can be released again when the first time took too long", async () => {
+  it("a lock release can be retried after a timeout", async () => {
     const node = await startNode();
     const owner = await open(node, { requestTimeoutMs: 200 });
     const lock = await owner.lock("/l");
@@ -366,7 +366,7 @@ describe("a lock", () => {
     expect(queue(node)).toEqual([]);
   });
 
-  it("shows itself when it is logged", async () => {
+  it("a logged lock shows its state", async () => {
     const node = await startNode();
     const client = await open(node);
     const lock = await client.lock("/l");
@@ -377,7 +377,7 @@ describe("a lock", () => {
     });
   });
 
-  it("is released once its session is known to be over, though its delete was never answered", async () => {
+  it("a release without a response resolves once the session is known to have ended", async () => {
     const node = await startNode();
     const owner = await open(node);
     const lock = await owner.lock("/l");
@@ -389,7 +389,7 @@ describe("a lock", () => {
     expect(queue(node)).toEqual([]);
   });
 
-  it("is released, and a place in the queue left, though the client had too much to do at first", async () => {
+  it("releases a lock and leaves the queue even if the client is overloaded at first", async () => {
     vi.spyOn(bounds, "pendingOperationsMax", "get").mockReturnValue(4);
     const node = await startNode();
     const [owner, waiter] = [await open(node), await open(node)];
@@ -412,18 +412,18 @@ describe("a lock", () => {
     await until(() => queue(node).length === 0);
   });
 
-  it("is released by closing its client, though its delete was never answered", async () => {
+  it("a release without a response resolves when the client is closed", async () => {
     const node = await startNode();
     const owner = await open(node);
     const lock = await owner.lock("/l");
     const released = await releaseUnanswered(node, lock);
-    // The delete is given up when the session is: whether a server heard of its end or not, the entry ends
-    // with it.
+    // Closing abandons the delete. The entry ends with the session, whether or not the server received the
+    // close.
     await owner.close();
     await released.promise;
   });
 
-  it("whose session only may have expired is not taken for released", async () => {
+  it("a lock does not count as released while its session only may have expired", async () => {
     const node = await startNode();
     const owner = await open(node, { sessionTtlMs: 200, requestTimeoutMs: 500 });
     const lock = await owner.lock("/l");
@@ -431,13 +431,13 @@ describe("a lock", () => {
     await withoutResuming(node, () => owner.sessionSignal.aborted);
     await expect(lock.release()).rejects.toMatchObject({ code: "OUTCOME_UNKNOWN" });
     expect(queue(node)).toEqual([lock.path]);
-    // Goes on in the background, and is done with before the client is closed.
+    // Let the background release finish before the client is closed.
     node.onOperation = () => ({ kind: "serve" });
     node.breakSessions();
     await until(() => queue(node).length === 0);
   });
 
-  it("needs a session, as each call does whose result lives on one", async () => {
+  it("locks and other session-bound calls fail on a client without a session", async () => {
     const client = await open(await startNode(), { session: false });
     const work = (): void => undefined;
     const calls: Readonly<Record<string, () => Promise<unknown>>> = {
@@ -461,7 +461,7 @@ describe("a lock", () => {
 });
 
 describe("an election", () => {
-  it("is observed from its beginning on for as long as a watch waits, not only for the time of a call", async () => {
+  it("observe() retries its first read for the watch timeout, not just the request timeout", async () => {
     const node = await startNode();
     const observer = await open(node, { requestTimeoutMs: 50 });
     let refused = 0;
@@ -476,7 +476,7 @@ describe("an election", () => {
     await seen.return();
   });
 
-  it("is observed through a proclamation, a resignation and a successor", async () => {
+  it("observe() reports a proclamation, a resignation and a successor", async () => {
     const node = await startNode();
     const [first, second, observer] = await Promise.all([open(node), open(node), open(node)]);
     const seen = observer.observe("/e");
@@ -498,7 +498,7 @@ describe("an election", () => {
     await seen.return();
   });
 
-  it("is nobody's in between when several entries go at once", async () => {
+  it("observe() reports no intermediate leader when several entries are deleted at once", async () => {
     const node = await startNode();
     const [first, second, observer] = await Promise.all([open(node), open(node), open(node)]);
     const leadership = await first.campaign("/e", "one");
@@ -511,7 +511,7 @@ describe("an election", () => {
     await Promise.all([seen.return(), campaigning]);
   });
 
-  it("can be left while nothing happens, by its observers", async () => {
+  it("an observe() loop can be exited while the election is idle", async () => {
     const node = await startNode();
     const observer = await open(node);
     const seen = observer.observe("/e");

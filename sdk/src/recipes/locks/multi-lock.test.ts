@@ -23,14 +23,14 @@ afterEach(async () => {
 
 const queued = (): string[] => [...node.store.entries.keys()];
 
-/** What a test knows to be there. */
+/** Asserts that a value is defined. */
 function there<T>(value: T | undefined): T {
   if (value === undefined) throw new Error("there is none");
   return value;
 }
 
-describe("several locks", () => {
-  it("are held together, and never by two who want some of the same in another order", async () => {
+describe("lockAll", () => {
+  it("lockAll excludes clients that request overlapping keys in a different order", async () => {
     let holders = 0;
     const take = async (quorate: Quorate, keys: readonly string[]): Promise<void> => {
       await using locks = await quorate.lockAll(keys);
@@ -47,7 +47,7 @@ describe("several locks", () => {
     await until(() => queued().join() === "/written");
   });
 
-  it("are not held at all when one of them cannot be had in time", async () => {
+  it("lockAll holds no lock if one of them times out", async () => {
     await using taken = await other.lock("/l/b");
     await expect(client.lockAll(["/l/a", "/l/b", "/l/c"], { timeoutMs: 100 })).rejects.toMatchObject({
       code: "DEADLINE_EXCEEDED",
@@ -56,7 +56,7 @@ describe("several locks", () => {
     await until(() => queued().join() === taken.path);
   });
 
-  it("are acquired anew when one is lost while another is waited for", async () => {
+  it("lockAll starts over if one lock is lost while it waits for another", async () => {
     const taken = await other.lock("/l/b");
     const waiting = client.lockAll(["/l/a", "/l/b"]);
     await until(() => queued().filter((path) => path.startsWith("/l/b/")).length === 2);
@@ -68,7 +68,7 @@ describe("several locks", () => {
     await client.put("/written", "yes", { fence: there(locks.locks[0]) });
   });
 
-  it("are all given up when one of them is lost", async () => {
+  it("lockAll releases all locks when one is lost", async () => {
     const locks = await client.lockAll(["/l/b", "/l/a"]);
     expect(locks.locks.map(({ key }) => key)).toEqual(["/l/a", "/l/b"]);
     expect(locks.signal.aborted).toBe(false);
@@ -78,7 +78,7 @@ describe("several locks", () => {
     await until(() => queued().length === 0);
   });
 
-  it("are refused when a key is given twice, or none is", async () => {
+  it("lockAll rejects duplicate keys and an empty list", async () => {
     await expect(client.lockAll(["/a", "/b", "/a"])).rejects.toMatchObject({
       code: "INVALID_ARGUMENT",
       message: 'lockAll: keys: expected each key once, got "/a" twice',
@@ -87,8 +87,8 @@ describe("several locks", () => {
   });
 });
 
-describe("a request to let go", () => {
-  it("is told to the owner, who decides, and leaves nothing behind", async () => {
+describe("requestRelease", () => {
+  it("a release request notifies the holder without releasing the lock, and leaves no keys behind", async () => {
     const lock = await client.lock("/l/a");
     const next = other.lock("/l/a");
     expect(lock.releaseRequested.aborted).toBe(false);
@@ -105,7 +105,7 @@ describe("a request to let go", () => {
     expect(queued()).toEqual([taken.path]);
   });
 
-  it("is told though the history that has it was compacted meanwhile", async () => {
+  it("a release request is delivered even if its event was compacted", async () => {
     const lock = await client.lock("/l/a");
     const key = `${lock.path}/release`;
     await until(() => node.watches.count > 0);
@@ -116,7 +116,7 @@ describe("a request to let go", () => {
     expect(queued()).toEqual([]);
   });
 
-  it("reaches a leader, too, and nobody where nobody owns", async () => {
+  it("a release request also reaches a leader, and reports when there is no holder", async () => {
     expect(await other.requestRelease("/leader")).toBe(false);
     const leadership = await client.campaign("/leader", "one");
     await other.requestRelease("/leader");

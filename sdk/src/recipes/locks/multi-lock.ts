@@ -19,7 +19,7 @@ import { Lock } from "./lock.js";
 export class MultiLock extends Handle implements AsyncDisposable {
   /** The locks, in key order. Pass the one that protects a write as its `fence`. */
   readonly locks: readonly Lock[];
-  /** Asking the locks' signals checks the session's clock. */
+  /** Reading the locks' signals checks the session's clock. */
   readonly #lost = lookingController(() => this.locks.some(({ signal }) => signal.aborted));
 
   private constructor(locks: readonly Lock[]) {

@@ -64,9 +64,8 @@ interface Semaphore {
 }
 
 /**
- * Takes the next permit under a turn, and passes the turn on to the next in line. Undefined if the turn was
- * lost because the session might have expired, but did not: then the client goes on waiting like everybody
- * else, with another turn.
+ * Takes the next permit while first in the queue, then leaves the queue. Undefined if the queue position was
+ * lost because the session might have expired but did not; the client then queues again.
  */
 async function takePermit(
   semaphore: Semaphore,

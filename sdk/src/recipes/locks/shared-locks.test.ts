@@ -11,7 +11,7 @@ async function cluster(count: number): Promise<{ node: FakeNode; clients: Quorat
   return { node, clients: await Promise.all(Array.from({ length: count }, () => open(node))) };
 }
 
-/** The client at a place, which the test opened. */
+/** The opened client at this index. */
 function at(opened: readonly Quorate[], index: number): Quorate {
   const client = opened[index];
   if (client === undefined) throw new Error(`no client ${index}`);
@@ -21,14 +21,14 @@ function at(opened: readonly Quorate[], index: number): Quorate {
 const below = (node: FakeNode, prefix: string): string[] =>
   [...node.store.entries.keys()].filter((path) => path.startsWith(`${prefix}/`)).sort();
 
-describe("a lock that is only tried", () => {
-  it("is taken when it is free, and leaves no trace when it is not", async () => {
+describe("tryLock", () => {
+  it("tryLock acquires a free lock, and writes nothing if the lock is held", async () => {
     const { node, clients } = await cluster(2);
     const lock = await at(clients, 0).tryLock("/l");
     expect(lock?.token).toBeGreaterThan(0);
     const { revision } = node.store;
     expect(await at(clients, 1).tryLock("/l")).toBeUndefined();
-    // Nobody who only tries is ever before anybody else.
+    // A failed tryLock never enters the queue.
     expect(node.store.revision).toBe(revision);
     await lock?.release();
     expect(await at(clients, 1).tryLock("/l")).toBeDefined();
@@ -36,7 +36,7 @@ describe("a lock that is only tried", () => {
 });
 
 describe("a read-write lock", () => {
-  it("is held by readers together, by a writer alone, and overtaken by nobody", async () => {
+  it("a read-write lock is shared by readers, exclusive for a writer, and granted in order", async () => {
     const { node, clients } = await cluster(5);
     const first = await at(clients, 0).readLock("/rw");
     const second = await at(clients, 1).readLock("/rw");
@@ -71,13 +71,13 @@ describe("a read-write lock", () => {
     await until(() => below(node, "/rw").length === 0);
   });
 
-  it("tells a reader who wants to write as well that it waits for itself", async () => {
+  it("reports that a reader that requests the write lock is waiting for itself", async () => {
     const { clients } = await cluster(1);
     await using _reading = await at(clients, 0).readLock("/rw");
     await expect(at(clients, 0).writeLock("/rw", { timeoutMs: 50 })).rejects.toThrow(/already holds it/);
   });
 
-  it("fences what its readers and its writer write, until they let go", async () => {
+  it("read and write locks pass the fence only until they are released", async () => {
     const { clients } = await cluster(2);
     const [mine, other] = [at(clients, 0), at(clients, 1)];
     const [first, second] = [await mine.readLock("/rw"), await other.readLock("/rw")];
@@ -94,7 +94,7 @@ describe("a read-write lock", () => {
 });
 
 describe("a semaphore", () => {
-  it("has so many holders and no more, and serves who waits in turn", async () => {
+  it("a semaphore never exceeds its permits, and serves waiters in order", async () => {
     const { node, clients } = await cluster(6);
     const held = [await at(clients, 0).semaphore("/s", 2), await at(clients, 1).semaphore("/s", 2)];
     await until(() => below(node, "/s/turn").length === 0);
@@ -121,12 +121,12 @@ describe("a semaphore", () => {
     await until(() => below(node, "/s").length === 0);
   });
 
-  it("takes no permit once its turn to do so is over, however far it had come", async () => {
+  it("takes no permit if the queue entry is deleted while the put is in flight", async () => {
     const { node, clients } = await cluster(1);
     node.onOperation = ({ operation }) => {
       const [first] = operation.case === "txn" ? operation.value.then : [];
       const takes = first?.operation.case === "put" && first.operation.value.path === "/s/held";
-      // Somebody ends the turn while the put is on its way.
+      // Delete the queue entry while the put is in flight.
       if (takes) for (const path of below(node, "/s/turn")) node.store.entries.delete(path);
       return { kind: "serve" };
     };
@@ -134,7 +134,7 @@ describe("a semaphore", () => {
     expect(below(node, "/s/held")).toEqual([]);
   });
 
-  it("leaves the line when its caller gives up, and lets the next one through", async () => {
+  it("a cancelled semaphore waiter leaves the queue, and the next one proceeds", async () => {
     const { node, clients } = await cluster(3);
     const permit = await at(clients, 0).semaphore("/s", 1);
     await expect(at(clients, 1).semaphore("/s", 1, { timeoutMs: 50 })).rejects.toMatchObject({
@@ -150,7 +150,7 @@ describe("a semaphore", () => {
     await at(clients, 2).put("/work", "x", { fence: taken });
   });
 
-  it("goes on waiting when its session might have expired and did not", async () => {
+  it("a semaphore waiter keeps waiting after its session lapses and recovers", async () => {
     const { node, clients } = await cluster(1);
     const permit = await at(clients, 0).semaphore("/s", 1);
     await until(() => below(node, "/s/turn").length === 0);
@@ -169,7 +169,7 @@ describe("a semaphore", () => {
     expect(taken.signal.aborted).toBe(false);
   });
 
-  it("takes no permit under a turn that somebody ended", async () => {
+  it("takes no permit after another client deletes its queue entry", async () => {
     const { node, clients } = await cluster(2);
     const permit = await at(clients, 0).semaphore("/s", 1);
     await until(() => below(node, "/s/turn").length === 0);
@@ -181,8 +181,8 @@ describe("a semaphore", () => {
   });
 });
 
-describe("a request to let go", () => {
-  it("is told to everybody who holds something by the key, and to nobody who waits", async () => {
+describe("requestRelease", () => {
+  it("a release request reaches all holders of a key and none of its waiters", async () => {
     const { clients } = await cluster(5);
     const asking = at(clients, 4);
     expect(await asking.requestRelease("/s")).toBe(false);

@@ -78,7 +78,7 @@ describe("workers of a group", () => {
     expect([order, worker.signal.aborted]).toEqual([["told", "ended"], true]);
   });
 
-  it("a worker stays in the group while storage is full, and acquires its partitions later", async () => {
+  it("a worker stays in the group while a quota is exceeded, and acquires its partitions later", async () => {
     const node = await startNode();
     const worker = await join(await open(node), "a");
     let refusals = 0;
