@@ -48,7 +48,7 @@ import { VERSION } from "./version.js";
 /** A running server. */
 export interface RunningServer {
   /**
-   * Stops serving, answers everybody who waits, and writes the state to disk. Resolves when all ports are
+   * Stops serving, completes pending requests, and writes the state to disk. Resolves when all ports are
    * closed.
    */
   stop(): Promise<void>;
@@ -337,10 +337,9 @@ class Server implements RunningServer {
 }
 
 /**
- * Cleans up after a failed start that made this identity in an empty directory. If it is a first member,
- * nobody outside has heard of it, since it makes itself known only once it listens. A member that joins has
- * claimed its place in the cluster by then, and a member that made itself known here relies on this node's
- * notes: in both cases the directory stays.
+ * Cleans up after a failed start that created this identity in an empty directory. An initial member
+ * registers with its peers only once it listens, so none knows it yet. The directory is kept if the node
+ * joined, since it has claimed its member, or if a peer has registered here and relies on this node's record.
  */
 function takeBack(directory: DataDirectory, made: Identity): void {
   if (made.founders.length > 0 && !existsSync(directory.peersFile)) emptyDataDirectory(directory, made);

@@ -7,9 +7,9 @@ import type { Command } from "../state-machine/command.js";
 import { del } from "../state-machine/machine.test-support.js";
 import { type CommandBatchData, decodeBatch, encodeBatch } from "./command-codec.js";
 
-/** Objects as literals make them. */
+/** Generate objects with the ordinary prototype. */
 const plain = { noNullPrototype: true } as const;
-/** Numbers at the edges of what takes another byte, too. */
+/** Includes numbers at the boundaries of varint lengths. */
 const number = fc.oneof(
   fc.nat({ max: 300 }),
   fc.integer({ min: 0, max: 52 }).chain((bits) => fc.constantFrom(2 ** bits - 1, 2 ** bits)),
@@ -71,7 +71,7 @@ const batch: fc.Arbitrary<CommandBatchData> = fc.record(
   plain,
 );
 
-it("any batch is what the library writes, and comes back as it was", () => {
+it("any batch encodes to the same bytes as with the protobuf library, and round-trips", () => {
   fc.assert(
     fc.property(batch, (given) => {
       const bytes = encodeBatch(given);

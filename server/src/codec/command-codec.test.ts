@@ -21,7 +21,7 @@ function roundTrip(body: CommandBody): CommandBody | undefined {
 }
 
 describe("command codec", () => {
-  it("keeps a batch as it is", () => {
+  it("a command batch round-trips through the codec", () => {
     const batch = {
       origin: 0xfedc_ba98_7654_3210n,
       batchId: 2 ** 40,
@@ -108,9 +108,12 @@ describe("command codec", () => {
     },
   ];
 
-  it.each(bodies.map((body) => [body.kind, body] as const))("keeps a %s as it is", (_, body) => {
-    expect(roundTrip(body)).toEqual(body);
-  });
+  it.each(bodies.map((body) => [body.kind, body] as const))(
+    "a %s command round-trips through the codec",
+    (_, body) => {
+      expect(roundTrip(body)).toEqual(body);
+    },
+  );
 
   it("writes the oldest format that has every command, so that older nodes read what they can", () => {
     const formatOf = (...bodies: CommandBody[]) => {
@@ -130,7 +133,7 @@ describe("command codec", () => {
     expect(formatOf({ kind: "import", revision: 5, changes: [], leases: [] })).toBe(13);
   });
 
-  it("has a fence look at the queue alone once every member knows how", () => {
+  it("a fence considers only queue entries once every member supports that rule", () => {
     const fence = { key: "/lock", token: 5, owner: "firstQueued" } as const;
     const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence, body: put("/a") };
     const proposed = (known: number) => {
@@ -144,7 +147,7 @@ describe("command codec", () => {
     expect(proposed(1)).toEqual({ ...fence, owner: "firstBelow" });
   });
 
-  it("has a shared ownership in a fence once every member knows it, and not before", () => {
+  it("allows a shared fence only once every member supports it", () => {
     const fence = { key: "/lock/read", token: 5, owner: "anyQueued" } as const;
     const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence, body: put("/a") };
     const bytes = encodeBatch({ origin: 1n, batchId: 1, commands: [command] });
@@ -168,7 +171,7 @@ describe("command codec", () => {
     }
   });
 
-  it("keeps the name of a user once every member does, and tells it once every member asks for it", () => {
+  it("a command carries its user and attribution only once every member supports each", () => {
     const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body: put("/a") };
     const proposed = (known: number) => {
       const understood = asUnderstood({ ...command, user: "anna" }, (format) => format <= known);
@@ -182,7 +185,7 @@ describe("command codec", () => {
     expect(asUnderstood({ ...command, user: "" }, () => true)).toEqual({ ...command, user: "" });
   });
 
-  it("that touches a part of a directory waits for every member, when a user asks for it", () => {
+  it("a user's command on part of a directory requires support from every member", () => {
     const body = txn([], [del("/app/fo", { end: "/app/fp" })], []);
     const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body, user: "anna" };
     expect(asUnderstood(command, (format) => format <= 10)).toBeUndefined();
@@ -192,7 +195,7 @@ describe("command codec", () => {
     expect(asUnderstood({ ...command, user: "" }, (format) => format <= 10)).toBeDefined();
   });
 
-  it("asks for the reserve only once every member knows it", () => {
+  it("a transaction requests the quota reserve only once every member supports it", () => {
     const plain = txn([], [put("/claim", "")], []);
     const body = { ...plain, usesReserve: true } as const;
     const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body };
@@ -243,7 +246,7 @@ describe("command codec", () => {
 });
 
 describe("the queue that both APIs share", () => {
-  it("is checked only once every member knows it", () => {
+  it("the etcd queue check enters the log only once every member supports it", () => {
     const fence = { key: "/lock", token: 5, owner: "firstContender" } as const;
     const entry = put("/lock", "", { sequential: true, lease: 1, unlessEtcdQueued: true });
     const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence, body: txn([], [txn([], [entry])]) };

@@ -19,7 +19,7 @@ export function memberToMessage(member: SetMember): MemberCommand {
   };
 }
 
-/** The reverse. */
+/** The inverse of {@link memberToMessage}. */
 export function memberFromMessage(message: MemberCommand): SetMember {
   const { name, peerAddress, clientEndpoint, format, incarnation, placement, clusterLevel } = message;
   const told = {

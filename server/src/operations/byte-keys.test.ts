@@ -10,7 +10,7 @@ const bytes = fc
   })
   .map((codes) => String.fromCharCode(...codes));
 
-it("have names by which they are found again, whatever they are", () => {
+it("any byte key round-trips through its name", () => {
   fc.assert(
     fc.property(bytes, (given) => {
       const key = keyOfBytes(given);
@@ -20,7 +20,7 @@ it("have names by which they are found again, whatever they are", () => {
   );
 });
 
-it("are named differently only if they are no paths", () => {
+it("only keys that are not paths get an etcd: name", () => {
   const names = ["/app/x", "/ä", "/app/", "foo", "//a", "/a/../b", "\0%", "/\xff"].map((text) =>
     pathOf(keyOfBytes(text === "/ä" ? Buffer.from(text).toString("latin1") : text)),
   );
@@ -29,12 +29,12 @@ it("are named differently only if they are no paths", () => {
   ]);
 });
 
-it("keep their names at the largest size", () => {
+it("a byte key of the maximum size round-trips through its name", () => {
   const key = keyOfBytes("\xff".repeat(1_500_000));
   expect(keyOf(pathOf(key)) === key).toBe(true);
 });
 
-it("are refused if what follows is no key", () => {
+it("rejects a malformed etcd: key name", () => {
   for (const name of ["etcd:", "etcd:%", "etcd:%0", "etcd:%0g", "etcd:\n00", "etcd:ä", "etcd:\n"])
     expect(() => keyOf(name)).toThrow(/bytes of a key/);
 });

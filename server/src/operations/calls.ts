@@ -5,7 +5,7 @@
  */
 export type Policy = "open" | "user" | "administrator";
 
-/** What is to be known of a call, whatever protocol it comes by. */
+/** The access, limit and audit rules of a call, for every protocol. */
 export interface Call {
   /**
    * The call of Quorate's own protocol that does this. Traces use its name, and so does the audit log for
@@ -24,12 +24,13 @@ export interface Call {
    */
   readonly isLimited: boolean;
   /**
-   * Anybody may make it, and succeed: it takes no more room in the audit log than failed calls of strangers.
+   * Anonymous callers can make this call successfully, so its audit records are rate-limited like anonymous
+   * failures.
    */
   readonly isRationed?: true;
 }
 
-/** A call that is no operation, without its name, which follows from where it stands. */
+/** A call that is not an operation. Its name comes from its position in the table. */
 export type Row = Omit<Call, "method">;
 
 /** A call that changes nothing. One for every user counts against the user's limits. */

@@ -5,7 +5,7 @@ import { requireClusterVersion } from "./cluster-version.js";
 
 const FORMAT = 5;
 
-/** A cluster whose voters told these formats; 0 for one that has not. */
+/** A cluster whose voters announced these formats; 0 means not announced yet. */
 function clusterOf(formats: Record<string, number>): Pick<Node, "memberList"> {
   const names = Object.keys(formats);
   const memberList = {
@@ -16,8 +16,8 @@ function clusterOf(formats: Record<string, number>): Pick<Node, "memberList"> {
   return { memberList } as unknown as Pick<Node, "memberList">;
 }
 
-describe("a change that not every version knows", () => {
-  it("waits for a member of a new cluster that has not told its version yet", async () => {
+describe("a change that older versions do not support", () => {
+  it("a version check waits for a new cluster's member to announce its version", async () => {
     const formats = { n1: FORMAT, n2: 0 };
     const asked = requireClusterVersion(clusterOf(formats), FORMAT, "users");
     setTimeout(() => {
@@ -26,12 +26,12 @@ describe("a change that not every version knows", () => {
     await expect(asked).resolves.toBeUndefined();
   });
 
-  it("is refused at once where a member is too old, by its name", async () => {
+  it("a version check fails immediately, naming the member that is too old", async () => {
     const asked = requireClusterVersion(clusterOf({ n1: FORMAT, n2: 0, n3: 4 }), FORMAT, "users");
     await expect(asked).rejects.toThrow("n3 runs a version that does not support users: upgrade it");
   });
 
-  it("is refused in the end where one never comes", async () => {
+  it("a version check times out if a member never announces its version", async () => {
     vi.useFakeTimers();
     try {
       const asked = expect(

@@ -9,7 +9,7 @@ import type { RequestLog } from "./observers/request-log.js";
 import type { OperationRequest, Outcome, RequestInfo } from "./operation-request.js";
 import type { Origin } from "./origin.js";
 
-/** Everything that is told of every operation. */
+/** The observers that are notified of every operation. */
 export interface Observers {
   readonly meter: OperationMeter;
   /** Undefined if there is no audit log. */
@@ -30,7 +30,7 @@ export class InFlightOperation<Answer extends Outcome> implements RequestInfo {
   readonly trace: OperationTrace | undefined;
   readonly #observers: Observers;
   readonly #done: Done<Answer>;
-  /** When it began, if anybody wants to know how long it took. */
+  /** The start time, if an observer needs the duration. */
   readonly #beganMs: number | undefined;
   readonly #isMeasured: boolean;
 
@@ -80,7 +80,7 @@ export class InFlightOperation<Answer extends Outcome> implements RequestInfo {
     }
   }
 
-  /** Something threw while it was carried out. */
+  /** Fails the operation with an exception thrown during its execution. */
   fail(thrown: unknown): void {
     this.#noteDefect(thrown);
     this.end(problemOf(thrown));

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import type { Command, CommandBody } from "../state-machine/index.js";
 import { type JoinedNode, join } from "./join.js";
 
-/** What becomes of a request to join as n4, which an administrator has added: the commands, and the error. */
+/** Requests to join as the added member n4. Returns the submitted commands and the error. */
 async function joinWith(incarnation: string, level = 14, clusterLevel = 14) {
   const commands: CommandBody[] = [];
   const node = {
@@ -28,7 +28,7 @@ it("an unauthenticated join publishes no client endpoint", async () => {
   expect(commands).toMatchObject([{ kind: "member", name: "n4", incarnation: "00ff", clientEndpoint: "" }]);
 });
 
-it("what is kept of a member for ever is no longer than its directory's number", async () => {
+it("a join rejects an overlong incarnation", async () => {
   const { commands, error } = await joinWith("f".repeat(1_000_000));
   expect(commands).toEqual([]);
   expect(error).toMatch(/at most 64 hexadecimal digits/);

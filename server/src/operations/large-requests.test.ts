@@ -78,40 +78,43 @@ function times<Item>(count: number, item: Item): Item[] {
 }
 
 describe("a read-only transaction", () => {
-  it.each([undefined, unpaged])("returns what applying it would, without the log: %j", async (limits) => {
-    const random = seeded(53);
-    const pick = <Item>(...items: [Item, ...Item[]]): Item =>
-      items[Math.floor(random() * items.length)] ?? items[0];
-    const key = () => pick("/a", "/a/x", "/a/y", "/a/y/z", "/a-b", "/b");
-    const read = (): Range => {
-      const common = {
-        revision: pick(0, 0, 1, state.machine.revision, state.machine.revision + 1),
-        keysOnly: pick(false, true),
+  it.each([undefined, unpaged])(
+    "a read-only transaction bypasses the log and returns the same result: %j",
+    async (limits) => {
+      const random = seeded(53);
+      const pick = <Item>(...items: [Item, ...Item[]]): Item =>
+        items[Math.floor(random() * items.length)] ?? items[0];
+      const key = () => pick("/a", "/a/x", "/a/y", "/a/y/z", "/a-b", "/b");
+      const read = (): Range => {
+        const common = {
+          revision: pick(0, 0, 1, state.machine.revision, state.machine.revision + 1),
+          keysOnly: pick(false, true),
+        };
+        const list =
+          limits === undefined
+            ? { childrenOf: "/a/", limit: pick(1, 9) }
+            : { limit: pick(0, 1), countOnly: pick(false, true) };
+        return pick(range(key(), common), range("/a/", { ...common, end: "/a0", ...list }));
       };
-      const list =
-        limits === undefined
-          ? { childrenOf: "/a/", limit: pick(1, 9) }
-          : { limit: pick(0, 1), countOnly: pick(false, true) };
-      return pick(range(key(), common), range("/a/", { ...common, end: "/a0", ...list }));
-    };
-    const condition = () => {
-      const version = compare(key(), "version", pick("equal", "greater", "less"), pick(0, 1, 2));
-      return pick(
-        version,
-        subtreeOf(version),
-        compareValue(key(), "notEqual", "1", pick(undefined, "/b", "")),
-      );
-    };
-    const around = (inner: TxnOperation): Txn => txn([condition()], [read(), inner], [inner, read()]);
-    for (let round = 0; round < 100; round += 1) {
-      const body = around(around(read()));
-      expect(await run(body, { limits })).toEqual(state.run(body));
-      state.run(pick<Command["body"]>(put(key(), pick("1", "2")), put(key()), del(key())));
-    }
-    expect(submitted).toEqual([]);
-  });
+      const condition = () => {
+        const version = compare(key(), "version", pick("equal", "greater", "less"), pick(0, 1, 2));
+        return pick(
+          version,
+          subtreeOf(version),
+          compareValue(key(), "notEqual", "1", pick(undefined, "/b", "")),
+        );
+      };
+      const around = (inner: TxnOperation): Txn => txn([condition()], [read(), inner], [inner, read()]);
+      for (let round = 0; round < 100; round += 1) {
+        const body = around(around(read()));
+        expect(await run(body, { limits })).toEqual(state.run(body));
+        state.run(pick<Command["body"]>(put(key(), pick("1", "2")), put(key()), del(key())));
+      }
+      expect(submitted).toEqual([]);
+    },
+  );
 
-  it("reads one revision although the state changes between its steps", async () => {
+  it("a read-only transaction reads one revision although the state changes between its steps", async () => {
     for (let at = 0; at < 3_000; at += 1) state.run(put(`/k/${at}`, "old"));
     const body = txn([compareValue("/k/", "equal", "old", "/k0")], [range("/k/999")]);
     const expected = state.run(body);
@@ -120,12 +123,12 @@ describe("a read-only transaction", () => {
     expect(await outcome).toEqual(expected);
   });
 
-  it("sees what was acknowledged elsewhere before it", async () => {
+  it("a read-only transaction sees writes acknowledged earlier by other nodes", async () => {
     catchUp = () => void state.run(put("/a", "1"));
     expect(await run(txn([compareValue("/a", "equal", "1")], []))).toMatchObject({ succeeded: true });
   });
 
-  it("checks session, fence and permissions", async () => {
+  it("a read-only transaction checks session, fence and permissions", async () => {
     const body = txn([], [range("/a")]);
     expect(await run(body, { sessionId: 99, sequence: 1 })).toMatchObject({ code: "SESSION_EXPIRED" });
     expect(await run(body, {}, { key: "/lock", token: 1, owner: "firstQueued" })).toMatchObject({
@@ -135,7 +138,7 @@ describe("a read-only transaction", () => {
     expect(await run(body, { client: clientOf("stranger") })).toMatchObject({ code: "PERMISSION_DENIED" });
   });
 
-  it("sees the writes that its session sent before it", async () => {
+  it("a read-only transaction sees the earlier writes of its session", async () => {
     const sessionId = state.session();
     void run(txn([], [put("/a", "1")]), { sessionId, sequence: 1 });
     const outcome = run(txn([compareValue("/a", "equal", "1")], []), { sessionId, sequence: 2 });
@@ -144,7 +147,7 @@ describe("a read-only transaction", () => {
     expect(await outcome).toMatchObject({ succeeded: true });
   });
 
-  it("fails beyond its limit of bytes without pages, and is cut with them", async () => {
+  it("an oversized read-only transaction fails in an unpaged API, and is truncated in a paged one", async () => {
     const body = txn([], times(128, overwritten()));
     expect(await run(body, { limits: unpaged })).toMatchObject({ code: "TOO_LARGE" });
     const cut = { more: true, entries: [{ entry: { valueOmitted: true } }] };
@@ -163,7 +166,7 @@ describe("a transaction that writes and reads past revisions", () => {
     return decoded;
   }
 
-  it("is rejected before it writes if it reads too much, once every member does so", () => {
+  it("a transaction that reads too much history is rejected before writing, once all members enforce the limit", () => {
     const old = overwritten();
     const reading = (count: number): Txn => txn([], [put("/w", "1"), txn([], times(count, old))]);
     expect(state.command(logged(reading(33), levelOf("pastReadLimit")))).toMatchObject({ code: "TOO_LARGE" });
@@ -172,7 +175,7 @@ describe("a transaction that writes and reads past revisions", () => {
     expect(state.command(logged(reading(33), levelOf("pastReadLimit") - 1)).kind).toBe("txn");
   });
 
-  it("has a log entry of its own", () => {
+  it("a transaction that writes and reads past revisions gets its own log entry", () => {
     const proposals = new Proposals({ origin: 1n, firstBatchId: 1, patienceMs: 1 });
     const command = logged(txn([], [put("/w"), range("/a", { revision: 1 })]), levelOf("pastReadLimit"));
     for (const each of [sessionless(put("/a")), command, command]) proposals.collect(each, () => undefined);
@@ -181,12 +184,12 @@ describe("a transaction that writes and reads past revisions", () => {
 });
 
 describe("a long end of a range", () => {
-  it("counts towards the size of a request", async () => {
+  it("a range end counts towards the request size", async () => {
     const body = txn([compareValue("/a", "equal", "", "z".repeat(bounds.requestBytesMax))], [put("/a")]);
     expect(await run(body)).toMatchObject({ code: "TOO_LARGE" });
   });
 
-  it("never makes an entry that is too large to replicate, and fails no other command", () => {
+  it("a long range end never produces an oversized log entry or fails other commands", () => {
     const proposals = new Proposals({ origin: 1n, firstBatchId: 1, patienceMs: 1 });
     const outcomes: unknown[] = [];
     for (const body of [put("/a"), del("/a", { end: "z".repeat(bounds.entryBytesMax) }), put("/b")]) {
@@ -196,7 +199,7 @@ describe("a long end of a range", () => {
     expect(outcomes).toMatchObject([{ code: "TOO_LARGE" }]);
   });
 
-  it("counts towards the size of the list cache", () => {
+  it("a range end counts towards the size of the list cache", () => {
     const kept = new KeptLists(100_000);
     const first = range("/a", { end: "y".repeat(60_000) });
     const second = range("/a", { end: "z".repeat(60_000) });

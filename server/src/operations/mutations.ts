@@ -97,7 +97,8 @@ export class Mutations {
   #revoke(operation: InFlightOperation<Result>, body: Revoke, mutation: CheckedMutation): void {
     const { client, sessionId } = operation.origin;
     const { machine } = this.#node;
-    // On its own stream, a session has shown who it is. An owner is checked when the end is applied.
+    // A session is already authenticated on its own stream. A lease's owner is checked when the revoke is
+    // applied.
     const isCheckedLater =
       body.lease === sessionId || (machine.leaseWithoutKeys(body.lease)?.owner ?? "") !== "";
     if (!machine.auth.isOn || body.lease === 0 || isCheckedLater) {

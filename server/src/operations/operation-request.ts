@@ -37,8 +37,8 @@ export interface LeaseRequest {
   readonly kind: "timeToLive";
   readonly lease: LeaseId;
   /**
-   * Which of its keys to tell: up to `limit`, 0 for as many as fit, after the key `after`, "" for the first
-   * ones. Absent for none.
+   * The keys to return: up to `limit` (0 for as many as fit) after the key `after` ("" for the start). Absent
+   * for none.
    */
   readonly keys?: { readonly after: Key; readonly limit: number } | undefined;
 }

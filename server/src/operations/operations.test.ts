@@ -58,7 +58,7 @@ it("an operation is counted and audited, and frees its user's limits when it is 
 });
 
 it.each([{}, { end: "/b" }])(
-  "a serializable read ahead of its node is told how to wait: %j",
+  "a serializable read ahead of the node fails with advice on how to wait: %j",
   async (list) => {
     const origin = { client: new RequestClient("", "", limiterOf(0)) };
     const told: unknown[] = [];
@@ -123,7 +123,7 @@ it("a range that is too large for one answer is refused, and frees its user's li
   expect(client.limiter.begin()).toBeUndefined();
 });
 
-it("a lease from before authentication was on is ended, and its keys are seen, by who may delete and see them", async () => {
+it("revoking or listing an ownerless lease requires permission to delete or see its keys", async () => {
   state.run({ kind: "grant", lease: 7, ttlMs: 60_000, session: false });
   // More than are looked at in one step.
   for (let at = 0; at < 1_500; at += 1) state.run(put(`/a/${at}`, "1", { lease: 7 }));

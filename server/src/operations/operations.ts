@@ -59,7 +59,7 @@ export type OperatedNode = ClusterNode &
   WatchNode &
   Pick<Node, "readAt" | "afterApply" | "renewLeases" | "heldHistory" | "memory">;
 
-/** What a subtree holds, and what there is room for. */
+/** A subtree's usage and limits. */
 export interface SubtreeSpace extends SubtreeStat {
   readonly quota: QuotaUsage | undefined;
   /** Bytes of the whole store, and how many it may have; 0 for no limit. */
@@ -76,8 +76,8 @@ export interface OperationExtras {
 }
 
 /**
- * What clients may ask of keys and leases, whatever protocol they speak. Checks their rights and limits, and
- * counts, logs, audits and traces all of it. No method throws: a problem is an answer, too.
+ * The client operations on keys and leases, for every protocol. It checks permissions and limits, and counts,
+ * logs, audits and traces each operation. No method throws: errors are passed to the callback.
  */
 export class Operations {
   readonly observers: Observers;
@@ -143,10 +143,7 @@ export class Operations {
     this.#schedule("read", operation, read, weight(range));
   }
 
-  /**
-   * Reads a range up to its limit, 0 for none, with everything that it has, however many answers of Quorate's
-   * own API that would take.
-   */
+  /** Reads a whole range up to its limit (0 for none), without the native API's response size limit. */
   readWhole(
     origin: Origin,
     range: Range,
@@ -297,8 +294,8 @@ export class Operations {
   }
 
   /**
-   * Answers a request that could not be translated with why: `thrown` is what its translation threw, `paths`
-   * the paths in it. It counts, and is recorded, as any other operation.
+   * Fails a request that could not be translated. `thrown` is the translation error, and `paths` are the
+   * request's paths. It is counted and audited like any other operation.
    */
   refuse(
     origin: Origin,

@@ -11,7 +11,7 @@ export interface WriteBacklog {
   removed(bytes: number): void;
 }
 
-/** Whoever waits for the answers of some operations: the client of one call, or of a stream. */
+/** The client of a unary call or a stream, which waits for the results of operations. */
 export interface Client {
   /** Name of the user; "" for none. */
   readonly user: string;
@@ -47,7 +47,7 @@ export interface Origin {
    * opened.
    */
   readonly secret?: ShownSecret | undefined;
-  /** What a mutation may ask for, where that is not as in Quorate's own API. */
+  /** The mutation limits, if they differ from the native API's. */
   readonly limits?: MutationLimits | undefined;
   /** The client's span. */
   readonly parent?: TraceParent | undefined;

@@ -78,7 +78,7 @@ export function directoryPathOf(key: Key): string {
 /** A path of this length has no more segments than allowed. */
 const SHORT_PATH = 2 * bounds.pathDepthMax;
 
-/** The path of a key. One that is no path has a name instead, by which it can be asked for as well. */
+/** The path of a key or, if it is not a valid path, its "etcd:" name, which requests also accept. */
 export function pathOf(key: Key): string {
   if (key.length <= SHORT_PATH && ASCII_PATH.test(key) && !key.includes("/.")) return key;
   if (key.length > bounds.pathBytesMax) return nameOfBytes(key);

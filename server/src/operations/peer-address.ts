@@ -11,7 +11,7 @@ export function peerAddressOf({ address, readdressed, record }: KnownMember): st
   return readdressed === true ? address : (record?.peerAddress ?? address);
 }
 
-/** @throws RequestError for what is no peer address. */
+/** @throws RequestError for an invalid peer address. */
 export function checkPeerAddress(peerAddress: string): void {
   try {
     parseListenAddress(peerAddress, "the peer address", 7401);

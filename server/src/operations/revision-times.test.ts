@@ -29,7 +29,7 @@ it("has no times for the revisions that it caught up with after an outage", () =
   expect(revisionAtTime(times.marks, 30_000)).toEqual({ revision: 1, isExact: false });
 });
 
-it("keeps a day of changes in bounded space, to a hundredth of their age", () => {
+it("keeps a day of revision times in bounded space, accurate to 1% of their age", () => {
   const times = new RevisionTimes();
   for (let second = 0; second <= 86_400; second += 1) times.note(second, second * 1_000);
   expect(times.marks.length).toBeLessThanOrEqual(bounds.timelineMarksMax);

@@ -15,7 +15,7 @@ import {
 
 const SECRET = "a secret";
 
-/** A node that learns of the session only when it asks the others. */
+/** A node that learns of the session only through a linearizable read. */
 function lagging() {
   const t = new TestMachine();
   const session = { kind: "grant", ttlMs: 10_000, lease: 0, session: true } as const;
@@ -38,14 +38,14 @@ function lagging() {
   return { node, codeOf };
 }
 
-it("a session is for who shows its secret, also at a node that has not heard of it yet", () => {
+it("using a session requires its secret, even on a node that has not applied its creation yet", () => {
   expect(lagging().codeOf(refusalOfSecret, noSecret)).toBe("PERMISSION_DENIED");
   expect(lagging().codeOf(refusalOfSecret, shown("another"))).toBe("PERMISSION_DENIED");
   expect(lagging().codeOf(refusalOfSecret, shown(SECRET))).toBeUndefined();
   expect(lagging().codeOf(refusalOfSecret, shown(SECRET), 2)).toBe("SESSION_EXPIRED");
 });
 
-it("the hash of the secret is good for questions alone", () => {
+it("the hash of a session secret permits only outcome queries", () => {
   const hash = shown(createHash("sha256").update(SECRET).digest("hex"));
   expect(lagging().codeOf(refusalOfQuestion, hash)).toBeUndefined();
   expect(lagging().codeOf(refusalOfQuestion, shown(SECRET))).toBeUndefined();
@@ -53,7 +53,7 @@ it("the hash of the secret is good for questions alone", () => {
   expect(lagging().codeOf(refusalOfSecret, hash)).toBe("PERMISSION_DENIED");
 });
 
-it("keeps a session alive for who shows its secret, or asks on its stream", () => {
+it("a session keepalive requires the secret, or the session's own stream", () => {
   const renewed = (secret: ShownSecret | undefined, sessionId = 0): string => {
     const answers: string[] = [];
     const client = new RequestClient("", "", unlimited);
@@ -64,6 +64,6 @@ it("keeps a session alive for who shows its secret, or asks on its stream", () =
   expect([renewed(undefined), renewed(shown("another"))]).toEqual(["failure", "failure"]);
 });
 
-it("refuses a secret that is longer than any that clients make", () => {
+it("rejects an overlong session secret", () => {
   expect(() => shown("x".repeat(129))).toThrow("limited to 128 characters");
 });

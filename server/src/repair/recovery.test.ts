@@ -90,8 +90,8 @@ it("generates lease ids that neither the lost members nor another recovery gener
   expect(ids.size).toBe(3);
 });
 
-it("goes on far above every revision that the lost members may have given as fencing tokens", async () => {
-  // Whoever may not raise revisions as a user of the cluster still recovers it.
+it("a recovered cluster starts far above any revision that lost members may have issued as a fencing token", async () => {
+  // Recovery works even if authentication would forbid raising the revision.
   for (const isSecured of [false, true]) {
     using survivor = await Survivor.make([put("/a", "1"), ...(isSecured ? [put(authOnKey, "{}")] : [])]);
     const old = readState(survivor.file("state.db"));
@@ -100,12 +100,12 @@ it("goes on far above every revision that the lost members may have given as fen
     const before = old?.machine.revision ?? 0;
     expect([before > 0, state?.machine.auth.isOn]).toEqual([true, isSecured]);
     expect(state?.machine.revision).toBe(before + 1_000_000_000);
-    // Nothing may be read or watched at revisions that never were.
+    // The skipped revisions must not be readable or watchable.
     expect(state?.machine.compactedRevision).toBe(before + 1_000_000_000);
   }
 });
 
-it("makes a directory of a new cluster that a node can start on, and that says what it was made of", async () => {
+it("recovery creates a startable directory for a new cluster, and records its origin", async () => {
   using survivor = await Survivor.make(everything);
   const old = inspect(survivor.path);
   const made = await recovered(survivor);
@@ -130,7 +130,7 @@ it("makes a directory of a new cluster that a node can start on, and that says w
   );
 });
 
-it("makes nothing where it is refused", async () => {
+it("a rejected recovery creates nothing", async () => {
   using survivor = await Survivor.make(
     [put("/a", "1")],
     Array.from({ length: 9 }, (_, i) => put("/a", `v${i}`)),
@@ -161,7 +161,7 @@ it("makes nothing where it is refused", async () => {
   expect(readdirSync(to)).toEqual(["mine"]);
 });
 
-it("takes what can be read of a damaged directory, when that is asked for", async () => {
+it("a forced recovery uses the readable part of a corrupt directory", async () => {
   const late = Array.from({ length: 9 }, (_, i) => put(`/late/${i}`, `value ${i}`));
   using survivor = await Survivor.make([put("/a", "1")], late);
   const log = survivor.file("log/000000000001.log");
@@ -179,7 +179,7 @@ it("takes what can be read of a damaged directory, when that is asked for", asyn
   await expect(recovered(survivor, to("nothing"), true)).rejects.toThrow("contains nothing to recover");
 });
 
-it("leaves nothing of what it could not finish", async () => {
+it("a failed recovery leaves no partial files", async () => {
   using survivor = await Survivor.make([put("/a", "1")]);
   const log = new LogStore(survivor.file("log"));
   const ofNewerVersion = Uint8Array.of(8, 99);

@@ -37,7 +37,7 @@ afterEach(() => {
   rmSync(directory, { recursive: true });
 });
 
-it("leaves the hash of a token to the next start, and the token to nobody but who asked", () => {
+it("regain stores only the token's hash for the next start, and returns the token to the caller", () => {
   const { token, ...regained } = regain(directory, "anna");
   expect(regained).toEqual({ user: "anna", node: "n1" });
   const file = new ClaimFile(directory);
@@ -49,7 +49,7 @@ it("leaves the hash of a token to the next start, and the token to nobody but wh
   expect(file.read()).toBeUndefined();
 });
 
-it("writes nowhere else for root, whatever links the owner of the directory put there", () => {
+it("regain does not follow symbolic links planted in the data directory", () => {
   const elsewhere = mkdtempSync(join(tmpdir(), "quorate-regain-"));
   try {
     const file = join(elsewhere, "shadow");
@@ -64,7 +64,7 @@ it("writes nowhere else for root, whatever links the owner of the directory put 
   }
 });
 
-it("refuses a directory that a node uses, one of no member, and what is no name", () => {
+it("regain rejects a directory in use, a directory without a member, and an invalid user name", () => {
   const lock = lockDirectory(join(directory, "lock"));
   expect(() => regain(directory, "anna")).toThrow(/is in use by a node: stop it first$/);
   lock.release();

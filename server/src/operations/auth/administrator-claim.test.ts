@@ -8,7 +8,7 @@ import { type Claim, type ClaimSurroundings, carryOut } from "./administrator-cl
 
 const claim: Claim = { user: "anna", id: "t", hash: "ab".repeat(32), createdMs: 1 };
 
-/** A node whose cluster may have no leader, and an operator's claim at it. */
+/** A node with an operator's administrator claim. Its cluster may have no leader. */
 class Claimed {
   readonly state = new TestMachine().turnOn("root");
   readonly records: AuditRecord[] = [];
@@ -52,19 +52,19 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-it("whoever has the machine becomes an administrator, once, and that is on record", async () => {
+it("an operator's claim creates an administrator once, and is audited", async () => {
   await claimed.carryOut();
   const { auth } = claimed.state.machine;
   expect(auth.person("anna")?.isAdministrator).toBe(true);
   expect(auth.token(claim.hash)).toMatchObject({ user: "anna", id: "t", expiresMs: 0 });
-  // Forgotten first: a node that dies in between must not make a token good again that was taken back.
+  // The claim is deleted first, so that a crash in between cannot revive a revoked token.
   expect(claimed.done).toEqual(["forgotten", "submitted"]);
   expect(claimed.records).toMatchObject([
     { node: "n1", user: "", call: "auth regain", subjects: ["anna"], outcome: "ok" },
   ]);
 });
 
-it("it waits for a leader, for as long as the node runs", async () => {
+it("an administrator claim waits for a leader until the node stops", async () => {
   claimed.failure = { kind: "failure", code: "NO_QUORUM", message: "no leader" } as Failure;
   const first = claimed.carryOut();
   await vi.advanceTimersByTimeAsync(10_000);
@@ -80,14 +80,14 @@ it("it waits for a leader, for as long as the node runs", async () => {
   expect(claimed.done).toEqual(["forgotten", "submitted"]);
 });
 
-it("nothing is made where nobody is asked who he is", async () => {
+it("an administrator claim changes nothing while authentication is off", async () => {
   claimed.state.by("root", del(authOnKey));
   await claimed.carryOut();
   expect(claimed.done).toEqual(["forgotten"]);
   expect(claimed.state.machine.auth.person("anna")).toBeUndefined();
 });
 
-it("who has a user already keeps its roles, tokens and bound", async () => {
+it("a claim for an existing user preserves its roles, tokens and rate limit", async () => {
   claimed.state.by("root", put(authKey("role", "some"), '{"administrator":false,"rules":[]}'));
   claimed.state.by(
     "root",

@@ -17,7 +17,7 @@ export interface Claim {
   readonly createdMs: number;
 }
 
-/** What carrying out a claim needs. */
+/** The dependencies of processing a claim. */
 export interface ClaimSurroundings {
   readonly node: Pick<Node, "machine" | "read" | "afterApply" | "whole" | "submit" | "memberList" | "onStop">;
   readonly logger: Logger;

@@ -27,7 +27,7 @@ function storeOf(t: TestMachine) {
   return { store, turnsOf };
 }
 
-it("reads very many records in several turns, and counts them without", async () => {
+it("reads many auth records over several event-loop iterations, and counts them without reading them", async () => {
   const t = new TestMachine();
   const count = 3 * bounds.authSavedMax;
   const record = { id: "1", user: "ann", userId: "2", note: "", createdMs: 1, expiresMs: 0 };
@@ -42,7 +42,7 @@ it("reads very many records in several turns, and counts them without", async ()
   expect(store.find("token", "00000007")?.record).toEqual(record);
 });
 
-it("ends the leases of a name among very many of others", async () => {
+it("revokes a deleted user's leases among many leases of other users", async () => {
   const t = new TestMachine();
   const others = 2 * bounds.searchedLeasesMax;
   for (let at = 0; at < others; at += 1) t.lease();
@@ -60,7 +60,7 @@ it.each<[string, (store: AuthStore) => Promise<unknown>]>([
   ["a write", (store) => store.write(nobody, [], [])],
   ["the end of a name's leases", (store) => store.endLeasesOfDeleted("ann", nobody)],
   ["members that understand", (store) => store.understoodByAll("this")],
-])("waits with %s while an entry is applied in part", async (_, ask) => {
+])("the auth store defers %s while an entry is partly applied", async (_, ask) => {
   const t = new TestMachine();
   const waits = new ApplyBarrier();
   const store = new AuthStore({

@@ -68,7 +68,7 @@ export class AuthStore {
   /** Resolves when this node's state reflects everything acknowledged before. */
   async fresh(): Promise<void> {
     await new StateReader(this.#node).linearizableRead(() => undefined);
-    // The turn that answered may have begun the next entry.
+    // The iteration that confirmed the read may have begun the next entry.
     await this.#node.whole();
   }
 
@@ -155,7 +155,9 @@ export class AuthStore {
     };
   }
 
-  /** Passes over a role of the usual name that administers nothing: its users must not gain that right. */
+  /**
+   * Skips an existing non-administrator role with the default name: its users must not become administrators.
+   */
   #administratorRole(): string {
     let role = ADMINISTRATOR_ROLE;
     for (let number = 2; this.find("role", role)?.record.administrator === false; number++) {

@@ -7,7 +7,7 @@ import { type Caller, nobody } from "./callers.js";
 
 const line = (auth: string, name: string, record: object): string => JSON.stringify({ auth, name, record });
 
-/** Of a cluster in which root and anna may do everything, and bert nothing. */
+/** The records of a cluster where root and anna are administrators, and bert has no permissions. */
 const records = [
   line("role", "all", { administrator: true, rules: [] }),
   line("user", "anna", { id: "0a", roles: ["all"] }),
@@ -36,14 +36,14 @@ function restored(given: Partial<Restoration>, caller = nobody, certified?: stri
   return transfer.restore(caller, certified, { records, enabled: false, add: false, ...given });
 }
 
-/** Whom the cluster knows, and whose the token is that goes on. */
+/** The cluster's users, and the owner of the token that continues the restore. */
 function known(): readonly string[] {
   const { auth } = state.machine;
   return ["anna", "root", "bert", "planted"].filter((name) => auth.person(name) !== undefined);
 }
 
-describe("users that are restored", () => {
-  it("take the place of all there are, in the step that has everybody asked who he is", async () => {
+describe("restoring users", () => {
+  it("restored users replace all existing ones in the same step that enables authentication", async () => {
     state.run(put(authKey("role", "planted"), authValue<"role">({ administrator: true, rules: [] })));
     state.run(put(authKey("user", "planted"), authValue<"user">({ id: "0d", roles: ["planted"] })));
     state.run(put("/a", "kept"));
@@ -59,7 +59,7 @@ describe("users that are restored", () => {
     expect(known()).toHaveLength(4);
   });
 
-  it("do not turn authentication off, nor leave it to nobody", async () => {
+  it("a restore neither disables authentication nor leaves the cluster without an administrator", async () => {
     await restored({});
     expect([state.machine.auth.isOn, known()]).toEqual([false, ["anna", "root", "bert"]]);
     const helpless = { records: records.slice(3), enabled: true };
@@ -69,7 +69,7 @@ describe("users that are restored", () => {
     expect(state.text(authOnKey)).toBe("1");
   });
 
-  it("are gone on with as whoever calls, where he is an administrator among them", async () => {
+  it("a restore continues as the caller if the backup has that user as an administrator", async () => {
     const asWhom = async (caller: Caller, certified?: string): Promise<string | undefined> => {
       state.by("root", del(authOnKey));
       await restored({ enabled: true }, caller, certified);
@@ -79,20 +79,20 @@ describe("users that are restored", () => {
     expect(await asWhom(nobody)).toBe("anna");
     expect(await asWhom(root)).toBe("root");
     expect(await asWhom(nobody, "root")).toBe("root");
-    // With his certificate the token of another would be refused.
+    // Another user's token would be rejected together with this certificate.
     await expect(restored({ enabled: true }, root, "bert")).rejects.toThrow("use another certificate");
     expect(await asWhom(nobody, "somebody-else")).toBe("anna");
   });
 });
 
-it("users are saved for a known administrator alone, also while nobody is asked", async () => {
+it("saving users requires an administrator, even while authentication is off", async () => {
   await restored({});
   await expect(transfer.save(nobody, 0, "")).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
   const { enabled, records: saved, next } = await transfer.save(root, 0, "");
   expect([enabled, next, [...saved].sort()]).toEqual([false, "", [...records].sort()]);
 });
 
-it("users are saved in as many answers as it takes, as of one revision", async () => {
+it("users are saved in pages at a single revision", async () => {
   await restored({ enabled: true });
   for (let at = 0; at < 1_500; at += 1) {
     state.by("root", put(authKey("user", `u${at}`), authValue<"user">({ id: "0e", roles: [] })));
@@ -106,7 +106,7 @@ it("users are saved in as many answers as it takes, as of one revision", async (
     saved.push(...answer.records);
     next = answer.next || undefined;
   }
-  // With the token that goes on.
+  // The count includes the token that continues the restore.
   expect([answers, new Set(saved).size, saved.length]).toEqual([2, 1_505, 1_505]);
   expect(saved.join()).not.toContain("later");
 });

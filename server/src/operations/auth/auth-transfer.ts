@@ -19,7 +19,7 @@ import { RequestError } from "../errors.js";
 import { type AuthNode, type AuthStore, deleteOf, putOf, turnedOn } from "./auth-store.js";
 import type { Caller } from "./callers.js";
 
-/** Some of what was saved. */
+/** One page of saved auth records. */
 export interface SavedPage {
   /** Whether authentication was on. */
   readonly enabled: boolean;

@@ -12,7 +12,7 @@ let state: TestMachine;
 let reads: Fresh[];
 let callers: Callers;
 
-/** As an administrator: nobody else may once authentication is on. */
+/** Applies a command as an administrator, which is required once authentication is on. */
 function change(body: CommandBody): void {
   const result = state.command({
     sessionId: 0,
@@ -57,7 +57,7 @@ const showing = (
   certificateName,
 });
 
-/** What a call with these credentials is taken for, once a fresh read has not changed it. */
+/** The caller or error for these credentials, after a linearizable read that changes nothing. */
 function identified(authorization?: string, commonName?: string): string {
   const found: string[] = [];
   callers.identify({ token: bearerToken(authorization), certificateName: () => commonName }, (caller) =>
@@ -69,7 +69,7 @@ function identified(authorization?: string, commonName?: string): string {
 }
 
 describe("a call", () => {
-  it("is anybody's while nobody is asked, and its user's where that is known, so that it goes on when somebody is", () => {
+  it("with authentication off, any call is accepted and known users are still identified", () => {
     expect(identified()).toBe("");
     expect(identified(`Bearer ${secret}0`)).toBe("");
     expect(identified(undefined, "shop")).toBe("");
@@ -81,18 +81,18 @@ describe("a call", () => {
     expect(identified(`Bearer ${secret}`)).toBe("");
   });
 
-  it("is that of its token's user, or else of its certificate's", () => {
+  it("identifies a caller by token, and otherwise by certificate", () => {
     turnOn();
     expect(identified(`Bearer ${secret}`)).toBe("anna");
     expect(identified(undefined, "bert")).toBe("bert");
-    // A certificate that all servers of a shop share says nothing of who calls.
+    // A certificate shared by many application servers does not identify the user.
     expect(identified(`Bearer ${secret}`, "shop")).toBe("anna");
     expect(identified(`Bearer ${secret}`, "bert")).toMatch(
       /^UNAUTHENTICATED: .*different users.* certificate for anna \(`quorate cert client anna`\)/,
     );
   });
 
-  it("is refused without any, and with a token that is none, or is not good any more", () => {
+  it("rejects a call without credentials, or with a malformed or no longer valid token", () => {
     turnOn();
     expect(identified()).toMatch(/^UNAUTHENTICATED: .*requires authentication/);
     expect(identified(undefined, "shop")).toMatch(/^UNAUTHENTICATED/);
@@ -107,7 +107,7 @@ describe("a call", () => {
     expect(identified()).toBe("");
   });
 
-  it("is let in by a token that was given for a password, as long as that is", () => {
+  it("a login token is valid only as long as its password", () => {
     turnOn();
     const password = {
       userId: "1",
@@ -139,12 +139,12 @@ describe("a call", () => {
     }
     set({ ...password, tokenKey: "fedcba9876543210" });
     expect(identified(`Bearer ${token}`)).toMatch(/^UNAUTHENTICATED: invalid token/);
-    // Of an earlier user of that name.
+    // The password of an earlier user with the same name.
     set({ ...password, userId: "0" });
     expect(identified(`Bearer ${token}`)).toMatch(/^UNAUTHENTICATED: invalid token/);
   });
 
-  it("is let in by a token that the node hears of only when it asks", () => {
+  it("accepts a token that the node learns of only by catching up", () => {
     turnOn();
     const found: unknown[] = [];
     callers.identify(showing("quorate_2"), (caller) => found.push(caller));
@@ -156,7 +156,7 @@ describe("a call", () => {
   });
 });
 
-describe("a call that shows who makes it, at a node that has not heard of him yet", () => {
+describe("credentials that a lagging node does not know yet", () => {
   const credentials = showing("quorate_2");
   const token = { id: "u", user: "bert", userId: "2", note: "", createdMs: 0, expiresMs: 0 };
   const hear = (): void => change(put(authKey("token", hashOf("quorate_2")), authValue<"token">(token)));
@@ -167,7 +167,7 @@ describe("a call that shows who makes it, at a node that has not heard of him ye
     return found;
   }
 
-  it("waits for what others know, if it lasts", () => {
+  it("a stream with unknown credentials waits for the node to catch up", () => {
     const found = lasting(credentials);
     expect(found).toEqual([]);
     hear();
@@ -176,7 +176,7 @@ describe("a call that shows who makes it, at a node that has not heard of him ye
     expect(found).toMatchObject([{ user: "bert" }]);
   });
 
-  it("is nobody's if it lasts and none knows him, until one does", () => {
+  it("a stream with unknown credentials is anonymous until its user exists", () => {
     const [caller] = ((found) => {
       reads[0]?.();
       return found;
@@ -190,7 +190,7 @@ describe("a call that shows who makes it, at a node that has not heard of him ye
     expect(callers.problemOf(caller)).toMatchObject({ code: "UNAUTHENTICATED" });
   });
 
-  it("is to be made again if it was refused as nobody's meanwhile", () => {
+  it("a call rejected as anonymous gets a retryable error once its user is known", () => {
     expect(callers.problemOfNobody(credentials)).toBeUndefined();
     turnOn();
     hear();
@@ -198,14 +198,14 @@ describe("a call that shows who makes it, at a node that has not heard of him ye
     expect(callers.problemOfNobody(showing())).toBeUndefined();
   });
 
-  it("asks no other node while nobody shows anything", () => {
+  it("a call without credentials triggers no linearizable read", () => {
     expect(lasting(showing())).toMatchObject([{ user: "" }]);
     expect(reads).toEqual([]);
   });
 });
 
-describe("a client that is gone before it is known whose its call is", () => {
-  /** What the connection tells at once, and whatever gRPC makes of it later. */
+describe("a client that disconnects during authentication", () => {
+  /** Credentials that report `commonName` at first, and then behave like a closed gRPC connection. */
   function leaving(commonName: string, afterwards: () => undefined) {
     let isGone = false;
     const connection = () => (isGone ? afterwards() : commonName);
@@ -215,7 +215,7 @@ describe("a client that is gone before it is known whose its call is", () => {
     return { connection, leave };
   }
 
-  it("disturbs nobody, though its connection cannot be asked any more", async () => {
+  it("a disconnect during authentication causes no exception", async () => {
     turnOn();
     const issuer = { known: () => undefined, check: async () => undefined, following: () => () => true };
     const node = { machine: state.machine, read: (fresh: Fresh) => void reads.push(fresh) };
@@ -235,7 +235,7 @@ describe("a client that is gone before it is known whose its call is", () => {
     }
   });
 
-  it("does not get past its certificate by that", () => {
+  it("disconnecting during authentication does not bypass the certificate check", () => {
     turnOn();
     const { connection, leave } = leaving("bert", () => undefined);
     const found: unknown[] = [];
@@ -248,7 +248,7 @@ describe("a client that is gone before it is known whose its call is", () => {
   });
 });
 
-it("a call that lasts is looked at again and again, and is not good once its token or user is gone", () => {
+it("an open stream is rechecked periodically, and becomes invalid when its token or user is deleted", () => {
   vi.useFakeTimers();
   try {
     const caller: Caller = { user: "anna", tokenHash: hashOf(secret) };

@@ -7,7 +7,7 @@ import type { Credentials } from "./credentials.js";
 import { isSigned, readLoginToken } from "./login-tokens.js";
 import { TokenRenewals } from "./token-renewals.js";
 
-/** Who makes a call. */
+/** The identity of a caller. */
 export interface Caller {
   /** Name of the user; "" for none. */
   readonly user: string;
@@ -38,7 +38,7 @@ const knownByNow = new RequestError(
   "this node could not identify the caller when the call arrived: retry it",
 );
 
-/** For a call that does not say who makes it, while authentication is on. */
+/** The error for a call without credentials while authentication is on. */
 export const unidentified = new RequestError(
   "UNAUTHENTICATED",
   "this cluster requires authentication: pass a token, or a client certificate that names a user",

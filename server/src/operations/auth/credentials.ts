@@ -1,6 +1,6 @@
-/** What a call shows of who makes it. Identities that are forwarded in other headers are ignored. */
+/** The credentials of a call. Identities forwarded in other headers are ignored. */
 export interface Credentials {
-  /** Undefined if no token was shown; "" if something was that is none. */
+  /** Undefined if no token was sent; "" if it is malformed. */
   readonly token: string | undefined;
   /**
    * The common name in the certificate of the client's connection; undefined without one. It may fail once

@@ -54,7 +54,7 @@ async function userOf(tokens: IssuedTokens, token: string): Promise<string | und
 }
 
 describe("a token of an issuer", () => {
-  it("is good for its user until it expires, by the clock of either", async () => {
+  it("a JWT authenticates its user until it expires, allowing for clock skew", async () => {
     const tokens = await issuer(write(first));
     const token = signedToken(first, claims);
     expect(tokens.known(token)).toBeUndefined();
@@ -74,12 +74,12 @@ describe("a token of an issuer", () => {
     ["for nobody in particular", { aud: undefined }, /invalid token: .*"aud"/],
     ["of nobody", { sub: undefined }, /invalid token: .*"sub"/],
     ["of something that is no name", { sub: 5 }, /invalid token: /],
-  ])("%s is not good", async (_, change, why) => {
+  ])("rejects a JWT %s", async (_, change, why) => {
     const tokens = await issuer(write(first));
     expect(await userOf(tokens, signedToken(first, { ...claims, ...change }))).toMatch(why);
   });
 
-  it("is signed by the issuer's own key, and by nothing else", async () => {
+  it("accepts only JWTs signed with the issuer's own key", async () => {
     const tokens = await issuer(write(first));
     for (const alg of ["none", "HS256"] as const) {
       expect(await userOf(tokens, signedToken(first, claims, alg))).toMatch(/^invalid token: .*alg/i);
@@ -92,7 +92,7 @@ describe("a token of an issuer", () => {
 });
 
 describe("the keys of an issuer", () => {
-  it("in a file are read again when it changes, and stay where it has none", async () => {
+  it("reloads issuer keys when their file changes, and keeps the old ones if it has none", async () => {
     vi.spyOn(bounds, "certificatesLookMs", "get").mockReturnValue(0);
     const tokens = await issuer(write(first));
     expect(await userOf(tokens, signedToken(second, claims))).toMatch(/no applicable key/);
@@ -105,13 +105,16 @@ describe("the keys of an issuer", () => {
     await expect(issuer(join(dir, "none.json"))).rejects.toThrow(/--jwt-keys: .*ENOENT/);
   });
 
-  it.each(["utf8", "utf16le"] as const)("are read with a byte-order mark, in %s", async (encoding) => {
-    const file = write(first);
-    writeFileSync(file, `\uFEFF${readFileSync(file, "utf8")}`, encoding);
-    expect(await userOf(await issuer(file), signedToken(first, claims))).toBe("anna");
-  });
+  it.each(["utf8", "utf16le"] as const)(
+    "reads an issuer key file with a byte-order mark, in %s",
+    async (encoding) => {
+      const file = write(first);
+      writeFileSync(file, `\uFEFF${readFileSync(file, "utf8")}`, encoding);
+      expect(await userOf(await issuer(file), signedToken(first, claims))).toBe("anna");
+    },
+  );
 
-  it("that are taken back end what their tokens have opened, too", async () => {
+  it("revoking an issuer key ends the streams opened with its tokens", async () => {
     vi.spyOn(bounds, "certificatesLookMs", "get").mockReturnValue(0);
     vi.spyOn(bounds, "issuerKeysLookForKeyMs", "get").mockReturnValue(0);
     const tokens = await issuer(write(first, second));
@@ -130,7 +133,7 @@ describe("the keys of an issuer", () => {
     expect(await looked()).toEqual([false, true]);
   });
 
-  it("at a URL are asked for when one is new, not for each token that names none, and outlive the server", async () => {
+  it("refetches issuer keys for an unknown key at a limited rate, and keeps them while the issuer is down", async () => {
     let keys = [first];
     let asked = 0;
     server = createServer((_, answer) => {

@@ -2,7 +2,7 @@ import { bounds } from "../../bounds.js";
 import { escapedName } from "../../state-machine/index.js";
 import { RequestError } from "../errors.js";
 
-/** A login is refused without a look at its password. */
+/** A login was rejected without checking its password. */
 export class TooManyPasswords extends RequestError {}
 
 interface Failures {

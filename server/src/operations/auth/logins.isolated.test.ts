@@ -9,7 +9,7 @@ import { Logins } from "./logins.js";
 
 vi.mock("node:crypto", async (original) => {
   const real = await original<typeof import("node:crypto")>();
-  /** As it is asked for, and done with less work. */
+  /** scrypt with the same interface, but a lower cost. */
   const quick = (...[password, salt, length, options, done]: Parameters<typeof scrypt>): void =>
     real.scrypt(password, salt, length, { ...options, cost: 16 }, done);
   return { ...real, scrypt: vi.fn(quick) };
@@ -42,7 +42,7 @@ async function setPassword(user: string, password: string): Promise<void> {
   await logins.setPassword(root, { user, password, currentPassword: "" }, () => false);
 }
 
-/** "in", or why not. */
+/** Returns "in" on success, and otherwise the error. */
 async function login(user: string, password: string, peer = "10.0.0.1:5000", known = ""): Promise<string> {
   const request = { user, password, ttlMs: 0 };
   return await logins.login(request, { peer, user: known, isGivenUp: () => false }).then(
@@ -53,7 +53,7 @@ async function login(user: string, password: string, peer = "10.0.0.1:5000", kno
 
 const wrong = "wrong user or password";
 
-/** "changed", or why not. */
+/** Returns "changed" on success, and otherwise the error. */
 async function change(
   caller: string,
   user: string,
@@ -69,14 +69,14 @@ async function change(
     );
 }
 
-describe("who is no administrator", () => {
-  it("changes his own password, by the one before, and no other", async () => {
+describe("a non-administrator", () => {
+  it("a non-administrator can change only their own password, and must give the current one", async () => {
     const refused = /is not an administrator/;
     expect(await change("anna", "anna", "wrong horse")).toBe(wrong);
     expect(await change("anna", "anna", "")).toMatch(refused);
     expect(await change("anna", "anna", "correct horse", "")).toMatch(refused);
     expect(await change("bert", "anna", "correct horse")).toMatch(refused);
-    // He never had one.
+    // This user has never had a password.
     expect(await change("bert", "bert", "correct horse")).toBe(wrong);
     expect(await login("anna", "correct horse")).toBe("in");
     expect(await change("anna", "anna", "correct horse")).toBe("changed");
@@ -84,13 +84,13 @@ describe("who is no administrator", () => {
     expect(await login("anna", "another horse")).toBe("in");
   });
 
-  it("guesses no password by that either", async () => {
+  it("password changes are subject to the limit on wrong passwords", async () => {
     for (let i = 0; i < bounds.loginFailuresMax; i += 1)
       expect(await change("anna", "anna", `guess ${i}`)).toBe(wrong);
     expect(await change("anna", "anna", "correct horse")).toMatch(/too many/);
   });
 
-  it("has not changed it if that was done by another meanwhile", async () => {
+  it("a password change fails if the password was changed concurrently", async () => {
     const both = [
       change("anna", "anna", "correct horse", "first horse"),
       change("anna", "anna", "correct horse", "other horse"),
@@ -100,7 +100,7 @@ describe("who is no administrator", () => {
 });
 
 describe("a login", () => {
-  it("takes the same work whether or not there is such a user, or one with a password", async () => {
+  it("a login does the same work whether or not the user exists or has a password", async () => {
     expect(await login("anna", "correct horse")).toBe("in");
     expect(await login("anna", "wrong horse")).toBe(wrong);
     expect(await login("bert", "wrong horse")).toBe(wrong);
@@ -110,20 +110,20 @@ describe("a login", () => {
     expect(others).toEqual([first, first, first, first]);
   });
 
-  it("is refused after too many that were wrong, however many are tried at once", async () => {
+  it("logins are rejected after too many wrong passwords, even concurrent ones", async () => {
     const tries = Array.from({ length: 30 }, (_, i) => login("anna", `guess ${i}`));
     const checked = (await Promise.all(tries)).filter((answer) => answer === wrong);
     expect(checked).toHaveLength(bounds.loginFailuresMax);
     expect(await login("anna", "correct horse")).toMatch(/too many/);
     expect(await login("anna", "correct horse", "10.0.0.2:5000")).toBe("in");
-    // Whoever has a token already goes on beside who guesses.
+    // A client with a valid token is not locked out by another's guesses.
     expect(await login("anna", "correct horse", undefined, "bert")).toMatch(/too many/);
     expect(await login("anna", "correct horse", undefined, "anna")).toBe("in");
     for (let i = 0; i < bounds.loginFailuresMax; i += 1) await login("anna", `guess ${i}`, undefined, "anna");
     expect(await login("anna", "correct horse", undefined, "anna")).toMatch(/too many/);
   });
 
-  it("is not refused where its user has come from before, whatever strangers guess elsewhere, and there in other names", async () => {
+  it("a login from a user's known address is not blocked by guesses from elsewhere or for other users", async () => {
     const [home, elsewhere] = ["10.0.0.1:5000", "10.0.9.9:5000"];
     expect(await login("anna", "correct horse", home)).toBe("in");
     for (let i = 0; i < bounds.loginFailuresManyMax; i += 1) {
@@ -139,18 +139,18 @@ describe("a login", () => {
     expect(await login("anna", "correct horse", home)).toMatch(/too many/);
   });
 
-  it("with an old password, again and again, does not keep out who has the new one", async () => {
+  it("repeated logins with an old password do not lock out the new password", async () => {
     await setPassword("anna", "another horse");
     for (let i = 0; i < 3 * bounds.loginFailuresMax; i += 1) {
       expect(await login("anna", "correct horse")).toBe(wrong);
     }
     expect(await login("anna", "another horse")).toBe("in");
-    // What was wrong once may be right later.
+    // A previously rejected password may become valid.
     await setPassword("anna", "correct horse");
     expect(await login("anna", "correct horse")).toBe("in");
   });
 
-  it("by a stranger with a network of IPv6 is one of as few as by any other", async () => {
+  it("the login failure limit treats an IPv6 network as one address", async () => {
     for (let i = 0; i < bounds.loginFailuresMax; i += 1) {
       expect(await login("anna", `guess ${i}`, `2001:db8::${i + 1}:5000`)).toBe(wrong);
     }
@@ -158,7 +158,7 @@ describe("a login", () => {
     expect(await login("anna", "correct horse", "2001:db8:0:1::1:5000")).toBe("in");
   });
 
-  it("that nobody waits for any more is no work", async () => {
+  it("a cancelled login skips the password check", async () => {
     const request = { user: "anna", password: "correct horse", ttlMs: 0 };
     await expect(
       logins.login(request, { peer: "10.0.0.1:1", user: "", isGivenUp: () => true }),
@@ -166,7 +166,7 @@ describe("a login", () => {
     expect(scrypt).not.toHaveBeenCalled();
   });
 
-  it("by many who know the password at once is none of these", async () => {
+  it("many concurrent logins with the correct password all succeed", async () => {
     const many = Array.from({ length: 1_000 }, () => login("anna", "correct horse"));
     let turns = 0;
     let timer = setImmediate(function count() {
@@ -180,7 +180,7 @@ describe("a login", () => {
     expect(turns).toBeGreaterThan(400);
   });
 
-  it("with a remembered password is rejected after too many wrong ones, and after a change", async () => {
+  it("a cached password is rejected after too many failures, and after a password change", async () => {
     expect(await login("anna", "correct horse")).toBe("in");
     expect(await login("bert", "correct horse")).toBe(wrong);
     const guesses = Array.from({ length: 20 }, (_, i) => login("anna", `guess ${i}`));
@@ -190,13 +190,13 @@ describe("a login", () => {
     expect(await login("anna", "correct horse", "10.0.0.2:1")).toBe(wrong);
   });
 
-  it("with a password that is too long does not match the empty password", async () => {
+  it("an overlong password does not match the empty password", async () => {
     await logins.storePassword(root, "anna", "");
     expect(await login("anna", "x".repeat(bounds.passwordBytesMax + 1))).toBe(wrong);
     expect(await login("anna", "")).toBe("in");
   });
 
-  it("waits for its turn, and is refused where too many do", async () => {
+  it("password checks are queued, and rejected when the queue is full", async () => {
     const max = bounds.passwordChecksMax + bounds.passwordChecksWaitingMax;
     const many = Array.from({ length: max + 1 }, () => login("anna", "correct horse"));
     const answers = await Promise.all(many);

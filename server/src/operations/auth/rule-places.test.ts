@@ -11,13 +11,13 @@ it.each([
   ["range:a,m", "a", "m"],
   ["range:a%2c,", "a,", ""],
   ["range:%00,%25", "\x01\x01", "%"],
-])("reads and writes %s", (path, key, end) => {
+])("the rule path %s round-trips", (path, key, end) => {
   expect(placeOfPath(path, false)).toEqual({ key, end, recursive: false });
   expect(pathOfPlace({ key, end, recursive: false })).toBe(path);
 });
 
 it.each(["range:a", "range:a,b,c", "range:m,a", "range:a,a", "prefix:%", "prefix:ü"])(
-  "rejects %s",
+  "rejects the rule path %s",
   (path) => {
     expect(() => placeOfPath(path, false)).toThrow(path);
   },

@@ -34,7 +34,7 @@ function populated(): TestMachine {
   return t;
 }
 
-it("users are saved after their roles, and no secret but as a hash", () => {
+it("users are saved after their roles, and secrets only as hashes", () => {
   const { entries } = populated().range(authRange.key, { end: authRange.end });
   const lines = entries.flatMap(({ entry }) => (entry === undefined ? [] : (savedLine(entry) ?? [])));
   const order = lines.map(savedAuthRecord).map((each) => `${each?.kind} ${each?.name.slice(0, 4)}`);
@@ -43,7 +43,7 @@ it("users are saved after their roles, and no secret but as a hash", () => {
   expect(lines.join()).not.toContain("secret");
 });
 
-describe("a record that is no such one", () => {
+describe("an invalid saved record", () => {
   const user = { auth: "user", name: "anna", record: { id: "0a", roles: ["some"] } };
 
   it.each([
@@ -57,13 +57,13 @@ describe("a record that is no such one", () => {
       { ...user, record: { ...user.record, locked: true } },
     ],
     ["a token that is not under its hash", { ...user, auth: "token" }],
-  ])("is not taken: %s", (_, given) => {
+  ])("rejects an invalid saved auth record: %s", (_, given) => {
     expect(savedAuthRecord(JSON.stringify(user))).toMatchObject({ kind: "user", name: "anna" });
     expect(savedAuthRecord(typeof given === "string" ? given : JSON.stringify(given))).toBeUndefined();
   });
 });
 
-it("the check knows every field that the state has", () => {
+it("saved record validation covers every field of the state's records", () => {
   type Fields<Saved> = Saved extends { kind: infer Kind; record: infer Record }
     ? [Kind, keyof Record]
     : never;
@@ -72,7 +72,7 @@ it("the check knows every field that the state has", () => {
   expect(savedAuthRecord('{"auth":"role","name":"r","record":{"rules":[]}}')).toBeUndefined();
 });
 
-it("a rule may be about any key of a client, but not about those of the cluster", () => {
+it("a saved rule may cover any client key, but no internal key", () => {
   const isAccepted = (key: string): boolean => {
     const record = { administrator: false, rules: [{ deny: false, rights: ["read"], key, recursive: true }] };
     return savedAuthRecord(JSON.stringify({ auth: "role", name: "r", record })) !== undefined;

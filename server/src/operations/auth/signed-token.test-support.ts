@@ -23,7 +23,7 @@ export function signedToken(
   const text = `${encoded({ alg, kid })}.${encoded(claims)}`;
   const signatures = {
     ES256: () => sign("sha256", Buffer.from(text), { key: privateKey, dsaEncoding: "ieee-p1363" }),
-    // Signed with what everybody can read.
+    // Uses the public key as the HMAC secret.
     HS256: () => createHmac("sha256", JSON.stringify(shown)).update(text).digest(),
     none: () => Buffer.alloc(0),
   };

@@ -30,14 +30,14 @@ async function renewed(ids: readonly number[]) {
 
 const { keepAlivePartMax: partMax, keepAliveLeasesMax: allMax } = bounds;
 
-it("renews as many leases as one call may name, a part in each turn", async () => {
+it("a keepalive of the maximum size is renewed in chunks, one per event-loop iteration", async () => {
   const ids = Array.from({ length: allMax }, (_, at) => 2 * at + 2);
   const { parts, answer } = await renewed(ids);
   expect(parts).toEqual(Array(allMax / partMax).fill(partMax));
   expect(answer).toMatchObject({ ttlsMs: ids.map((id) => id * 10) });
 });
 
-it("reports leases of others as gone, and refuses a call that names no other", async () => {
+it("a keepalive reports other users' leases as gone, and is rejected if it names only those", async () => {
   const others = Array.from({ length: partMax }, (_, at) => 2 * at + 1);
   const { parts, answer } = await renewed([...others, 2, 3]);
   expect(parts).toEqual([1]);

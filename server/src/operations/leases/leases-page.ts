@@ -5,7 +5,7 @@ import type { LeaseId, LeaseInfo } from "../../state-machine/index.js";
 import type { Client } from "../origin.js";
 import type { ReadPace } from "../reads/read-pace.js";
 
-/** Leases of whoever asked, in the order of their ids. */
+/** A page of the caller's leases, in id order. */
 export interface LeasesPage {
   readonly kind: "leases";
   readonly leases: readonly LeaseInfo[];

@@ -4,9 +4,8 @@ import type { Problem } from "../errors.js";
 import type { Client } from "../origin.js";
 import type { ReadPace } from "../reads/read-pace.js";
 
-// A lease that was granted before authentication was turned on has no owner: whoever keeps it alive goes on
-// with it, now under some name. So every user may renew it, but its keys are as safe from others as they are
-// without it.
+// A lease granted before authentication was enabled has no owner, and its client must be able to keep
+// renewing it as some user. So any user may renew it, but it gives no additional access to its keys.
 
 /** Keys whose rights are looked up before other work gets a turn: about a millisecond. */
 const STEP_KEYS = 1_024;

@@ -22,14 +22,14 @@ function limiters(limits: Partial<LimiterBounds> = {}): Limiters {
   return new Limiters({ userRequestsPerSecondMax: 0, userRequestsInFlightMax: 0, ...limits }, state);
 }
 
-/** How many of so many requests are taken in. */
+/** Offers `count` requests, and returns how many are admitted. */
 function taken(limiter: Limiter, count: number): number {
   return Array.from({ length: count }, () => limiter.begin()).filter((refusal) => refusal === undefined)
     .length;
 }
 
 describe("the limiter of a user", () => {
-  it("is so many requests a second, and those of others are none of them", () => {
+  it("limits each user's requests per second independently", () => {
     const all = limiters({ userRequestsPerSecondMax: 100 });
     expect(taken(all.of("anna", ""), 150)).toBe(100);
     expect(all.of("anna", "").begin()).toEqual({
@@ -46,13 +46,13 @@ describe("the limiter of a user", () => {
     expect(all.refused.get("rate")).toBe(50 + 1 + 50 + 4 + 50);
   });
 
-  it("may be another one than everybody's", () => {
+  it("a user's own rate limit overrides the general one", () => {
     expect(taken(limiters().of("anna", ""), 1_000)).toBe(1_000);
     const own = limiters().of("slow", "");
     expect(taken(own, 10)).toBe(2);
   });
 
-  it("is so many requests in flight", () => {
+  it("limits a user's requests in flight", () => {
     const all = limiters({ userRequestsInFlightMax: 3 });
     const limiter = all.of("anna", "");
     expect(taken(limiter, 5)).toBe(3);
@@ -66,11 +66,11 @@ describe("the limiter of a user", () => {
   });
 });
 
-it("while nobody is asked who he is, each address has a limiter", () => {
+it("with authentication off, each address has its own limiter", () => {
   const all = limiters({ userRequestsInFlightMax: 1 });
   expect(all.of("", "10.0.0.1:5000")).toBe(all.of("", "10.0.0.1:5001"));
   expect(all.of("", "10.0.0.2:5000")).not.toBe(all.of("", "10.0.0.1:5000"));
-  // Nearly everybody has as many of IPv6 as he likes.
+  // An IPv6 client typically controls a whole network of addresses.
   expect(all.of("", "2001:db8::1:5000")).toBe(all.of("", "2001:db8:0:0:2::3:5000"));
   expect(all.of("", "2001:db8:0:1::1:5000")).not.toBe(all.of("", "2001:db8::1:5000"));
   expect([addressOf("10.0.0.1:1"), addressOf("::1:5000"), addressOf("unknown")]).toEqual([
@@ -80,7 +80,7 @@ it("while nobody is asked who he is, each address has a limiter", () => {
   ]);
 });
 
-it("addresses that come and go are not remembered for ever, but those who wait for an answer are", () => {
+it("evicts the limiters of idle addresses, but not those with requests in flight", () => {
   const all = limiters({ userRequestsInFlightMax: 1 });
   const busy = all.of("", "busy:1");
   busy.begin();

@@ -142,7 +142,7 @@ export class Limiter {
     return undefined;
   }
 
-  /** This many requests were answered, or never will be. */
+  /** Ends `count` requests that completed or were abandoned. */
   end(count = 1): void {
     this.#inFlight -= count;
   }
@@ -208,7 +208,7 @@ export class Limiter {
     return this.#untakenBytes === 0 || this.#untakenBytes + bounds.grpcMessageBytesMax <= leftBytes;
   }
 
-  /** Whether it may be forgotten: it counts nothing that a new one would not know. */
+  /** Whether the limiter can be evicted, because it is equivalent to a new one. */
   isIdle(nowMs: number): boolean {
     return this.#inFlight === 0 && nowMs - this.#filledAtMs > IDLE_MS;
   }

@@ -18,7 +18,7 @@ export function requestLimitsOf({
   return { txnOperationsMax, valueBytesMax, requestBytesMax };
 }
 
-/** What mutations that come by some protocol may ask for. */
+/** A protocol's limits on mutations. */
 export interface MutationLimits {
   /** Operations of a transaction, nested ones included; absent for the limit that the cluster agreed on. */
   readonly txnOperationsMax?: number;

@@ -27,7 +27,7 @@ it("makes a user's requests wait in order, and leaves memory for other users", a
   expect(granted).toEqual(["third"]);
 });
 
-it("passes on what a response does not need, and skips a request that stopped waiting", async () => {
+it("unused reserved memory goes to the next waiter, and cancelled waiters are skipped", async () => {
   const { granted, reserve, anna } = reserving();
   const whole = reserve(anna, "whole", 8 * QUARTER);
   const gone = reserve(anna, "gone");

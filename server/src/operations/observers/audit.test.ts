@@ -21,12 +21,12 @@ beforeEach(() => {
 });
 afterEach(() => void vi.useRealTimers());
 
-/** Somebody called "user" logs in, or calls something else. */
+/** Audits a login or another call by `user`. */
 function logIn(user: string, known = "", problem: RequestError | null = refusal, call = login): void {
   audit.call(call, { user: known, address: "10.0.0.1:5000" }, [user], problem?.code);
 }
 
-it("has who claims the place of a new member, and of what only looks what is refused", () => {
+it("audits member claims, and read-only calls only when they are rejected", () => {
   for (const [name, changes] of [
     ["Join", true],
     ["Status", false],
@@ -42,12 +42,12 @@ it("has who claims the place of a new member, and of what only looks what is ref
   ]);
 });
 
-it("has as much room for a name as one may take, whatever strangers call themselves", () => {
+it("truncates overlong names in audit records", () => {
   logIn("x".repeat(5_000_000));
   expect(JSON.stringify(records).length).toBeLessThan(2 * bounds.pathBytesMax);
 });
 
-it("has some of the refusals of strangers who do not end, and all of what others do", () => {
+it("rate-limits audit records of anonymous rejections, but not those of known users", () => {
   for (let i = 0; i < 10 * bounds.auditOfNobodyMax; i += 1) {
     logIn("anna");
     audit.refused("/quorate.v1.KVService/Get", "", "10.0.0.1:5000", refusal);

@@ -158,7 +158,7 @@ export class Audit {
   }
 }
 
-/** What the keys alone do not tell of a change. */
+/** The audit details of a change, beyond its keys. */
 function extentOf(
   request: OperationRequest,
   outcome: Outcome | Problem,

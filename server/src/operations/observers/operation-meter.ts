@@ -1,7 +1,7 @@
 import { Durations } from "../../node/durations.js";
 import type { WireErrorCode } from "../errors.js";
 
-/** One operation in this many is timed: what is made of the time costs more than some of them. */
+/** Only one operation in this many is timed, since recording a duration costs more than some operations. */
 const TIMED_EVERY = 16;
 
 /** Counts a server's operations, and its failures by error code, and times some operations. */
@@ -23,7 +23,7 @@ export class OperationMeter {
     return this.#begun % TIMED_EVERY === 0;
   }
 
-  /** An operation took so many milliseconds, `stages` of them where that is known. */
+  /** Records an operation's duration and, if known, its breakdown by stage. */
   took(name: string, ms: number, stages: Readonly<Record<string, number>> = {}): void {
     timesOf(this.durations, name).add(ms);
     for (const [stage, stageMs] of Object.entries(stages)) timesOf(this.stages, stage).add(stageMs);

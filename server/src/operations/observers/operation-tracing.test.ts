@@ -11,7 +11,7 @@ import { RequestClient } from "../origin.js";
 import { OperationMeter } from "./operation-meter.js";
 import { traceOf } from "./operation-tracing.js";
 
-/** A tracer that notes what it is told. */
+/** A tracer that records its calls. */
 function noting() {
   const notes: unknown[] = [];
   const context: TraceContext = { $typeName: "quorate.v1.TraceContext", traceparent: "p", tracestate: "" };
@@ -31,7 +31,7 @@ function noting() {
 const client = new RequestClient("", "", unlimited);
 const observers = { meter: new OperationMeter(), audit: undefined, requestLog: undefined };
 
-it("names the call and its path, unless that is too long to be one", () => {
+it("a span names the method and path, and omits an overlong path", () => {
   const { tracer, context, notes } = noting();
   traceOf(tracer, operationCalls.put, put("/a"), context);
   traceOf(tracer, operationCalls.put, put(`/${"a".repeat(bounds.pathBytesMax)}`), undefined);
@@ -41,14 +41,14 @@ it("names the call and its path, unless that is too long to be one", () => {
   ]);
 });
 
-it("tells of a keepalive only where its client does", () => {
+it("traces a keepalive only if the client sent a trace context", () => {
   const { tracer, context } = noting();
   const request = { kind: "keepAlive", leases: [1] } as const;
   expect(traceOf(tracer, operationCalls.keepAlive, request, undefined)).toBeUndefined();
   expect(traceOf(tracer, operationCalls.keepAlive, request, context)).toBeDefined();
 });
 
-it("ends with the code of the error, after the answer has left", async () => {
+it("a span ends with the error code, after the response is sent", async () => {
   const { tracer, notes } = noting();
   const done = (): void => process.nextTick(() => notes.push("sent"));
   const operation = new InFlightOperation(

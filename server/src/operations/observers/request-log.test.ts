@@ -32,7 +32,7 @@ beforeEach(() => {
   return () => vi.useRealTimers();
 });
 
-it("tells whose a request was that took long, and what it waited for", () => {
+it("logs a slow request with its caller and the stages in which it waited", () => {
   const beganMs = performance.now();
   const parent = { traceparent: "00-ab-cd-01", tracestate: "" };
   const wrote = { ...aPut, origin: { ...anna, parent } };
@@ -71,7 +71,7 @@ it("tells whose a request was that took long, and what it waited for", () => {
   ]);
 });
 
-it("tells of a defect with its stack, and whose request met it", () => {
+it("logs an internal error with its stack and the request's caller", () => {
   slow.defect(new Error("two and two is five"), aPut);
   expect(lines).toEqual([
     {
@@ -86,7 +86,7 @@ it("tells of a defect with its stack, and whose request met it", () => {
   ]);
 });
 
-it("logs a few of each second, and how many more there were", () => {
+it("logs a limited number of requests per second, and counts the suppressed ones", () => {
   const beganMs = performance.now();
   const put = { ...aPut, origin: of("") };
   vi.advanceTimersByTime(200);

@@ -43,7 +43,7 @@ export class RequestLog {
     this.#logger.warn({ ...facts, tookMs, stagesMs }, "a request was slow");
   }
 
-  /** Runs a read, which answers meanwhile. */
+  /** Runs a read that responds synchronously, and records when it began. */
   reading(read: () => void): void {
     this.#readingMs = performance.now();
     try {

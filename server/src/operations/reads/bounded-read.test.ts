@@ -18,7 +18,7 @@ describe("a bounded read", () => {
   it.each([
     ["flat", whole],
     ["children", children],
-  ] as const)("of a %s range is cut by bytes, and its pages are all of it", (_, wanted) => {
+  ] as const)("a read of a %s range is paged by bytes, and the pages cover the whole range", (_, wanted) => {
     const { machine } = machineOf(100, 1_000);
     const seen: string[] = [];
     for (let key = wanted.key, more = true; more; ) {
@@ -32,7 +32,7 @@ describe("a bounded read", () => {
     expect(seen).toEqual(Array.from({ length: 100 }, (_, i) => `/d/${String(i).padStart(5, "0")}`));
   });
 
-  it("of the past does not walk past its page to count what is there", () => {
+  it("a paged read at a past revision does not scan beyond its page to count keys", () => {
     const { machine } = machineOf(500, 1);
     const { revision } = machine;
     machine.apply(machine.appliedIndex + 1, 1, [
@@ -46,12 +46,12 @@ describe("a bounded read", () => {
     });
   });
 
-  it("has one entry at least, however large", () => {
+  it("a page has at least one entry, however large", () => {
     const { machine } = machineOf(2, 5_000);
     expect(readBounded(machine, whole, 10)).toMatchObject({ entries: [{ key: "/d/00000" }], more: true });
   });
 
-  it("keeps to the range's own limit, and says whether there is more", () => {
+  it("a bounded read respects the range's limit, and sets `more`", () => {
     const { machine } = machineOf(100, 1);
     expect(readBounded(machine, { ...whole, limit: 70 }, 1e6)).toMatchObject({ more: true });
     const exact = readBounded(machine, { ...whole, limit: 100 }, 1e6);
@@ -62,7 +62,7 @@ describe("a bounded read", () => {
     });
   });
 
-  it("fetches a few at a time, so that large ones beyond the bound are not fetched at all", () => {
+  it("a bounded read fetches in small batches, and skips large values beyond its byte limit", () => {
     const { machine } = machineOf(1_000, 1_000);
     let fetched = 0;
     const counting = {
@@ -95,7 +95,7 @@ describe("a read in steps", () => {
     }
   }
 
-  it("tells one revision, whatever is changed between them", () => {
+  it("a stepped read returns one revision despite writes between its steps", () => {
     const test = machineOf(3_000, 1);
     const { revision } = test.machine;
     let at = 0;
@@ -110,7 +110,7 @@ describe("a read in steps", () => {
     expect(keys).toEqual(Array.from({ length: 3_000 }, (_, i) => `/d/${String(i).padStart(5, "0")}`));
   });
 
-  it("begins anew when its revision is compacted, unless it was asked for that one", () => {
+  it("a stepped read restarts when its revision is compacted, unless that revision was requested", () => {
     const test = machineOf(3_000, 1);
     const { revision } = test.machine;
     let isCompacted = false;
@@ -125,7 +125,7 @@ describe("a read in steps", () => {
     expect(read(test, compact, revision + 1).result).toMatchObject({ code: "COMPACTED" });
   });
 
-  it("counts the children of a large directory in several, as one read would", () => {
+  it("counting a large directory's children in steps matches a single read", () => {
     // Only the size of a step may end it.
     vi.spyOn(performance, "now").mockReturnValue(0);
     const test = machineOf(6_000, 1);

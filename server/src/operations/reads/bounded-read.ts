@@ -44,7 +44,7 @@ export function* readingBounded(machine: () => Read, range: Range, bytesMax: num
   return yield* readingAnew(range, () => readingAt(machine, range, bytesMax, step));
 }
 
-/** Reads a range, and again if it is of the current state and was compacted meanwhile. */
+/** Reads a range. A read of the current state restarts if its revision is compacted meanwhile. */
 export function* readingAnew<Result extends RangeResult | Problem>(
   range: Range,
   reading: () => Steps<Result>,
@@ -91,7 +91,7 @@ function* readingAt(
       if (typeof childCount === "object") return childCount;
       entries.push(childCount === entry.childCount ? entry : { ...entry, childCount });
     }
-    // Also after the last page: what is made of so many entries takes a turn of its own.
+    // Yield after the last page too: building a response from this many entries needs its own iteration.
     yield* step.spending(page.entries.length);
     const last = entries[entries.length - 1];
     if (!page.more || last === undefined || entries.length >= range.limit) return result;

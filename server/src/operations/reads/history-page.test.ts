@@ -15,7 +15,7 @@ function pages(t: TestMachine, limit: number): number[][] {
   }
 }
 
-it("gives pages that together are all of it, once", () => {
+it("the pages of a key's history contain each version exactly once", () => {
   const t = new TestMachine();
   for (let n = 0; n < 7; n += 1) t.run(n === 3 ? del("/a") : put("/a", String(n)));
   expect(pages(t, 3)).toEqual([[1, 2, 3], [4, 5, 6], [7]]);
@@ -24,7 +24,7 @@ it("gives pages that together are all of it, once", () => {
   expect(page).toMatchObject({ changes: [{ key: "/a", revision: 4, entry: undefined }] });
 });
 
-it("keeps an answer within its room, one version at least", () => {
+it("a history page respects the byte limit, but has at least one version", () => {
   const t = new TestMachine();
   for (let n = 0; n < 6; n += 1) t.run(put("/a", "x".repeat(bounds.answerBytesMax / 4)));
   expect(pages(t, 0)).toEqual([
@@ -33,7 +33,7 @@ it("keeps an answer within its room, one version at least", () => {
   ]);
 });
 
-it("keeps within the number of versions of one answer", () => {
+it("a history page respects the limit on versions", () => {
   const t = new TestMachine();
   for (let n = 0; n < bounds.historyVersionsMax + 1; n += 1) t.run(put("/a", ""));
   expect(pages(t, 1_000_000).map(({ length }) => length)).toEqual([bounds.historyVersionsMax, 1]);

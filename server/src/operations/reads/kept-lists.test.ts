@@ -10,7 +10,7 @@ const ranges = ["", "/a", "/a/b", "/c"].flatMap((directory) =>
 );
 const keys = ["/a", "/a/b", "/a/b/c", "/a/b/d/e", "/a-b", "/c/x", "/d"];
 
-it("a list that is kept is what reading it again would give, whatever was changed meanwhile", () => {
+it("a cached list always equals a fresh read, after arbitrary writes", () => {
   const change = fc.record({ key: fc.constantFrom(...keys), isPut: fc.boolean() });
   fc.assert(
     fc.property(fc.array(fc.array(change, { maxLength: 2 }), { maxLength: 20 }), (rounds) => {
@@ -31,7 +31,7 @@ it("a list that is kept is what reading it again would give, whatever was change
   );
 });
 
-it("a list is kept while other directories change, and as of the present revision", () => {
+it("a list stays cached while other directories change, and reports the current revision", () => {
   const { machine, run } = machineWith();
   run(put("/a/x", "1"));
   const lists = new KeptLists();
@@ -47,7 +47,7 @@ it("a list is kept while other directories change, and as of the present revisio
   expect(lists.find(machine, range, BYTES)).toBeUndefined();
 });
 
-it("a list of the past, and one of another machine, are not answered with what is kept", () => {
+it("the list cache is not used for past revisions or another state machine", () => {
   const { machine, run } = machineWith();
   run(put("/a/x", "1"));
   const lists = new KeptLists();
@@ -59,7 +59,7 @@ it("a list of the past, and one of another machine, are not answered with what i
   expect(lists.find(machineWith().machine, range, BYTES)).toBeUndefined();
 });
 
-it("the longest unused lists make room for others", () => {
+it("the list cache evicts the least recently used lists", () => {
   const { machine, run } = machineWith();
   for (const key of ["/a/x", "/b/x", "/c/x"]) run(put(key, "1"));
   const lists = new KeptLists(2_500);

@@ -20,27 +20,28 @@ interface KeptList {
 }
 
 /**
- * The latest lists of the current state, for those who ask again: directories are read much more often than
- * they change. An answer that was kept has the same `entries` each time, so whoever writes it for clients can
- * keep that, too.
+ * Caches recent lists of the current state, since directories are read far more often than they change. A
+ * cached result always has the same `entries` object, so an API can cache its encoding too.
  *
- * Invariant: an answer is what reading the range now would give. So it is given only if the log of changes
- * shows that no key of the range has changed since, those below its directories included, which are counted
- * in it.
+ * Invariant: a cached result equals a fresh read. It is returned only if the change log shows that no key in
+ * the range has changed, including keys below its directories, which affect the child counts.
  */
 export class KeptLists {
-  /** By what was asked, the longest unused first. */
+  /** Keyed by request, least recently used first. */
   readonly #lists = new Map<string, KeptList>();
   readonly #bytesMax: number;
   #bytes = 0;
-  /** Whose lists these are: a snapshot replaces it, and this cache must not keep the old one in memory. */
+  /**
+   * The state machine of these lists. The reference is weak, so that one replaced by a snapshot can be
+   * collected.
+   */
   #machine: WeakRef<StateMachine> | undefined;
 
   constructor(bytesMax: number = bounds.keptListsBytesMax) {
     this.#bytesMax = bytesMax;
   }
 
-  /** The answer to a read of at most `answerBytesMax` bytes; undefined if it is not known. */
+  /** The cached result of a read of at most `answerBytesMax` bytes; undefined on a miss. */
   find(machine: StateMachine, range: Range, answerBytesMax: number): RangeResult | undefined {
     if (range.revision !== 0 || machine !== this.#machine?.deref()) return undefined;
     const question = questionOf(range, answerBytesMax);
@@ -57,7 +58,7 @@ export class KeptLists {
     return { ...list.result, revision, isKept: true };
   }
 
-  /** Keeps the answer to a read. */
+  /** Caches the result of a read. */
   keep(machine: StateMachine, range: Range, answerBytesMax: number, result: RangeResult): void {
     if (range.revision !== 0) return;
     if (machine !== this.#machine?.deref()) {

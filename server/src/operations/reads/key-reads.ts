@@ -115,7 +115,7 @@ export class KeyReads {
     else node.readAt(freshness, minRevisionWaitMs, fresh);
   }
 
-  /** Once more, since the read may have waited. */
+  /** Waits again for any partly applied entry, since the read may have been queued. */
   #afterApply(operation: InFlightOperation<RangeResult>, read: () => void): void {
     const { node, requestLog } = this.#parts;
     node.afterApply((failure) => {

@@ -2,7 +2,7 @@ import { expect, it, vi } from "vitest";
 import { bounds } from "../../bounds.js";
 import { ReadPace } from "./read-pace.js";
 
-it("reads that take long are made in several turns, in their order, and quick ones at once", async () => {
+it("slow reads run in order over several event-loop iterations, and fast ones immediately", async () => {
   let nowMs = 0;
   vi.spyOn(performance, "now").mockImplementation(() => nowMs);
   try {

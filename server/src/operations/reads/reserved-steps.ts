@@ -46,7 +46,7 @@ export function readInSteps<Found extends RangeResult | TxnResult>(
       memory.release();
       memory.reserve(bytesMax, restart);
     } else {
-      // What a result has beyond its limit, it shares with the state.
+      // Any part of a result beyond its limit is shared with the state, and needs no reservation.
       memory.reserve(isProblem(outcome) ? 0 : Math.min(resultBytes(outcome), bytesMax), () => done(outcome));
     }
   };

@@ -28,7 +28,7 @@ function walk(t: TestMachine, between: (pause: number) => void): unknown {
   return answer;
 }
 
-it("counts a subtree little by little, as of one revision whatever happens meanwhile", () => {
+it("counts a subtree in steps, at one revision despite concurrent writes", () => {
   const count = 2 * bounds.statKeysMax + 10;
   const t = filled(count);
   const { revision } = t.machine;
@@ -43,7 +43,7 @@ it("counts a subtree little by little, as of one revision whatever happens meanw
   expect(stat).toEqual({ kind: "subtree", revision, keys: count, bytes: count * 10 } satisfies SubtreeStat);
 });
 
-it("begins again at a newer revision when the one it counts at is compacted, but not for ever", () => {
+it("a subtree count restarts after a compaction, a limited number of times", () => {
   const t = filled(bounds.statKeysMax + 1);
   const overtake = (): void => {
     t.run(put("/other"));
@@ -66,14 +66,14 @@ it("begins again at a newer revision when the one it counts at is compacted, but
   expect(pauses).toBe(bounds.statAttemptsMax);
 });
 
-it("asks the quota where there is one", () => {
+it("a subtree count uses the quota's counters if there is a quota", () => {
   const t = filled(bounds.statKeysMax + 1);
   t.run({ kind: "quota", key: "/a", keysMax: 1_000_000, bytesMax: 0 });
   const stat = walk(t, () => expect.unreachable("nothing to walk"));
   expect(stat).toMatchObject({ keys: bounds.statKeysMax + 1, bytes: (bounds.statKeysMax + 1) * 10 });
 });
 
-it("takes turns with all else where many subtrees are counted at once", async () => {
+it("concurrent subtree counts yield to the event loop", async () => {
   const { machine } = filled(1);
   const pace = new ReadPace();
   const COUNTS = 10;
@@ -83,7 +83,7 @@ it("takes turns with all else where many subtrees are counted at once", async ()
     parts += 1;
     return measure(...part);
   });
-  // Each part takes half of what a turn has for reads.
+  // Each step uses half of one iteration's read budget.
   vi.spyOn(performance, "now").mockImplementation(() => (parts * bounds.readsTurnMs) / 2);
   try {
     for (let i = 0; i < COUNTS; i += 1) {

@@ -4,7 +4,7 @@ import { isProblem, type Problem } from "../errors.js";
 import type { Client } from "../origin.js";
 import type { ReadPace } from "./read-pace.js";
 
-/** What a subtree held, and when. */
+/** A subtree's usage at a revision. */
 export interface SubtreeStat extends Usage {
   readonly kind: "subtree";
   /** The revision at which the keys were counted. */

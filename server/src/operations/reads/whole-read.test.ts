@@ -27,7 +27,7 @@ function read(
 
 const all = range("/d/", { end: "/d0", limit: 0 });
 
-it("has all of one revision, and their number, whatever is changed meanwhile", () => {
+it("an unpaged read returns all entries and the count of one revision despite concurrent writes", () => {
   const test = machineOf(3_000);
   const { revision } = test.machine;
   let at = 0;
@@ -42,7 +42,7 @@ it("has all of one revision, and their number, whatever is changed meanwhile", (
   expect(result.kind === "range" && result.entries.map(({ key }) => key)).toEqual(keysOf(3_000));
 });
 
-it("counts what a limit leaves out, of the present and of the past", () => {
+it("an unpaged read counts keys beyond its limit, at current and past revisions", () => {
   const test = machineOf(20_000);
   const { revision } = test.machine;
   expect(read(test, { ...all, limit: 7 }, () => undefined)).toMatchObject({ more: true, count: 20_000 });
@@ -59,7 +59,7 @@ it("counts what a limit leaves out, of the present and of the past", () => {
   });
 });
 
-it("begins anew when its revision is compacted, and is refused when it was asked for that one", () => {
+it("an unpaged read restarts after a compaction, or fails if the compacted revision was requested", () => {
   const test = machineOf(3_000);
   const { revision } = test.machine;
   let isCompacted = false;
@@ -74,14 +74,14 @@ it("begins anew when its revision is compacted, and is refused when it was asked
   expect(read(test, { ...all, revision: revision + 1 }, compact)).toMatchObject({ code: "COMPACTED" });
 });
 
-it("is refused if it has more bytes than one answer can", () => {
+it("an unpaged read is rejected beyond the response size limit", () => {
   expect(read(machineOf(100), all, () => undefined, 1_000)).toMatchObject({
     code: "TOO_LARGE",
     message: expect.stringContaining("read fewer keys at a time"),
   });
 });
 
-it("counts only values that it does not share with the state", () => {
+it("an unpaged read's memory limit excludes values shared with the state", () => {
   const test = new TestMachine();
   const keys = keysOf(20);
   for (const key of keys) test.run(put(key, "x".repeat(1_000)));
@@ -93,7 +93,7 @@ it("counts only values that it does not share with the state", () => {
   expect(read(test, past, () => undefined, 10_000)).toMatchObject({ code: "TOO_LARGE" });
 });
 
-it("counts large values, which are copies from the storage, and advises pages", () => {
+it("an unpaged read's memory limit includes values loaded from disk, and its error suggests paging", () => {
   const test = new TestMachine();
   for (const key of keysOf(20)) test.run(put(key, "x".repeat(10_000)));
   expect(read(test, all, () => undefined, 50_000)).toMatchObject({

@@ -2,13 +2,13 @@ import type { Logger } from "pino";
 import type { StateMachine } from "../../state-machine/index.js";
 import { RequestError, rollbackMessage } from "../errors.js";
 
-/** Milliseconds between two log lines about it: every client may tell the same. */
+/** Minimum milliseconds between two log messages, since every client may report the same loss. */
 const TOLD_MS = 60_000;
 
 /**
- * Notices from its clients that a cluster lost what it had acknowledged, though it goes on in the same
- * history: because all its data directories were replaced by older copies, or because disks lost what they
- * had synced. No node can know that by itself.
+ * Detects, from the revisions that clients have seen, that the cluster lost acknowledged writes within one
+ * history. That happens if all data directories are replaced by older copies, or disks lose synced data. A
+ * node cannot detect it alone.
  */
 export class LostRevisions {
   readonly #logger: Logger;

@@ -38,7 +38,7 @@ it("a watch from a revision begins without a leader", () => {
   expect(watchWithoutLeader(3).begunAt()).toEqual([3]);
 });
 
-it("a watch without a start revision waits for a leader, and begins after what that has acknowledged", () => {
+it("a watch without a start revision waits for a leader, and starts after all acknowledged writes", () => {
   const { machine, cluster, sink, begunAt } = watchWithoutLeader(0);
   vi.advanceTimersByTime(10 * bounds.watchStartRetryMs);
   expect(begunAt()).toEqual([]);

@@ -18,7 +18,7 @@ export interface WatchRequest {
   readonly spec: WatchSpec;
   /** The revision of the first changes to deliver; 0 for the next one. */
   readonly startRevision: number;
-  /** Whether all entries that there are come first. Only with a path, and without a start revision. */
+  /** Whether to send the existing entries first. Only for a path watch without a start revision. */
   readonly initial: boolean;
   /** Whether a watch from a later revision waits for it; otherwise it is refused. */
   readonly takesFuture?: true;
@@ -39,7 +39,7 @@ export interface ClientWatchSink {
   /** See `WatchSink.events`. */
   events(changes: readonly Change[], revision: number, more: boolean): void;
   progress(revision: number): void;
-  /** Nothing more comes. */
+  /** The watch has ended, and delivers nothing more. */
   ended(problem: Problem): void;
 }
 
@@ -104,8 +104,8 @@ export class ClientWatches {
   }
 
   /**
-   * The revision up to which all watches were sent what they want; undefined while one of them lags or begins
-   * later. To be asked when no entry is applied in part.
+   * The revision up to which all watches have received their events; undefined while one lags or starts
+   * later. Do not read it while an entry is partly applied.
    */
   get syncedRevision(): number | undefined {
     const attached: Watch[] = [];
@@ -294,7 +294,7 @@ export class ClientWatches {
   #checkAccess(watch: ClientWatch): void {
     const { access, node } = this.#parts;
     const hasBegun = watch.accessVersion !== undefined;
-    // One that waits for a fresh state is checked against that, unless this node is cut off.
+    // A watch that waits for a fresh state is checked when it starts, unless this node is partitioned.
     if (hasBegun ? watch.accessVersion === this.#accessVersion : node.isHeard) return;
     if (hasBegun) watch.accessVersion = this.#accessVersion;
     const refusal = access.refusalOf(hasBegun ? watch.spec : access.narrowed(watch.spec));
@@ -385,7 +385,7 @@ export class ClientWatch implements WatchSink {
     this.#watches.end(this, new RequestError(code, message, at));
   }
 
-  /** Ends it for its client. */
+  /** Cancels the watch at the client's request. */
   cancel(): void {
     this.#watches.end(this, cancelledByClient);
   }

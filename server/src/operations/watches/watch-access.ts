@@ -9,7 +9,7 @@ import type { Limiter } from "../limits/limiters.js";
 import { directoryPathOf } from "../path.js";
 import type { StateReader } from "../state-reader.js";
 
-/** Who has the watches of a stream, and by which call. */
+/** The caller and method of a watch stream. */
 export interface WatchingClient {
   readonly call: Pick<Call, "method">;
   readonly caller: Caller;
