@@ -58,7 +58,7 @@ describe.each(["base", "overlays/tls", "overlays/five-nodes", "overlays/etcd"])(
       ]);
     });
 
-    it("every selector matches the server pods, and none is empty", ({ skip }) => {
+    it("no selector is empty, which would match every pod", ({ skip }) => {
       const text = JSON.stringify(renderFolder(folder, skip));
       expect(text).toMatch(/"(?:podSelector|labelSelector|selector)":/);
       expect(text).not.toMatch(/"(?:podSelector|labelSelector|selector|matchLabels)":\{\}/);

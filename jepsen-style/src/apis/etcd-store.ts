@@ -14,7 +14,7 @@ import { EtcdError } from "./call-error.js";
 import type { EtcdConnection } from "./etcd-connection.js";
 import type { Condition, Store, Stored, Write } from "./store.js";
 
-/** The store as a client of the etcd API reaches it. */
+/** Implements Store on the etcd API. */
 export function etcdStore(etcd: EtcdConnection): Store {
   return {
     get: async (path, limits, revision = 0) => {

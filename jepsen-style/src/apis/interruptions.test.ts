@@ -28,23 +28,26 @@ function storeWith(...results: (boolean | EtcdError)[]): { store: Store; calls: 
 }
 
 describe("an interrupted transaction", () => {
-  test("is retried with the full timeout if it has a condition", async () => {
+  test("an interrupted conditional transaction is retried with the full timeout", async () => {
     const { store, calls } = storeWith(unknown, true);
     expect(await store.txn([condition], [], limits)).toBe(true);
     expect(calls[0]?.timeoutMs).toBeLessThan(limits.timeoutMs);
     expect(calls[1]).toEqual(limits);
   });
 
-  test.each([false, rejected])("keeps its unknown outcome when the retry ends with %s", async (second) => {
-    await expect(storeWith(unknown, second).store.txn([condition], [], limits)).rejects.toBe(unknown);
-  });
+  test.each([false, rejected])(
+    "an interrupted transaction keeps its unknown outcome when the retry ends with %s",
+    async (second) => {
+      await expect(storeWith(unknown, second).store.txn([condition], [], limits)).rejects.toBe(unknown);
+    },
+  );
 
-  test("has the outcome of its retry if it was never sent", async () => {
+  test("an interrupted transaction that was never sent has the outcome of its retry", async () => {
     const unsent = new EtcdError(status.UNAVAILABLE, "no node is connected", false);
     expect(await storeWith(unsent, false).store.txn([condition], [], limits)).toBe(false);
   });
 
-  test("is not retried without a condition, since it could be applied twice", async () => {
+  test("an interrupted unconditional transaction is not retried, since it could be applied twice", async () => {
     await expect(storeWith(unknown, true).store.txn([], [], limits)).rejects.toBe(unknown);
   });
 });

@@ -7,7 +7,7 @@ import type { Store } from "./store.js";
 export interface Odds {
   /** The share of calls that get a short deadline or are cancelled. */
   readonly share: number;
-  /** Upper bounds of the time until then, in milliseconds. Each interruption picks one. */
+  /** Upper bounds of the delay before an interruption, in milliseconds. Each interruption picks one. */
   readonly withinMs: readonly number[];
 }
 

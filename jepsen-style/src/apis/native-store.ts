@@ -1,7 +1,7 @@
 import { compare, type Entry, op, type Quorate } from "@quorate/sdk";
 import type { Condition, Store, Stored, Write } from "./store.js";
 
-/** The store as the SDK reaches it. */
+/** Implements Store on the SDK. */
 export function nativeStore(quorate: Quorate): Store {
   return {
     get: async (path, limits, revision) => {

@@ -85,7 +85,7 @@ export class EventList {
     this.#remove(this.definite + n);
   }
 
-  /** Puts it back. Calls mirror those of `lift`: last out, first in. */
+  /** Reinserts definite operation `n`. Calls must undo those of `lift` in reverse order. */
   unlift(n: number): void {
     this.#restore(this.definite + n);
     this.#restore(n);

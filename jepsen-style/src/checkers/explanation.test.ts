@@ -30,7 +30,7 @@ function explained<Call>(model: Model<Call>, ...operations: Operation<Call>[]): 
 }
 
 describe("an explanation", () => {
-  test("says the value that was written, though nobody ever read it", () => {
+  test("an explanation shows the written value even if it was never read", () => {
     expect(explained(registerModel, at(write("5"), 1, 2), at(read("null"), 3, 4))).toEqual([
       "illegal: x is not linearizable",
       "  longest order found: 1 of 2 completed operations",
@@ -43,12 +43,12 @@ describe("an explanation", () => {
     );
   });
 
-  test("says the value that a swap left, and that a failed one left none", () => {
+  test("an explanation shows the value of a successful swap, but not of a failed one", () => {
     const swapped = [at(write("1"), 1, 2), at(cas("1", "2", true), 3, 4), at(cas("9", "3", false), 5, 6)];
     expect(explained(registerModel, ...swapped, at(read("1"), 7, 8))).toContain("  the state is then 2");
   });
 
-  test("says the first value where nothing has a place, and counts one thing as one", () => {
+  test("an explanation shows the initial value when no operation can be ordered, and uses singular nouns", () => {
     expect(explained(registerModel, at(read("1"), 1, 2))).toEqual([
       "illegal: x is not linearizable",
       "  longest order found: 0 of 1 completed operation",
@@ -60,14 +60,14 @@ describe("an explanation", () => {
     ]);
   });
 
-  test("counts what has an unknown outcome apart from what was completed", () => {
+  test("an explanation counts indeterminate and completed operations separately", () => {
     const before = [at(write("1"), 1), at(read("1"), 2, 3)];
     expect(explained(registerModel, ...before, at(read("2"), 4, 5))).toContain(
       "  longest order found: 1 of 2 completed operations and 1 with an unknown outcome",
     );
   });
 
-  test("names some of many undecided partitions, and how many others there are", () => {
+  test("an explanation lists the first undecided partitions, and counts the rest", () => {
     const undecided = Array.from({ length: 22 }, (_, n) => `k${n}`);
     const verdict: Verdict<RegisterCall> = {
       kind: "unknown",
@@ -82,7 +82,7 @@ describe("an explanation", () => {
   });
 });
 
-test("a check that may take no step leaves everything undecided", () => {
+test("a step limit of zero leaves every partition undecided", () => {
   const operations = [at(write("5"), 1, 2), at(read("null"), 3, 4)];
   expect(checkLinearizability(registerModel, operations, { partitionStepsMax: 0 })).toEqual({
     kind: "unknown",
@@ -95,7 +95,7 @@ test("a check that may take no step leaves everything undecided", () => {
 const ROUNDS = 2_000;
 const shape = { operations: 9, clients: 3, keys: 1, indeterminate: 0.2, values: 4 };
 
-/** Holds every refutation of histories with wrong answers to the plain meaning of the calls. */
+/** Checks each refutation of a corrupted history against the reference implementation. */
 function refutationsMean<Call extends { readonly f: string }>(
   reference: Reference<Call>,
   show: (state: string) => string,
@@ -113,7 +113,7 @@ function refutationsMean<Call extends { readonly f: string }>(
       const after = stateAfter(reference, held, call);
       expect({ seed, place, after }).not.toEqual({ seed, place, after: undefined });
       held = after ?? held;
-      // Whatever was over before it began comes before it.
+      // Every operation that completed before this one began must precede it.
       for (const other of operations) {
         const over = other.completedAt !== undefined && other.completedAt < invokedAt;
         if (over) expect(longestPrefix.slice(0, place)).toContain(other);
@@ -128,7 +128,9 @@ function refutationsMean<Call extends { readonly f: string }>(
   expect(refuted).toBeGreaterThan(ROUNDS / 50);
 }
 
-describe("a refutation means what it says", () => {
-  test("of registers", () => refutationsMean(registerReference, (state) => state));
-  test("of strings", () => refutationsMean(appendReference, (state) => JSON.stringify(state)));
+describe("refutations", () => {
+  test("refutations of register histories agree with the reference implementation", () =>
+    refutationsMean(registerReference, (state) => state));
+  test("refutations of string histories agree with the reference implementation", () =>
+    refutationsMean(appendReference, (state) => JSON.stringify(state)));
 });

@@ -7,7 +7,7 @@ const SHOWN_OPERATIONS_MAX = 6;
 /** How many undecided partitions an explanation names: the JSON report has them all. */
 const SHOWN_PARTITIONS_MAX = 20;
 
-/** Names an operation for people, for example by process and lines. */
+/** Returns a display name for an operation, such as its process and lines. */
 export type Locate<Call> = (operation: Operation<Call>) => string;
 
 /** The verdict in a line or a short paragraph. */
@@ -54,7 +54,7 @@ function explainRefutation<Call>(
     `${model.describe(operation.call)} (${locate(operation)})`;
   const tail = longestPrefix.slice(-SHOWN_OPERATIONS_MAX);
   const omitted = longestPrefix.length - tail.length;
-  // Those in the order are ones that the search assumed to have happened.
+  // The search assumed that the indeterminate operations in the order took effect.
   const indeterminate = longestPrefix.length - definitePrefix;
   const others = indeterminate === 0 ? "" : ` and ${indeterminate} with an unknown outcome`;
   const of = `${definitePrefix} of ${count(definiteOperations, "completed operation")}${others}`;

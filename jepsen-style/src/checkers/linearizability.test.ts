@@ -28,55 +28,55 @@ const register = (...operations: Operation<RegisterCall>[]) =>
 const string = (...operations: Operation<AppendCall>[]) => checkLinearizability(appendModel, operations).kind;
 
 describe("a register", () => {
-  test("is legal with no operation, and reads null at first", () => {
+  test("an empty register history is legal, and a register starts as null", () => {
     expect(register()).toBe("ok");
     expect(register(at(read("null"), 1, 2))).toBe("ok");
   });
 
-  test("must not read a value that was never written", () => {
+  test("reading a value that was never written is illegal", () => {
     expect(register(at(write("1"), 1, 2), at(read("2"), 3, 4))).toBe("illegal");
   });
 
-  test("must not read an old value once a newer one is written", () => {
+  test("reading an old value after a newer write completed is illegal", () => {
     expect(register(at(write("1"), 1, 2), at(write("2"), 3, 4), at(read("1"), 5, 6))).toBe("illegal");
   });
 
-  test("may read the old or the new value during a write, but not the old one after the new", () => {
+  test("reads during a write may return either value, but not the old one after the new", () => {
     const writes = [at(write("1"), 1, 2), at(write("2"), 3, 10)];
     expect(register(...writes, at(read("1"), 4, 5), at(read("2"), 6, 7))).toBe("ok");
     expect(register(...writes, at(read("2"), 4, 5), at(read("1"), 6, 7))).toBe("illegal");
   });
 
-  test("must not lose an update by a compare-and-swap", () => {
+  test("a compare-and-swap that loses an update is illegal", () => {
     const both = [at(write("0"), 1, 2), at(cas("0", "1", true), 3, 6), at(cas("0", "2", true), 4, 5)];
     expect(register(...both)).toBe("illegal");
   });
 
-  test("must fail a compare-and-swap only when the comparison is false", () => {
+  test("a compare-and-swap may fail only when its comparison is false", () => {
     expect(register(at(write("0"), 1, 2), at(cas("0", "1", false), 3, 4))).toBe("illegal");
     expect(register(at(write("0"), 1, 2), at(cas("5", "1", false), 3, 4), at(read("0"), 5, 6))).toBe("ok");
     expect(register(at(write("0"), 1, 2), at(cas("5", "1", true), 3, 4))).toBe("illegal");
   });
 
-  test("may see a write of unknown outcome late, once, or never", () => {
+  test("an indeterminate write may take effect late or never, but only once", () => {
     const before = [at(write("1"), 1, 2), at(write("2"), 3)];
     expect(register(...before, at(read("1"), 4, 5), at(read("1"), 6, 7))).toBe("ok");
     expect(register(...before, at(read("1"), 4, 5), at(read("2"), 6, 7))).toBe("ok");
     expect(register(...before, at(read("2"), 4, 5), at(read("1"), 6, 7))).toBe("illegal");
   });
 
-  test("must not see a write of unknown outcome before it was invoked", () => {
+  test("an indeterminate write must not be visible before its invocation", () => {
     expect(register(at(read("2"), 1, 2), at(write("2"), 3))).toBe("illegal");
   });
 
-  test("may fail a comparison because of a write of unknown outcome that nobody read", () => {
+  test("an unread indeterminate write may explain a failed comparison", () => {
     const failed = at(cas("1", "3", false), 4, 5);
     const after = [at(write("4"), 6, 7), at(read("4"), 8, 9)];
     expect(register(at(write("1"), 1, 2), at(write("2"), 3), failed, ...after)).toBe("ok");
     expect(register(at(write("1"), 1, 2), failed, at(write("2"), 6), ...after)).toBe("illegal");
   });
 
-  test("may see a compare-and-swap of unknown outcome take effect late", () => {
+  test("an indeterminate compare-and-swap may take effect late", () => {
     const before = [at(cas("1", "2", undefined), 1), at(write("1"), 2, 3), at(read("1"), 4, 5)];
     expect(register(...before, at(read("2"), 6, 7))).toBe("ok");
     expect(register(...before, at(read("2"), 6, 7), at(read("1"), 8, 9))).toBe("illegal");
@@ -84,30 +84,30 @@ describe("a register", () => {
 });
 
 describe("an appendable string", () => {
-  test("grows in the order of the appends", () => {
+  test("a string must reflect the order of its appends", () => {
     expect(string(at(append("a"), 1, 2), at(append("b"), 3, 4), at(get("ab"), 5, 6))).toBe("ok");
     expect(string(at(append("a"), 1, 2), at(append("b"), 3, 4), at(get("ba"), 5, 6))).toBe("illegal");
     expect(string(at(append("a"), 1, 4), at(append("b"), 2, 3), at(get("ba"), 5, 6))).toBe("ok");
   });
 
-  test("must not lose an append, nor apply it twice", () => {
+  test("a lost or duplicated append is illegal", () => {
     expect(string(at(append("a"), 1, 2), at(append("b"), 3, 4), at(get("b"), 5, 6))).toBe("illegal");
     expect(string(at(append("a"), 1, 2), at(get("aa"), 3, 4))).toBe("illegal");
   });
 
-  test("forgets everything at a put", () => {
+  test("a put replaces all earlier appends", () => {
     expect(string(at(append("a"), 1, 2), at(put("b"), 3, 4), at(get("b"), 5, 6))).toBe("ok");
     expect(string(at(append("a"), 1, 2), at(put("b"), 3, 4), at(get("ab"), 5, 6))).toBe("illegal");
   });
 
-  test("may see an append of unknown outcome late or never, but not withdrawn", () => {
+  test("an indeterminate append may appear late or never, but not disappear again", () => {
     const before = [at(append("a"), 1, 2), at(append("b"), 3), at(get("a"), 4, 5)];
     expect(string(...before, at(append("c"), 6, 7), at(get("acb"), 8, 9))).toBe("ok");
     expect(string(...before, at(append("c"), 6, 7), at(get("ac"), 8, 9))).toBe("ok");
     expect(string(...before, at(get("ab"), 6, 7), at(get("a"), 8, 9))).toBe("illegal");
   });
 
-  test("may see a put of unknown outcome and then an append to it", () => {
+  test("an append may extend an indeterminate put", () => {
     const before = [at(append("a"), 1, 2), at(put("p"), 3), at(append("b"), 4, 5)];
     expect(string(...before, at(get("pb"), 6, 7))).toBe("ok");
     expect(string(...before, at(get("p"), 6, 7), at(get("ab"), 8, 9))).toBe("illegal");
@@ -151,7 +151,7 @@ describe("a check", () => {
     });
   });
 
-  test("gives up as unknown when told to stop", () => {
+  test("the verdict is unknown when the check is stopped", () => {
     let asked = 0;
     const verdict = checkLinearizability(registerModel, hardPartition("hard", 24), {
       shouldStop: () => ++asked > 3,
@@ -174,10 +174,10 @@ describe("a check", () => {
   });
 });
 
-describe("large histories are decided", () => {
+describe("large histories", () => {
   const large = { operations: 2_000, clients: 50, keys: 10, indeterminate: 0.02, values: 2_000 };
 
-  test.each([1, 2, 3])("register, seed %i: ok, and illegal with one stale read", (seed) => {
+  test.each([1, 2, 3])("a large register history is ok, and illegal with one stale read: seed %i", (seed) => {
     const operations = generateHistory(registerReference, seededRandom(seed), large);
     expect(checkLinearizability(registerModel, operations).kind).toBe("ok");
     const last = Math.max(...operations.map(({ completedAt }) => completedAt ?? 0));
@@ -185,7 +185,7 @@ describe("large histories are decided", () => {
     expect(checkLinearizability(registerModel, [...operations, stale]).kind).toBe("illegal");
   });
 
-  test.each([1, 2, 3])("append, seed %i: ok, and illegal with one lost append", (seed) => {
+  test.each([1, 2, 3])("a large append history is ok, and illegal with one lost append: seed %i", (seed) => {
     const operations = generateHistory(appendReference, seededRandom(seed), large);
     expect(checkLinearizability(appendModel, operations).kind).toBe("ok");
     const last = Math.max(...operations.map(({ completedAt }) => completedAt ?? 0));

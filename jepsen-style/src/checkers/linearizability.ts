@@ -47,7 +47,7 @@ export interface Refutation<Call> {
   readonly longestPrefix: readonly Operation<Call>[];
   /** How many operations in the longest order have a known outcome. */
   readonly definitePrefix: number;
-  /** The state after the longest order, for people. */
+  /** A description of the state after the longest order. */
   readonly state: string;
   /** An operation with a known outcome that cannot follow them. */
   readonly blocked: Operation<Call> | undefined;

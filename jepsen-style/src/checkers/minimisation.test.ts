@@ -13,7 +13,7 @@ import { stuckOrders } from "./stuck-orders.js";
 
 const HISTORIES = 150;
 
-/** Shrinks illegal histories and holds each to what is promised of it. */
+/** Shrinks illegal histories, and checks that each result is illegal and minimal. */
 function shrinksSoundly<Call extends { readonly f: string }>(reference: Reference<Call>): void {
   let shrunk = 0;
   for (let seed = 0; seed < HISTORIES; seed++) {
@@ -42,13 +42,16 @@ function shrinksSoundly<Call extends { readonly f: string }>(reference: Referenc
   expect(shrunk).toBeGreaterThan(HISTORIES / 5);
 }
 
-describe("an illegal history shrinks to one in which every completion is needed", () => {
-  test("of registers", () => shrinksSoundly(registerReference));
-  test("of strings", () => shrinksSoundly(appendReference));
-  test("of queues", () => shrinksSoundly(queueReference));
+describe("minimisation", () => {
+  test("an illegal register history shrinks until every completion is needed", () =>
+    shrinksSoundly(registerReference));
+  test("an illegal string history shrinks until every completion is needed", () =>
+    shrinksSoundly(appendReference));
+  test("an illegal queue history shrinks until every completion is needed", () =>
+    shrinksSoundly(queueReference));
 });
 
-test("a stale read among many operations is shown by itself, with the writes that make it stale", () => {
+test("a long history shrinks to its stale read and the writes that make it stale", () => {
   const random = seededRandom(4);
   const shape = { operations: 500, clients: 5, keys: 1, indeterminate: 0.01, values: 500 };
   const busy = generateHistory(registerReference, random, shape);
@@ -68,7 +71,7 @@ test("a stale read among many operations is shown by itself, with the writes tha
   ]);
 });
 
-test("a lost element of a large set is shown by itself", () => {
+test("a large set's history shrinks to its one lost element", () => {
   const elements = Array.from({ length: 300 }, (_, number) => `${number}`);
   const calls: SetCall[] = [
     ...elements.map((value) => ({ f: "add", key: "s", value }) as const),

@@ -1,7 +1,7 @@
 import { ILLEGAL, type Model, type Operation } from "../models/model.js";
 import { checkLinearizability } from "./linearizability.js";
 
-/** The most orders to try: a minimised history has few, and a person reads fewer. */
+/** Maximum number of orders to try. A minimised history has few. */
 const ORDERS_LOOKED_AT_MAX = 20_000;
 
 /**
@@ -10,7 +10,7 @@ const ORDERS_LOOKED_AT_MAX = 20_000;
  */
 const OPERATIONS_MAX = 100;
 
-/** How many candidates the search for that one may try. */
+/** Maximum number of candidates in the search for a single order. */
 const STEPS_MAX = 5_000_000;
 
 /** The most orders to return. */
@@ -20,7 +20,7 @@ const ORDERS_TOLD_MAX = 6;
 export interface StuckOrder<Call> {
   /** In the order of their effect. */
   readonly order: readonly Operation<Call>[];
-  /** The state after them, for people. */
+  /** A description of the state after these operations. */
   readonly state: string;
   /** The operations that would have to follow, but whose results are impossible in that state. */
   readonly blocked: readonly Operation<Call>[];

@@ -10,7 +10,7 @@ import { checkIfSmall, seemsToHaveOneKey } from "./shortcuts.js";
 /** Memory that a check may take, in MiB: half for the history, half for the caches of its searches. */
 export const MEMORY_MIB = { min: 64, max: 65_536, standard: 2_048 } as const;
 
-/** How long after its time limit a thread may still answer, in milliseconds. */
+/** Milliseconds past its time limit for which a thread may still return a result. */
 const GRACE_MS = 2_000;
 
 /** The most threads: each reads the whole file itself, so more would mostly read. */

@@ -11,7 +11,7 @@ const MINIMISATION_MS_MAX = 10_000;
 
 /** An operation in a report. */
 export interface ReportedOperation {
-  /** The call with its result, for people. */
+  /** A description of the call and its result. */
   readonly call: string;
   readonly process: number | string;
   /** The line of its invocation. */
@@ -28,7 +28,7 @@ export interface Counterexample {
   readonly operations: readonly (ReportedOperation & {
     /** When it began, as a rank among the beginnings and ends of these operations, from 0. */
     readonly begins: number;
-    /** When it ended, likewise; absent if unknown or irrelevant. */
+    /** When the operation ended, as a rank like `begins`; absent if unknown or irrelevant. */
     readonly ends?: number;
   })[];
   /** Orders that get stuck, the longest first. Operations are given as indexes into `operations`. */
@@ -114,7 +114,7 @@ const COLUMNS_MAX = 80;
 /** The most operations shown of an order: the end is what matters. */
 const ORDER_TOLD_MAX = 12;
 
-/** The numbers of operations, from 1, for people. */
+/** Formats operation indexes as one-based numbers. */
 export function numbersOf(places: readonly number[]): string {
   const told = places.slice(-ORDER_TOLD_MAX).map((at) => `${at + 1}`);
   return `${told.length < places.length ? `${places.length - told.length} others, ` : ""}${told.join(", ")}`;

@@ -27,11 +27,11 @@ describe("a Maelstrom history", () => {
   );
   const independent = { ...register, independent: true };
 
-  it("is read with its error column, and a rejected cas is not a false comparison", () => {
+  it("a Maelstrom history's error column is read, and a rejected cas is not a false comparison", () => {
     expect(check(events.join("\r\n"), independent)).toMatchObject({ verdict: "ok", operations: 2 });
   });
 
-  it("is read from jepsen.log, with a count of everything that was not checked", () => {
+  it("a Maelstrom history is read from jepsen.log, with a count of the unchecked input", () => {
     const { verdict, notes } = check(
       [...log, "\tat jepsen.util$timeout.invoke", " :type :ok, :f :read"].join("\n"),
       independent,
@@ -44,12 +44,12 @@ describe("a Maelstrom history", () => {
     ]);
   });
 
-  it("gets a hint if --independent is missing", () => {
+  it("a Maelstrom history gets a hint if --independent is missing", () => {
     expect(check(events.join("\n")).explanation).toMatch(/^hint: .*--independent$/m);
   });
 
   it.each(["3\t:okay\t:read\t1", `3\t:invoke\t:write\t"${NOT_TEXT}"`])(
-    "is rejected at a damaged event: %j",
+    "a Maelstrom history with a malformed event is rejected: %j",
     (line) => {
       expect(() => check([...events, line].join("\n"))).toThrow("line 8");
     },

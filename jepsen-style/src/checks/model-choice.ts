@@ -30,7 +30,7 @@ import { semaphoreModel } from "../models/semaphore.js";
 import { setModel } from "../models/set.js";
 import { InputError } from "./input-error.js";
 
-/** The models for histories, with their descriptions for people. */
+/** The built-in models, with their descriptions. */
 export const MODELS = {
   register:
     "read, write, delete, and cas of [from, to]; a cas whose comparison failed is ok with result false; initially null",
@@ -59,7 +59,7 @@ export function isModelName(name: string): name is ModelName {
   return Object.hasOwn(MODELS, name);
 }
 
-/** A model as people choose it. */
+/** The user's choice of model, with its options. */
 export interface ModelChoice {
   readonly name: ModelName;
   /** The initial value of every object, as JSON; by default as {@link MODELS} says. */
@@ -116,7 +116,7 @@ export function withModel<Result>(
     case "register":
     case "cas-register": {
       const first = initial === undefined ? REGISTER_INITIAL : canonical(initial);
-      // Where registers start null, a read of null is telling: a lost write is found by it.
+      // If registers start as null, a read of null is meaningful: it can reveal a lost write.
       const ignoresNullReads = name === "cas-register" && first !== REGISTER_INITIAL;
       return use(registerModelFrom(first, ignoresNullReads), decodeRegisterCall);
     }

@@ -17,7 +17,7 @@ export interface IllegalPartition {
 export interface CheckReport {
   /** The verdict. */
   readonly verdict: "ok" | "illegal" | "unknown";
-  /** The verdict for people; more than one line when illegal. */
+  /** A human-readable verdict; more than one line when illegal. */
   readonly explanation: string;
   /** The model. */
   readonly model: ModelName;

@@ -22,7 +22,7 @@ function file(lines: readonly (string | object)[]): string {
   return path;
 }
 
-/** A transaction that asked for `value` and was told `returned`, on an object of its own. */
+/** A transaction on object `key` that was invoked with `value` and returned `returned`. */
 function txn(key: number, value: unknown, returned: unknown): object[] {
   const event = { process: 0, f: "txn", key };
   return [
@@ -35,7 +35,7 @@ const whole = { index: 0, of: 1 };
 const check = (model: ModelChoice, ...lines: (string | object)[]): CheckReport =>
   checkShare({ file: file(lines), model }, whole, {});
 
-test("registers and lists of the same name in two objects are two", () => {
+test("registers and lists with the same name in different objects are independent", () => {
   const write = [["w", "x", 5]];
   const registers = [...txn(1, write, write), ...txn(2, [["r", "x", null]], [["r", "x", null]])];
   expect(check({ name: "multi-register" }, ...registers)).toMatchObject({ verdict: "ok", partitions: 2 });
@@ -46,7 +46,7 @@ test("registers and lists of the same name in two objects are two", () => {
   expect(check({ name: "list-append" }, ...missed).verdict).toBe("illegal");
 });
 
-test("a read of null says nothing in Knossos's register, unless registers start so", () => {
+test("Knossos's register ignores reads of null, unless registers start as null", () => {
   const read = ["invoke", "ok"].map((type) => ({ process: 0, type, f: "read", value: null }));
   const write = ["invoke", "ok"].map((type) => ({ process: 0, type, f: "write", value: 3 }));
   const verdict = (model: ModelChoice): string => check(model, ...write, ...read).verdict;
@@ -55,7 +55,7 @@ test("a read of null says nothing in Knossos's register, unless registers start 
   expect(verdict({ name: "cas-register" })).toBe("illegal");
 });
 
-test("a transaction that says nothing of what it read is refused, as is a beginning that lists do not have", () => {
+test("rejects a transaction without its read results, and an initial value for lists", () => {
   const read = [["r", "x", null]];
   expect(() => check({ name: "list-append" }, ...txn(1, read, undefined))).toThrow(
     /expected the result of txn/,
@@ -65,7 +65,7 @@ test("a transaction that says nothing of what it read is refused, as is a beginn
   );
 });
 
-test("whole numbers of any size are told apart, and shown", () => {
+test("integers of any size are compared and displayed exactly", () => {
   const set = (read: string): string[] => [
     "{:process 0, :type :invoke, :f :add, :value 9007199254740993}",
     "{:process 0, :type :ok, :f :add, :value 9007199254740993}",
@@ -88,7 +88,7 @@ test("the first fencing token may be 0, and the next one may not", () => {
   }
 });
 
-test("an illegal history is told of before a small counterexample is looked for", () => {
+test("an illegal verdict is reported before the counterexample is minimised", () => {
   const read = { process: 0, type: "invoke", f: "read", value: null };
   const told: CheckReport[] = [];
   const request = {

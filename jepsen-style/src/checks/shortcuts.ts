@@ -5,7 +5,7 @@ import type { CheckRequest } from "./reading.js";
 import type { CheckReport } from "./report.js";
 import { checkShare, isInputProblem, WHOLE } from "./share.js";
 
-/** A history of this size takes less time than starting a thread, unless it needs more steps than these. */
+/** Within these size and step limits, a check is faster than starting a thread. */
 const SMALL_BYTES_MAX = 4_096;
 const SMALL_STEPS_MAX = 2_000;
 /** About a thousand events. */

@@ -56,7 +56,7 @@ export function reportAnomalies(
   });
 }
 
-/** Anomalies for people; a cycle is drawn as a chain that ends where it began. */
+/** Formats anomalies as text. A cycle is drawn as a chain that ends where it began. */
 export function explainAnomalies(anomalies: readonly ReportedAnomaly[]): string {
   return anomalies
     .map(({ name, meaning, transactions }) => {

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { registerWorkload } from "../workloads/register.js";
 import { ClientProcess } from "./client-process.js";
 
-test("clients that end although nobody killed them are a failure of the suite, not one of the cluster", async () => {
+test("a client process that exits unexpectedly is a failure of the suite, not of the cluster", async () => {
   const folder = await mkdtemp(join(tmpdir(), "quorate-clients-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   const main = join(folder, "main.mjs");

@@ -13,7 +13,7 @@ const MAIN = fileURLToPath(new URL("./clients-main.js", import.meta.url));
 export class ClientProcess {
   readonly #child: ChildProcess;
   readonly #gone: Promise<unknown>;
-  /** Callbacks waiting for an answer, by client. */
+  /** Callbacks waiting for a response, by client. */
   readonly #waiting = new Map<number, (answer: Answer | undefined) => void>();
   #clients = 0;
   #hasEnded = false;

@@ -2,7 +2,7 @@ import type { Workload } from "../workloads/workload.js";
 import type { Client, ClientOptions } from "./client.js";
 import { ClientProcess } from "./client-process.js";
 
-/** The most clients that share a process, and its fate. */
+/** Maximum number of clients per process. They are killed and paused together. */
 const CLIENTS_MAX = 4;
 
 /** The processes of a run's clients, if a nemesis attacks clients. */

@@ -1,14 +1,14 @@
 import type { Completion, Invoke } from "../workloads/workload.js";
 import type { ClientOptions } from "./client.js";
 
-/** An order to a client process: open a client, have it perform an operation, or close it. */
+/** A request to a client process: open a client, perform an operation, or close the client. */
 export type Order = { readonly client: number } & (
   | { readonly kind: "open"; readonly workload: string; readonly options: ClientOptions }
   | { readonly kind: "perform"; readonly invoke: Invoke }
   | { readonly kind: "close" }
 );
 
-/** The answer to an order; each client handles one order at a time. */
+/** The response to a request. Each client handles one request at a time. */
 export type Answer = { readonly client: number } & (
   | { readonly kind: "opened" | "closed" }
   /** The client got no session, for this reason. */

@@ -165,7 +165,7 @@ export class ContainerFactory {
     process.off("exit", this.#removeAtExit);
   }
 
-  /** Does the same if this process exits early, as after a second signal. */
+  /** Synchronous cleanup for when this process exits early, as after a second signal. */
   #removeAtOnce(): void {
     const { engine } = this.#options;
     for (let look = 0; look < LOOKS; look++) {

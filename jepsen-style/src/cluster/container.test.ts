@@ -7,7 +7,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { Container } from "./container.js";
 import { ContainerEngine } from "./container-engine.js";
 
-/** Writes down what it is told, and refuses it as long as there is a file `busy`, which it removes. */
+/** A fake engine that logs its arguments. If a file `busy` exists, it removes the file and fails. */
 const ENGINE = `#!/bin/sh
 cd "$(dirname "$0")"
 if rm busy 2>/dev/null; then echo "Error: no container is running" >&2; exit 125; fi
@@ -35,7 +35,7 @@ afterEach(() => {
   rmSync(directory, { recursive: true });
 });
 
-test("a paused container is disconnected once it goes on, and connected when the last fault ends", async () => {
+test("a paused container is disconnected once it resumes, and reconnected when the last fault ends", async () => {
   await container.signal("SIGSTOP", waiting);
   await container.disconnect();
   await container.disconnect();
@@ -47,7 +47,7 @@ test("a paused container is disconnected once it goes on, and connected when the
   expect(told().slice(3)).toEqual(["--remote network connect --ip 198.18.0.10 peers c1"]);
 });
 
-test("a container that is being started hears a signal later, and one that has ended none", async () => {
+test("a signal is retried for a starting container, and dropped for one that has exited", async () => {
   writeFileSync(join(directory, "busy"), "");
   await container.signal("SIGKILL", waiting);
   expect(told()).toEqual(["--remote kill --signal SIGKILL c1"]);

@@ -7,7 +7,7 @@ import { damageLog } from "./damage.js";
 
 const SEEDS = 40;
 
-/** Written bytes, and zeros behind them, as in the last file of a log. */
+/** Data followed by zeros, as in the last segment of a log. */
 const sound = Buffer.concat([Buffer.alloc(300, "w"), Buffer.alloc(700)]);
 
 let directory: string;
@@ -24,7 +24,7 @@ afterEach(() => {
   rmSync(directory, { recursive: true });
 });
 
-test("damage is done where something was written, by a bit or by an end, and can be taken back", () => {
+test("corruption flips a bit in, or truncates, the written part of a log, and can be undone", () => {
   const kinds = new Set<string>();
   for (let seed = 0; seed < SEEDS; seed++) {
     const damage = damageLog(directory, seededRandom(seed));
@@ -38,7 +38,7 @@ test("damage is done where something was written, by a bit or by an end, and can
   expect(kinds).toEqual(new Set(["bit", "end"]));
 });
 
-test("damage is left where somebody wrote after it", () => {
+test("corruption is not undone if the damaged bytes were overwritten since", () => {
   const damage = damageLog(directory, seededRandom(1));
   const written = Buffer.alloc(2_000, "n");
   writeFileSync(file, written);

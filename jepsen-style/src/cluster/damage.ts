@@ -4,7 +4,7 @@ import type { Random } from "../random/seeded-random.js";
 
 /** Damage to a file of a stopped server. */
 export interface Damage {
-  /** For people. */
+  /** A human-readable description. */
   readonly description: string;
   /** Restores the file, unless it was written to at that place since. */
   undo(): void;

@@ -9,7 +9,7 @@ import { ClientProcesses } from "../clients/client-processes.js";
 import type { Credentials } from "./security.js";
 import type { Subject } from "./subject.js";
 
-/** How long one node may take to answer a question about itself, in milliseconds: it may be far away. */
+/** Timeout of a status request in milliseconds, allowing for a remote node. */
 const STATUS_TIMEOUT_MS = 2_000;
 
 /** Interval between polls of a cluster that is not ready, in milliseconds. */

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { ServerProcess } from "./server-process.js";
 
-/** A server that refuses to run beside another one, and that takes its time when it is told to stop. */
+/** A fake server that refuses to run twice concurrently, and stops slowly. */
 const SLOW_TO_STOP = `
   const { rmSync, writeFileSync } = require("node:fs");
   const lock = process.argv[2];
@@ -39,7 +39,7 @@ afterEach(async () => {
   rmSync(directory, { recursive: true });
 });
 
-test("a server that another fault starts while it stops begins again once it is gone", async () => {
+test("a start requested during shutdown waits until the old process has exited", async () => {
   server.start();
   await vi.waitFor(() => expect(log()).toBe("serving\n"), { timeout: 30_000 });
   const stopped = server.stop();
@@ -49,7 +49,7 @@ test("a server that another fault starts while it stops begins again once it is 
   expect(server.crashes).toEqual([]);
 });
 
-test("what a killed server leaves behind goes with it", async () => {
+test("killing a server removes its leftover files", async () => {
   server.start();
   const left = join(directory, `left-by-${server.pid}`);
   writeFileSync(left, "");

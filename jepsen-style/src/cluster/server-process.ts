@@ -28,7 +28,7 @@ export class ServerProcess {
   #child: ChildProcess | undefined;
   /** Resolves when the last process, which is being ended, is gone. */
   #ending: Promise<void> | undefined;
-  /** Whether to start another one then. */
+  /** Whether to start a new process once the old one has exited. */
   #startsAgain = false;
   #paused = false;
   readonly #crashes: string[] = [];
@@ -138,7 +138,7 @@ export class ServerProcess {
 
   /** Asks the process to stop, and kills it if it does not within {@link STOP_TIMEOUT_MS}. */
   async stop(): Promise<void> {
-    // Both at once, so that nobody mistakes the resumed server for one that stays.
+    // Resume and stop together, so that other faults never see the server as active.
     await Promise.all([this.resume(), this.#end("SIGTERM", STOP_TIMEOUT_MS)]);
   }
 

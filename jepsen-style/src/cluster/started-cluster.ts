@@ -8,9 +8,7 @@ import type { Credentials } from "./security.js";
 import type { ServerProcess } from "./server-process.js";
 import type { Subject } from "./subject.js";
 
-/**
- * How long one node may take to answer a question about itself, in milliseconds: a healthy one needs a few.
- */
+/** Timeout of a status request in milliseconds. A healthy node needs only a few. */
 const STATUS_TIMEOUT_MS = 500;
 
 /** How long a leadership transfer may take, in milliseconds: without a quorum it never succeeds. */
@@ -125,7 +123,7 @@ export abstract class StartedCluster implements Subject {
     }
   }
 
-  /** What each node that answers says about itself. */
+  /** The status of each node that responds. */
   async statuses(): Promise<NodeStatus[]> {
     const asked = this.servers
       .filter(({ active }) => active)

@@ -19,11 +19,9 @@ export interface Subject {
   restart(): void;
   /** Resolves to true once every node is ready, or to false when a server is gone or the timeout passes. */
   waitUntilReady(timeoutMs: number, signal: AbortSignal): Promise<boolean>;
-  /** What each node that answers through the native API says about itself. */
+  /** The status of each node that responds through the native API. */
   statuses(): Promise<NodeStatus[]>;
-  /**
-   * What went wrong with servers, for people: unexpected exits, a member that could not be added or removed.
-   */
+  /** Descriptions of server problems: unexpected exits, or a member that could not be added or removed. */
   readonly problems: readonly string[];
   /** Disconnects from the cluster, and stops it if the suite started it. */
   close(): Promise<void>;

@@ -13,7 +13,7 @@ const SECTORS = 8;
 const SEEDS = 20;
 
 /**
- * Writes as a log does, syncs the first two sectors, and is killed with four more that are not synced, one of
+ * A program that writes like the log: it syncs two sectors, and is killed with four more unsynced, one of
  * them written twice.
  */
 const WRITER = `
@@ -41,13 +41,13 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-/** What is in the log, a letter a sector; "-" for zeros. */
+/** The log's content as one letter per sector; "-" for zeros. */
 function sectors(): string {
   const bytes = readFileSync(log, "latin1").replaceAll("\0", "-");
   return Array.from({ length: SECTORS }, (_, sector) => bytes.charAt(sector * SECTOR_BYTES)).join("");
 }
 
-test("a loss of power takes what was not synced, whole or in parts, and nothing else", () => {
+test("a power loss reverts some or all unsynced writes, and nothing else", () => {
   const unsynced = new UnsyncedWrites(join(directory, "unsynced"));
   const left = new Set<string>();
   for (let seed = 0; seed < SEEDS; seed++) {
@@ -64,7 +64,7 @@ test("a loss of power takes what was not synced, whole or in parts, and nothing 
     expect(sectors()).toMatch(/^aa[b-][c-][b-]{2}--$/);
     expect(lost).toBe(sectors().replaceAll(/[abc]/g, "").length - 2);
     left.add(sectors());
-    // It is lost once.
+    // A second power loss has nothing left to revert.
     expect(unsynced.lose("n1", join(directory, "log"), seededRandom(seed))).toBe(0);
   }
   expect(left).toContain("aa------");

@@ -7,14 +7,14 @@ import { createInterface } from "node:readline";
 import { expect, test } from "vitest";
 import { WallClocks } from "./wall-clocks.js";
 
-/** Tells, now and then, the time that it has and how long it runs. */
+/** A program that periodically prints its wall-clock time and uptime. */
 const CLOCK = "setInterval(() => console.log(Date.now(), performance.now()), 50)";
 
-/** How far a clock may be from the true time: it is read a little before it is looked at. */
+/** Tolerance for the clock's error, which includes the delay until its output is read. */
 const OFF_MAX_MS = 30_000;
 
 test.runIf(WallClocks.library !== undefined)(
-  "a clock that ran fast is right again, and runs at its speed",
+  "resetting a fast clock restores both its time and its rate",
   async () => {
     const directory = mkdtempSync(join(tmpdir(), "quorate-clocks-"));
     const clocks = new WallClocks(directory);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { directoryOf } from "./execution.js";
 
-test("a run does not begin in the directory of an earlier one, whose data its servers would go on with", () => {
+test("a run refuses to start in the directory of an earlier run", () => {
   const out = mkdtempSync(join(tmpdir(), "quorate-out-"));
   try {
     expect(directoryOf(out)).toBe(out);

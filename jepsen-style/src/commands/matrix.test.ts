@@ -3,7 +3,7 @@ import { NEMESES } from "../nemeses/nemeses.js";
 import { WORKLOADS } from "../workloads/workloads.js";
 import { coveringPairs } from "./matrix.js";
 
-test("the fewest pairs have each workload and each nemesis, others for another seed, and no nemesis where none is asked for", () => {
+test("the covering pairs include every workload and nemesis, vary by seed, and work without nemeses", () => {
   for (const nemeses of [NEMESES, NEMESES.slice(0, 3)]) {
     const pairs = coveringPairs(WORKLOADS, nemeses, 6);
     expect(pairs).toHaveLength(Math.max(WORKLOADS.length, nemeses.length));

@@ -3,8 +3,8 @@ import { type Hurt, ownClusterOf, parseNemeses, parseWorkloads } from "./run-arg
 
 const own = { isOwn: true, secure: false };
 
-describe("the lists of a run", () => {
-  test("name workloads and nemeses, each once", () => {
+describe("workload and nemesis lists", () => {
+  test("parses workload and nemesis names, and removes duplicates", () => {
     expect(parseWorkloads("bank, set,bank", false).map(({ name }) => name)).toEqual(["bank", "set"]);
     expect(parseNemeses("kill,partition-ring", own).map(({ name }) => name)).toEqual([
       "kill",
@@ -13,7 +13,7 @@ describe("the lists of a run", () => {
     expect(parseNemeses("none", own)).toEqual([]);
   });
 
-  test("have all of them by one word", () => {
+  test("`all` selects every workload and nemesis", () => {
     expect(parseWorkloads("all", false).map(({ name }) => name)).toEqual(
       expect.arrayContaining(["register", "list-append", "set", "counter", "lock", "bank"]),
     );
@@ -22,7 +22,7 @@ describe("the lists of a run", () => {
     );
   });
 
-  test("have what clients can do there, and say what they cannot", () => {
+  test("selects only workloads that the cluster supports, and explains the others", () => {
     const namesFor = (secure: boolean) => parseWorkloads("all", secure).map(({ name }) => name);
     expect(namesFor(false)).not.toContain("rights");
     expect(namesFor(true)).toContain("rights");
@@ -37,7 +37,7 @@ describe("the lists of a run", () => {
     );
   });
 
-  test("have what can be done to the cluster, and say what cannot", () => {
+  test("selects only nemeses that apply to the cluster, and explains the others", () => {
     const namesFor = (hurt: Hurt) => parseNemeses("all", hurt).map(({ name }) => name);
     expect(namesFor(own)).not.toContain("corruption");
     expect(namesFor({ isOwn: true, secure: true })).toContain("corruption");
@@ -48,7 +48,7 @@ describe("the lists of a run", () => {
     );
   });
 
-  test("have what can be done to containers, and say what that is", () => {
+  test("selects only nemeses that apply to containers, and lists them in errors", () => {
     const inContainers = { ...own, inContainers: true };
     expect(parseNemeses("all", inContainers).map(({ name }) => name)).toEqual(
       expect.arrayContaining(["kill", "pause", "partition", "membership", "client-kill"]),
@@ -58,7 +58,7 @@ describe("the lists of a run", () => {
     );
   });
 
-  test("are refused with what there is when a name is none, or there is no name", () => {
+  test("rejects an unknown name or an empty list, and lists the valid names", () => {
     expect(() => parseWorkloads("banks", false)).toThrow(
       /^--workload: expected one or more of register, .* or all; found banks$/,
     );
@@ -69,7 +69,7 @@ describe("the lists of a run", () => {
   });
 });
 
-test("containers that nothing here can run are refused with the reason", () => {
+test("reports why no container engine can run the image", () => {
   const load = {
     nodes: 3,
     "time-limit": 5,

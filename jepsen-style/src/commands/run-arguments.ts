@@ -197,7 +197,7 @@ export interface Hurt {
 export function parseNemeses(value: string, { isOwn, secure, inContainers = false }: Hurt): Nemesis[] {
   if (value.trim() === "none") return [];
   const chosen = select("nemesis", value, NEMESES);
-  // Say because of an unset shell variable.
+  // The list may be empty because of an unset shell variable.
   if (chosen.length === 0)
     throw new InputError(`--nemesis: expected one or more of ${namesOf(NEMESES)}; all or none`);
   const missingOf = ({ name, hurtsClients, secureOnly, missing }: Nemesis): string | undefined => {
@@ -231,7 +231,7 @@ function select<Named extends { readonly name: string }>(
   });
 }
 
-/** The names as a list for people. */
+/** Formats the names as a list. */
 export function namesOf(all: readonly { readonly name: string }[]): string {
   return all.map(({ name }) => name).join(", ");
 }

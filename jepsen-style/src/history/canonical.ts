@@ -21,7 +21,7 @@ export function canonical(value: unknown): string {
   return JSON.stringify(value) ?? "null";
 }
 
-/** A value for people: JSON, plus whole numbers beyond 2^53. */
+/** Formats a value for display: JSON, plus integers beyond 2^53. */
 export function textOf(value: unknown): string {
   return JSON.stringify(value, (_, part) => (typeof part === "bigint" ? String(part) : part)) ?? "";
 }

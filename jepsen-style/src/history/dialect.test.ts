@@ -9,7 +9,7 @@ const read = (text: string, options?: ReadOptions) => readHistory(text, decodeRe
 const verdict = (text: string, options?: ReadOptions) =>
   checkLinearizability(registerModel, read(text, options).operations).kind;
 
-describe("the dialect is found by the first line", () => {
+describe("format detection from the first line", () => {
   test.each([
     ['{"process": 0}', "jsonl"],
     ["{:process 0}", "edn"],
@@ -21,11 +21,11 @@ describe("the dialect is found by the first line", () => {
     [":nemesis\t:info\t:start\tnil", "log"],
     ["INFO  jepsen.util - 0 :invoke :read nil", "log"],
     ["2016-01-01 INFO  jepsen.core - Running test", "log"],
-  ])("%s is %s", (line, dialect) => {
+  ])("detects %s as %s", (line, dialect) => {
     expect(dialectOf(line, 1)).toBe(dialect);
   });
 
-  test("what is none of them is refused", () => {
+  test("rejects an unknown history format", () => {
     expect(() => dialectOf("time,process,f", 3)).toThrow(/^line 3: expected an event in JSON/);
   });
 });
@@ -39,14 +39,14 @@ const stale = [
 ];
 
 describe("a history of Jepsen in EDN", () => {
-  test("is the same in lines, in a vector, and over several lines", () => {
+  test("an EDN history parses the same as one event per line, as a vector, and with multi-line events", () => {
     for (const text of [stale.join("\n"), `[${stale.join(" ")}]`, stale.join("\n").replaceAll(", ", ",\n")]) {
       expect(verdict(text)).toBe("illegal");
       expect(verdict(text.replace(/nil}(\]?)$/, "1}$1"))).toBe("ok");
     }
   });
 
-  test("names the line that an event begins on", () => {
+  test("reports the line on which an EDN event begins", () => {
     const { operations, originOf } = read(stale.join("\n"));
     expect(operations.map(originOf)).toEqual([
       { process: 0, invokeLine: 1, completionLine: 2 },
@@ -55,7 +55,7 @@ describe("a history of Jepsen in EDN", () => {
     expect(() => read(`${stale[0]}\n${stale[0]}`)).toThrow(/^line 2: process 0 invokes write/);
   });
 
-  test("has keys in its values when told so", () => {
+  test("reads keys from values with the independent option", () => {
     const keyed = [
       "{:process 0, :type :invoke, :f :write, :value [:x 1]}",
       "{:process 0, :type :ok, :f :write, :value [:x 1]}",
@@ -69,11 +69,11 @@ describe("a history of Jepsen in EDN", () => {
   });
 });
 
-describe("a history that others wrote", () => {
+describe("histories from other tools", () => {
   const tuple = (type: string, f: string, key: number, value: number): string =>
     `{:process ${key}, :type ${type}, :f ${f}, :value #jepsen.independent/tuple [${key} ${value}]}`;
 
-  test("has keys in its values where it says so itself", () => {
+  test("reads keys from values that are tagged as independent tuples", () => {
     const text = [
       ...[tuple(":invoke", ":write", 1, 5), tuple(":ok", ":write", 1, 5)],
       ...[tuple(":invoke", ":write", 2, 6), tuple(":ok", ":write", 2, 6)],
@@ -83,20 +83,20 @@ describe("a history that others wrote", () => {
     expect(verdict(text, { independent: false })).toBe("illegal");
   });
 
-  test("has a reason in the place of a value that nobody knows", () => {
+  test("accepts an error reason in place of an unknown value", () => {
     const text =
       "{:process 0 :type :invoke :f :write :value 1}\n{:process 0 :type :info :f :write :value :timed-out}";
     expect(read(text).indeterminate).toBe(1);
   });
 
-  test("has parts that are to be passed over", () => {
+  test("skips discarded EDN forms", () => {
     expect(read([...stale.slice(0, 2), `#_ ${stale[3]}`].join("\n")).count).toBe(1);
     const nemesis = '{"process":"nemesis","type":"info","f":"start","value":null}';
     const write = ["invoke", "ok"].map((type) => `{"process":0,"type":"${type}","f":"write","value":1}`);
     expect(read([nemesis, ...write].join("\n")).count).toBe(1);
   });
 
-  test("has numbers that a double does not hold, and texts that look like them", () => {
+  test("distinguishes integers beyond double precision from strings that look like them", () => {
     const of = (f: string, value: string): string =>
       [":invoke", ":ok"].map((type) => `{:process 0 :type ${type} :f ${f} :value ${value}}`).join("\n");
     const written = of(":write", "9007199254740993N");
@@ -106,17 +106,17 @@ describe("a history that others wrote", () => {
   });
 });
 
-describe("a log as porcupine has them", () => {
+describe("porcupine's log format", () => {
   const log = (...operations: string[]) =>
     operations.map((operation) => `INFO  jepsen.util - ${operation.replaceAll(" ", "\t")}`).join("\n");
   const written = ["0 :invoke :write 1", "0 :ok :write 1"];
 
-  test("takes a failed cas for a comparison that was false", () => {
+  test("treats a failed cas as a false comparison", () => {
     expect(verdict(log(...written, "1 :invoke :cas [2,3]", "1 :fail :cas [2,3]"))).toBe("ok");
     expect(verdict(log(...written, "1 :invoke :cas [1,3]", "1 :fail :cas [1,3]"))).toBe("illegal");
   });
 
-  test("passes over the nemesis, hints and other lines, and keeps timeouts open", () => {
+  test("skips nemesis events, hints and other lines, and leaves timed-out operations open", () => {
     const text = [
       "INFO  jepsen.core - Running",
       log(...written, ":nemesis :info :start nil", "1 :invoke :write 2 :hint 0", "1 :info :write :timed-out"),
@@ -126,7 +126,7 @@ describe("a log as porcupine has them", () => {
     expect(read(text)).toMatchObject({ count: 3, indeterminate: 1 });
   });
 
-  test("is read as Jepsen has written it since 2018, with Windows line ends, and from history.txt", () => {
+  test("reads Jepsen's log format since 2018, Windows line endings, and history.txt", () => {
     const operations = (value: number) =>
       [":invoke :write 3", ":ok :write 3", ":invoke :read nil", `:ok :read ${value}`].map((text) =>
         text.replaceAll(" ", "\t"),

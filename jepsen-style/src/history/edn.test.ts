@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { parseEdn } from "./edn.js";
 
-describe("EDN is read as JSON would have it", () => {
+describe("EDN parses to its JSON equivalent", () => {
   test.each<[string, unknown]>([
     ["nil", null],
     [" true ", true],
@@ -21,7 +21,7 @@ describe("EDN is read as JSON would have it", () => {
     ['#inst "2020-01-01"', "2020-01-01"],
     ["#jepsen.history.Op{:f :read}", { ":f": ":read" }],
     ["[1 #_ 2 #_[3] 4 ; five\n 6]", [1, 4, 6]],
-  ])("%s", (text, value) => {
+  ])("parses the EDN %s", (text, value) => {
     expect(parseEdn(text)).toEqual(value);
   });
 
@@ -33,7 +33,7 @@ describe("EDN is read as JSON would have it", () => {
     ['"open', /expected the end of a string/],
     ["{:a}", /expected a value for each key/],
     ["[".repeat(10_000), /expected at most 200 levels/],
-  ])("refuses %.20s", (text, message) => {
+  ])("rejects the invalid EDN %.20s", (text, message) => {
     expect(() => parseEdn(text)).toThrow(message);
   });
 });

@@ -25,7 +25,7 @@ export interface HistoryEvent {
   readonly result?: boolean | undefined;
   /** For a failed operation or an unknown outcome: why. Checkers ignore it. */
   readonly error?: unknown;
-  /** How the operation was performed, for people. Checkers ignore it. */
+  /** A human-readable note on how the operation was performed. Checkers ignore it. */
   readonly note?: string;
   /**
    * The time, as any number that never decreases from line to line; a run writes nanoseconds since its start.

@@ -34,7 +34,7 @@ describe("a register history", () => {
     expect(registerVerdict(...written, ...read(1, null))).toBe("illegal");
   });
 
-  test("tells a compare-and-swap that compared false from one that swapped", () => {
+  test("distinguishes a failed compare-and-swap from a successful one", () => {
     const cas = (result: object) => [
       { process: 0, type: "invoke", f: "cas", value: [null, 2] },
       { process: 0, type: "ok", f: "cas", value: [null, 2], ...result },
@@ -44,7 +44,7 @@ describe("a register history", () => {
     expect(registerVerdict(...cas({ result: false }))).toBe("illegal");
   });
 
-  test("leaves out what failed and keeps open what has no completion", () => {
+  test("drops failed operations, and leaves those without a completion open", () => {
     const read = [
       { process: 1, type: "invoke", f: "read" },
       { process: 1, type: "ok", f: "read", value: 1 },
@@ -54,7 +54,7 @@ describe("a register history", () => {
     expect(registerVerdict(invokeWrite, ...read)).toBe("ok");
   });
 
-  test("knows the lines of its operations, blank lines counted", () => {
+  test("records each operation's line numbers, counting blank lines", () => {
     const text = `\n${JSON.stringify(invokeWrite)}\n\n{"process":0,"type":"ok","f":"write"}\n`;
     const { operations, originOf } = readHistory(text, decodeRegisterCall);
     expect(operations.map(originOf)).toEqual([{ process: 0, invokeLine: 2, completionLine: 4 }]);
@@ -99,18 +99,18 @@ describe("a malformed history is refused with its line and what was expected", (
       ],
       /^line 2: expected the value read/,
     ],
-  ])("%s", (_, events, message) => {
+  ])("rejects a malformed history: %s", (_, events, message) => {
     expect(() => readRegister(...events)).toThrow(message);
   });
 
-  test("a line that is not JSON, or not an object", () => {
+  test("rejects a line that is not a JSON object", () => {
     expect(() => readHistory("{}}", decodeRegisterCall)).toThrow(/^line 1: expected one JSON object/);
     expect(() => readHistory("[]", decodeRegisterCall, { dialect: "jsonl" })).toThrow(
       /^line 1: expected a JSON object/,
     );
   });
 
-  test("an append of something other than a string", () => {
+  test("rejects an append of a non-string value", () => {
     const event = JSON.stringify({ process: 0, type: "invoke", f: "append", value: 1 });
     expect(() => readHistory(event, decodeAppendCall)).toThrow(/^line 1: expected a string/);
   });

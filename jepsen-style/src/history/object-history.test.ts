@@ -23,13 +23,13 @@ function verdict(
 }
 
 describe("each model reads its calls from a history", () => {
-  test("counter", () => {
+  test("decodes counter calls from a history", () => {
     const added: [string, unknown, unknown] = ["add", 2, 2];
     expect(verdict({ name: "counter" }, added, added, ["read", null, 4])).toBe("ok");
     expect(verdict({ name: "counter", initial: 1 }, added, ["read", null, 2])).toBe("illegal");
   });
 
-  test("set", () => {
+  test("decodes set calls from a history", () => {
     const changes: [string, unknown, unknown][] = [
       ["add", 1, 1],
       ["add", "1", null],
@@ -39,7 +39,7 @@ describe("each model reads its calls from a history", () => {
     expect(verdict({ name: "set" }, ...changes, ["read", null, [1]])).toBe("illegal");
   });
 
-  test("queue", () => {
+  test("decodes queue calls from a history", () => {
     const put: [string, unknown, unknown][] = [
       ["enqueue", 1, 1],
       ["enqueue", 2, 2],
@@ -50,7 +50,7 @@ describe("each model reads its calls from a history", () => {
     expect(() => verdict({ name: "queue" }, ["enqueue", null, null])).toThrow(/other than null/);
   });
 
-  test("mutex", () => {
+  test("decodes mutex calls from a history", () => {
     expect(
       verdict({ name: "mutex" }, ["acquire", "a", "a"], ["release", "a", null], ["acquire", "b", null]),
     ).toBe("ok");
@@ -58,13 +58,13 @@ describe("each model reads its calls from a history", () => {
     expect(verdict({ name: "mutex" }, ["acquire", "a", null], ["release", "b", null])).toBe("illegal");
   });
 
-  test("semaphore", () => {
+  test("decodes semaphore calls from a history", () => {
     const three = { name: "semaphore", initial: 3 } as const;
     expect(verdict(three, ["acquire", 2, 2], ["acquire", null, null], ["release", 3, 3])).toBe("ok");
     expect(verdict(three, ["acquire", 2, 2], ["acquire", 2, 2])).toBe("illegal");
   });
 
-  test("bank", () => {
+  test("decodes bank calls from a history", () => {
     const bank = { name: "bank", initial: { a: 10 } } as const;
     const transfer = (
       amount: number,
@@ -78,7 +78,7 @@ describe("each model reads its calls from a history", () => {
     expect(verdict(bank, transfer(11))).toBe("illegal");
   });
 
-  test("several registers at once", () => {
+  test("decodes multi-register transactions from a history", () => {
     const both = [
       ["w", "x", 1],
       ["w", "y", 1],

@@ -1,6 +1,6 @@
 import type { HistoryEvent } from "../history/event.js";
 
-/** How a call of a user's code is limited and judged. */
+/** The timeout and error classification for a call into user code. */
 export interface AttemptOptions {
   /** Milliseconds after which the call's outcome counts as unknown. Default 10,000. */
   readonly timeoutMs?: number | undefined;

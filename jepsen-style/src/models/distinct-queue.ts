@@ -62,7 +62,8 @@ export function decideQueue(operations: readonly QueueOperation[], empty: string
   for (const item of left) item.dequeueStart = namedStarts.get(item) ?? blind[used++]?.invokedAt ?? NEVER;
   const verdict = isLegal();
   if (verdict || blind.length === 0 || named.length === 0) return verdict;
-  // A blind dequeue might serve a named value better. If even the first, for free, does not help, none does.
+  // A dequeue with an unknown value might remove this value sooner. If even the earliest one does not help,
+  // without being used up, none does.
   for (const [item, start] of namedStarts) {
     if (item !== undefined) item.dequeueStart = Math.min(start, blind[0]?.invokedAt ?? NEVER);
   }

@@ -53,7 +53,7 @@ export interface Parts<Call> {
 
 /** The behaviour of one kind of object, as a pure value. */
 export interface Model<Call> {
-  /** The name people choose it by. */
+  /** The name by which users select the model. */
   readonly name: string;
   /** The partition of a call: operations of different partitions never affect each other. */
   partition(call: Call): string;
@@ -64,15 +64,15 @@ export interface Model<Call> {
   prune(operations: readonly Operation<Call>[]): Operation<Call>[];
   /** Absent for indivisible objects. */
   readonly parts?: Parts<Call> | undefined;
-  /** Whether a pruned partition is linearizable, without a search; undefined if that takes one. */
+  /** Decides without a search whether a pruned partition is linearizable; undefined if a search is needed. */
   readonly decide?: ((operations: readonly Operation<Call>[]) => boolean | undefined) | undefined;
   /** Prepares the operations of one pruned partition. */
   compile(operations: readonly Operation<Call>[]): Machine;
-  /** The call for people, such as `write 3`. */
+  /** Formats a call for display, such as `write 3`. */
   describe(call: Call): string;
   /**
-   * The state for people after these calls took effect in this order, from the initial state. Derived from
-   * the calls themselves, not from the machine, whose states merge values that no operation tells apart.
+   * Describes the state after applying these calls in order to the initial state. Derived from the calls, not
+   * from the machine, whose states merge values that no operation distinguishes.
    */
   describeStateAfter(calls: readonly Call[]): string;
 }

@@ -9,17 +9,17 @@ export interface Behaviour<Call> {
   step(state: string, call: Call): string | undefined;
 }
 
-/** A kind of object, described once for the search and for people. */
+/** Defines a kind of object, for both the search and the reports. */
 export interface ObjectKind<Call> {
-  /** The name people choose it by. */
+  /** The name by which users select the model. */
   readonly name: string;
   /** Creates its behaviour for the calls of one partition, which it may number. */
   behaviour(calls: readonly Call[]): Behaviour<Call>;
   /** Whether the call leaves every state as it is. */
   readsOnly(call: Call): boolean;
-  /** The call for people. */
+  /** Formats a call for display. */
   describe(call: Call): string;
-  /** The state for people after these calls took effect in this order. */
+  /** Describes the state after applying these calls in order. */
   describeStateAfter(calls: readonly Call[]): string;
   /** Leaves out indeterminate mutations that cannot change the verdict; without it, all stay. */
   prune?(operations: readonly Operation<Call>[]): Operation<Call>[];

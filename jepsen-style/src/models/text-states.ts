@@ -18,7 +18,7 @@ const CHARACTERS_PER_WORD = 2;
 /** Memory for a state besides its text, in 32-bit words: entries in two maps and a list. */
 const STATE_WORDS = 32;
 
-/** Memory for a cached step, likewise: an entry in a map that may just have grown. */
+/** Memory for a cached step, in 32-bit words: an entry in a map that may just have grown. */
 const STEP_WORDS = 24;
 
 /** The number of steps at which a map is nearly full. */

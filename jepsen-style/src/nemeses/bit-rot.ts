@@ -30,7 +30,7 @@ export const bitRot: Nemesis = {
       heal: async () => {
         for (const server of servers) {
           await server.halt();
-          // A server that found nothing missing may have written there.
+          // A server that did not detect the damage may have overwritten it.
           damages.get(server.name)?.undo();
           server.start();
         }

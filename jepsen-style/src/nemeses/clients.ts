@@ -14,7 +14,7 @@ function clientNemesis(
     name,
     hurtsClients: true,
     strike: async ({ clientProcesses }, random) => {
-      // Its own source: the number of processes must not affect what the nemesis does later.
+      // A separate random source, so that the number of processes does not affect later faults.
       const choice = seededRandom(random.below(2 ** 32));
       const { alive } = clientProcesses;
       const victims = choice.shuffle(alive).slice(0, Math.ceil(alive.length / 2));

@@ -7,7 +7,7 @@ import type { Subject } from "../cluster/subject.js";
 import { seededRandom } from "../random/seeded-random.js";
 import { commandNemesis } from "./command.js";
 
-test("a strike that fails is healed, since a part of it may have been done", async () => {
+test("a failed fault command is still healed, since it may have partly run", async () => {
   const directory = mkdtempSync(join(tmpdir(), "quorate-command-"));
   try {
     const script = join(directory, "hurt.sh");
@@ -20,7 +20,7 @@ test("a strike that fails is healed, since a part of it may have been done", asy
   }
 });
 
-test("a run that ends at once heals what was struck", () => {
+test("a run that exits abruptly still heals its active fault", () => {
   const directory = mkdtempSync(join(tmpdir(), "quorate-command-"));
   try {
     const [log, nemesis] = [

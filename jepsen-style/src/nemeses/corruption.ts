@@ -2,7 +2,7 @@ import { type Random, seededRandom } from "../random/seeded-random.js";
 import type { Nemesis } from "./nemesis.js";
 import { chooseTargets } from "./targets.js";
 
-/** One in so many chunks is changed, so that some messages arrive before each connection breaks. */
+/** One chunk in this many is corrupted, so that some messages arrive before each connection breaks. */
 const PIECES_PER_CHANGE = 20;
 
 /**
@@ -15,7 +15,7 @@ export const corruption: Nemesis = {
   secureOnly: true,
   strike: async (cluster, random) => {
     const targets = await chooseTargets(cluster, random);
-    // Its own source: the amount of traffic must not affect what the nemesis does later.
+    // A separate random source, so that the amount of traffic does not affect later faults.
     const alter = turnBits(seededRandom(random.below(2 ** 32)));
     const end = cluster.network.disturb(targets, { alter }, true);
     return {

@@ -4,7 +4,7 @@ import { delimiter, join } from "node:path";
 import { expect, test } from "vitest";
 import { disks } from "./disk.js";
 
-test("disks cannot be hurt where strace is there and may not attach to a server", () => {
+test("disk faults are unavailable when strace is installed but may not attach", () => {
   const directory = mkdtempSync(join(tmpdir(), "quorate-strace-"));
   const { PATH } = process.env;
   try {

@@ -23,7 +23,7 @@ interface Injection {
   readonly calls: string;
   /** The effect, in the syntax of strace's `inject`. */
   readonly effect: string;
-  /** For people. */
+  /** Returns a human-readable description. */
   readonly describe: (targets: string) => string;
 }
 

@@ -4,7 +4,7 @@ import { Network } from "../cluster/network.js";
 import { seededRandom } from "../random/seeded-random.js";
 import { drop } from "./drop.js";
 
-/** Has connections reset. */
+/** A seed for which the nemesis resets connections. */
 const SEED = 7;
 
 let network: Network;
@@ -21,7 +21,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-test("how often connections are reset changes nothing that is drawn later", async () => {
+test("the number of connection resets does not affect later random choices", async () => {
   const names = ["n1", "n2"];
   const cluster: Cluster = Object.create(Cluster.prototype, {
     names: { value: names },

@@ -15,7 +15,7 @@ export const drop: Nemesis = {
 };
 
 function flaky(cluster: Cluster, random: Random): Fault {
-  // Its own source: the number of resets must not affect what the nemeses do later.
+  // A separate random source, so that the number of resets does not affect later faults.
   const choice = seededRandom(random.below(2 ** 32));
   const reset = (): void => {
     for (const link of cluster.network.links) if (choice.chance(0.3)) cluster.network.sever(link);

@@ -4,7 +4,7 @@ import type { Random } from "../random/seeded-random.js";
 
 /** A fault in effect. */
 export interface Fault {
-  /** What was done, for people. */
+  /** A human-readable description of the fault. */
   readonly description: string;
   /** Undoes it. */
   heal(): Promise<void>;
@@ -14,7 +14,7 @@ export interface Fault {
  * A way to attack a cluster; most need one that the suite started. Faults of different nemeses may overlap.
  */
 export interface Nemesis<in Target extends Subject = Cluster> {
-  /** The name people choose it by. */
+  /** The name by which users select the nemesis. */
   readonly name: string;
   /** Whether it works only on a cluster with mutual TLS. */
   readonly secureOnly?: boolean;

@@ -6,9 +6,9 @@ import { seededRandom } from "../random/seeded-random.js";
 import type { Fault, Nemesis } from "./nemesis.js";
 import { runNemeses } from "./schedule.js";
 
-/** Leaves little time between the first two strikes. */
+/** A seed with a short gap between the first two faults. */
 const SEED = 75;
-/** Has one nemesis heal soon, and strike again soon after. */
+/** A seed with a short fault, followed quickly by another. */
 const SEED_OF_SHORT_FAULTS = 952;
 
 const nobody: Subject = {
@@ -52,7 +52,7 @@ function runTwo(first: Fault, second: () => Promise<Fault>): Promise<void> {
   return runNemeses(nemeses, nobody, seededRandom(SEED), () => undefined, over.signal);
 }
 
-test("a nemesis that cannot strike ends the run after the other faults have healed", async () => {
+test("a failure to inject a fault ends the run after the other faults are healed", async () => {
   const run = runTwo(fault("first"), async () => {
     throw new Error("no strike");
   });
@@ -60,7 +60,7 @@ test("a nemesis that cannot strike ends the run after the other faults have heal
   expect(healed).toEqual(["first"]);
 });
 
-test("a fault that cannot be healed, while nobody waits for it, ends the run in the same way", async () => {
+test("a failure to heal a fault in the background also ends the run", async () => {
   const stuck = fault("first", () => {
     throw new Error("no end");
   });
@@ -73,7 +73,7 @@ test("a fault that cannot be healed, while nobody waits for it, ends the run in 
   expect(healed).toEqual(["first", "second"]);
 });
 
-test("a nemesis that is alone leaves clients some time after each fault", async () => {
+test("a single nemesis leaves a fault-free gap after each fault", async () => {
   const over = new AbortController();
   let strikes = 0;
   let hadTime = false;

@@ -9,11 +9,11 @@ import type { Fault, Nemesis } from "./nemesis.js";
  */
 const CALM_MS = 1_000;
 /**
- * Strikes before all faults end and clients can observe the result: without this, a slow machine might never
- * get that far.
+ * Number of faults between fault-free periods. Without those, clients on a slow machine might never observe
+ * the effects.
  */
 const STRIKES_TO_CALM = 4;
-/** How long the nodes may take to become ready before such a calm, in milliseconds. */
+/** Milliseconds for the nodes to become ready before a fault-free period. */
 const READY_TIMEOUT_MS = 20_000;
 /** The minimum duration of a fault, in milliseconds: more than the election timeout with its jitter. */
 const FAULT_MIN_MS = 2_500;

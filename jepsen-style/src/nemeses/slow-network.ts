@@ -18,7 +18,7 @@ export const slowNetwork: Nemesis = {
   strike: async (cluster, random) => {
     const targets = await chooseTargets(cluster, random);
     const latencyMs = LATENCY_MIN_MS + random.below(LATENCY_MAX_MS - LATENCY_MIN_MS);
-    // Its own source: the number of messages must not affect what the nemesis does later.
+    // A separate random source, so that the number of messages does not affect later faults.
     const jitter = seededRandom(random.below(2 ** 32));
     const draw = (): number => latencyMs * (1 + JITTER * (2 * jitter.next() - 1));
     const withClients = random.chance(0.5);

@@ -97,7 +97,7 @@ function drawLines(title: string, unit: string, shading: readonly Markup[], line
       if (value === undefined) pieces.push([]);
       else pieces.at(-1)?.push(`${(LEFT + (at + 0.5) * step).toFixed(1)},${y(value).toFixed(1)}`);
     }
-    // A point alone is drawn as a line to itself, of which the round ends are seen.
+    // An isolated point is drawn as a zero-length line, which its round caps make visible.
     return pieces
       .filter((points) => points.length > 0)
       .map((points) => [...points, ...points.slice(-1)].join(" "))

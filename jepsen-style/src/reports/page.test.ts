@@ -52,14 +52,14 @@ describe("the report of a run", () => {
     });
   }
 
-  test("is one page that fetches nothing and runs nothing that was written to the cluster", () => {
+  test("the report is a self-contained page that escapes data from the cluster", () => {
     const page = render(true);
     expect(page).not.toMatch(/<img|<link|<script src|@import|url\((?!#)/);
     expect(page).toContain("&lt;img src=");
     expect(page.match(/<\/script>/g)).toHaveLength(2);
   });
 
-  test("has every operation in its timeline, with those that show the anomaly marked", () => {
+  test("the report's timeline has every operation, and marks those in the anomaly", () => {
     const page = render(true);
     const data = /<script type="application\/json" id="data">(.*)<\/script>/.exec(page)?.[1] ?? "";
     const { operations, linesShown, texts, duration } = JSON.parse(data);
@@ -72,14 +72,14 @@ describe("the report of a run", () => {
     expect([texts, duration]).toEqual([expect.arrayContaining(["read", "2"]), 50]);
   });
 
-  test("shows the order that gets stuck, the fault and the rates", () => {
+  test("the report shows the failing order, the fault and the rates", () => {
     const page = render(true);
     expect(page).toContain("After 1, 2 the state is 2, so 3 cannot come next.");
     expect(page).toContain("<title>paused n1, 0.0 s to 0.0 s</title>");
     expect(page).toContain("Operations per second");
   });
 
-  test("draws no latency where nothing was answered, and counts what was refused as the terminal does", () => {
+  test("the report omits latency where nothing completed, and counts rejections as the terminal does", () => {
     const history = join(directory, "outage.jsonl");
     const steps = [
       [0, "invoke", {}],
@@ -101,11 +101,11 @@ describe("the report of a run", () => {
     expect(medians.join()).not.toContain(",126.0");
   });
 
-  test("does without times", () => {
+  test("the report works for a history without timestamps", () => {
     expect(render(false)).toContain("The history has no timestamps");
   });
 
-  test("has a script that a browser can read", () => {
+  test("the report's script is valid JavaScript", () => {
     const script = /<script>([\s\S]*)<\/script>/.exec(render(true))?.[1] ?? "";
     expect(script).toContain("timeline");
     expect(() => new Script(script)).not.toThrow();

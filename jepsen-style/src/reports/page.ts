@@ -15,7 +15,7 @@ export interface Report {
   readonly title: string;
   /** The verdict; for a run it depends on more than the check of its history. */
   readonly verdict: "ok" | "illegal" | "unknown";
-  /** Why it is not ok, for people. */
+  /** Human-readable reasons why the verdict is not ok. */
   readonly reasons: readonly string[];
   /** Other facts worth knowing, by name. */
   readonly facts: Readonly<Record<string, string>>;

@@ -27,7 +27,7 @@ export interface RecordedOperation {
   readonly type: Exclude<EventType, "invoke">;
   /** In milliseconds since the first event, or in events if the history has no times. */
   readonly startedAt: number;
-  /** Likewise; the end of the history if it never ended. */
+  /** In the same unit as `startedAt`; the end of the history if the operation never completed. */
   readonly endedAt: number;
   /** The line of its invocation. */
   readonly line: number;
@@ -49,7 +49,7 @@ export interface RunRecord {
   readonly duration: number;
   /** Whether times are in milliseconds. */
   readonly isTimed: boolean;
-  /** How many ended how, by function, those left out among them: as a run prints them. */
+  /** Outcome counts by function, including omitted operations, as a run prints them. */
   readonly counts: Readonly<Record<string, OutcomeCounts>>;
   /** The number of operations left out beyond {@link OPERATIONS_MAX}. */
   readonly omitted: number;
@@ -71,7 +71,7 @@ export function readRecord(historyPath: string, nemesisPath: string | undefined)
   return recordOfTexts([{ lines: readLines(historyPath) }], nemesisPath);
 }
 
-/** The same for a history from any source. */
+/** Like `readRecord`, for a history from any source. */
 export function recordOfTexts(
   texts: readonly HistoryText[],
   nemesisPath: string | undefined,

@@ -5,7 +5,7 @@ export interface OutcomeCounts {
   info: number;
 }
 
-/** An answer as histories have it. */
+/** The outcome fields of a completion event. */
 type Answer = {
   readonly type: keyof OutcomeCounts;
   readonly value?: unknown;

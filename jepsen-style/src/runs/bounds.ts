@@ -39,7 +39,10 @@ export const RETRY_PAUSE_MS = 200;
 /** Interval between progress lines, in milliseconds. */
 export const PROGRESS_INTERVAL_MS = 5_000;
 
-/** How many times its time limit a run may take to do enough, if the machine or the faults slow it down. */
+/**
+ * Factor by which a run may exceed its time limit to reach the minimum activity, if the machine or the faults
+ * slow it down.
+ */
 export const OVERTIME_MAX = 4;
 
 /** A run proves nothing when fewer than this share of the operations asked for by rate and time succeeded. */

@@ -8,8 +8,8 @@ import type { Recording } from "./recording.js";
 import { recordOperation } from "./worker.js";
 
 /**
- * Performs the workload's final operations at all nodes in parallel, through one API. Returns what did not
- * succeed, for people.
+ * Performs the workload's final operations at all nodes in parallel, through one API. Returns descriptions of
+ * the failures.
  */
 export async function finalReads(
   cluster: Subject,

@@ -19,7 +19,7 @@ function workload(changes: Partial<WorkloadEvidence> = {}): WorkloadEvidence {
   return { name: "register", check, tally, functions: ["read", "write"], ...changes };
 }
 
-/** As of a lock whose owner may never write. */
+/** The counts of a lock workload in which every write was rejected. */
 function refused(): Tally {
   const tally = new Tally();
   for (let n = 0; n < 20; n++) tally.add("read", { type: "ok", value: n });
@@ -40,11 +40,11 @@ function evidence(changes: Partial<Evidence>): Evidence {
 }
 
 describe("a run", () => {
-  test("is ok when its history is, its nodes agree and it did enough", () => {
+  test("a run is ok when its history is legal, its nodes agree and it had enough activity", () => {
     expect(judge(evidence({}))).toEqual({ verdict: "ok", reasons: [] });
   });
 
-  test("is illegal when its history is, whatever else is missing", () => {
+  test("a run is illegal when its history is, regardless of other problems", () => {
     const illegal = evidence({
       workloads: [workload(), workload({ check: { ...check, verdict: "illegal", explanation: "stale" } })],
       asked: 1_000,
@@ -55,7 +55,7 @@ describe("a run", () => {
     });
   });
 
-  test("proves nothing about two APIs if the calls of only one succeeded", () => {
+  test("a mixed run is inconclusive if calls succeeded through only one API", () => {
     const byApi = { native: workload().tally, etcd: refused() };
     expect(judge(evidence({ workloads: [workload({ byApi })] }))).toEqual({
       verdict: "unknown",
@@ -63,7 +63,7 @@ describe("a run", () => {
     });
   });
 
-  test("is illegal when nodes at one index have different states", () => {
+  test("a run is illegal when nodes have different states at the same index", () => {
     const hashes = { n1: "a", n2: "b" };
     expect(judge(evidence({ convergence: { kind: "diverged", appliedIndex: 9, hashes } })).verdict).toBe(
       "illegal",
@@ -90,7 +90,7 @@ describe("a run", () => {
       { workloads: [workload({ check: { ...check, verdict: "unknown", explanation: "too hard" } })] },
       /too hard/,
     ],
-  ])("proves nothing when %s", (_, changes, reason) => {
+  ])("a run is inconclusive when %s", (_, changes, reason) => {
     const { verdict, reasons } = judge(evidence(changes));
     expect(verdict).toBe("unknown");
     expect(reasons.join()).toMatch(reason);

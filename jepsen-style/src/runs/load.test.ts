@@ -32,7 +32,7 @@ const nobody: Subject = {
   close: async () => undefined,
 };
 
-/** Runs without clients, and returns how long that took, in time limits. */
+/** Runs without clients, and returns the duration as a multiple of the time limit. */
 async function lastedFor(isEnough: () => boolean): Promise<number> {
   const recording = new Recording(registerWorkload, directory);
   const startedAtMs = performance.now();
@@ -51,7 +51,7 @@ async function lastedFor(isEnough: () => boolean): Promise<number> {
   return (performance.now() - startedAtMs) / (TIME_LIMIT_S * 1_000);
 }
 
-it("goes on when the time is over until enough was done, within a bound", async () => {
+it("a run continues past its time limit until it has enough activity, up to a bound", async () => {
   let asked = 0;
   expect(await lastedFor(() => ++asked === 2)).toBeGreaterThan(1);
   expect(asked).toBe(2);

@@ -9,7 +9,7 @@ import type { Invoke } from "../workloads/workload.js";
 import { Recording } from "./recording.js";
 import { Worker } from "./worker.js";
 
-/** What a worker calls first, of the seed, when its first attempts to connect fail. */
+/** A worker's first calls for a fixed seed, after `failures` failed connection attempts. */
 async function callsAfter(failures: number): Promise<Invoke[]> {
   const directory = mkdtempSync(join(tmpdir(), "quorate-worker-"));
   const recording = new Recording(registerWorkload, directory);
@@ -45,6 +45,6 @@ async function callsAfter(failures: number): Promise<Invoke[]> {
   return calls;
 }
 
-test("a worker does the same for a seed, however often it has to connect", async () => {
+test("a worker's operations depend only on the seed, not on its reconnects", async () => {
   expect(await callsAfter(1)).toEqual(await callsAfter(0));
 });

@@ -2,10 +2,10 @@ import { expect, test } from "vitest";
 import { soundnessOf } from "./comparison.js";
 import { COMPARISONS } from "./references.js";
 
-/** Histories a model: `quorate-jepsen soundness` compares as many as one likes. */
+/** Histories per model. `quorate-jepsen soundness` accepts any number. */
 const HISTORIES = 3_000;
 
-/** Of both verdicts there must be so many, or the comparison says little. */
+/** Minimum share of each verdict for the comparison to be meaningful. */
 const SHARE_MIN = 1 / 10;
 
 test.each(Object.entries(COMPARISONS))(

@@ -8,7 +8,7 @@ export interface CycleStep {
   readonly transaction: Transaction;
   /** The kind of dependency of the next transaction on this one; after the last comes the first. */
   readonly dependency: Dependency;
-  /** The reason for people, with the transactions of the cycle named T1, T2 and so on. */
+  /** A human-readable reason, with the cycle's transactions named T1, T2 and so on. */
   readonly why: string;
 }
 
@@ -40,7 +40,7 @@ export type Anomaly =
         /** A read of an element that nobody appended. */
         | "phantom";
       readonly transaction: Transaction;
-      /** What is wrong, for people. */
+      /** A human-readable description of the anomaly. */
       readonly why: string;
     };
 

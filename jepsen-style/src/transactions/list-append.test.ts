@@ -36,7 +36,7 @@ const injected: readonly [name: string, history: readonly string[]][] = [
     "G-single-realtime",
     [...concurrent([append("a", 1)]), ...concurrent([read("a")]), ...concurrent([read("a", 1)])],
   ],
-  // Nobody ever reads it, and that is what is wrong.
+  // The anomaly is that the append is never read.
   ["G-single-realtime", [...concurrent([append("a", 1)]), ...concurrent([read("a")])]],
   ["G-single-realtime", [...concurrent([append("a", 1)]), ...concurrent([append("a", 2), read("a", 2)])]],
   ["internal", concurrent([append("a", 1), read("a")])],
@@ -55,12 +55,12 @@ const injected: readonly [name: string, history: readonly string[]][] = [
   ],
 ];
 
-describe("an anomaly gets its name", () => {
-  test.each(injected)("%s", (name, history) => {
+describe("anomaly classification", () => {
+  test.each(injected)("detects the anomaly %s", (name, history) => {
     expect(anomaliesIn(history.join("\n"))).toContain(name);
   });
 
-  test("also amid two hundred transactions that are right", () => {
+  test("detects each anomaly among two hundred valid transactions", () => {
     const shape = { operations: 200, clients: 10, keys: 1, indeterminate: 0.02, values: 0 };
     const right = writeTransactions(generateTransactions(seededRandom(1), shape));
     expect(anomaliesIn(right)).toEqual([]);
@@ -70,12 +70,12 @@ describe("an anomaly gets its name", () => {
   });
 });
 
-test("what only the clock forbids is allowed without it", () => {
+test("real-time anomalies are allowed when real-time order is not checked", () => {
   const stale = [...concurrent([append("a", 1)]), ...concurrent([read("a")]), ...concurrent([read("a", 1)])];
   expect(anomaliesIn(stale.join("\n"), false)).toEqual([]);
 });
 
-test("an element that is appended to a key twice is refused, since nobody can tell who was read", () => {
+test("rejects an element appended twice to a key, since its writer would be ambiguous", () => {
   expect(() => anomaliesIn(concurrent([append("a", 1)], [append("a", 1)]).join("\n"))).toThrow(
     /expected an element that is appended to a only once, found 1/,
   );

@@ -121,7 +121,7 @@ function dependencyOf(bit: number): Dependency {
   }
 }
 
-/** Why one transaction comes before another one, called `name`, for people. */
+/** Explains why one transaction precedes another, which is called `name`. */
 function reasonOf(first: Transaction, second: Transaction, dependency: Dependency, name: string): string {
   switch (dependency) {
     case "ww":

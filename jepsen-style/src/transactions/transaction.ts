@@ -3,7 +3,7 @@ export type Element = number | string;
 
 /** One key's list, as established by all reads together. */
 export interface KeyLog {
-  /** The key, for people. */
+  /** The key's display name. */
   readonly name: string;
   /** The longest list that was read: the order in which the elements were appended. */
   readonly order: readonly Element[];
@@ -49,7 +49,7 @@ export function isRead(step: Append | Read): step is Read {
 /** The most elements of a list to show: the last ones, which say the most. */
 const SHOWN_ELEMENTS_MAX = 8;
 
-/** A transaction for people, such as `r x [1 2], append y 3`. */
+/** Formats a transaction for display, such as `r x [1 2], append y 3`. */
 export function describeTransaction({ steps }: Transaction): string {
   return steps
     .map((step) =>
@@ -60,7 +60,7 @@ export function describeTransaction({ steps }: Transaction): string {
     .join(", ");
 }
 
-/** A list for people. */
+/** Formats a list for display. */
 export function describeList(elements: readonly Element[]): string {
   const hidden = elements.length - SHOWN_ELEMENTS_MAX;
   return `[${hidden > 0 ? `${hidden} more, ` : ""}${elements.slice(-SHOWN_ELEMENTS_MAX).join(" ")}]`;

@@ -7,11 +7,11 @@ export const OWN_PATH = "/jepsen";
 
 /** Existing keys that the clients of workloads must not access. */
 export const FORBIDDEN = {
-  /** Outside their path, but with a name that begins the same. */
+  /** A key outside the clients' path that shares its prefix. */
   strange: keyIn(`${OWN_PATH}-others`),
-  /** They are denied to read its value. */
+  /** A key whose value the clients may not read. */
   unreadable: keyIn(`${OWN_PATH}/unreadable`),
-  /** They are denied to know whether it exists. */
+  /** A key whose existence the clients may not learn. */
   unlisted: keyIn(`${OWN_PATH}/unlisted`),
 } as const;
 

@@ -21,21 +21,24 @@ const SEQUENCE_TO_COME = 50_000;
 /** How long to try a renewal that must be refused, in milliseconds. */
 const SHORT_MS = 100;
 
-/** The errors for a client without the right, or whose user, token or session is gone. */
+/** The errors for a client that lacks permission, or whose user, token or session is gone. */
 const REFUSALS = [PermissionDenied, Unauthenticated, SessionExpired, LeaseNotFound] as const;
 
-/** A user with temporary rights. */
+/** A user with temporary permissions. */
 interface Guest {
   readonly name: string;
   readonly tokenId: string;
   readonly client: Quorate;
-  /** The key to which the guest has all rights. */
+  /** The key on which the guest has all permissions. */
   readonly key: string;
   /** Opens another client with the same token. */
   readonly again: () => Promise<Quorate>;
 }
 
-/** Tries what a guest may not do, or no longer. Resolves with everything that was not refused. */
+/**
+ * Attempts operations that the guest is not, or no longer, permitted. Resolves with those that were not
+ * denied.
+ */
 type Attempt = (guest: Guest, administrator: Quorate, timeoutMs: number) => Promise<string[]>;
 
 /** Whether the attempt fails with one of {@link REFUSALS}. Rejects with any other error. */
@@ -83,7 +86,9 @@ async function letThroughForLong({ client, key }: Guest, timeoutMs: number): Pro
 }
 
 const ATTEMPTS: Readonly<Record<string, Attempt>> = {
-  /** Rights are checked when an operation takes effect, so changes apply at once, at every node. */
+  /**
+   * Permissions are checked when an operation is applied, so changes take effect immediately on every node.
+   */
   right: async ({ name, client, key }, administrator, timeoutMs) => {
     await administrator.auth.setRole(name, { timeoutMs });
     const put = await isRefused(() => client.put(key, "", { timeoutMs }));
@@ -125,7 +130,7 @@ const ATTEMPTS: Readonly<Record<string, Attempt>> = {
     };
     return letThrough(attempts);
   },
-  /** Also to the same user, if it is not the client that owns the session. */
+  /** A session's ID must also be useless to another client of the same user. */
   secret: async ({ client: { sessionId }, again }, _administrator, timeoutMs) => {
     await using other = await again();
     const attempts = {
@@ -161,7 +166,10 @@ async function withGuest(
   }
 }
 
-/** Users who get rights, use them, and lose them while connected, or try to use another client's session. */
+/**
+ * Users who gain permissions, use them, and lose them while connected, or try to use another client's
+ * session.
+ */
 export const guestsWorkload: Workload = {
   ...forbiddenWorkload("guests", ATTEMPTS, withGuest),
   asAdministrator: true,

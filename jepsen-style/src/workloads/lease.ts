@@ -20,7 +20,7 @@ interface Living {
   /** Another lease, which is renewed at the same time. */
   readonly beside: bigint;
   /**
-   * Until when it lives at least, by this process's clock: the cluster starts the TTL only after the request
+   * The lease's earliest expiry on this process's clock. The cluster starts the TTL only after the request
    * was sent.
    */
   readonly untilMs: number;
@@ -49,7 +49,7 @@ export const leaseWorkload: Workload = {
         const beside = await store.grantLease(TTL_MS, limits);
         const id = await store.grantLease(TTL_MS, limits);
         const put = (at: string, text: string): Write => ({ kind: "put", path: at, text, lease: id });
-        // Several keys expire with it, which were not written in path order.
+        // Attach several keys to the lease, out of path order.
         await store.txn([], [put(`${path}/b`, ""), put(`${path}/a`, ""), put(path, String(value))], limits);
         mine.set(key, { id, beside, untilMs, reads: 0 });
         return { type: "ok", value };

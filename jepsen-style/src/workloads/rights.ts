@@ -15,7 +15,9 @@ async function firstEvent(quorate: Quorate, path: string, timeoutMs: number): Pr
   return undefined;
 }
 
-/** Attempts that the client's user has no right to, by name. Each would succeed without checks of rights. */
+/**
+ * Operations that the client's user is not permitted, by name. Each would succeed without permission checks.
+ */
 const ATTEMPTS: Readonly<Record<string, Attempt>> = {
   get: (quorate, timeoutMs) => quorate.get(strange.key, { timeoutMs }),
   list: (quorate, timeoutMs) => quorate.list(strange.directory, { timeoutMs }),

@@ -4,7 +4,7 @@ import { performOnSubtree } from "./subtree.js";
 
 const ROOT = "/jepsen/subtree/x";
 
-/** A store whose three keys were deleted at revision 9, and that shows the delete of only so many. */
+/** A store whose three keys were deleted at revision 9, but which shows only `deletes` of those deletes. */
 function storeShowing(deletes: number): Store {
   const stored = (name: string, text: string) => ({
     path: `${ROOT}/${name}`,

@@ -60,7 +60,7 @@ export type EtcdPerform = (session: EtcdSession, invoke: Invoke, context: CallCo
 
 /** What clients do, and how to judge it. */
 export interface Workload {
-  /** The name people choose it by. */
+  /** The name by which users select the workload. */
   readonly name: string;
   /** For a user's workload: the path of its module. */
   readonly module?: string;
@@ -74,7 +74,7 @@ export interface Workload {
   readonly asAdministrator?: boolean;
   /** Performs one operation. Never rejects. */
   readonly client: NativePerform;
-  /** The same through the etcd API; undefined if the workload needs the SDK. */
+  /** Performs one operation through the etcd API; undefined if the workload needs the SDK. */
   readonly etcdClient?: EtcdPerform | undefined;
   /** The operations of the worker. */
   readonly generator: (worker: number, keys: readonly string[], random: Random) => Generator;

@@ -7,7 +7,7 @@ import { setWorkload } from "./set.js";
 import { WORKLOADS } from "./workloads.js";
 
 describe.each(WORKLOADS)("the $name workload", ({ generator, functions, finalGenerator }) => {
-  test("calls the functions that it has to have done, and the same ones for a seed", () => {
+  test("a workload generates all its required functions, deterministically for a seed", () => {
     const draw = () => {
       const { next, completed } = generator(3, ["x", "y"], seededRandom(5));
       return Array.from({ length: 200 }, (_, number) => {
@@ -23,7 +23,7 @@ describe.each(WORKLOADS)("the $name workload", ({ generator, functions, finalGen
   });
 });
 
-test("a worker that lost its lock goes on writing, and leaves the queue before it comes again", () => {
+test("a worker that lost its lock keeps writing, and releases before it acquires again", () => {
   const { next, completed } = lockWorkload.generator(0, ["x"], seededRandom(2));
   const acquire = next();
   expect(acquire.f).toBe("acquire");
@@ -43,7 +43,7 @@ test("a worker that lost its lock goes on writing, and leaves the queue before i
 
 test("a set that grows while it is read is read as of one revision", async () => {
   let revision = 350;
-  /** Element `n` comes with revision `n`, and another one with each page that is read. */
+  /** Element `n` is added at revision `n`, and each page read adds another. */
   const list = async (directory: string, options: ListOptions) => {
     const asOf = options.revision ?? revision;
     const elements = Array.from({ length: asOf }, (_, n) => `${directory}/${String(n + 1).padStart(4, "0")}`);
