@@ -12,7 +12,7 @@ vi.setConfig({ testTimeout: START_TIMEOUT_MS + 300_000 });
 const found = findEngine();
 const missing = `neither docker nor podman runs an image ${IMAGE}, which \`docker build --tag ${IMAGE} .\` makes`;
 
-/** A run in containers, and what there is of it. */
+/** A run in containers, with access to the resources that it created. */
 class ContainerRun extends JepsenRun {
   readonly #label: string;
 
@@ -24,7 +24,7 @@ class ContainerRun extends JepsenRun {
     this.#label = label;
   }
 
-  /** The containers, ended ones as well. */
+  /** The run's containers, including stopped ones. */
   get containers(): string[] {
     const args = ["ps", "--all", "--quiet", "--filter", `label=${this.#label}`];
     const { stdout } = spawnSync(found?.engine ?? "", args, { encoding: "utf8" });
@@ -32,7 +32,7 @@ class ContainerRun extends JepsenRun {
   }
 }
 
-test("containers are killed, paused and disconnected, and the cluster is judged and removed", async (context) => {
+test("a run kills, pauses and disconnects containers, checks the history, and removes them", async (context) => {
   leaveOutUnless(found !== undefined, context, missing);
   const faults = ["--nemesis", "kill,pause,partition"];
   await using run = new ContainerRun(...faults, "--time-limit", "20", "--rate", "50", "--seed", "11");
@@ -42,7 +42,7 @@ test("containers are killed, paused and disconnected, and the cluster is judged 
   expect(run.containers).toEqual([]);
 });
 
-test("a container that is disconnected is found to tell what is old, by clients that stay with it", async (context) => {
+test("a run detects stale reads from a disconnected container, through clients pinned to it", async (context) => {
   leaveOutUnless(found !== undefined, context, missing);
   const faults = ["--nemesis", "partition-leader", "--unsafe-test", "skip-read-index"];
   await using run = new ContainerRun(...faults, "--time-limit", "15", "--rate", "200", "--seed", "11");
@@ -51,7 +51,7 @@ test("a container that is disconnected is found to tell what is old, by clients 
   expect(code).toBe(1);
 });
 
-test("containers go with a run that is interrupted", async (context) => {
+test("an interrupted run removes its containers", async (context) => {
   leaveOutUnless(found !== undefined, context, missing);
   await using run = new ContainerRun("--nemesis", "none");
   await run.begun(START_TIMEOUT_MS);

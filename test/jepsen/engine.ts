@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
 
-/** The image as compose.yaml has it. */
+/** The image name used in compose.yaml. */
 export const IMAGE = "quorate";
-/** What containers may need to start: some systems refuse the limits that podman sets by itself. */
+/** Options to try for starting containers, since some systems reject podman's default limits. */
 const CREATE_OPTIONS = ["", "--ulimit nofile=1024:1024 --ulimit nproc=1000:1000"];
 
 /** The first engine that has the image, with the options that it runs it with. */

@@ -8,14 +8,14 @@ import { eventually } from "../cluster/eventually.js";
 
 const JEPSEN = fileURLToPath(new URL("../../jepsen-style/dist/main.js", import.meta.url));
 
-/** What a run writes to results.json, as far as it is looked at here. */
+/** The fields of results.json that the tests use. */
 interface Results {
   readonly verdict: string;
-  /** By workload and function, how many operations ended how. */
+  /** Outcome counts, by workload and function. */
   readonly operations: Readonly<Record<string, Readonly<Record<string, { readonly ok: number }>>>>;
 }
 
-/** What is looked at of an event of a history. */
+/** The fields of a history event that the tests use. */
 interface HistoryEvent {
   readonly process: number | string;
   readonly type: string;
@@ -53,18 +53,18 @@ export class JepsenRun implements AsyncDisposable {
     if (!isReady()) throw this.#failure("the run ended before its nodes were ready");
   }
 
-  /** Waits until it has ended, and tells how. */
+  /** Waits for the run to exit, and returns its exit code and output. */
   async end(): Promise<{ code: number | null; output: string }> {
     await this.#closed;
     return { code: this.#child.exitCode, output: this.#output };
   }
 
-  /** What it found. */
+  /** The contents of results.json. */
   get results(): Results {
     return JSON.parse(this.#read("results.json")) as Results;
   }
 
-  /** What it wrote down of a workload. */
+  /** The recorded history of a workload. */
   historyOf(workload: string): HistoryEvent[] {
     const lines = this.#read(`${workload}.jsonl`).trim().split("\n");
     return lines.map((line) => JSON.parse(line) as HistoryEvent);
@@ -82,7 +82,7 @@ export class JepsenRun implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    // As an operator would stop it: it takes its servers along.
+    // SIGTERM lets the run stop its servers too.
     if (!this.#hasClosed) this.#child.kill("SIGTERM");
     await this.#closed;
     rmSync(this.#out, { recursive: true, force: true });

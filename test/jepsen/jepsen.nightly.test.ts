@@ -4,24 +4,21 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { JepsenRun } from "./jepsen-run.js";
 
-/** What clients are promised first, under the faults that hurt most. */
+/** The core workloads, under the most disruptive faults. */
 const HURT = [
   ...["--workload", "register,counter,lock,election,lease,watch", "--nemesis", "kill,pause,partition"],
   ...["--time-limit", "20", "--rate", "100", "--seed", "11"],
 ];
 
-/**
- * A leader that is cut off, with clients that stay with it: what it reads is old, and shows however slow the
- * machine is.
- */
+/** A partitioned leader with pinned clients, whose stale reads are detected however slow the machine is. */
 const CANARY = [
   ...["--workload", "register", "--nemesis", "partition-leader", "--unsafe-test", "skip-read-index"],
   ...["--time-limit", "15", "--rate", "200", "--seed", "11"],
 ];
 
 /**
- * All other workloads at once, on nodes that nobody hurts, by clients that are paused: what they call must be
- * what the cluster offers.
+ * All other workloads at once, with paused clients but no server faults, to check that their calls match the
+ * API.
  */
 const CALM = [
   ...[
@@ -64,7 +61,7 @@ describe("quorate-jepsen", () => {
     expect(code).toBe(1);
   });
 
-  test("finds nothing wrong with a cluster that runs already, whatever clients do there", async () => {
+  test("finds no violation on an existing cluster, with the remaining workloads", async () => {
     await using cluster = await LocalCluster.start();
     const told = join(cluster.dir, "told");
     const own = ["--endpoints", cluster.endpoints.join(","), "--nemesis-command", `>>${told} echo`];
@@ -75,14 +72,14 @@ describe("quorate-jepsen", () => {
     expect(code).toBe(0);
     await cluster.waitForAgreement();
 
-    // What is read in the end, of a cluster that is well, is no sign that anything was done before.
+    // The final reads alone do not show that the workload did anything during the run.
     const reads = run.historyOf("bank").filter(({ f, type }) => f === "read" && type === "ok");
     const underLoad = reads.filter(({ process }) => typeof process === "number");
     expect(underLoad.length).toBeLessThan(reads.length);
     expect(run.results.operations.bank?.read?.ok).toBe(underLoad.length);
   });
 
-  test("runs a secured cluster, however a person likes the output of commands", async () => {
+  test("runs a secured cluster regardless of the user's configured output format", async () => {
     vi.stubEnv("QUORATE_OUTPUT", "json");
     await using run = new JepsenRun("--secure", "--nemesis", "none", "--time-limit", "5", "--rate", "20");
     vi.unstubAllEnvs();
@@ -91,7 +88,7 @@ describe("quorate-jepsen", () => {
     expect(code).toBe(0);
   });
 
-  test("ends, with its clients, when it fails itself, and says so by its exit code", async () => {
+  test("on an internal failure, stops its clients and exits with a distinct code", async () => {
     await using cluster = await LocalCluster.start({ nodes: 1 });
     const own = ["--endpoints", cluster.endpoints.join(","), "--nemesis-command", "false"];
     await using run = new JepsenRun(

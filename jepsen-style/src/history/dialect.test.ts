@@ -89,7 +89,7 @@ describe("histories from other tools", () => {
     expect(read(text).indeterminate).toBe(1);
   });
 
-  test("skips discarded EDN forms", () => {
+  test("skips discarded EDN forms and nemesis events", () => {
     expect(read([...stale.slice(0, 2), `#_ ${stale[3]}`].join("\n")).count).toBe(1);
     const nemesis = '{"process":"nemesis","type":"info","f":"start","value":null}';
     const write = ["invoke", "ok"].map((type) => `{"process":0,"type":"${type}","f":"write","value":1}`);
