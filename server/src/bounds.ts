@@ -28,12 +28,12 @@ const values = {
   /**
    * Bytes of keys and values in one answer: a few of the largest values, far below the limit of a message.
    */
-  answerBytesMax: 4_194_304,
+  responseBytesMax: 4_194_304,
   /**
    * The response limit of a transaction in a protocol without paging. A range read initially reserves this
    * much.
    */
-  wholeAnswerBytesMax: 67_108_864,
+  unpagedResponseBytesMax: 67_108_864,
   /**
    * Bytes of such responses that a node builds or has yet to send, and the size up to which a response needs
    * no reservation. Building one briefly takes three times its size.
@@ -50,9 +50,9 @@ const values = {
    * Bytes of cached list results: a few dozen large directories. Their encoded form takes about as much
    * again.
    */
-  keptListsBytesMax: 33_554_432,
+  listCacheBytesMax: 33_554_432,
   /** Entries in one answer, which a transaction with many lists could exceed: some 20 ms to write. */
-  answerItemsMax: 16_384,
+  responseItemsMax: 16_384,
   /** Leases in one answer: some milliseconds to write. */
   listLeasesMax: 10_000,
   /** Leases scanned for a caller's own before yielding to the event loop: a few milliseconds. */
@@ -105,7 +105,7 @@ const values = {
    */
   leasesInheritedMax: 2_048,
   /** Leases checked in one tick of the lease clock, most of them renewed: some milliseconds. */
-  leaseLooksMax: 2_048,
+  leaseChecksMax: 2_048,
   /**
    * Ticks by which expiries are delayed while the leader stalls before every tick. It reads its sockets at
    * least once between two ticks, and a keepalive on a new connection takes several reads.
@@ -147,11 +147,11 @@ const values = {
   streamUnsentBytesMax: 4_194_304,
   /**
    * Bytes of answers to single requests that all clients of a node together have not read yet: dozens of the
-   * largest, which a client that reads takes in a moment. `untakenSmallBytes`: an answer of at most this size
+   * largest, which a client that reads takes in a moment. `unreadSmallBytes`: an answer of at most this size
    * is always sent, since its refusal would be as large.
    */
-  untakenBytesMax: 268_435_456,
-  untakenSmallBytes: 1_024,
+  unreadBytesMax: 268_435_456,
+  unreadSmallBytes: 1_024,
   /** Concurrent gRPC health watches. Each has a timer that polls for changes. */
   healthWatchesMax: 1_024,
   healthIntervalMs: 500,
@@ -231,13 +231,13 @@ const values = {
    * clients wait for an answer by default.
    */
   formatsWaitMs: 3_000,
-  formatsLookMs: 50,
+  formatsPollMs: 50,
 
   /**
    * Milliseconds within which a session or watch ends after its token or permission was revoked or has
    * expired.
    */
-  authLookMs: 500,
+  authPollMs: 500,
   /** Maximum number of users, and of roles; and of tokens. */
   authNamesMax: 10_000,
   authTokensMax: 100_000,
@@ -285,8 +285,8 @@ const values = {
    * For an issuer's keys at a URL: milliseconds between two fetches, and between two that look for an unknown
    * key; milliseconds within which the issuer must answer, and the maximum size of its answer in bytes.
    */
-  issuerKeysLookMs: 300_000,
-  issuerKeysLookForKeyMs: 10_000,
+  issuerKeysPollMs: 300_000,
+  issuerKeysUnknownKeyPollMs: 10_000,
   issuerKeysTimeoutMs: 5_000,
   issuerKeysBytesMax: 1_048_576,
   /** Tokens of an issuer whose verified signatures are remembered. */
@@ -303,7 +303,7 @@ const values = {
   /**
    * Refused calls without a user that are recorded per minute: some 40 MB a day, of the 640 MB that are kept.
    */
-  auditOfNobodyMax: 100,
+  auditAnonymousMax: 100,
   /**
    * Milliseconds between two attempts to carry out `quorate auth regain`: there may be no leader for a while.
    */
@@ -559,7 +559,7 @@ const values = {
    */
   watchStalledMs: 60_000,
   /** Milliseconds between two checks of memory use: memory fills faster than a disk. */
-  memoryLookMs: 200,
+  memoryPollMs: 200,
 
   /** Milliseconds without events after which a watch that asked for progress gets a progress notification. */
   watchProgressIntervalMs: 5_000,
@@ -568,7 +568,7 @@ const values = {
    * Milliseconds between two checks of the certificate files: a connection with a revoked certificate lasts
    * no longer.
    */
-  certificatesLookMs: 500,
+  certificatesPollMs: 500,
   /** Milliseconds before a certificate's expiry from which the log warns of it once a day: thirty days. */
   certificateExpiryWarnedMs: 2_592_000_000,
   /**
@@ -587,7 +587,7 @@ const values = {
   /** The limit on open files assumed where the system does not tell it. */
   openFilesUsual: 10_240,
   /** Milliseconds between two log lines about refused connections. */
-  connectionsToldMs: 60_000,
+  connectionsLogIntervalMs: 60_000,
   /**
    * Milliseconds within which a TLS handshake must complete, so that silent connections do not hold resources
    * for long.
@@ -620,7 +620,7 @@ const values = {
   spansFlushMs: 1_000,
 
   /** Milliseconds between two checks whether a backup is due, and before a failed one is retried. */
-  backupLookMs: 1_000,
+  backupPollMs: 1_000,
   backupRetryMs: 60_000,
   /**
    * Keys that a backup reads at once: even if all values are large and come from disk, they fit in memory.
@@ -631,7 +631,7 @@ const values = {
   /** Characters of a backup after which other work gets a turn: a millisecond or so. */
   backupPieceLength: 65_536,
   /** Pieces of a backup between two checks of the free space on its disk: some MB. */
-  backupRoomPieces: 64,
+  backupSpaceCheckPieces: 64,
   /** Bytes of a physical backup that are read, hashed and sent at once: a millisecond or two. */
   physicalBackupPieceBytes: 1_048_576,
   /** Milliseconds between the empty responses that keep its client from timing out during the copy. */

@@ -145,12 +145,12 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     ["Versions in one `history` response", count(server.historyVersionsMax), PAGED],
     [
       "Entries, versions or a lease's paths in one response",
-      bytes(server.answerBytesMax),
+      bytes(server.responseBytesMax),
       `${PAGED}; a transaction sets \`value_omitted\``,
     ],
     [
       "Data that a read-only etcd Txn returns",
-      bytes(server.wholeAnswerBytesMax),
+      bytes(server.unpagedResponseBytesMax),
       "an error that advises reading fewer keys",
     ],
     [
@@ -170,7 +170,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     ],
     [
       "Unread responses to unary requests, per node",
-      bytes(server.untakenBytesMax),
+      bytes(server.unreadBytesMax),
       "reads wait; `OUTCOME_UNKNOWN` for writes",
     ],
     ["Time that a read waits for its `minRevision`", time(server.minRevisionWaitMs), "`FUTURE_REVISION`"],

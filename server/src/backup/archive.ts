@@ -33,7 +33,7 @@ export interface ArchiveSource {
    * Called before each piece is read, and resolves while no entry is applied in part. What it throws ends the
    * backup.
    */
-  readonly goOn: () => Promise<void>;
+  readonly beforePiece: () => Promise<void>;
 }
 
 /** Counts of the saved items. They are final once all text is generated. */
@@ -50,9 +50,9 @@ export interface ArchiveCount {
  * @throws Error when the revision is compacted before the end.
  */
 export async function* archiveOf(source: ArchiveSource, count: ArchiveCount): AsyncGenerator<string> {
-  const { node, revision, created, goOn, withUsers } = source;
+  const { node, revision, created, beforePiece, withUsers } = source;
   const checksum = new BackupChecksum();
-  await goOn();
+  await beforePiece();
   const { machine } = node;
   const quotas = machine
     .quotas()
@@ -72,7 +72,7 @@ export async function* archiveOf(source: ArchiveSource, count: ArchiveCount): As
   yield checksum.add("]}\n");
   for (const { key, end } of ranges) {
     for (let from: Key | undefined = key; from !== undefined; ) {
-      await goOn();
+      await beforePiece();
       const beganMs = performance.now();
       const piece = pieceOf(node.machine, revision, { key: from, end });
       from = piece.next;
@@ -90,10 +90,10 @@ export async function* archiveOf(source: ArchiveSource, count: ArchiveCount): As
  * The leases without the sessions, as the elements of a JSON array. Leases have no history, so these are the
  * current ones: a restore omits the keys of a lease that ended after the revision.
  */
-async function* leasesOf({ node, goOn }: ArchiveSource): AsyncGenerator<string> {
+async function* leasesOf({ node, beforePiece }: ArchiveSource): AsyncGenerator<string> {
   let separator = "";
   for (let after: LeaseId | undefined = 0; after !== undefined; ) {
-    await goOn();
+    await beforePiece();
     const page = node.machine.leasesAfter(after, bounds.backupPageLeases);
     after = page[bounds.backupPageLeases - 1]?.id;
     const leases = page.filter(({ isSession }) => !isSession);

@@ -72,7 +72,7 @@ export class BackupFolder {
   }
 
   /** @throws Error when less than `spareBytes` would stay free on its disk after `bytes` more. */
-  async checkRoom(bytes: number, spareBytes: number): Promise<void> {
+  async checkFreeSpace(bytes: number, spareBytes: number): Promise<void> {
     const disk = await statfs(this.#path);
     const freeBytes = disk.bavail * (await blockBytesLater(this.#path, disk));
     if (freeBytes >= bytes + spareBytes) return;

@@ -21,14 +21,14 @@ export function requestedBackups(
   const state = new StateReader(node);
   return (user, checkWanted) =>
     state.linearizableRead(({ revision, spaceBytes }) => {
-      const goOn = async (): Promise<void> => {
+      const beforePiece = async (): Promise<void> => {
         checkWanted();
         await node.whole();
       };
       // With authentication off anybody may request a backup, but it must not contain password hashes.
       const withUsers = state.auth.person(user)?.isAdministrator === true;
       const created = new Date().toISOString();
-      const lines = archiveOf({ node, revision, created, goOn, withUsers }, { keys: 0 });
+      const lines = archiveOf({ node, revision, created, beforePiece, withUsers }, { keys: 0 });
       return { lines, spaceBytes, release: node.heldHistory.hold(revision) };
     });
 }

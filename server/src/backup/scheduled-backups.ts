@@ -48,7 +48,7 @@ export class ScheduledBackups {
   constructor(parts: ScheduledBackupsParts) {
     this.#parts = parts;
     this.#folder = new BackupFolder(parts.directory);
-    this.#timer = setInterval(() => void this.#look(), Math.min(bounds.backupLookMs, parts.everyMs));
+    this.#timer = setInterval(() => void this.#poll(), Math.min(bounds.backupPollMs, parts.everyMs));
     this.#timer.unref();
   }
 
@@ -71,7 +71,7 @@ export class ScheduledBackups {
     return !this.#stopping.signal.aborted && node.status.role === "leader" && node.machine.historyId !== "";
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     if (this.#isBusy) return;
     if (!this.#leads) {
       this.#leading = undefined;
@@ -119,7 +119,7 @@ export class ScheduledBackups {
   async #make(historyId: string, newest: KeptBackup | undefined): Promise<KeptBackup> {
     const { node, spareBytes, logger } = this.#parts;
     const folder = this.#folder;
-    await folder.checkRoom(newest === undefined ? 0 : await sizeOf(newest.file), spareBytes);
+    await folder.checkFreeSpace(newest === undefined ? 0 : await sizeOf(newest.file), spareBytes);
     const beganMs = Date.now();
     await this.#confirmLeadership();
     await node.whole();
@@ -127,17 +127,17 @@ export class ScheduledBackups {
     const release = node.heldHistory.hold(revision);
     const count = { keys: 0 };
     let pieces = 0;
-    const goOn = async (): Promise<void> => {
+    const beforePiece = async (): Promise<void> => {
       if (!this.#leads) throw new Error("this node is no longer the leader");
       pieces += 1;
-      if (pieces % bounds.backupRoomPieces === 0) await folder.checkRoom(0, spareBytes);
+      if (pieces % bounds.backupSpaceCheckPieces === 0) await folder.checkFreeSpace(0, spareBytes);
       await node.whole();
     };
     const created = new Date(beganMs).toISOString();
     try {
       const made = await folder.add(historyId, beganMs, node.name, (draft) =>
         pipeline(
-          Readable.from(archiveOf({ node, revision, created, goOn, withUsers: true }, count)),
+          Readable.from(archiveOf({ node, revision, created, beforePiece, withUsers: true }, count)),
           // Use the fastest compression, to leave CPU time for serving requests.
           createGzip({ level: constants.Z_BEST_SPEED }),
           createWriteStream(draft, { mode: 0o600, flush: true }),

@@ -11,12 +11,12 @@ import { StateProgress } from "./durability/state-progress.js";
 import { orderOf, type Parts } from "./event-order.js";
 import { Lessor } from "./leases/lessor.js";
 import { PendingRevocations } from "./leases/pending-revocations.js";
+import { Capacity } from "./maintenance/capacity.js";
 import { DiskSpace } from "./maintenance/disk-space.js";
 import { HeldHistory } from "./maintenance/held-history.js";
 import { LowSpaceControl } from "./maintenance/low-space-control.js";
 import { Maintenance } from "./maintenance/maintenance.js";
 import { MemorySpace } from "./maintenance/memory-space.js";
-import { Room } from "./maintenance/room.js";
 import { Administration } from "./members/administration.js";
 import { Autopilot } from "./members/autopilot.js";
 import { ConfigurationFollower } from "./members/configuration-follower.js";
@@ -56,7 +56,7 @@ import { WatchHub } from "./watches/watch-hub.js";
  * Election timeouts to wait for the result of a batch or a membership change. Several, since the cluster may
  * only be slow.
  */
-const PATIENCE = 4;
+const REQUEST_ELECTION_TIMEOUTS = 4;
 /**
  * Shortest gap between two ticks, in milliseconds, that counts as a stall of the leader's process: less is
  * scheduling noise.
@@ -112,7 +112,7 @@ export function assemble(setting: NodeSetting): NodeAssembly {
   const { identity, addressBook, electionTimeoutMs, heartbeatMs } = options;
   const self = identity.memberId;
   const tickMs = tickMsOf(options);
-  const patienceMs = PATIENCE * electionTimeoutMs;
+  const timeoutMs = REQUEST_ELECTION_TIMEOUTS * electionTimeoutMs;
   const contexts = { reads: randomFirst(), keepAlives: randomFirst() };
 
   const decommission = new Decommission({
@@ -143,12 +143,12 @@ export function assemble(setting: NodeSetting): NodeAssembly {
   const raft = new Raft(raftConfigOf(options, memberList.applied), log, state.machine.appliedIndex);
   const disk = new DiskSpace({ directory: directory.path, minBytes: options.diskSpaceMinBytes, logger });
   const memory = new MemorySpace({ heap: options.heap, state, logger });
-  const room = new Room([disk, memory]);
+  const capacity = new Capacity([disk, memory]);
   const traced = tracer === undefined ? undefined : new TracedEntries(tracer);
   const heldHistory = new HeldHistory();
   const roundTrips = new PeerRoundTrips();
   const watches = new WatchHub(state);
-  const outbox = new PeerOutbox({ turns, room, watches, heldHistory, roundTrips, traced });
+  const outbox = new PeerOutbox({ turns, capacity, watches, heldHistory, roundTrips, traced });
   const logQueue = new LogQueue({ log, raft, turns, traced, send: (messages) => outbox.send(messages) });
   const progress = new StateProgress({ raft, state, logger, tickMs, electionTimeoutMs });
   const diskStall = new DiskStall({ raft, progress, memberList, logger, tickMs, electionTimeoutMs });
@@ -158,7 +158,7 @@ export function assemble(setting: NodeSetting): NodeAssembly {
     origin: randomBytes(8).readBigUInt64LE(),
     firstBatchId: randomFirst(),
     wasHandedOver: () => raft.electionCause === "transfer",
-    patienceMs,
+    timeoutMs,
   });
   const reads = new Reads({
     raft,
@@ -192,7 +192,7 @@ export function assemble(setting: NodeSetting): NodeAssembly {
     outbox,
     logger,
     stallMs: Math.max(STALL_MS_MIN, 3 * tickMs),
-    patienceMs: 2 * electionTimeoutMs,
+    timeoutMs: 2 * electionTimeoutMs,
     firstContext: contexts.keepAlives,
   });
   const agreement = agreementOf({ options, raft, memberList, outbox });
@@ -217,7 +217,7 @@ export function assemble(setting: NodeSetting): NodeAssembly {
     self,
     raft,
     memberList,
-    patienceMs,
+    timeoutMs,
     appliedIndex: () => state.machine.appliedIndex,
     read: (fresh) => requests.read(fresh),
     link: (peer) => outbox.link(peer),
@@ -250,10 +250,10 @@ export function assemble(setting: NodeSetting): NodeAssembly {
     onProgress: (peer) => raft.reportSnapshotProgress(peer),
   });
   const outgoingSnapshots = new OutgoingSnapshots({ raft, sender, outbox, turns, logger });
-  const lowSpace = new LowSpaceControl({ self, raft, memberList, room, logger });
-  const hasRoom = (id: number): boolean => lowSpace.hasRoom(id);
-  const lowSpaceHandOver = new LowSpaceHandOver({ raft, memberList, room, hasRoom, logger });
-  const preference = new LeaderPreference({ self, raft, memberList, logger, hasRoom });
+  const lowSpace = new LowSpaceControl({ self, raft, memberList, capacity, logger });
+  const hasSpace = (id: number): boolean => lowSpace.hasSpace(id);
+  const lowSpaceHandOver = new LowSpaceHandOver({ raft, memberList, capacity, hasSpace, logger });
+  const preference = new LeaderPreference({ self, raft, memberList, logger, hasSpace });
   const autopilot = new Autopilot({
     raft,
     memberList,

@@ -22,7 +22,7 @@ export class CommitNotices {
   /** Followers whose last heartbeat response reported no watches. */
   readonly #unwatched = new Set<number>();
   /** When each follower last forwarded a request. */
-  readonly #askedMs = new Map<number, number>();
+  readonly #forwardedMs = new Map<number, number>();
   readonly #held = new Map<number, Held>();
   readonly #send: (to: number, notice: Message) => void;
 
@@ -34,7 +34,7 @@ export class CommitNotices {
   /** Called for each message that Raft sends. Returns true if the message is delayed. */
   holds(to: number, message: Message, nowMs: number): boolean {
     if (message.kind !== "appendEntries") return false;
-    const isWaiting = nowMs - (this.#askedMs.get(to) ?? Number.NEGATIVE_INFINITY) < WAITING_MS;
+    const isWaiting = nowMs - (this.#forwardedMs.get(to) ?? Number.NEGATIVE_INFINITY) < WAITING_MS;
     if (message.entries.length > 0 || isWaiting || !this.#unwatched.has(to)) {
       this.#take(to);
       return false;
@@ -52,7 +52,7 @@ export class CommitNotices {
 
   /** Records that a follower forwarded a request, and so needs the commit index to respond. */
   asked(from: number, nowMs: number): void {
-    this.#askedMs.set(from, nowMs);
+    this.#forwardedMs.set(from, nowMs);
     this.#release(from);
   }
 

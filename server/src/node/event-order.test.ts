@@ -53,10 +53,10 @@ function told(event: keyof PartEvents): string[] {
 }
 
 /** The source code of the node's classes that handle events. */
-function classesTold(folder: string): string[] {
+function listenerClasses(folder: string): string[] {
   return readdirSync(folder, { withFileTypes: true }).flatMap((item) => {
     const path = join(folder, item.name);
-    if (item.isDirectory()) return classesTold(path);
+    if (item.isDirectory()) return listenerClasses(path);
     return [...readFileSync(path, "utf8").matchAll(/^export class (\w+) implements Part\b/gm)].map(
       ([, name = ""]) => name,
     );
@@ -67,7 +67,7 @@ it("the event order lists every part of the node that handles an event", () => {
   const node = fileURLToPath(new URL(".", import.meta.url));
   const order = readFileSync(join(node, "event-order.ts"), "utf8");
   const listed = [...order.matchAll(/^ {2}readonly \w+: (\w+);$/gm)].map(([, name = ""]) => name);
-  expect(listed.toSorted()).toEqual(classesTold(node).toSorted());
+  expect(listed.toSorted()).toEqual(listenerClasses(node).toSorted());
   expect(listed).toHaveLength(names.length);
 });
 

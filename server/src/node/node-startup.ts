@@ -37,8 +37,8 @@ export class NodeStartup {
     const dialling = this.#dialling;
     const { clusterId, memberId, incarnation, standing, founders } = identity;
     const [nonce = "", ...before] = identity.nonces;
-    const life = { number: identity.starts, nonce, before };
-    const self = { clusterId, from: memberId, incarnation, life, timing: node.peerCalls.admission.timing };
+    const lineage = { number: identity.starts, nonce, before };
+    const self = { clusterId, from: memberId, incarnation, lineage, timing: node.peerCalls.admission.timing };
     const handshake = { ...self, address: node.peerAddress, readdressed: false };
     if (standing === "fresh" && founders.length > 0) {
       const others = node.memberList.peersOf(node.memberList.applied.configuration);
@@ -76,7 +76,7 @@ export class NodeStartup {
         onBroken: (peer) => node.peerCalls.broken(peer),
         onDisconnected: (peer) => node.peerCalls.disconnected(peer),
         onRemoved: (details) => node.peerCalls.removed(details),
-        onEstranged: (details) => node.peerCalls.disowned(details),
+        onDisowned: (details) => node.peerCalls.disowned(details),
       }),
     );
   }

@@ -125,7 +125,7 @@ export class Node {
     if (this.#isReady) {
       const pace = hasBacklog(this.#raft) ? bounds.applyCatchUpFactor : 1;
       const bytesMax = isBehind || this.#unapplied.length > 0 ? 0 : pace * bounds.applyBytesMax;
-      this.#goOn(this.#work(this.#raft.ready(bytesMax), pace));
+      this.#resumeWork(this.#work(this.#raft.ready(bytesMax), pace));
     }
     if (isBehind || this.#raft.awaitsDisk) this.#renewAhead();
     outbox.flush();
@@ -133,7 +133,7 @@ export class Node {
     this.#noticeLeader();
     if (route.resume() || this.#isReady) this.#turns.schedule();
     state.flusher.flushIfDue();
-    maintenance.makeRoomIfDue(nowMs);
+    maintenance.compactEarlyIfDue(nowMs);
   }
 
   /**
@@ -203,9 +203,9 @@ export class Node {
   }
 
   /** Continues the work on a Ready until it yields, and leaves the rest to later turns. */
-  #goOn(work: Generator<void, void>): void {
+  #resumeWork(work: Generator<void, void>): void {
     this.#unfinished = work.next().done ? undefined : work;
-    if (this.#unfinished !== undefined) this.#turns.defer(() => this.#goOn(work));
+    if (this.#unfinished !== undefined) this.#turns.defer(() => this.#resumeWork(work));
   }
 
   /**
@@ -301,7 +301,7 @@ export class Node {
       leadership,
       logger,
       schedule: () => turns.schedule(),
-      patienceMs: options.electionTimeoutMs / 2,
+      timeoutMs: options.electionTimeoutMs / 2,
     });
   }
 
@@ -469,9 +469,9 @@ export class Node {
     if (isStalled) return { ready: false, reason: "applying committed entries has stalled" };
     const { state } = this.#parts.readiness;
     const { disk, memory } = this;
-    const trouble = disk.trouble ?? memory.trouble;
+    const warning = disk.warning ?? memory.warning;
     // Still ready: taking the node out of service, or restarting it, would not free any room.
-    return trouble === undefined || !state.ready ? state : { ready: true, reason: trouble };
+    return warning === undefined || !state.ready ? state : { ready: true, reason: warning };
   }
 
   /** Client endpoint of the leader; "" when unknown. */

@@ -43,7 +43,7 @@ export class PeerInbox {
       // The leader sends the entries again, as after any lost message.
       if (message.case === "appendEntries" && this.#parts.logQueue.isFull) continue;
       this.#parts.traced?.received(each);
-      this.#hearTold(from, message);
+      this.#receiveSenderStatus(from, message);
       if (message.case === "propose" || message.case === "readIndex")
         this.#parts.notices.asked(from, performance.now());
       const raftMessage = toRaftMessage(message);
@@ -53,7 +53,7 @@ export class PeerInbox {
   }
 
   /** Handles what heartbeats and their responses carry for parts other than Raft. */
-  #hearTold(from: number, { case: kind, value }: PeerMessage["message"]): void {
+  #receiveSenderStatus(from: number, { case: kind, value }: PeerMessage["message"]): void {
     if (kind !== "heartbeat" && kind !== "heartbeatResult") return;
     const nowMs = performance.now();
     if (kind === "heartbeatResult") {
@@ -61,8 +61,8 @@ export class PeerInbox {
       this.#parts.notices.heard(from, value.unwatched);
       this.#parts.roundTrips.answered(from, nowMs);
     }
-    const teller = kind === "heartbeat" ? "leader" : from;
-    this.#parts.heldHistory.heard(teller, Number(value.heldRevision), nowMs);
+    const reporter = kind === "heartbeat" ? "leader" : from;
+    this.#parts.heldHistory.heard(reporter, Number(value.heldRevision), nowMs);
   }
 
   #receiveOther(from: number, message: PeerMessage["message"]): void {

@@ -16,7 +16,7 @@ export type PeerMessageContent = NonNullable<MessageInitShape<typeof PeerMessage
 export interface PeerOutboxParts {
   readonly turns: Turns;
   /** Every heartbeat response tells the leader whether this node is low on space. */
-  readonly room: { readonly isLow: boolean };
+  readonly capacity: { readonly isLow: boolean };
   /** Every heartbeat response tells the leader whether this node has watches. */
   readonly watches: { readonly count: number };
   /**
@@ -37,17 +37,17 @@ export class PeerOutbox {
     this.flush();
   });
   readonly #turns: Turns;
-  readonly #room: PeerOutboxParts["room"];
+  readonly #capacity: PeerOutboxParts["capacity"];
   readonly #watches: PeerOutboxParts["watches"];
   readonly #heldHistory: PeerOutboxParts["heldHistory"];
   readonly #roundTrips: PeerOutboxParts["roundTrips"];
   readonly #traced: TracedEntries | undefined;
   #opened: Peers | undefined;
 
-  constructor({ turns, room, watches, heldHistory, roundTrips, traced }: PeerOutboxParts) {
+  constructor({ turns, capacity, watches, heldHistory, roundTrips, traced }: PeerOutboxParts) {
     this.#traced = traced;
     this.#turns = turns;
-    this.#room = room;
+    this.#capacity = capacity;
     this.#watches = watches;
     this.#heldHistory = heldHistory;
     this.#roundTrips = roundTrips;
@@ -80,7 +80,7 @@ export class PeerOutbox {
 
   #queueOfRaft(to: number, message: Message): void {
     const sent = toPeerMessage(message, {
-      diskLow: this.#room.isLow,
+      diskLow: this.#capacity.isLow,
       unwatched: this.#watches.count === 0,
       heldRevision: this.#heldRevision(message.kind),
     });

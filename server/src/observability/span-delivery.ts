@@ -11,23 +11,23 @@ type Processor = Pick<BatchSpanProcessor, "onStart" | "onEnd" | "forceFlush" | "
 export class SpanDelivery implements Processor {
   readonly #batches: BatchSpanProcessor;
   readonly #waitingMax: number;
-  readonly #onTrouble: (problem: string) => void;
+  readonly #onFailure: (problem: string) => void;
   #waiting = 0;
   #droppedCount = 0;
   /** Whether the last batch failed. */
   #failing = false;
 
-  /** `onTrouble` is called when the exporter begins to fail, not for every batch. */
-  constructor(exporter: SpanExporter, waitingMax: number, onTrouble: (problem: string) => void) {
+  /** `onFailure` is called when the exporter begins to fail, not for every batch. */
+  constructor(exporter: SpanExporter, waitingMax: number, onFailure: (problem: string) => void) {
     this.#waitingMax = waitingMax;
-    this.#onTrouble = onTrouble;
+    this.#onFailure = onFailure;
     this.#batches = new BatchSpanProcessor({
       export: (spans, done) =>
         exporter.export(spans, (result) => {
           this.#waiting -= spans.length;
           const failed = result.code !== ExportResultCode.SUCCESS;
           if (failed) this.#droppedCount += spans.length;
-          if (failed && !this.#failing) this.#onTrouble(result.error?.message ?? "no reason was given");
+          if (failed && !this.#failing) this.#onFailure(result.error?.message ?? "no reason was given");
           this.#failing = failed;
           done(result);
         }),

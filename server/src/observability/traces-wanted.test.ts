@@ -17,7 +17,7 @@ it.each([
     "no",
   ],
   [
-    "an endpoint, but nothing at all",
+    "an endpoint, but disables the SDK",
     { OTEL_EXPORTER_OTLP_ENDPOINT: "http://c:4318", OTEL_SDK_DISABLED: "TRUE" },
     "no",
   ],

@@ -17,10 +17,10 @@ function measuring() {
     nowMs += waitedMs + wallMs;
     cpuMs += usedMs;
     idleMs += waitedMs;
-    meter.look(nowMs, cpuMs, idleMs);
+    meter.sample(nowMs, cpuMs, idleMs);
   };
   const idle = (): void => {
-    for (let looks = 0; looks < 3; looks += 1) turn(10, 0);
+    for (let samples = 0; samples < 3; samples += 1) turn(10, 0);
   };
   turn(0, 0);
   return { meter, warnings, turn, idle, now: () => nowMs };

@@ -5,9 +5,9 @@ import { bounds } from "../bounds.js";
 import { type TurnTask, takeLargestShare } from "../node/turn-shares.js";
 
 /** Minimum milliseconds between two samples. An iteration may be overestimated by up to this much. */
-const LOOK_MS = 10;
+const SAMPLE_MS = 10;
 /** Garbage collections are reported late, so an iteration is evaluated this many samples after its end. */
-const LOOKS_LATE = 2;
+const SAMPLES_LATE = 2;
 
 /** The task that dominated an iteration. `collector` is garbage collection, which is counted separately. */
 export type TurnCause = TurnTask | "other" | "collector";
@@ -23,8 +23,8 @@ interface TurnSample {
 
 /**
  * Measures event-loop iterations in CPU time, so that other load on the machine does not count. It samples at
- * the end of the first iteration after {@link LOOK_MS}, so the CPU time between two samples belongs to that
- * iteration, except for up to {@link LOOK_MS}.
+ * the end of the first iteration after {@link SAMPLE_MS}, so the CPU time between two samples belongs to that
+ * iteration, except for up to {@link SAMPLE_MS}.
  */
 export class TurnMeter {
   readonly #logger: Pick<Logger, "debug" | "warn">;
@@ -50,8 +50,8 @@ export class TurnMeter {
     // Unlike a timer, an immediate without a reference does not wake an idle process.
     const afterTurn = (): void => {
       const nowMs = performance.now();
-      if (nowMs >= (this.#last?.nowMs ?? 0) + LOOK_MS)
-        this.look(nowMs, cpuMs(), performance.nodeTiming.idleTime);
+      if (nowMs >= (this.#last?.nowMs ?? 0) + SAMPLE_MS)
+        this.sample(nowMs, cpuMs(), performance.nodeTiming.idleTime);
       next = setImmediate(afterTurn).unref();
     };
     afterTurn();
@@ -79,7 +79,7 @@ export class TurnMeter {
   }
 
   /** Takes a sample from the current time, the thread's CPU time, and the event loop's idle time. */
-  look(nowMs: number, cpuMs: number, idleMs: number): void {
+  sample(nowMs: number, cpuMs: number, idleMs: number): void {
     const share = takeLargestShare();
     if (this.#last !== undefined) {
       const usedMs = cpuMs - this.#last.cpuMs;
@@ -93,7 +93,7 @@ export class TurnMeter {
       this.#older = this.#recent;
       this.#recent = new Map();
     }
-    const ended = this.#unjudged.length > LOOKS_LATE ? this.#unjudged.shift() : undefined;
+    const ended = this.#unjudged.length > SAMPLES_LATE ? this.#unjudged.shift() : undefined;
     if (ended !== undefined) this.#judge(ended);
   }
 
@@ -104,7 +104,7 @@ export class TurnMeter {
     // Pauses are measured in wall-clock time. Assume that the collector had the same CPU share as the rest of
     // the iteration.
     const collectorMs = cpuMs * Math.min(1, pausedMs / Math.max(1, toMs - fromMs - idleMs));
-    if (cpuMs >= LOOK_MS) {
+    if (cpuMs >= SAMPLE_MS) {
       const about = { cause, cpuMs: Math.round(cpuMs - collectorMs), collectorMs: Math.round(collectorMs) };
       this.#logger.debug(about, "a turn of the event loop");
     }

@@ -22,7 +22,7 @@ describe("a change that older versions do not support", () => {
     const asked = requireClusterVersion(clusterOf(formats), FORMAT, "users");
     setTimeout(() => {
       formats.n2 = FORMAT;
-    }, bounds.formatsLookMs);
+    }, bounds.formatsPollMs);
     await expect(asked).resolves.toBeUndefined();
   });
 
@@ -37,7 +37,7 @@ describe("a change that older versions do not support", () => {
       const asked = expect(
         requireClusterVersion(clusterOf({ n1: FORMAT, n2: 0 }), FORMAT, "quotas"),
       ).rejects.toThrow("n2 has not joined yet, and may not support quotas: start it, or remove it");
-      await vi.advanceTimersByTimeAsync(bounds.formatsWaitMs + bounds.formatsLookMs);
+      await vi.advanceTimersByTimeAsync(bounds.formatsWaitMs + bounds.formatsPollMs);
       await asked;
     } finally {
       vi.useRealTimers();

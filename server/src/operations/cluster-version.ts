@@ -26,7 +26,7 @@ export async function requireClusterVersion(
         `${old.name} has not joined yet, and may not support ${what}: start it, or remove it from the cluster`,
       );
     }
-    await new Promise((resolve) => setTimeout(resolve, bounds.formatsLookMs));
+    await new Promise((resolve) => setTimeout(resolve, bounds.formatsPollMs));
   }
 }
 

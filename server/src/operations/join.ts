@@ -1,6 +1,6 @@
 import { levelOf } from "@quorate/common/feature-levels";
-import { replaceWords } from "../node/members/directory-words.js";
 import { firstMemberJoins, isFirstMember } from "../node/members/first-members.js";
+import { replaceAdvice } from "../node/members/member-advice.js";
 import type { KnownMember } from "../node/members/member-list.js";
 import type { Node } from "../node/node.js";
 import { sessionless } from "../node/requests/proposals.js";
@@ -95,6 +95,6 @@ function claimedBefore(
   if (node.memberList.otherIncarnationOf(id, incarnation) === undefined) return undefined;
   return new RequestError(
     "MEMBERSHIP_REFUSED",
-    `member "${name}" has already joined with another data directory. If that directory is lost, ${replaceWords(name)}`,
+    `member "${name}" has already joined with another data directory. If that directory is lost, ${replaceAdvice(name)}`,
   );
 }

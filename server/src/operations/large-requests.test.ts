@@ -22,7 +22,7 @@ import { Limiters } from "./limits/limiters.js";
 import { partialNode } from "./node.test-support.js";
 import { Operations } from "./operations.js";
 import { type Origin, RequestClient } from "./origin.js";
-import { KeptLists } from "./reads/kept-lists.js";
+import { ListCache } from "./reads/list-cache.js";
 
 const MIB = 1024 * 1024;
 const unpaged = { txnOperationsMax: 128, leaseTtlMaxMs: 1_000, readsWhole: true } as const;
@@ -176,7 +176,7 @@ describe("a transaction that writes and reads past revisions", () => {
   });
 
   it("a transaction that writes and reads past revisions gets its own log entry", () => {
-    const proposals = new Proposals({ origin: 1n, firstBatchId: 1, patienceMs: 1 });
+    const proposals = new Proposals({ origin: 1n, firstBatchId: 1, timeoutMs: 1 });
     const command = logged(txn([], [put("/w"), range("/a", { revision: 1 })]), levelOf("pastReadLimit"));
     for (const each of [sessionless(put("/a")), command, command]) proposals.collect(each, () => undefined);
     expect(proposals.takeBatches(0)).toHaveLength(3);
@@ -190,7 +190,7 @@ describe("a long end of a range", () => {
   });
 
   it("a long range end never produces an oversized log entry or fails other commands", () => {
-    const proposals = new Proposals({ origin: 1n, firstBatchId: 1, patienceMs: 1 });
+    const proposals = new Proposals({ origin: 1n, firstBatchId: 1, timeoutMs: 1 });
     const outcomes: unknown[] = [];
     for (const body of [put("/a"), del("/a", { end: "z".repeat(bounds.entryBytesMax) }), put("/b")]) {
       proposals.collect(sessionless(body), (outcome) => outcomes.push(outcome));
@@ -200,7 +200,7 @@ describe("a long end of a range", () => {
   });
 
   it("a range end counts towards the size of the list cache", () => {
-    const kept = new KeptLists(100_000);
+    const kept = new ListCache(100_000);
     const first = range("/a", { end: "y".repeat(60_000) });
     const second = range("/a", { end: "z".repeat(60_000) });
     for (const list of [first, second]) kept.keep(state.machine, list, 1, state.range("/a", list));

@@ -20,7 +20,7 @@ import { checked } from "./limits/mutation-bounds.js";
 import { requestLimitsOf } from "./limits/mutation-limits.js";
 import type { RequestScheduler } from "./limits/request-scheduler.js";
 import { refusalOfRetaining } from "./limits/retained-results.js";
-import { TxnRoom } from "./limits/txn-room.js";
+import { TxnScanBudget } from "./limits/txn-scan-budget.js";
 import type { Mutation, MutationResults } from "./operation-request.js";
 import { checkQueuesLocally } from "./queue-checks.js";
 import { readTxn } from "./reads/read-only-txns.js";
@@ -58,7 +58,7 @@ export class Mutations {
   readonly #node: ChangingNode;
   readonly #pace: ReadPace;
   readonly #scheduler: RequestScheduler;
-  readonly #txnRoom = new TxnRoom();
+  readonly #txnScanBudget = new TxnScanBudget();
   readonly #sessionWrites = new SessionWrites();
 
   constructor(node: ChangingNode, pace: ReadPace, scheduler: RequestScheduler) {
@@ -128,7 +128,7 @@ export class Mutations {
       );
       return;
     }
-    const refusal = this.#txnRoom.begin(keys);
+    const refusal = this.#txnScanBudget.begin(keys);
     if (refusal === undefined) this.#submit(operation, mutation, keys);
     else operation.end(refusal);
   }
@@ -160,7 +160,7 @@ export class Mutations {
     const done = (outcome: Result | Failure): void => {
       this.#scheduler.settled(work, isMostlyStored);
       if (isNumbered) this.#sessionWrites.end(sessionId);
-      if (keys > 0) this.#txnRoom.end(keys);
+      if (keys > 0) this.#txnScanBudget.end(keys);
       const isItself = body.kind === "revoke" && body.lease === 0;
       if (outcome.kind === "error" && isWithdrawn(outcome) && !isItself) operation.end(tooMuch ?? withdrawn);
       else if (isProblem(outcome) || outcome.kind === resultKinds[body.kind]) operation.end(outcome);

@@ -111,7 +111,7 @@ it("a read for a client that is gone is not made", () => {
 });
 
 it("a range that is too large for one answer is refused, and frees its user's limits", () => {
-  state.run(put("/a", new Uint8Array(bounds.wholeAnswerBytesMax)));
+  state.run(put("/a", new Uint8Array(bounds.unpagedResponseBytesMax)));
   const { revision } = state.machine;
   // Only a value that was overwritten since takes memory in a response.
   state.run(put("/a", ""));

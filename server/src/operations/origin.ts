@@ -2,7 +2,7 @@ import type { TraceParent } from "../node/traces/tracer.js";
 import { CallMemory } from "./limits/call-memory.js";
 import type { Limiter } from "./limits/limiters.js";
 import type { MutationLimits } from "./limits/mutation-limits.js";
-import type { ShownSecret } from "./session-secret.js";
+import type { PresentedSecret } from "./session-secret.js";
 
 /** Tracks the queued writes of a stream that can slow its client down. */
 export interface WriteBacklog {
@@ -24,7 +24,7 @@ export interface Client {
    * Calls `read` as soon as there is room for its answer, or the client is gone. If `read` answers, it must
    * do so before it returns.
    */
-  whenRoom(read: () => void): void;
+  whenWritable(read: () => void): void;
   /** On a session stream: the lowest pending sequence that the client reported last. */
   readonly lowestPending?: number;
   /** Present on a session stream, whose writes wait under load instead of being shed. */
@@ -46,7 +46,7 @@ export interface Origin {
    * What the client showed as the session's secret. Absent on a session stream, which showed it when it was
    * opened.
    */
-  readonly secret?: ShownSecret | undefined;
+  readonly secret?: PresentedSecret | undefined;
   /** The mutation limits, if they differ from the native API's. */
   readonly limits?: MutationLimits | undefined;
   /** The client's span. */
@@ -80,7 +80,7 @@ export class RequestClient implements Client {
     return this.#isGone();
   }
 
-  whenRoom(read: () => void): void {
-    this.limiter.whenRoom(read);
+  whenWritable(read: () => void): void {
+    this.limiter.whenWritable(read);
   }
 }

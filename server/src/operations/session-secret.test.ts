@@ -7,10 +7,10 @@ import { RequestClient } from "./origin.js";
 import {
   checkSession,
   noSecret,
+  type PresentedSecret,
   refusalOfQuestion,
   refusalOfSecret,
-  type ShownSecret,
-  shownSecret as shown,
+  presentedSecret as shown,
 } from "./session-secret.js";
 
 const SECRET = "a secret";
@@ -28,7 +28,7 @@ function lagging() {
     renewLeases: (ids: readonly number[], _peek: boolean, done: (ttlsMs: readonly number[]) => void) =>
       done(ids.map(() => 10_000)),
   };
-  const codeOf = (refusalOf: typeof refusalOfSecret, secret: ShownSecret, id = 1): string | undefined => {
+  const codeOf = (refusalOf: typeof refusalOfSecret, secret: PresentedSecret, id = 1): string | undefined => {
     let code: string | undefined = "no answer";
     checkSession(node, id, secret, refusalOf, (problem) => {
       code = problem?.code;
@@ -54,7 +54,7 @@ it("the hash of a session secret permits only outcome queries", () => {
 });
 
 it("a session keepalive requires the secret, or the session's own stream", () => {
-  const renewed = (secret: ShownSecret | undefined, sessionId = 0): string => {
+  const renewed = (secret: PresentedSecret | undefined, sessionId = 0): string => {
     const answers: string[] = [];
     const client = new RequestClient("", "", unlimited);
     keepAlive(lagging().node, [1], { client, sessionId, secret }, ({ kind }) => answers.push(kind));

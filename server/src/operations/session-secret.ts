@@ -14,7 +14,7 @@ import { type Problem, RequestError } from "./errors.js";
 const SECRET_LENGTH_MAX = 128;
 
 /** The secret that a call presents, hashed for comparison with what the session stores. */
-export interface ShownSecret {
+export interface PresentedSecret {
   /** Matches if the call presented the secret itself; "" if it presented none. */
   readonly hash: string;
   /**
@@ -23,13 +23,13 @@ export interface ShownSecret {
   readonly asking: string;
 }
 
-export const noSecret: ShownSecret = { hash: "", asking: "" };
+export const noSecret: PresentedSecret = { hash: "", asking: "" };
 
 /**
  * The secret that a call presents, "" for none.
  * @throws RequestError for a secret that is too long.
  */
-export function shownSecret(value: string): ShownSecret {
+export function presentedSecret(value: string): PresentedSecret {
   if (value === "") return noSecret;
   if (value.length > SECRET_LENGTH_MAX) {
     throw new RequestError(
@@ -42,12 +42,12 @@ export function shownSecret(value: string): ShownSecret {
 }
 
 /** Why a call may not use a lease or session; undefined if it may. */
-export function refusalOfSecret(lease: KeylessLease, { hash }: ShownSecret): Problem | undefined {
+export function refusalOfSecret(lease: KeylessLease, { hash }: PresentedSecret): Problem | undefined {
   return lease.secretHash === "" || lease.secretHash === hash ? undefined : kept(lease);
 }
 
 /** Why a call may not ask for the outcomes of a session's mutations; undefined if it may. */
-export function refusalOfQuestion(lease: KeylessLease, shown: ShownSecret): Problem | undefined {
+export function refusalOfQuestion(lease: KeylessLease, shown: PresentedSecret): Problem | undefined {
   return lease.secretHash === shown.asking ? undefined : refusalOfSecret(lease, shown);
 }
 
@@ -86,8 +86,8 @@ export function whenKnown(
 export function checkSession(
   node: LeaseKnowingNode,
   id: number,
-  shown: ShownSecret,
-  refusalOf: (session: KeylessLease, shown: ShownSecret) => Problem | undefined,
+  shown: PresentedSecret,
+  refusalOf: (session: KeylessLease, shown: PresentedSecret) => Problem | undefined,
   done: (problem?: Problem) => void,
 ): void {
   whenKnown(node, [id], (failure) => {

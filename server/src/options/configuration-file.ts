@@ -6,7 +6,7 @@ import { ConfigurationError } from "./configuration-error.js";
 import { foreignOptions } from "./foreign-options.js";
 
 /** Edit distance between two names up to which one counts as a typo. */
-const SLIP_EDITS_MAX = 3;
+const TYPO_EDITS_MAX = 3;
 
 /** The message for an unknown option, with the one that was probably meant. */
 export function unknownOption(given: string, known: readonly string[]): string {
@@ -19,7 +19,7 @@ export function unknownOption(given: string, known: readonly string[]): string {
     return `there is no option "${given}": use "initial-cluster" for the first nodes and "join" for nodes added later`;
   }
   const ours = known.find((name) => name === foreignOptions.get(spelled));
-  const near = ours ?? closestMatch(spelled, known, { maxDistance: SLIP_EDITS_MAX });
+  const near = ours ?? closestMatch(spelled, known, { maxDistance: TYPO_EDITS_MAX });
   return `there is no option "${given}"${near === undefined ? "" : `; did you mean "${near}"?`}`;
 }
 

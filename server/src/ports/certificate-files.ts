@@ -41,7 +41,7 @@ export interface FilesCondition {
 }
 
 /** Consecutive failed reloads after which the mismatch of the files is logged. */
-const MISFITS_TOLD = 4;
+const FAILED_RELOADS_BEFORE_WARNING = 4;
 
 const DAY_MS = 86_400_000;
 
@@ -64,11 +64,11 @@ export class CertificateFiles {
   /** Which versions of the files were read last; undefined if they must be read again. */
   #seen: string | undefined;
   /** The number of consecutive failed reloads. */
-  #misfits = 0;
+  #failedReloads = 0;
   /** Why the last reload failed. */
-  #misfit = "";
+  #reloadError = "";
   #warnedMs = 0;
-  #toldExpired = false;
+  #hasLoggedExpiry = false;
   #timer: NodeJS.Timeout | undefined;
 
   private constructor(
@@ -103,7 +103,7 @@ export class CertificateFiles {
   }
 
   /** Whether callers need a certificate. */
-  get asksCallers(): boolean {
+  get requiresClientCertificate(): boolean {
     return this.#paths.ca !== "";
   }
 
@@ -111,15 +111,15 @@ export class CertificateFiles {
     const { areForeign, count } = this.#read.revocations;
     return {
       ...(areForeign ? { foreignRevocationLists: true } : {}),
-      ...(this.asksCallers ? { revoked: count } : {}),
-      ...(this.#misfits >= MISFITS_TOLD ? { filesProblem: this.#misfit } : {}),
+      ...(this.requiresClientCertificate ? { revoked: count } : {}),
+      ...(this.#failedReloads >= FAILED_RELOADS_BEFORE_WARNING ? { filesProblem: this.#reloadError } : {}),
     };
   }
 
   /** Looks at the files periodically, and calls `changed` whenever their contents have changed. */
   follow(changed: () => void): void {
     this.#listeners.add(changed);
-    this.#timer ??= setTimeout(() => this.#look(), bounds.certificatesLookMs).unref();
+    this.#timer ??= setTimeout(() => this.#poll(), bounds.certificatesPollMs).unref();
   }
 
   close(): void {
@@ -127,24 +127,24 @@ export class CertificateFiles {
     this.#listeners.clear();
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     try {
       await this.#refresh();
-      this.#misfits = 0;
+      this.#failedReloads = 0;
     } catch (error) {
       // Files are replaced one after the other, and may fit together again in a moment.
-      this.#misfits += 1;
-      this.#misfit = reasonOf(error);
-      if (this.#misfits === MISFITS_TOLD) {
+      this.#failedReloads += 1;
+      this.#reloadError = reasonOf(error);
+      if (this.#failedReloads === FAILED_RELOADS_BEFORE_WARNING) {
         this.#logger.warn(
-          { problem: this.#misfit },
+          { problem: this.#reloadError },
           "the new certificates cannot be used: the old ones stay in use",
         );
       }
     }
     this.#warnOfExpiry();
     if (this.#listeners.size > 0) {
-      this.#timer = setTimeout(() => this.#look(), bounds.certificatesLookMs).unref();
+      this.#timer = setTimeout(() => this.#poll(), bounds.certificatesPollMs).unref();
     }
   }
 
@@ -153,10 +153,10 @@ export class CertificateFiles {
     const nowMs = Date.now();
     const leftMs = this.#read.expiresMs - nowMs;
     const hasExpired = leftMs <= 0;
-    const isNews = hasExpired && !this.#toldExpired;
+    const isNews = hasExpired && !this.#hasLoggedExpiry;
     if (leftMs > bounds.certificateExpiryWarnedMs || (nowMs - this.#warnedMs < DAY_MS && !isNews)) return;
     this.#warnedMs = nowMs;
-    this.#toldExpired = hasExpired;
+    this.#hasLoggedExpiry = hasExpired;
     const until = new Date(this.#read.expiresMs).toISOString();
     const days = Math.floor(leftMs / DAY_MS);
     const file = this.#paths.cert;
@@ -241,7 +241,7 @@ async function textsOf(paths: CertificatePaths, flags: string): Promise<Texts> {
 async function changesOf(paths: CertificatePaths): Promise<string | undefined> {
   const given = kinds.map((kind) => paths[kind]).filter((path) => path !== "");
   const found = await Promise.all(given.map((path) => stat(path)));
-  if (found.some(({ ctimeMs }) => Math.abs(Date.now() - ctimeMs) < bounds.certificatesLookMs))
+  if (found.some(({ ctimeMs }) => Math.abs(Date.now() - ctimeMs) < bounds.certificatesPollMs))
     return undefined;
   return found.map(({ ino, size, ctimeMs }) => `${ino} ${size} ${ctimeMs}`).join();
 }

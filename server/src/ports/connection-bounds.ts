@@ -29,7 +29,7 @@ export class ConnectionBounds {
   readonly #filesMax: number;
   readonly #logger: Logger;
   readonly #counts = new Map<PortName, Counts>();
-  #toldMs = Number.NEGATIVE_INFINITY;
+  #loggedMs = Number.NEGATIVE_INFINITY;
 
   constructor(logger: Logger, filesMax = openFilesMax()) {
     this.#logger = logger;
@@ -82,8 +82,8 @@ export class ConnectionBounds {
   #refuse(port: PortName, address: string, connections: number): void {
     this.refused.set(port, (this.refused.get(port) ?? 0) + 1);
     const nowMs = performance.now();
-    if (nowMs - this.#toldMs < bounds.connectionsToldMs) return;
-    this.#toldMs = nowMs;
+    if (nowMs - this.#loggedMs < bounds.connectionsLogIntervalMs) return;
+    this.#loggedMs = nowMs;
     this.#logger.warn(
       { port, address, connections },
       "a port is rejecting connections because it has reached its limit",

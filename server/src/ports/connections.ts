@@ -4,14 +4,14 @@ import type { Logger } from "pino";
 import type { RevocationLists } from "./revocation-lists.js";
 
 /** Revoked certificates that are remembered, to warn of each only once. */
-const TOLD_MAX = 1_000;
+const LOGGED_SERIALS_MAX = 1_000;
 
 /** The incoming and outgoing connections of a port. They are ended when their certificates are revoked. */
 export class Connections {
   /** Open connections, with the certificates first presented: Node.js reports the issuers only once. */
   readonly #open = new Map<TLSSocket, X509Certificate>();
   /** Serial numbers logged since the lists changed: a rejected client may try again many times. */
-  readonly #told = new Set<string>();
+  readonly #loggedSerials = new Set<string>();
   readonly #logger: Logger;
 
   constructor(logger: Logger) {
@@ -31,7 +31,7 @@ export class Connections {
 
   /** Ends connections whose certificates have been revoked since. */
   recheck(revocations: RevocationLists): void {
-    this.#told.clear();
+    this.#loggedSerials.clear();
     for (const [socket, certificate] of [...this.#open]) this.#endRevoked(socket, certificate, revocations);
   }
 
@@ -44,8 +44,8 @@ export class Connections {
     const { serialNumber: serial } = certificate;
     const subject = certificate.subject.replaceAll("\n", ", ");
     const address = `${socket.remoteAddress}:${socket.remotePort}`;
-    const level = this.#told.has(serial) ? "debug" : "warn";
-    if (this.#told.size < TOLD_MAX) this.#told.add(serial);
+    const level = this.#loggedSerials.has(serial) ? "debug" : "warn";
+    if (this.#loggedSerials.size < LOGGED_SERIALS_MAX) this.#loggedSerials.add(serial);
     this.#logger[level](
       { subject, serial, address },
       "closed a connection because its certificate is revoked",

@@ -18,7 +18,7 @@ const logger = pino({ level: "silent" });
 const handshake = { clusterId: 9, from: 1, to: 2, incarnation: "aa", address: "", readdressed: false };
 const heartbeat = create(PeerMessageSchema, { message: { case: "heartbeat", value: {} } });
 const append = create(PeerMessageSchema, { message: { case: "appendEntries", value: {} } });
-const patience = { timeout: 15_000 };
+const waitOptions = { timeout: 15_000 };
 const ends: (() => void)[] = [];
 
 afterEach(() => {
@@ -75,7 +75,7 @@ async function peerPort(proxy?: (frames: Socket) => void) {
       onBroken: vi.fn(),
       onEnded: vi.fn(),
       onRemoved: vi.fn(),
-      onEstranged: vi.fn(),
+      onDisowned: vi.fn(),
     };
     const options = { dialling: port.dialling, dialTimeoutMs: 60_000 };
     const made = new PeerLink([`127.0.0.1:${at}`], handshake, logger, listener, options);
@@ -88,12 +88,12 @@ async function peerPort(proxy?: (frames: Socket) => void) {
 it("a link sends urgent and other messages as frames, on separate connections", async () => {
   const peer = await peerPort();
   const { link } = peer.link();
-  await vi.waitUntil(() => peer.seen.calls === 3, patience);
+  await vi.waitUntil(() => peer.seen.calls === 3, waitOptions);
   const before = peer.seen.framed.map(({ bytesRead }) => bytesRead);
   await vi.waitUntil(() => {
     link.send([heartbeat, append]);
     return peer.seen.framed.every(({ bytesRead }, at) => bytesRead > (before[at] ?? 0) + 8);
-  }, patience);
+  }, waitOptions);
   expect(peer.seen.framed).toHaveLength(2);
   expect(new Set(peer.seen.received)).toEqual(new Set(["heartbeat", "appendEntries"]));
 });
@@ -105,9 +105,9 @@ it.each<[string, (frames: Socket) => void]>([
 ])("a link falls back to gRPC on all streams if a proxy %s on framed connections", async (_, proxy) => {
   const peer = await peerPort(proxy);
   const { link, listener } = peer.link();
-  await vi.waitUntil(() => peer.seen.calls === 3, patience);
+  await vi.waitUntil(() => peer.seen.calls === 3, waitOptions);
   link.send([heartbeat, append]);
-  await vi.waitUntil(() => peer.seen.received.length === 2, patience);
+  await vi.waitUntil(() => peer.seen.received.length === 2, waitOptions);
   expect(listener.onLost).not.toHaveBeenCalled();
   expect(peer.seen.framed).toHaveLength(2);
 });
@@ -115,12 +115,12 @@ it.each<[string, (frames: Socket) => void]>([
 it("a removed member that sends frames is notified, and its messages are ignored", async () => {
   const peer = await peerPort();
   const { link, listener } = peer.link();
-  await vi.waitUntil(() => peer.seen.calls === 3, patience);
+  await vi.waitUntil(() => peer.seen.calls === 3, waitOptions);
   peer.seen.isRemoved = true;
   await vi.waitUntil(() => {
     link.send([heartbeat, append]);
     return listener.onRemoved.mock.calls.length > 0;
-  }, patience);
+  }, waitOptions);
   expect(peer.seen.received).toEqual([]);
 });
 
@@ -130,18 +130,18 @@ const lengthOf = (bytes: number): Buffer => Buffer.from(bytes.toString(16).padSt
 
 it.each([
   ["another preface", [Buffer.from("QUIT, whoever you are\n")]],
-  ["metadata that is no JSON", [PREFACE, frameOf(Buffer.from("{"))]],
+  ["metadata that is not JSON", [PREFACE, frameOf(Buffer.from("{"))]],
   ["metadata that is null", [PREFACE, frameOf(Buffer.from("null"))]],
   ["too much metadata", [PREFACE, lengthOf(bounds.peerHelloBytesMax + 1)]],
   ["the handshake of another cluster", [PREFACE, hello({ clusterId: 8 }), frameOf(Buffer.of(10, 0))]],
   ["a frame that is too long", [PREFACE, hello(), lengthOf(bounds.grpcMessageBytesMax + 1)]],
-  ["a frame that is no request", [PREFACE, hello(), frameOf(Buffer.of(10, 99))]],
+  ["a frame that is not a request", [PREFACE, hello(), frameOf(Buffer.of(10, 99))]],
 ])("the peer port closes the connection on %s", async (_, parts) => {
   const peer = await peerPort();
   const socket = peer.dial();
   socket.resume().write(Buffer.concat(parts));
   await new Promise((resolve) => socket.once("close", resolve));
-  await vi.waitUntil(() => peer.seen.calls === 0, patience);
+  await vi.waitUntil(() => peer.seen.calls === 0, waitOptions);
   expect(peer.seen.received).toEqual([]);
 });
 

@@ -24,7 +24,7 @@ export class SecureHttp {
       {
         ...options,
         ...files.current.context,
-        requestCert: files.asksCallers,
+        requestCert: files.requiresClientCertificate,
         rejectUnauthorized: false,
         handshakeTimeout: bounds.tlsHandshakeMs,
       },
@@ -43,7 +43,7 @@ export class SecureHttp {
    * requested.
    */
   trusts(socket: unknown): boolean {
-    if (!this.#files.asksCallers) return true;
+    if (!this.#files.requiresClientCertificate) return true;
     if (!(socket instanceof TLSSocket) || !socket.authorized) return false;
     const certificate = this.#shown.get(socket);
     return certificate !== undefined && !this.#files.current.revocations.revokes(certificate);

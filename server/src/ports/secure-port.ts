@@ -77,8 +77,8 @@ export class SecurePort implements Port {
   #securedServer(accept: (socket: TLSSocket) => void, protocols: TlsOptions): TlsServer {
     const secured = createServer({
       ...this.#files.current.context,
-      requestCert: this.#files.asksCallers,
-      rejectUnauthorized: this.#files.asksCallers,
+      requestCert: this.#files.requiresClientCertificate,
+      rejectUnauthorized: this.#files.requiresClientCertificate,
       ...protocols,
       handshakeTimeout: bounds.tlsHandshakeMs,
     });

@@ -1,4 +1,4 @@
-export { freeBytesOf } from "../storage/disk-room.js";
+export { freeBytesOf } from "../storage/free-space.js";
 export { inspect } from "./inspection.js";
 export { recover } from "./recovery.js";
 export { regain } from "./regain.js";

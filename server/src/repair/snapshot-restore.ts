@@ -4,8 +4,8 @@ import { type SnapshotHeader, SnapshotReader } from "@quorate/common/backup/snap
 import { decodeConfiguration } from "../raft/index.js";
 import { StateMachine } from "../state-machine/index.js";
 import type { DataDirectory } from "../storage/data-directory.js";
-import { checkRoom } from "../storage/disk-room.js";
 import { CorruptData, NotEnoughSpace, UnusableDataDirectory } from "../storage/errors.js";
+import { checkFreeSpace } from "../storage/free-space.js";
 import { StateFile } from "../storage/state/state-file.js";
 import { detectingDamage } from "../storage/state/state-verification.js";
 import { foundCluster, RAISED_BY } from "./new-cluster.js";
@@ -82,7 +82,7 @@ async function extract(
 
 function checkSpace(path: string, bytes: number): void {
   try {
-    checkRoom(path, "a snapshot", bytes);
+    checkFreeSpace(path, "a snapshot", bytes);
   } catch (cause) {
     if (!(cause instanceof NotEnoughSpace)) throw cause;
     throw new UnusableDataDirectory(`${cause.message}: choose a larger disk`, { cause });

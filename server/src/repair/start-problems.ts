@@ -1,5 +1,5 @@
 import { knownIdentity } from "../node/bootstrap/identity.js";
-import { replaceWords } from "../node/members/directory-words.js";
+import { replaceAdvice } from "../node/members/member-advice.js";
 import { alignLog } from "../node/state/log-alignment.js";
 import { optionValues } from "../options/option-values.js";
 import { openDataDirectory } from "../storage/data-directory.js";
@@ -43,7 +43,7 @@ export function startProblems(read: ReadDirectory): string[] {
   }
   return damages.map(
     (damage) =>
-      `${path} is damaged: ${damage}. If a majority of the other members is running, ${replaceWords(identity?.name ?? "NAME")}; otherwise, see \`quorate runbook quorum-lost\``,
+      `${path} is damaged: ${damage}. If a majority of the other members is running, ${replaceAdvice(identity?.name ?? "NAME")}; otherwise, see \`quorate runbook quorum-lost\``,
   );
 }
 

@@ -2,8 +2,8 @@ import { constants, copyFileSync, existsSync, mkdtempSync, rmSync, statSync } fr
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { StateMachine } from "../state-machine/index.js";
-import { freeBytesOf } from "../storage/disk-room.js";
 import { UnusableDataDirectory } from "../storage/errors.js";
+import { freeBytesOf } from "../storage/free-space.js";
 import { refusalBehind } from "../storage/refusal-kind.js";
 import { StateFile } from "../storage/state/state-file.js";
 import type { StateReport } from "./report.js";

@@ -20,7 +20,7 @@ export { isWithdrawn, withdrawal } from "./mutation-withdrawal.js";
 export type { HistoryRange } from "./reads/history-read.js";
 export type { Measured } from "./reads/subtree-measure.js";
 export type * from "./results/result.js";
-export { cut, type Room, resultBytes } from "./results/result-bytes.js";
+export { type ByteBudget, cut, resultBytes } from "./results/result-bytes.js";
 export { omitsValues } from "./results/result-loading.js";
 export type { Limits } from "./space/agreed-limits.js";
 export type { Quota, QuotaUsage, Usage } from "./space/quota.js";

@@ -46,7 +46,7 @@ export function addAcquaintanceService(
  * Introduces this node to a peer. Resolves to the incarnation under which the peer knows it; rejects as
  * `callOnce` does.
  */
-export async function askAcquaintance(
+export async function introduceTo(
   address: string,
   dialling: Dialling,
   handshake: Handshake,

@@ -8,7 +8,7 @@ import {
   handshakeMetadata,
   type IncomingCall,
   identify,
-  isEstrangement,
+  isDisownedRefusal,
   isRemoval,
   otherTiming,
   settle,
@@ -81,7 +81,7 @@ it("refuses a member that came back with another data directory", () => {
   expect(check({ incarnation: "bb" })).toMatchObject({ code: status.FAILED_PRECONDITION });
 });
 
-const life = { number: 8, nonce: "88", before: [] };
+const lineage = { number: 8, nonce: "88", before: [] };
 const refused = (changed: Partial<Handshake>, admitting: Partial<Admission> = {}): Error => {
   const refusal = check(changed, admitting);
   expect(refusal).toMatchObject({ code: status.FAILED_PRECONDITION });
@@ -89,37 +89,37 @@ const refused = (changed: Partial<Handshake>, admitting: Partial<Admission> = {}
 };
 
 it("accepts a member's newest start lineage, and permanently rejects an older one", () => {
-  expect(check({ life })).toMatchObject({ id: 2, life });
+  expect(check({ lineage })).toMatchObject({ id: 2, lineage });
   const older = { number: 6, nonce: "66", before: [] };
-  const refusal = refused({ life: older });
+  const refusal = refused({ lineage: older });
   expect(refusal).toMatchObject({ details: expect.stringMatching(/\(start 7 .* the caller is start 6\)/) });
-  expect(isEstrangement(refusal, { ...right, life: older })).toBe(true);
+  expect(isDisownedRefusal(refusal, { ...right, lineage: older })).toBe(true);
   // The rejection does not apply to the peer's next start, which has another lineage.
-  expect(isEstrangement(refusal, { ...right, life })).toBe(false);
-  expect(isEstrangement(refusal, right)).toBe(false);
+  expect(isDisownedRefusal(refusal, { ...right, lineage })).toBe(false);
+  expect(isDisownedRefusal(refusal, right)).toBe(false);
   expect(isRemoval(refusal, right)).toBe(false);
 });
 
 it("admits a peer that sends no start lineage, but rejects a malformed one", () => {
-  expect(check({})).toMatchObject({ id: 2, life: undefined });
+  expect(check({})).toMatchObject({ id: 2, lineage: undefined });
   for (const nonce of ["", "xyz", "1".repeat(40)]) {
-    expect(check({ life: { number: 8, nonce, before: [] } })).toMatchObject({
+    expect(check({ lineage: { number: 8, nonce, before: [] } })).toMatchObject({
       code: status.FAILED_PRECONDITION,
     });
   }
 });
 
 it("permanently stops a peer that returns with another data directory", () => {
-  expect(isEstrangement(refused({ incarnation: "bb" }), { ...right, incarnation: "bb" })).toBe(true);
+  expect(isDisownedRefusal(refused({ incarnation: "bb" }), { ...right, incarnation: "bb" })).toBe(true);
 });
 
 it("returns a retryable error if a peer's start lineage cannot be recorded", () => {
   const full = (): never => {
     throw new Error("ENOSPC");
   };
-  const refusal = check({ life }, { meet: full });
+  const refusal = check({ lineage }, { meet: full });
   expect(refusal).toMatchObject({ code: status.UNAVAILABLE, details: expect.stringMatching(/ENOSPC/) });
-  expect(isEstrangement(Object.assign(new Error(), refusal), { ...right, life })).toBe(false);
+  expect(isDisownedRefusal(Object.assign(new Error(), refusal), { ...right, lineage })).toBe(false);
 });
 
 it("rejects a removed member with the dedicated removal status", () => {
@@ -187,7 +187,11 @@ it("rechecks a provisionally accepted certificate once the member list is known"
   expect(checkHandshake(callBy(certificate("bb", "DNS:n5")), wrong5)).toMatchObject({ id: 5 });
 });
 
-const finalRefusals = [{ incarnation: "bb" }, { from: 4 }, { life: { number: 6, nonce: "66", before: [] } }];
+const finalRefusals = [
+  { incarnation: "bb" },
+  { from: 4 },
+  { lineage: { number: 6, nonce: "66", before: [] } },
+];
 
 it.each([
   { historyId: "theirs", incarnation: "" },
@@ -196,7 +200,7 @@ it.each([
   const meet = (): never => {
     throw new Error("recorded");
   };
-  for (const changed of [...finalRefusals, { from: 3, life }]) {
+  for (const changed of [...finalRefusals, { from: 3, lineage }]) {
     const refusal = check({ ...changed, evidence: () => theirs }, { meet });
     expect(refusal).toEqual({
       code: status.FAILED_PRECONDITION,
@@ -217,7 +221,7 @@ it("ignores the final refusals of an older version, which sends them to any clus
   for (const changed of finalRefusals) {
     const refusal = check(changed);
     const [error, caller] = [Object.assign(new Error(), refusal), { ...right, ...changed }];
-    const isFinal = (): boolean => isRemoval(error, caller) || isEstrangement(error, caller);
+    const isFinal = (): boolean => isRemoval(error, caller) || isDisownedRefusal(error, caller);
     expect(isFinal()).toBe(true);
     if ("code" in refusal) refusal.metadata?.remove("quorate-verified");
     expect(isFinal()).toBe(false);

@@ -2,9 +2,9 @@ import type { PeerCertificate } from "node:tls";
 import { Metadata, type ServerUnaryCall, status } from "@grpc/grpc-js";
 import { idText } from "../raft/index.js";
 import { addEvidence, type ClusterEvidence, compareEvidence } from "./cluster-evidence.js";
-import { lifeText, lineageText, parseLife, type StartLineage } from "./life.js";
 import { judgeCertificate, type KnownNames } from "./member-certificate.js";
 import { hasStatus, trailerOf } from "./peer-channel.js";
+import { lineageText, parseLineage, type StartLineage, startText } from "./start-lineage.js";
 
 /** Version of the peers' protocol; raised when messages change in a way that an older node would misread. */
 export const PEER_PROTOCOL = 1;
@@ -30,7 +30,7 @@ export interface Handshake {
   /** Whether a configuration change set that address, so that it is valid for every peer. */
   readonly readdressed: boolean;
   /** Which run of a process on that directory the caller is. Some versions do not send it. */
-  readonly life?: StartLineage;
+  readonly lineage?: StartLineage;
   /** The caller's timing settings. Some versions do not send them. */
   readonly timing?: Timing;
   /** What the caller knows about the called node at the time of a call. */
@@ -49,7 +49,7 @@ export interface Caller {
   readonly address: string;
   readonly readdressed: boolean;
   /** Undefined for a version that does not send it. */
-  readonly life: StartLineage | undefined;
+  readonly lineage: StartLineage | undefined;
   /** Undefined for a version that does not send it. */
   readonly timing: Timing | undefined;
   /**
@@ -84,7 +84,7 @@ export interface Admission extends KnownNames, ClusterEvidence {
    * Records a member's newest start lineage: durably, except for unknown callers beyond a limit. If this
    * lineage is superseded, returns the accepted one. Throws if it cannot be recorded.
    */
-  meet(id: number, life: StartLineage): StartLineage | undefined;
+  meet(id: number, lineage: StartLineage): StartLineage | undefined;
   /** Whether a committed entry removed the member from the cluster. */
   isRemoved(id: number): boolean;
   /**
@@ -100,7 +100,7 @@ const UNSETTLED_MAX = 64;
 
 const UNVERIFIED = "The caller may instead belong to another installation with the same names and token";
 
-const LIFE_KEY = "quorate-life";
+const LINEAGE_KEY = "quorate-life";
 const TIMING_KEY = "quorate-timing";
 const VERIFIED_KEY = "quorate-verified";
 const REMOVED_KEY = "quorate-removed";
@@ -140,24 +140,24 @@ function isFromOwnCluster(error: unknown): boolean {
   return trailerOf(error, VERIFIED_KEY) !== undefined;
 }
 
-const ESTRANGED_KEY = "quorate-estranged";
+const DISOWNED_KEY = "quorate-estranged";
 
 /**
  * The rejection that permanently disables the caller's process and data directory: the cluster has bound the
  * member to another directory, or has seen a newer copy of it.
  */
-export function estrangement(clusterId: number, caller: Caller, details: string): Refusal {
+export function disownedRefusal(clusterId: number, caller: Caller, details: string): Refusal {
   if (!caller.isVerified) return refuse(`${details}. ${UNVERIFIED}`);
   const metadata = new Metadata();
   metadata.set(VERIFIED_KEY, "1");
-  metadata.set(ESTRANGED_KEY, estrangementText(clusterId, caller.id, caller.incarnation, caller.life));
+  metadata.set(DISOWNED_KEY, disownedText(clusterId, caller.id, caller.incarnation, caller.lineage));
   return { code: status.FAILED_PRECONDITION, details, metadata };
 }
 
 /** The rejection of a superseded start lineage, with a message for the operators of both nodes. */
 export function overtaken(clusterId: number, caller: Caller, newest: StartLineage): Refusal {
-  const number = caller.life?.number ?? 0;
-  return estrangement(
+  const number = caller.lineage?.number ?? 0;
+  return disownedRefusal(
     clusterId,
     caller,
     `member ${idText(caller.id)} is already connected from another process (start ${newest.number} of its data directory; the caller is start ${number}): one of them runs on a copy of the directory, or on an old one that was restored`,
@@ -165,23 +165,28 @@ export function overtaken(clusterId: number, caller: Caller, newest: StartLineag
 }
 
 /** Whether a call failed with the rejection that permanently disables this process's data directory. */
-export function isEstrangement(
+export function isDisownedRefusal(
   error: unknown,
-  { clusterId, from, incarnation, life }: Pick<Handshake, "clusterId" | "from" | "incarnation" | "life">,
+  {
+    clusterId,
+    from,
+    incarnation,
+    lineage,
+  }: Pick<Handshake, "clusterId" | "from" | "incarnation" | "lineage">,
 ): boolean {
   return (
     isFromOwnCluster(error) &&
-    trailerOf(error, ESTRANGED_KEY) === estrangementText(clusterId, from, incarnation, life)
+    trailerOf(error, DISOWNED_KEY) === disownedText(clusterId, from, incarnation, lineage)
   );
 }
 
-function estrangementText(
+function disownedText(
   clusterId: number,
   id: number,
   incarnation: string,
-  life: StartLineage | undefined,
+  lineage: StartLineage | undefined,
 ): string {
-  return `${clusterId}/${id}/${incarnation}/${life === undefined ? "" : lifeText(life)}`;
+  return `${clusterId}/${id}/${incarnation}/${lineage === undefined ? "" : startText(lineage)}`;
 }
 
 export function handshakeMetadata(handshake: Handshake): Metadata {
@@ -193,7 +198,7 @@ export function handshakeMetadata(handshake: Handshake): Metadata {
   metadata.set("quorate-incarnation", handshake.incarnation);
   metadata.set("quorate-address", handshake.address);
   if (handshake.readdressed) metadata.set("quorate-readdressed", "1");
-  if (handshake.life !== undefined) metadata.set(LIFE_KEY, lineageText(handshake.life));
+  if (handshake.lineage !== undefined) metadata.set(LINEAGE_KEY, lineageText(handshake.lineage));
   if (handshake.evidence !== undefined) addEvidence(metadata, handshake.evidence());
   const { timing } = handshake;
   if (timing !== undefined) metadata.set(TIMING_KEY, `${timing.heartbeatMs}/${timing.electionTimeoutMs}`);
@@ -210,26 +215,30 @@ export function checkHandshake(call: IncomingCall, admission: Admission): Caller
   const caller = identify(call, admission);
   if ("code" in caller) return caller;
   if (admission.absence !== undefined) return { code: status.UNAVAILABLE, details: admission.absence };
-  const { id, incarnation, life } = caller;
+  const { id, incarnation, lineage } = caller;
   const known = admission.otherIncarnationOf(id, incarnation);
   if (known !== undefined) {
-    return estrangement(
+    return disownedRefusal(
       admission.clusterId,
       caller,
       `member ${idText(id)} is known under incarnation ${known}, but the caller has ${incarnation}: it lost its data directory; remove the member and add it again`,
     );
   }
-  return life === undefined ? caller : (heed(admission, caller, life) ?? caller);
+  return lineage === undefined ? caller : (recordLineage(admission, caller, lineage) ?? caller);
 }
 
 /**
  * Records the start lineage of an identified caller. Returns a rejection, or undefined if the caller is
  * accepted.
  */
-export function heed(admission: Admission, caller: Caller, life: StartLineage): Refusal | undefined {
+export function recordLineage(
+  admission: Admission,
+  caller: Caller,
+  lineage: StartLineage,
+): Refusal | undefined {
   let newest: StartLineage | undefined;
   try {
-    newest = admission.meet(caller.id, life);
+    newest = admission.meet(caller.id, lineage);
   } catch (error) {
     // For example, the disk is full. The caller tries again, and this node's other writes will report the
     // problem.
@@ -311,9 +320,9 @@ function claimed(metadata: Metadata, admission: Admission, isEmpty: boolean): Ca
     const removed = removal(clusterId, from, isVerified);
     return isVerified || isEmpty ? removed : refuse(`${removed.details}. ${UNVERIFIED}`);
   }
-  const said = text(LIFE_KEY);
-  const life = parseLife(said);
-  if (said !== "" && life === undefined) {
+  const said = text(LINEAGE_KEY);
+  const lineage = parseLineage(said);
+  if (said !== "" && lineage === undefined) {
     return refuse(
       `member ${idText(from)} sent an invalid start lineage, "${said}": it does not belong to this cluster`,
     );
@@ -325,7 +334,7 @@ function claimed(metadata: Metadata, admission: Admission, isEmpty: boolean): Ca
     incarnation,
     address: text("quorate-address"),
     readdressed,
-    life,
+    lineage,
     timing: parseTiming(text(TIMING_KEY)),
   };
 }

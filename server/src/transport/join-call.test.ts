@@ -3,7 +3,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import { expect, it } from "vitest";
 import { plainDialling } from "./dialling.js";
-import { askToJoin } from "./join-call.js";
+import { requestJoin } from "./join-call.js";
 
 const request = { name: "n4", incarnation: "", clientEndpoint: "127.0.0.1:4", level: 14 };
 
@@ -14,7 +14,7 @@ it("a join reports an address that is not a client port, such as the peer port",
       error === null ? resolve(bound) : reject(error),
     );
   });
-  const answer = await askToJoin(`127.0.0.1:${port}`, request, plainDialling);
+  const answer = await requestJoin(`127.0.0.1:${port}`, request, plainDialling);
   server.forceShutdown();
   expect(answer).toMatchObject({ kind: "failed", reason: expect.stringContaining("client endpoints") });
 });
@@ -25,5 +25,5 @@ it("a join reports a readable reason for a connection failure", async () => {
   const { port } = taken.address() as AddressInfo;
   await new Promise((resolve) => taken.close(resolve));
   const reason = "connection refused: nothing is listening on that port";
-  expect(await askToJoin(`127.0.0.1:${port}`, request, plainDialling)).toEqual({ kind: "failed", reason });
+  expect(await requestJoin(`127.0.0.1:${port}`, request, plainDialling)).toEqual({ kind: "failed", reason });
 });

@@ -16,7 +16,7 @@ const { join: method } = grpcServiceDefinition(ClusterService);
 const JOIN_MAX_MS = 5_000;
 
 /** The outcome of asking one endpoint. */
-export type JoinAnswer =
+export type JoinOutcome =
   | { readonly kind: "answered"; readonly response: JoinResponse }
   /** The cluster answered, and its answer is final. */
   | { readonly kind: "refused"; readonly reason: string }
@@ -24,7 +24,7 @@ export type JoinAnswer =
   | { readonly kind: "failed"; readonly reason: string };
 
 /** Asks one member, at its client endpoint, which member this node is, or claims it. */
-export async function askToJoin(
+export async function requestJoin(
   endpoint: string,
   request: {
     readonly name: string;
@@ -33,7 +33,7 @@ export async function askToJoin(
     readonly level: number;
   },
   dialling: Dialling,
-): Promise<JoinAnswer> {
+): Promise<JoinOutcome> {
   try {
     const response = await callOnce(endpoint, dialling, {
       method,
@@ -47,7 +47,7 @@ export async function askToJoin(
   }
 }
 
-function answerOf(error: unknown): JoinAnswer {
+function answerOf(error: unknown): JoinOutcome {
   const reason = hasStatus(error, status.UNIMPLEMENTED)
     ? "that address is not a client port: --join takes client endpoints, not the peer addresses of --initial-cluster"
     : callProblem(error);

@@ -103,15 +103,21 @@ const unheard = {
   onBroken: () => undefined,
   onEnded: () => undefined,
   onRemoved: () => undefined,
-  onEstranged: () => undefined,
+  onDisowned: () => undefined,
 };
 /** Longer than the test timeout, so a test that waits for it fails. */
-const patient = { dialTimeoutMs: 60_000 };
+const longTimeout = { dialTimeoutMs: 60_000 };
 
 it("a link skips an unresponsive address when the peer is known to be alive", async () => {
   const [peer, gone] = [new Peer(), await silent()];
   const there = `127.0.0.1:${await peer.listen(0)}`;
-  const link = new PeerLink([gone.address, there], handshake, pino({ level: "silent" }), unheard, patient);
+  const link = new PeerLink(
+    [gone.address, there],
+    handshake,
+    pino({ level: "silent" }),
+    unheard,
+    longTimeout,
+  );
   try {
     await gone.connected;
     // Wake the link several times, as repeated calls from the peer would.
@@ -132,7 +138,7 @@ it("a link ignores proxy environment variables", async () => {
   for (const name of ["grpc_proxy", "https_proxy", "http_proxy"]) vi.stubEnv(name, `http://${proxy.address}`);
   for (const name of ["no_grpc_proxy", "no_proxy"]) vi.stubEnv(name, "");
   const address = `127.0.0.1:${await peer.listen(0)}`;
-  const link = new PeerLink([address], handshake, pino({ level: "silent" }), unheard, patient);
+  const link = new PeerLink([address], handshake, pino({ level: "silent" }), unheard, longTimeout);
   try {
     await vi.waitUntil(() => link.isConnected || proxied > 0, { timeout: 10_000 });
     expect([link.isConnected, proxied]).toEqual([true, 0]);
@@ -149,7 +155,7 @@ it("a link reports that the peer ended its call, until the peer accepts another"
   const address = `127.0.0.1:${await peer.listen(0)}`;
   const ends: boolean[] = [];
   const listener = { ...unheard, onEnded: () => ends.push(link.hasEnded) };
-  const link = new PeerLink([address], handshake, pino({ level: "silent" }), listener, patient);
+  const link = new PeerLink([address], handshake, pino({ level: "silent" }), listener, longTimeout);
   try {
     await vi.waitUntil(() => link.isConnected, { timeout: 10_000 });
     expect(link.hasEnded).toBe(false);
@@ -166,7 +172,13 @@ it("a link reports that the peer ended its call, until the peer accepts another"
 it("a link redials the peer's last address before trying others", async () => {
   const [peer, gone] = [new Peer(), await silent()];
   const there = `127.0.0.1:${await peer.listen(0)}`;
-  const link = new PeerLink([there, gone.address], handshake, pino({ level: "silent" }), unheard, patient);
+  const link = new PeerLink(
+    [there, gone.address],
+    handshake,
+    pino({ level: "silent" }),
+    unheard,
+    longTimeout,
+  );
   try {
     await vi.waitUntil(() => link.isConnected);
     peer.endCall();
@@ -287,7 +299,7 @@ it("heartbeats and keepalives overtake queued messages, and are not dropped with
   const address = `127.0.0.1:${await peer.listen(0)}`;
   let lost = 0;
   const listener = { ...unheard, onLost: () => lost++ };
-  const link = new PeerLink([address], handshake, pino({ level: "silent" }), listener, patient);
+  const link = new PeerLink([address], handshake, pino({ level: "silent" }), listener, longTimeout);
   try {
     await vi.waitUntil(() => link.isConnected, { timeout: 10_000 });
     // The peer does not read, so data beyond its flow control window is queued.
@@ -313,7 +325,7 @@ it("heartbeats and keepalives overtake queued messages, and are not dropped with
 it("urgent messages use a separate connection, bypassing megabytes of unread data", async () => {
   const peer = new Peer({ takesUrgent: true });
   const address = `127.0.0.1:${await peer.listen(0)}`;
-  const link = new PeerLink([address], handshake, pino({ level: "silent" }), unheard, patient);
+  const link = new PeerLink([address], handshake, pino({ level: "silent" }), unheard, longTimeout);
   const heartbeat = messageOf({ case: "heartbeat", value: { term: 1n } });
   try {
     // The second connection is made when the first one has shown where the peer is.
@@ -358,7 +370,7 @@ it("urgent messages use a separate connection, bypassing megabytes of unread dat
 it("a link sends all messages queued in an event-loop iteration, however slow the iterations are", async () => {
   const peer = new Peer();
   const address = `127.0.0.1:${await peer.listen(0)}`;
-  const link = new PeerLink([address], handshake, pino({ level: "silent" }), unheard, patient);
+  const link = new PeerLink([address], handshake, pino({ level: "silent" }), unheard, longTimeout);
   try {
     await vi.waitUntil(() => link.isConnected, { timeout: 10_000 });
     peer.read();

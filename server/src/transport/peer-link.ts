@@ -12,7 +12,7 @@ import { DialTargets } from "./dial-targets.js";
 import { type Dialling, plainDialling } from "./dialling.js";
 import { FramedCall } from "./frames/framed-call.js";
 import { FRAMES_KEY } from "./frames/frames.js";
-import { type Handshake, handshakeMetadata, isEstrangement, isRemoval } from "./handshake.js";
+import { type Handshake, handshakeMetadata, isDisownedRefusal, isRemoval } from "./handshake.js";
 import { grpcCall } from "./outgoing-call.js";
 import { dialledClient, peerProblem } from "./peer-channel.js";
 import { SendQueue } from "./send-queue.js";
@@ -53,7 +53,7 @@ export interface LinkListener {
   /**
    * The peer refused the call because it knows this node's member as another data directory, or a newer copy.
    */
-  readonly onEstranged: (details: string) => void;
+  readonly onDisowned: (details: string) => void;
 }
 
 /** Optional settings of a link. */
@@ -332,7 +332,7 @@ export class PeerLink {
       (error) => {
         if (error !== null && this.#call === call) {
           if (isRemoval(error, this.handshake)) this.#listener.onRemoved(error.details);
-          else if (isEstrangement(error, this.handshake)) this.#listener.onEstranged(error.details);
+          else if (isDisownedRefusal(error, this.handshake)) this.#listener.onDisowned(error.details);
         }
         this.#broken(
           call,

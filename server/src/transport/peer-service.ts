@@ -14,9 +14,9 @@ import {
   type Admission,
   type Caller,
   checkHandshake,
-  heed,
   otherTiming,
   type Refusal,
+  recordLineage,
   removal,
   settle,
 } from "./handshake.js";
@@ -71,7 +71,7 @@ function beginExchange(
   return {
     receive: (request) => {
       if (ended) return;
-      const judged = stillHeeded(heeded, admission);
+      const judged = recheckCaller(heeded, admission);
       if ("code" in judged) {
         logger.warn({ caller: call.getPeer(), reason: judged.details }, "closed a call on the peer port");
         end(judged);
@@ -131,8 +131,11 @@ export function addPeerService(
  * A caller that was accepted, or why it no longer is: it was removed, and would otherwise ask for votes for
  * ever, another process of its member has called since, or its certificate turned out to be another member's.
  */
-function stillHeeded(caller: Caller, admission: Admission): Caller | Refusal {
-  const { id, life } = caller;
+function recheckCaller(caller: Caller, admission: Admission): Caller | Refusal {
+  const { id, lineage } = caller;
   if (admission.isRemoved(id)) return removal(admission.clusterId, id, caller.isVerified);
-  return (life === undefined ? undefined : heed(admission, caller, life)) ?? settle(caller, admission);
+  return (
+    (lineage === undefined ? undefined : recordLineage(admission, caller, lineage)) ??
+    settle(caller, admission)
+  );
 }

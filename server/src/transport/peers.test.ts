@@ -23,7 +23,7 @@ beforeEach(() => {
     onBroken: () => undefined,
     onDisconnected: (peer) => disconnected.push(peer),
     onRemoved: () => undefined,
-    onEstranged: () => undefined,
+    onDisowned: () => undefined,
   });
 });
 afterEach(() => peers.close());
@@ -158,7 +158,7 @@ it("reports possible message loss when a link is replaced", () => {
     onBroken: () => undefined,
     onDisconnected: () => undefined,
     onRemoved: () => undefined,
-    onEstranged: () => undefined,
+    onDisowned: () => undefined,
   });
   peers.update([member(2), member(3)], "h:1");
   expect(lost).toEqual([]);

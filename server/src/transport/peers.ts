@@ -40,7 +40,7 @@ export interface PeersOptions {
   /** A peer says that this node was removed from the cluster. */
   readonly onRemoved: (details: string) => void;
   /** A peer says that it knows this node's member as another data directory, or a newer copy. */
-  readonly onEstranged: (details: string) => void;
+  readonly onDisowned: (details: string) => void;
 }
 
 /**
@@ -190,7 +190,7 @@ export class Peers {
   }
 
   #dial(id: number, addresses: Addresses, reached?: string): void {
-    const { self, logger, dialling, onLost, onBroken, onRemoved, onEstranged } = this.#options;
+    const { self, logger, dialling, onLost, onBroken, onRemoved, onDisowned } = this.#options;
     const address = this.#ownAddress;
     const readdressed = this.#readdressed;
     const { evidenceOf, lastSeen } = this.#options;
@@ -204,7 +204,7 @@ export class Peers {
       onBroken: () => onBroken(id),
       onEnded: () => this.#ended(id),
       onRemoved,
-      onEstranged,
+      onDisowned,
     };
     const link = new PeerLink(addresses, handshake, logger, listener, {
       reached,

@@ -15,8 +15,8 @@ import { digestEntry } from "../../../server/src/state-machine/keys/entry-digest
 import { staysInStorage } from "../../../server/src/state-machine/keys/stored-entry.js";
 import type { Steps } from "../../../server/src/state-machine/steps.js";
 import { replaceDatabase } from "../../../server/src/storage/database-files.js";
-import { checkRoom } from "../../../server/src/storage/disk-room.js";
 import { CorruptData } from "../../../server/src/storage/errors.js";
+import { checkFreeSpace } from "../../../server/src/storage/free-space.js";
 import type { Inode } from "./inode.js";
 import { currentDisk, type SimulatedDisk, turn } from "./simulated-disk.js";
 import type { StateDatabase } from "./state-database.js";
@@ -150,7 +150,7 @@ export class SimulatedState implements StateStorage {
     this.#enter();
     const path = resolve(file);
     const disk = this.#disk;
-    checkRoom(dirname(path), "a copy of the state", 0, reserveBytes);
+    checkFreeSpace(dirname(path), "a copy of the state", 0, reserveBytes);
     const target = disk.volume.find(path) ?? disk.volume.create(path);
     await disk.pass();
     this.#enter();

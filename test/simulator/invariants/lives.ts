@@ -1,4 +1,4 @@
-import { parseLife, type StartLineage } from "../../../server/src/transport/life.js";
+import { parseLineage, type StartLineage } from "../../../server/src/transport/start-lineage.js";
 import { violated } from "./violation.js";
 
 /**
@@ -16,7 +16,7 @@ export class Lives {
   }
 
   taken(node: string, member: string, text: string): void {
-    const life = parseLife(text);
+    const life = parseLineage(text);
     if (life === undefined)
       violated("ID", `member ${member} does not say which life it is in`, { node, text });
     const of = `${node} ${member}`;

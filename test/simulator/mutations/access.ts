@@ -57,7 +57,7 @@ export const accessMutations: readonly Mutation[] = [
   }),
   shown("right-outlives-its-end", "what a role allows is remembered after it was changed", {
     file: auth,
-    find: "    this.#people.clear();\n",
+    find: "    this.#permissionsByUser.clear();\n",
     replace: "",
   }),
   shown("denial-of-a-part-is-ignored", "a whole subtree is given where a part of it is denied", {

@@ -11,7 +11,7 @@ export const autopilotMutations: readonly Mutation[] = [
     trips: ["CALM"],
     court: "simulator",
     edits: [
-      { file: preference, find: "if (heir === undefined) return;", replace: "if (heir !== 0) return;" },
+      { file: preference, find: "if (successor === undefined) return;", replace: "if (heir !== 0) return;" },
     ],
   },
   {

@@ -73,8 +73,8 @@ export const diskSpaceMutations: readonly Mutation[] = [
     edits: [
       {
         file: lowSpaceControl,
-        find: "this.#told.get(id) === false",
-        replace: "this.#told.get(id) === undefined",
+        find: "this.#reports.get(id) === false",
+        replace: "this.#reports.get(id) === undefined",
       },
     ],
   },

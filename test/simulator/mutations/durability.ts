@@ -168,8 +168,8 @@ export const durabilityMutations: readonly Mutation[] = [
       },
       {
         file: "server/src/transport/handshake.ts",
-        find: "  if (known !== undefined) {\n    return estrangement(",
-        replace: '  if (known === "") {\n    return estrangement(',
+        find: "  if (known !== undefined) {\n    return disownedRefusal(",
+        replace: '  if (known === "") {\n    return disownedRefusal(',
       },
       {
         file: "server/src/transport/handshake.ts",
@@ -179,7 +179,7 @@ export const durabilityMutations: readonly Mutation[] = [
       // Also disable the second safeguard: a new directory has none of the incarnations that its peers
       // recorded.
       {
-        file: "server/src/transport/life.ts",
+        file: "server/src/transport/start-lineage.ts",
         find: "if (number <= known.number) return number === known.number && nonce === known.nonce;",
         replace: "if (number <= known.number || !before.includes(known.nonce)) return true;",
       },
@@ -231,8 +231,8 @@ export const durabilityMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/node/members/member-list.ts",
-        find: "if (isKept || this.#notes.lifeCount < STRANGERS_MAX) {",
-        replace: "if (isKept || (!this.includesSelf && this.#notes.lifeCount < STRANGERS_MAX)) {",
+        find: "if (isKept || this.#notes.lineageCount < UNKNOWN_PEERS_MAX) {",
+        replace: "if (isKept || (!this.includesSelf && this.#notes.lineageCount < UNKNOWN_PEERS_MAX)) {",
       },
     ],
   },
@@ -245,7 +245,7 @@ export const durabilityMutations: readonly Mutation[] = [
     options: { faults: { copy: 1_000 }, workloads: ["registers"] },
     edits: [
       {
-        file: "server/src/transport/life.ts",
+        file: "server/src/transport/start-lineage.ts",
         find: "if (number <= known.number) return number === known.number && nonce === known.nonce;",
         replace: "if (number <= known.number) return number === known.number;",
       },
@@ -260,7 +260,7 @@ export const durabilityMutations: readonly Mutation[] = [
     options: { faults: { copy: 1_000 }, workloads: ["registers"] },
     edits: [
       {
-        file: "server/src/transport/life.ts",
+        file: "server/src/transport/start-lineage.ts",
         find: "return kept === undefined || kept === known.nonce;",
         replace: "return kept === undefined || kept.length > 0;",
       },

@@ -2,7 +2,7 @@ import type { Edit, Mutation } from "./mutation.js";
 
 const semantics = ["server/src/api/etcd/semantics.test.ts"];
 const watches = ["server/src/api/etcd/watch/watch-stream.test.ts"];
-const answers = ["server/src/api/etcd/answers/long-answer.test.ts"];
+const answers = ["server/src/api/etcd/responses/long-response.test.ts"];
 
 /** Tests of the adapter catch these. The simulator catches those in `etcd-guarantees.ts`. */
 function wrongAnswer(name: string, wrong: string, tests: readonly string[], edit: Edit): Mutation {
@@ -107,13 +107,13 @@ export const etcdMutations: readonly Mutation[] = [
     replace: "        if (true) {\n          this.say(NO_WATCH, {}, revision);",
   }),
   wrongAnswer("delete-with-the-past", "a delete event holds the entry that nobody asked for", watches, {
-    file: "server/src/api/etcd/watch/watch-answers.ts",
+    file: "server/src/api/etcd/watch/watch-responses.ts",
     find: "...(withPrevious && previous !== undefined && { prevKv",
     replace: "...(previous !== undefined && { prevKv",
   }),
   wrongAnswer("short-overtakes-long", "events of a watch overtake a large revision", answers, {
-    file: "server/src/api/etcd/answers/ordered-answers.ts",
-    find: "if (this.#waiting.length === 0 && !(sending.answer instanceof LongAnswer))",
-    replace: "if (!(sending.answer instanceof LongAnswer))",
+    file: "server/src/api/etcd/responses/ordered-responses.ts",
+    find: "if (this.#waiting.length === 0 && !(sending.response instanceof LongResponse))",
+    replace: "if (!(sending.response instanceof LongResponse))",
   }),
 ];

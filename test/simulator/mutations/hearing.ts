@@ -76,7 +76,7 @@ export const hearingMutations: readonly Mutation[] = [
         replace: "return sinceMs !== undefined && nowMs < 1_000 *",
       },
       {
-        file: "server/src/node/leases/renewals-under-way.ts",
+        file: "server/src/node/leases/pending-renewals.ts",
         find: "if (known.count === 0) this.#leases.delete(id);",
         replace: "",
       },

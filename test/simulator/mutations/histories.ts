@@ -248,8 +248,8 @@ export const historyMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/node/maintenance/held-history.ts",
-        find: "if (revision === 0) this.#told",
-        replace: 'if (revision === 0 || teller === "leader") this.#told',
+        find: "if (revision === 0) this.#reports",
+        replace: 'if (revision === 0 || reporter === "leader") this.#reports',
       },
     ],
   },

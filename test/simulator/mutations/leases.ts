@@ -25,7 +25,7 @@ export const leaseMutations: readonly Mutation[] = [
     edits: [
       {
         file: leaseTimers,
-        find: "if (checkpoints && !this.#checkpointUnderWay) this.#lookForUnrenewed(nowMs, due);",
+        find: "if (checkpoints && !this.#checkpointUnderWay) this.#collectUnrenewed(nowMs, due);",
         replace: "",
       },
     ],

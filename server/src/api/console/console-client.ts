@@ -22,10 +22,10 @@ import { RequestClient } from "../../operations/origin.js";
 import { directoryKeyOf, keyOf, pathOf } from "../../operations/path.js";
 import { keyRange } from "../../operations/ranges.js";
 import type { Entry, Range, RangeResult } from "../../state-machine/index.js";
-import { toEntry } from "../native/answers/responses.js";
 import { calls } from "../native/calls.js";
 import type { Method, UnaryCall } from "../native/method.js";
 import { toList } from "../native/requests.js";
+import { toEntry } from "../native/responses/responses.js";
 import { objectIn } from "./json-request.js";
 import type { Retry } from "./pacing.js";
 
@@ -179,7 +179,7 @@ export class ConsoleClient {
       } catch (thrown) {
         // Authentication may have been enabled since the call was admitted as anonymous.
         const isAnonymous = !isOpen && caller.user === "" && problemOf(thrown).code === "PERMISSION_DENIED";
-        throw errorOf((isAnonymous && guard.callers.problemOfNobody(credentials)) || problemOf(thrown));
+        throw errorOf((isAnonymous && guard.callers.problemOfAnonymous(credentials)) || problemOf(thrown));
       } finally {
         for (const end of atEnd) end();
       }

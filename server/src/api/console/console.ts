@@ -17,7 +17,7 @@ import { deletionBelow } from "./deletions.js";
 import type { ConsoleMode } from "./exposure.js";
 import { admit, type GuardSettings } from "./guard.js";
 import { holdings } from "./holdings.js";
-import { answer, answerProblem, numberIn, readJson, readShortJson, textIn } from "./json-request.js";
+import { answer, numberIn, readJson, readShortJson, sendProblem, textIn } from "./json-request.js";
 import { withinRate } from "./pacing.js";
 import { PageFiles } from "./page-files.js";
 import { placesOf, rightsAt } from "./places.js";
@@ -170,7 +170,7 @@ export class Console {
       if (name !== undefined && (await this.#files.serve(name, request, response))) return;
       answer(response, 404, { error: "not found: this port serves /, /livez, /readyz and /metrics" });
     } catch (thrown) {
-      answerProblem(response, thrown);
+      sendProblem(response, thrown);
     }
   }
 

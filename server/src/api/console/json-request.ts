@@ -16,8 +16,8 @@ const BODY_BYTES_MAX = bounds.requestBytesMax * 1.5;
  * The size limit and read timeout of an unauthenticated request, which holds only a name and password or a
  * token.
  */
-const STRANGER_BYTES_MAX = 16_384;
-const STRANGER_MS = 5_000;
+const ANONYMOUS_BYTES_MAX = 16_384;
+const ANONYMOUS_TIMEOUT_MS = 5_000;
 /**
  * Bytes up to which a request that is too large is read to its end: a connection that closes while its client
  * still sends is reset, and the client never sees the answer.
@@ -57,9 +57,9 @@ export async function readJson(request: IncomingMessage, bytesMax = BODY_BYTES_M
 
 /** Reads the body of a possibly unauthenticated request. @throws RequestError */
 export async function readShortJson(request: IncomingMessage): Promise<JsonObject> {
-  const late = setTimeout(() => request.destroy(), STRANGER_MS);
+  const late = setTimeout(() => request.destroy(), ANONYMOUS_TIMEOUT_MS);
   try {
-    return await readJson(request, STRANGER_BYTES_MAX);
+    return await readJson(request, ANONYMOUS_BYTES_MAX);
   } finally {
     clearTimeout(late);
   }
@@ -76,7 +76,7 @@ export function answer(response: ServerResponse, status: number, body: JsonValue
 }
 
 /** Sends an error response with the stable error code and advice. */
-export function answerProblem(response: ServerResponse, thrown: unknown): void {
+export function sendProblem(response: ServerResponse, thrown: unknown): void {
   const { code, message, revision, retryAfterMs } = problemOf(thrown);
   const status = statuses[errorDefinitions[code].grpcStatus ?? ""] ?? 500;
   answer(response, status, {

@@ -108,7 +108,7 @@ export function unimplemented(what: string): EtcdError {
 }
 
 /** The error for a response that exceeds a size limit. */
-export function answerTooLarge({ message }: { readonly message: string }): EtcdError {
+export function responseTooLarge({ message }: { readonly message: string }): EtcdError {
   return new EtcdError(RESOURCE_EXHAUSTED, `etcdserver: ${message}`, "TOO_LARGE");
 }
 

@@ -10,7 +10,6 @@ import type { Operations } from "../../operations/operations.js";
 import { WatchAccess } from "../../operations/watches/watch-access.js";
 import type { ServerOptions } from "../../options/server-options.js";
 import { addHealthService } from "../grpc/health.js";
-import { sendingBatches } from "./answers/answer-batches.js";
 import { roleMethods } from "./auth/role-methods.js";
 import { userMethods } from "./auth/user-methods.js";
 import { whileAuthenticated } from "./authenticated-streams.js";
@@ -32,6 +31,7 @@ import { rangeStreamMethod } from "./kv/range-stream.js";
 import { LeaderLoss } from "./leader-loss.js";
 import { keepAliveMethod, leaseMethods } from "./lease/lease-methods.js";
 import { callFor, type StreamMethod, streaming, type UnaryMethod } from "./method.js";
+import { sendingBatches } from "./responses/response-batches.js";
 import { Serving } from "./serving.js";
 import { EtcdWatchStream } from "./watch/watch-stream.js";
 

@@ -15,19 +15,19 @@ import { bearerToken, type Credentials } from "../../operations/auth/credentials
 import type { Guard } from "../../operations/auth/guard.js";
 import type { Problem } from "../../operations/errors.js";
 import { RequestClient } from "../../operations/origin.js";
-import { certificateNameOf, type ShowingCall } from "../grpc/credentials.js";
+import { type CallWithCredentials, certificateNameOf } from "../grpc/credentials.js";
 import { callerOf, clientOf, type GuardedProtocol, guardedServer } from "../grpc/guarded-server.js";
 import { statusDetails } from "../grpc/status-details.js";
-import { type AnswerBatch, AnswerBatches } from "./answers/answer-batches.js";
-import { LongAnswer, StreamedAnswer } from "./answers/long-answer.js";
-import { inProtobuf } from "./answers/long-writing.js";
-import { OrderedAnswers, type Ready } from "./answers/ordered-answers.js";
-import { beginMessage } from "./answers/streamed-message.js";
 import { asStreamError, type EtcdError, etcdErrorOf } from "./errors.js";
 import type { StreamMethod, UnaryMethod } from "./method.js";
+import { LongResponse, StreamedResponse } from "./responses/long-response.js";
+import { inProtobuf } from "./responses/long-writing.js";
+import { OrderedResponses, type Ready } from "./responses/ordered-responses.js";
+import { type ResponseBatch, ResponseBatches } from "./responses/response-batches.js";
+import { beginMessage } from "./responses/streamed-message.js";
 import { type Serving, toEtcdError } from "./serving.js";
 
-type Duplex = ServerDuplexStream<Message, AnswerBatch<Ready>>;
+type Duplex = ServerDuplexStream<Message, ResponseBatch<Ready>>;
 
 /** Adds the calls of etcd's services to a gRPC server whose streams take batches of answers. */
 export function addEtcdServices(
@@ -74,12 +74,12 @@ function unaryCall({ serve }: UnaryMethod, serving: Serving): handleUnaryCall<Me
     serving
       .begin(needsLeader(call), async () => {
         const answer = await serve(call.request, client);
-        if (answer instanceof StreamedAnswer) {
+        if (answer instanceof StreamedResponse) {
           const output = beginMessage(call, await serving.measured(answer, inProtobuf, client));
           await serving.send(answer, inProtobuf, client, output);
           return undefined;
         }
-        return answer instanceof LongAnswer ? await serving.written(answer, inProtobuf, client) : answer;
+        return answer instanceof LongResponse ? await serving.written(answer, inProtobuf, client) : answer;
       })
       .then(
         (answer) =>
@@ -93,7 +93,7 @@ function streamingCall(
   method: StreamMethod,
   serving: Serving,
   guard: Guard,
-): handleBidiStreamingCall<Message, AnswerBatch<Ready>> {
+): handleBidiStreamingCall<Message, ResponseBatch<Ready>> {
   return (call) => {
     // Messages are buffered until the store has its first revision, because no listener is attached before
     // then.
@@ -112,11 +112,11 @@ function open(call: Duplex, { open: begin, desc }: StreamMethod, serving: Servin
   const limiter = guard.callers.limiters.of(caller.user, address);
   const client = new RequestClient(caller.user, address, limiter, () => call.cancelled);
   const fail = (error: EtcdError): void => void call.emit("error", streamStatus(error, call));
-  const answers = new OrderedAnswers(
+  const answers = new OrderedResponses(
     (answer) => serving.written(answer, inProtobuf, client),
     (thrown) => fail(toEtcdError(thrown)),
   );
-  const batches = new AnswerBatches<Ready>(call);
+  const batches = new ResponseBatches<Ready>(call);
   const handler = begin({
     client,
     caller,
@@ -146,7 +146,7 @@ function needsLeader({ metadata }: Pick<Duplex, "metadata">): boolean {
 }
 
 /** etcd clients send their token in `token`, or in `authorization` like gateway clients. */
-function credentialsOf(call: ShowingCall): Credentials {
+function credentialsOf(call: CallWithCredentials): Credentials {
   return {
     token: firstIn(call.metadata, "token") ?? bearerToken(firstIn(call.metadata, "authorization")),
     certificateName: () => certificateNameOf(call),

@@ -19,18 +19,18 @@ const PAUSE_MAX_MS = 400;
  */
 export class LeaderLoss {
   readonly #node: Pick<NodeInfo, "leader" | "leaderlessMs">;
-  readonly #patienceMs: number;
+  readonly #timeoutMs: number;
   /** For each open stream that requires a leader, the function that ends it. */
   readonly #streams = new Set<() => void>();
   #checks: NodeJS.Timeout | undefined;
 
   constructor(node: Pick<NodeInfo, "leader" | "leaderlessMs">, electionTimeoutMs: number) {
     this.#node = node;
-    this.#patienceMs = bounds.etcdLeaderlessTimeouts * electionTimeoutMs;
+    this.#timeoutMs = bounds.etcdLeaderlessTimeouts * electionTimeoutMs;
   }
 
   get #isCutOff(): boolean {
-    return this.#node.leaderlessMs >= this.#patienceMs;
+    return this.#node.leaderlessMs >= this.#timeoutMs;
   }
 
   /**
@@ -44,7 +44,7 @@ export class LeaderLoss {
         return await attempt();
       } catch (thrown) {
         if (toEtcdError(thrown).outcome !== "NO_QUORUM") throw thrown;
-        deadlineMs ??= performance.now() + this.#patienceMs;
+        deadlineMs ??= performance.now() + this.#timeoutMs;
         do {
           if (this.#isCutOff || performance.now() >= deadlineMs) throw thrown;
           await new Promise((later) => setTimeout(later, this.#node.leader === 0 ? CHECK_MS : pauseMs));

@@ -11,8 +11,8 @@ import type { Written } from "@quorate/proto";
 import type { Caller } from "../../operations/auth/callers.js";
 import type { Call, Row } from "../../operations/calls.js";
 import type { Client } from "../../operations/origin.js";
-import type { LongAnswer } from "./answers/long-answer.js";
 import type { EtcdError } from "./errors.js";
+import type { LongResponse } from "./responses/long-response.js";
 
 /** A unary method, served over gRPC or the JSON gateway. */
 export interface UnaryMethod {
@@ -20,7 +20,7 @@ export interface UnaryMethod {
   /** The method's access rules. */
   readonly call: Call;
   /** What this throws, or rejects with, is the call's error. */
-  readonly serve: (request: Message, client: Client) => Promise<Written<Message> | LongAnswer>;
+  readonly serve: (request: Message, client: Client) => Promise<Written<Message> | LongResponse>;
 }
 
 /** A method that exists only in the etcd API keeps its etcd name. */
@@ -34,7 +34,7 @@ export function unary<Input extends DescMessage, Output extends DescMessage>(
   serve: (
     request: MessageShape<Input>,
     client: Client,
-  ) => Promise<Written<MessageShape<Output>> | LongAnswer>,
+  ) => Promise<Written<MessageShape<Output>> | LongResponse>,
 ): UnaryMethod {
   return { desc, call: callFor(desc, call), serve: serve as unknown as UnaryMethod["serve"] };
 }
@@ -46,7 +46,7 @@ export interface EtcdStream<Answer> {
   /** Whether the client sent `hasleader`: it wants the stream to end when the node has lost its leader. */
   readonly needsLeader?: boolean;
   /** Calls `sent` once the response is sent. */
-  write(answer: Answer | LongAnswer, sent: () => void): void;
+  write(answer: Answer | LongResponse, sent: () => void): void;
   /** Stops reading requests until `resume` is called. */
   pause(): void;
   resume(): void;

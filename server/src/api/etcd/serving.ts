@@ -4,10 +4,10 @@ import type { NodeInfo } from "../../operations/node-info.js";
 import type { Client } from "../../operations/origin.js";
 import { inTurns } from "../../operations/reads/paced-steps.js";
 import type { ReadPace } from "../../operations/reads/read-pace.js";
-import type { LongAnswer } from "./answers/long-answer.js";
-import { type Form, measuring, writing } from "./answers/long-writing.js";
 import { EtcdError, etcdError, etcdErrorOf } from "./errors.js";
 import type { FirstRevision } from "./first-revision.js";
+import type { LongResponse } from "./responses/long-response.js";
+import { type Form, measuring, writing } from "./responses/long-writing.js";
 
 /** Checks the preconditions of a call, for both gRPC and the gateway. */
 export class Serving {
@@ -40,12 +40,12 @@ export class Serving {
   }
 
   /** Encodes a long response, yielding to the event loop between slices. */
-  async written(answer: LongAnswer, form: Form, client: Client): Promise<Buffer> {
+  async written(answer: LongResponse, form: Form, client: Client): Promise<Buffer> {
     return await inTurns(writing(answer, form), this.#pace, client);
   }
 
   /** The length of a long answer in bytes. */
-  async measured(answer: LongAnswer, form: Form, client: Client): Promise<number> {
+  async measured(answer: LongResponse, form: Form, client: Client): Promise<number> {
     return await inTurns(measuring(answer, form), this.#pace, client);
   }
 
@@ -53,7 +53,7 @@ export class Serving {
    * Writes a long answer to `output`. Each slice is encoded when the one before has been sent.
    * @throws RequestError when the node stops, or the client is gone, before the end.
    */
-  async send(answer: LongAnswer, form: Form, client: Client, output: Writable): Promise<void> {
+  async send(answer: LongResponse, form: Form, client: Client, output: Writable): Promise<void> {
     const steps = form(answer, (piece) => output.write(piece));
     while (steps.next().done !== true) {
       await drained(output);

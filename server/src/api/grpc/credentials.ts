@@ -1,13 +1,13 @@
 import type { Metadata, ServerUnaryCall } from "@grpc/grpc-js";
 import { metadataNames } from "@quorate/proto";
 import { bearerToken, type Credentials } from "../../operations/auth/credentials.js";
-import { type ShownSecret, shownSecret } from "../../operations/session-secret.js";
+import { type PresentedSecret, presentedSecret } from "../../operations/session-secret.js";
 
 /** The part of a gRPC call that carries credentials. */
-export type ShowingCall = Pick<ServerUnaryCall<unknown, unknown>, "metadata" | "getAuthContext">;
+export type CallWithCredentials = Pick<ServerUnaryCall<unknown, unknown>, "metadata" | "getAuthContext">;
 
 /** Extracts the credentials of a gRPC call. */
-export function credentialsOf(call: ShowingCall): Credentials {
+export function credentialsOf(call: CallWithCredentials): Credentials {
   return {
     token: bearerToken(call.metadata.get("authorization")[0]?.toString()),
     certificateName: () => certificateNameOf(call),
@@ -15,7 +15,7 @@ export function credentialsOf(call: ShowingCall): Credentials {
 }
 
 /** The common name in the certificate of a call's client; undefined without one. */
-export function certificateNameOf(call: ShowingCall): string | undefined {
+export function certificateNameOf(call: CallWithCredentials): string | undefined {
   const name: unknown = call.getAuthContext().sslPeerCertificate?.subject?.CN;
   return typeof name === "string" ? name : undefined;
 }
@@ -24,6 +24,6 @@ export function certificateNameOf(call: ShowingCall): string | undefined {
  * The secret of a session that a call presents in its metadata.
  * @throws RequestError for a secret that is too long.
  */
-export function secretIn(metadata: Metadata): ShownSecret {
-  return shownSecret(metadata.get(metadataNames.sessionSecret)[0]?.toString() ?? "");
+export function secretIn(metadata: Metadata): PresentedSecret {
+  return presentedSecret(metadata.get(metadataNames.sessionSecret)[0]?.toString() ?? "");
 }

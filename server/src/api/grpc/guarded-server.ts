@@ -19,7 +19,7 @@ import { type Call, isOperation } from "../../operations/calls.js";
 import { type Problem, problemOf } from "../../operations/errors.js";
 import { type Limiter, unlimited } from "../../operations/limits/limiters.js";
 import { type Client, RequestClient } from "../../operations/origin.js";
-import type { ShowingCall } from "./credentials.js";
+import type { CallWithCredentials } from "./credentials.js";
 import { tooManyFields, withFieldLimit } from "./field-limit.js";
 
 /** The part of a gRPC server that adds services. */
@@ -65,7 +65,7 @@ export interface GuardedProtocol {
   /** The access rules of each method, by gRPC path. */
   readonly calls: ReadonlyMap<string, Call>;
   /** Extracts a call's credentials. */
-  readonly credentialsOf: (call: ShowingCall) => Credentials;
+  readonly credentialsOf: (call: CallWithCredentials) => Credentials;
   /** Converts a problem to the protocol's gRPC status. The `quorate-error` metadata holds the code. */
   readonly toError: (problem: Problem) => StatusObject;
   /** Overrides `toError` for a stream that is not admitted. */
@@ -98,7 +98,7 @@ export function guardedServer(server: ServiceServer, guard: Guard, protocol: Gua
 }
 
 /** A serialized answer. */
-interface WrittenAnswer {
+interface EncodedResponse {
   readonly bytes: Buffer;
   /** Called when the response is queued for the client; never if the client has disconnected. */
   readonly held: () => void;
@@ -107,7 +107,7 @@ interface WrittenAnswer {
 /**
  * gRPC serializes an answer only while there is a client, and reports the end of the call only after that.
  */
-function handOver({ bytes, held }: WrittenAnswer): Buffer {
+function handOver({ bytes, held }: EncodedResponse): Buffer {
   held();
   return bytes;
 }
@@ -209,7 +209,7 @@ class GuardedCalls {
     const isRefused =
       error?.code === status.PERMISSION_DENIED && callerOf(call).user === "" && !call.cancelled;
     if (!isRefused) return error;
-    const problem = this.#guard.callers.problemOfNobody(this.#credentialsOf(call));
+    const problem = this.#guard.callers.problemOfAnonymous(this.#credentialsOf(call));
     return problem === undefined ? error : this.#toError(problem);
   }
 
@@ -246,7 +246,7 @@ class GuardedCalls {
     }
     // A large response is counted by its reservation.
     const length = clientOf(call).memory?.isReserved === true ? 0 : bytes.length;
-    const refusal = limiter.refusalOfAnswer(length);
+    const refusal = limiter.refusalOfResponse(length);
     if (refusal !== undefined) {
       callback(this.#toError(row.changes ? answerUntold : refusal));
       return;
@@ -257,7 +257,7 @@ class GuardedCalls {
       // read.
       call.once("cancelled", () => limiter.taken(length));
     };
-    callback(null, { bytes, held } satisfies WrittenAnswer);
+    callback(null, { bytes, held } satisfies EncodedResponse);
   }
 
   /**

@@ -36,8 +36,8 @@ describe("stream flow control", () => {
     vi.useFakeTimers();
     const stream = new Stream();
     let stalls = 0;
-    const patience = { stalledMs: 1_000, stalled: () => stalls++ };
-    const outflow = new Outflow(stream, () => undefined, patience);
+    const stallTimeout = { stalledMs: 1_000, stalled: () => stalls++ };
+    const outflow = new Outflow(stream, () => undefined, stallTimeout);
     const eighth = bounds.streamUnsentBytesMax / 8;
     for (let i = 0; i < 8; i++) {
       outflow.reserve(eighth);

@@ -9,7 +9,7 @@ export interface ReplyStream<Reply> {
 }
 
 /** How long a client may read nothing, and what happens then. */
-export interface Patience {
+export interface StallTimeout {
   /** Milliseconds that a blocked client may go without reading anything. */
   readonly stalledMs: number;
   /** Called once when that time is over. */
@@ -23,7 +23,7 @@ export interface Patience {
 export class Outflow<Reply> {
   readonly #stream: ReplyStream<Reply>;
   readonly #drained: () => void;
-  readonly #patience: Patience | undefined;
+  readonly #stallTimeout: StallTimeout | undefined;
   #unsentBytes = 0;
   #isBlocked = false;
   /** When the client last read something, or became blocked. */
@@ -31,12 +31,12 @@ export class Outflow<Reply> {
   #stallTimer: NodeJS.Timeout | undefined;
 
   /**
-   * `drained` is called when it is no longer blocked. Without `patience`, a client may stay blocked for ever.
+   * `drained` is called when it is no longer blocked. Without `stallTimeout`, a client may stay blocked for ever.
    */
-  constructor(stream: ReplyStream<Reply>, drained: () => void, patience?: Patience) {
+  constructor(stream: ReplyStream<Reply>, drained: () => void, stallTimeout?: StallTimeout) {
     this.#stream = stream;
     this.#drained = drained;
-    this.#patience = patience;
+    this.#stallTimeout = stallTimeout;
   }
 
   /** Whether too many bytes are unsent for the client to be sent more. */
@@ -82,11 +82,11 @@ export class Outflow<Reply> {
    * since, it is set again.
    */
   #awaitProgress(): void {
-    const patience = this.#patience;
-    if (patience === undefined) return;
-    const leftMs = this.#progressMs + patience.stalledMs - performance.now();
+    const stallTimeout = this.#stallTimeout;
+    if (stallTimeout === undefined) return;
+    const leftMs = this.#progressMs + stallTimeout.stalledMs - performance.now();
     if (leftMs <= 0) {
-      patience.stalled();
+      stallTimeout.stalled();
       return;
     }
     this.#stallTimer = setTimeout(() => this.#awaitProgress(), leftMs);

@@ -63,10 +63,10 @@ class Description {
         return { case: "listServicesResponse", value: { service } };
       }
       case "fileByFilename":
-        return answerWith(this.#files.get(value), value);
+        return responseWith(this.#files.get(value), value);
       case "fileContainingSymbol":
         // A method or field is found through the file of its service or message.
-        return answerWith(
+        return responseWith(
           (this.#types.get(value) ?? this.#types.get(value.replace(/\.[^.]*$/, "")))?.file,
           value,
         );
@@ -76,7 +76,7 @@ class Description {
   }
 }
 
-function answerWith(file: DescFile | undefined, name: string): Answer {
+function responseWith(file: DescFile | undefined, name: string): Answer {
   if (file === undefined) return failure(status.NOT_FOUND, `${name} was not found`);
   const files = new Set<DescFile>();
   addWithImports(file, files);

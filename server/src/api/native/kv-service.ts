@@ -4,10 +4,10 @@ import type { Operations } from "../../operations/operations.js";
 import { keyOf } from "../../operations/path.js";
 import type { HistoryPage } from "../../operations/reads/history-page.js";
 import type { ServiceServer } from "../grpc/guarded-server.js";
-import { toEvent } from "./answers/watch-replies.js";
 import { allBound } from "./history-binding.js";
 import { grpcHandlers, type Method, type MethodList, methodList } from "./method.js";
 import { revision, wholeNumber } from "./requests.js";
+import { toEvent } from "./responses/watch-replies.js";
 import { operationMethod, unary } from "./unary.js";
 
 /** Adds the key-value calls to a gRPC server. */

@@ -60,12 +60,12 @@ export class OpenSessions {
   }
 
   /**
-   * Resolves when there are none, or after `patienceMs` milliseconds: not every client moves to the leader.
+   * Resolves when there are none, or after `timeoutMs` milliseconds: not every client moves to the leader.
    */
-  async gone(patienceMs: number): Promise<void> {
+  async gone(timeoutMs: number): Promise<void> {
     if (this.#streams === 0) return;
     await new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, patienceMs);
+      const timer = setTimeout(resolve, timeoutMs);
       this.#whenNone = () => {
         clearTimeout(timer);
         resolve();

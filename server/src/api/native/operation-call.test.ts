@@ -24,9 +24,9 @@ import { Operations } from "../../operations/operations.js";
 import { type Origin, RequestClient } from "../../operations/origin.js";
 import { authKey, authValue, GROWTH_STOPPED_BYTES } from "../../state-machine/index.js";
 import { put, TestMachine, txn } from "../../state-machine/machine.test-support.js";
-import type { Answer } from "./answers/responses.js";
 import { toWireError } from "./errors.js";
 import { carryOut } from "./operation-call.js";
+import type { Answer } from "./responses/responses.js";
 
 const WAIT_MS = 700;
 

@@ -12,17 +12,9 @@ import type { LeaseRequest, Mutation } from "../../operations/operation-request.
 import type { Operations } from "../../operations/operations.js";
 import type { Origin } from "../../operations/origin.js";
 import { keyOf } from "../../operations/path.js";
-import { AnswerRoom } from "../../operations/reads/answer-room.js";
 import type { Freshness } from "../../operations/reads/key-reads.js";
+import { ResponseBudget } from "../../operations/reads/response-budget.js";
 import { leaseIdOf } from "../../state-machine/index.js";
-import { toListAnswer } from "./answers/list-answer.js";
-import {
-  type Answer,
-  toAnswer,
-  toGetResponse,
-  toKeepAliveResponse,
-  toTimeToLiveResponse,
-} from "./answers/responses.js";
 import {
   revision,
   toDelete,
@@ -34,6 +26,14 @@ import {
   toTxn,
   wholeNumber,
 } from "./requests.js";
+import { toCachedListResponse } from "./responses/list-response.js";
+import {
+  type Answer,
+  toAnswer,
+  toGetResponse,
+  toKeepAliveResponse,
+  toTimeToLiveResponse,
+} from "./responses/responses.js";
 
 /** Called with an operation's response or error. */
 export type Reply = (answer: Answer | Problem) => void;
@@ -95,7 +95,9 @@ function translate(
         toGet(value),
         (outcome) =>
           reply(
-            isProblem(outcome) ? outcome : { case: "get", value: toGetResponse(outcome, new AnswerRoom()) },
+            isProblem(outcome)
+              ? outcome
+              : { case: "get", value: toGetResponse(outcome, new ResponseBudget()) },
           ),
         freshnessOf(value),
       );
@@ -104,7 +106,8 @@ function translate(
       operations.read(
         origin,
         toList(value),
-        (outcome) => reply(isProblem(outcome) ? outcome : { case: "list", value: toListAnswer(outcome) }),
+        (outcome) =>
+          reply(isProblem(outcome) ? outcome : { case: "list", value: toCachedListResponse(outcome) }),
         freshnessOf(value),
       );
       return;

@@ -3,13 +3,13 @@ import { type OutcomeRequest, type OutcomeResponse, Verdict, type Written } from
 import type { Failure } from "../../node/failure.js";
 import { type Problem, problemOf, RequestError } from "../../operations/errors.js";
 import type { Operations } from "../../operations/operations.js";
-import type { ShownSecret } from "../../operations/session-secret.js";
+import type { PresentedSecret } from "../../operations/session-secret.js";
 import { type ErrorResult, isWithdrawn, type Result } from "../../state-machine/index.js";
 import { secretIn } from "../grpc/credentials.js";
 import { callerOf } from "../grpc/guarded-server.js";
-import { toAnswer } from "./answers/responses.js";
 import { toGrpcError, toWireError } from "./errors.js";
 import { toSessionId, wholeNumber } from "./requests.js";
+import { toAnswer } from "./responses/responses.js";
 
 /** The outcome of a mutation, or why it is not known. */
 export type OutcomeReply =
@@ -32,7 +32,7 @@ export function outcomeCall(
 /** Queries the cluster for a mutation's outcome. `done` is called once. */
 export function findOutcome(
   operations: Pick<Operations, "queryOutcome">,
-  { user, secret }: { readonly user: string; readonly secret: ShownSecret },
+  { user, secret }: { readonly user: string; readonly secret: PresentedSecret },
   request: OutcomeRequest,
   done: (answer: OutcomeReply) => void,
 ): void {

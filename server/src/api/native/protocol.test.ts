@@ -84,7 +84,7 @@ it("a call with credentials that was rejected as anonymous gets a retryable erro
   };
   const identity = {
     identify: (_: unknown, done: (caller: Caller) => void) => done(nobody),
-    problemOfNobody: ({ token }: Credentials) =>
+    problemOfAnonymous: ({ token }: Credentials) =>
       token !== undefined ? new RequestError("UNAVAILABLE", "make it again") : undefined,
   } as unknown as Callers;
   const { keepAlive } = grpcServiceDefinition(LeaseService);
@@ -130,7 +130,7 @@ it("passes the client address to login, which counts failed attempts by address"
   expect(addresses).toEqual(["10.0.0.1:5000"]);
 });
 
-const ANSWER_BYTES = 100_000;
+const RESPONSE_BYTES = 100_000;
 
 /** A node that returns large responses, and accepts any claimed user name. */
 async function answeringNode() {
@@ -140,7 +140,7 @@ async function answeringNode() {
     done({ user: token, tokenHash: undefined });
   const server = new GrpcServer();
   const { get, list, put: change } = grpcServiceDefinition(KVService);
-  const entry = { path: "/a", value: new Uint8Array(ANSWER_BYTES) };
+  const entry = { path: "/a", value: new Uint8Array(RESPONSE_BYTES) };
   const answer: handleUnaryCall<unknown, unknown> = (_call, callback) =>
     callback(null, create(GetResponseSchema, { entry }));
   node.run({ ...put("/a"), value: entry.value });
@@ -192,7 +192,7 @@ async function begin(client: ClientHttp2Session, user: string, name: string, pat
 }
 
 it("unread responses are limited per user, and other users are still served", async () => {
-  vi.spyOn(bounds, "untakenBytesMax", "get").mockReturnValue(5 * ANSWER_BYTES);
+  vi.spyOn(bounds, "unreadBytesMax", "get").mockReturnValue(5 * RESPONSE_BYTES);
   const { limiters, url, stop } = await answeringNode();
   const idler = connect(url, { settings: { initialWindowSize: 0 } });
   const reader = connect(url);
@@ -210,7 +210,7 @@ it("unread responses are limited per user, and other users are still served", as
     }
 
     // Reading a response frees its memory, and so does disconnecting.
-    idler.settings({ initialWindowSize: 2 * ANSWER_BYTES });
+    idler.settings({ initialWindowSize: 2 * RESPONSE_BYTES });
     await Promise.all([...held, await waiting].map(({ taken }) => taken));
     expect(limiters.of("idler", "").isIdle(Number.POSITIVE_INFINITY)).toBe(true);
     idler.settings({ initialWindowSize: 0 });
@@ -226,7 +226,7 @@ it("unread responses are limited per user, and other users are still served", as
 });
 
 it("a client that keeps reading receives all its concurrent responses, whatever their total size", async () => {
-  vi.spyOn(bounds, "untakenBytesMax", "get").mockReturnValue(5 * ANSWER_BYTES);
+  vi.spyOn(bounds, "unreadBytesMax", "get").mockReturnValue(5 * RESPONSE_BYTES);
   const { url, stop } = await answeringNode();
   const reader = connect(url);
   try {

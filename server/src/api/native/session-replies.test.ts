@@ -21,7 +21,7 @@ it("reads queued behind a slow client run over several event-loop iterations, ev
   vi.spyOn(performance, "now").mockImplementation(() => nowMs);
   let made = 0;
   for (let read = 0; read < 6; read += 1) {
-    replies.whenRoom(() => {
+    replies.whenWritable(() => {
       made += 1;
       nowMs += bounds.readsTurnMs / 2;
     });

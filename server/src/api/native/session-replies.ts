@@ -2,10 +2,10 @@ import type { OperationResult, SessionReply, Written } from "@quorate/proto";
 import { bounds } from "../../bounds.js";
 import type { Problem } from "../../operations/errors.js";
 import { Outflow, type ReplyStream } from "../grpc/outflow.js";
-import { answerBytes } from "./answers/answer-bytes.js";
-import type { Answer } from "./answers/responses.js";
 import { toWireError } from "./errors.js";
 import type { History } from "./history-binding.js";
+import { responseBytes } from "./responses/response-bytes.js";
+import type { Answer } from "./responses/responses.js";
 
 /** What a session stream carries to its client. */
 export type Reply = Written<SessionReply>;
@@ -36,8 +36,8 @@ export class SessionReplies {
     this.#outflow = new Outflow(stream, () => this.#readOn());
   }
 
-  /** See `Client.whenRoom`. */
-  whenRoom(read: () => void): void {
+  /** See `Client.whenWritable`. */
+  whenWritable(read: () => void): void {
     if (this.#outflow.blocked && !this.#isClosed) this.#waitingReads.push(read);
     else read();
   }
@@ -46,7 +46,7 @@ export class SessionReplies {
   answer(sequence: bigint, answer: Answer | Problem): void {
     if (this.#isClosed) return;
     const result: Answer = "code" in answer ? { case: "error", value: toWireError(answer) } : answer;
-    const bytes = answerBytes(result);
+    const bytes = responseBytes(result);
     this.#results.push({ $typeName: "quorate.v1.OperationResult", sequence, result });
     this.#resultBytes.push(bytes);
     this.#outflow.reserve(bytes);

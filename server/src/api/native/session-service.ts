@@ -107,7 +107,7 @@ class SessionCall implements Client {
     this.#replies = new SessionReplies(stream, operations.state, () => {
       if (this.#state === "draining" && this.#inFlight === 0) this.#end();
     });
-    const forgetLeadership = node.onLeadershipChange(() => this.#tellEndpoints());
+    const forgetLeadership = node.onLeadershipChange(() => this.#sendEndpoints());
     const forgetStop = node.onStop(() => this.#fail(stopping));
     const forgetCaller = callers.whileOpen(() => {
       const problem = callers.problemOf(this.#caller);
@@ -136,8 +136,8 @@ class SessionCall implements Client {
     return this.#state === "closed";
   }
 
-  whenRoom(read: () => void): void {
-    this.#replies.whenRoom(read);
+  whenWritable(read: () => void): void {
+    this.#replies.whenWritable(read);
   }
 
   #receive(request: SessionRequest): void {
@@ -273,7 +273,7 @@ class SessionCall implements Client {
   }
 
   /** Tells the client if the leader or the members have changed. */
-  #tellEndpoints(): void {
+  #sendEndpoints(): void {
     if (this.#state !== "open") return;
     const { leaderEndpoint, memberEndpoints } = this.#node;
     const leader = leaderEndpoint === this.#leaderEndpoint ? "" : leaderEndpoint;

@@ -433,7 +433,7 @@ describe("a watch stream", () => {
   });
 
   it("rechecks watch permissions only when the caller's permissions have changed", async () => {
-    vi.spyOn(bounds, "authLookMs", "get").mockReturnValue(1);
+    vi.spyOn(bounds, "authPollMs", "get").mockReturnValue(1);
     node.state.turnOn("root");
     const looks = vi.spyOn(callers, "problemOf").mockReturnValue(undefined);
     const held = vi.spyOn(node.machine.auth, "refusalOfScope").mockReturnValue(undefined);
@@ -458,7 +458,7 @@ describe("a watch stream", () => {
   });
 
   it("rejects an unauthorized watch even without a quorum to confirm the permissions", async () => {
-    vi.spyOn(bounds, "authLookMs", "get").mockReturnValue(1);
+    vi.spyOn(bounds, "authPollMs", "get").mockReturnValue(1);
     node.state.turnOn("root");
     const looks = vi.spyOn(callers, "problemOf").mockReturnValue(undefined);
     const replies: WatchReply[] = [];
@@ -713,8 +713,8 @@ describe("a session stream", () => {
   });
 
   it.each([
-    ["and is answered when there is one", 3, "SESSION_EXPIRED"],
-    ["but not for ever", Number.POSITIVE_INFINITY, "NO_QUORUM"],
+    ["and succeeds once there is one", 3, "SESSION_EXPIRED"],
+    ["and times out without one", Number.POSITIVE_INFINITY, "NO_QUORUM"],
   ])("resuming a session waits for a leader, %s", async (_, refusals, code) => {
     vi.spyOn(bounds, "sessionLeaderWaitMs", "get").mockReturnValue(refusals === 3 ? 60_000 : 30);
     let asked = 0;

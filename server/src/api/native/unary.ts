@@ -7,11 +7,11 @@ import type { Client, Origin } from "../../operations/origin.js";
 import { noSecret } from "../../operations/session-secret.js";
 import { secretIn } from "../grpc/credentials.js";
 import { clientOf } from "../grpc/guarded-server.js";
-import type { Answer } from "./answers/responses.js";
 import { toGrpcError } from "./errors.js";
 import type { UnaryCall } from "./method.js";
 import { carryOut } from "./operation-call.js";
 import { toSessionId, wholeNumber } from "./requests.js";
+import type { Answer } from "./responses/responses.js";
 
 type Case = Exclude<Operation["operation"]["case"], undefined>;
 type RequestOf<Name extends Case> = Extract<Operation["operation"], { case: Name }>["value"];

@@ -20,12 +20,12 @@ import type {
 import { WatchAccess } from "../../operations/watches/watch-access.js";
 import type { Change, Entry } from "../../state-machine/index.js";
 import { callerOf, type ServiceServer } from "../grpc/guarded-server.js";
-import { toEntry } from "./answers/responses.js";
-import { WatchOutflow } from "./answers/watch-outflow.js";
-import { toEventsReply } from "./answers/watch-replies.js";
 import { toGrpcError, toWireError } from "./errors.js";
 import { type History, problemOfHistory } from "./history-binding.js";
 import { revision } from "./requests.js";
+import { toEntry } from "./responses/responses.js";
+import { WatchOutflow } from "./responses/watch-outflow.js";
+import { toEventsReply } from "./responses/watch-replies.js";
 import { toSpec } from "./watch-request.js";
 
 type Reply = Written<WatchReply>;

@@ -25,7 +25,7 @@ export function admissionOf(
     incarnationOf: (id) => memberList.incarnationOf(id),
     timing: { heartbeatMs, electionTimeoutMs },
     otherIncarnationOf: (id, incarnation) => memberList.otherIncarnationOf(id, incarnation),
-    meet: (id, life) => memberList.meet(id, life),
+    meet: (id, lineage) => memberList.meet(id, lineage),
     namesOf: (id) => memberList.certifiedNamesOf(id),
     get knownLeader() {
       return memberList.find(leader())?.id ?? 0;

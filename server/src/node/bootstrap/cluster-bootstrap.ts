@@ -1,12 +1,12 @@
 import type { Logger } from "pino";
 import { UnusableDataDirectory } from "../../storage/errors.js";
 import type { Identity } from "../../storage/identity/identity-file.js";
-import { askAcquaintance } from "../../transport/acquaint-call.js";
+import { introduceTo } from "../../transport/acquaint-call.js";
 import type { Dialling } from "../../transport/dialling.js";
 import { type Handshake, reportsRemoval } from "../../transport/handshake.js";
 import { callProblem } from "../../transport/peer-channel.js";
 import type { PeerAddress } from "../../transport/peers.js";
-import { addWords, memberWords, replaceWords } from "../members/directory-words.js";
+import { addAdvice, memberLabel, replaceAdvice } from "../members/member-advice.js";
 
 /** Initial and maximum delay, in milliseconds, before retrying an unresponsive member. */
 const RETRY_MIN_MS = 50;
@@ -14,7 +14,7 @@ const RETRY_MAX_MS = 500;
 /** Milliseconds between two log lines about the members that the node waits for. */
 const PROGRESS_INTERVAL_MS = 5_000;
 /** The status of a member that has not been contacted yet. */
-const NOT_ASKED = "not contacted yet";
+const NOT_CONTACTED = "not contacted yet";
 
 /** What forming a cluster needs. */
 export interface ClusterBootstrapParts {
@@ -66,7 +66,7 @@ export class ClusterBootstrap {
    * @throws UnusableDataDirectory when one of them knows this member with another data directory.
    */
   async run(): Promise<void> {
-    for (const { name } of this.#others) this.#waiting.set(name, NOT_ASKED);
+    for (const { name } of this.#others) this.#waiting.set(name, NOT_CONTACTED);
     this.#tellProgress();
     this.#progress = setInterval(() => this.#logProgress(), PROGRESS_INTERVAL_MS);
     try {
@@ -100,11 +100,11 @@ export class ClusterBootstrap {
    */
   async #ask(address: string, id: number, name: string): Promise<string | undefined> {
     try {
-      return await askAcquaintance(address, this.#dialling, { ...this.#handshake, to: id });
+      return await introduceTo(address, this.#dialling, { ...this.#handshake, to: id });
     } catch (error) {
       if (reportsRemoval(error, this.#handshake)) {
         throw new UnusableDataDirectory(
-          `${name} reports that ${memberWords(this.#self)} was removed from the cluster: ${this.#directory} was left empty. To rejoin the cluster, ${addWords(this.#self.name)}`,
+          `${name} reports that ${memberLabel(this.#self)} was removed from the cluster: ${this.#directory} was left empty. To rejoin the cluster, ${addAdvice(this.#self.name)}`,
         );
       }
       const problem = callProblem(error);
@@ -136,7 +136,7 @@ export class ClusterBootstrap {
 
   #tellProgress(): void {
     if (this.#waiting.size === 0) return;
-    const problems = [...this.#waiting].filter(([, problem]) => problem !== NOT_ASKED);
+    const problems = [...this.#waiting].filter(([, problem]) => problem !== NOT_CONTACTED);
     const told = problems.map(([name, problem]) => `; ${name}: ${problem}`);
     this.#onWaiting([this.#words(), ...told].join(""));
   }
@@ -149,7 +149,7 @@ export class ClusterBootstrap {
     const directory = this.#directory;
     const self = this.#self;
     return new UnusableDataDirectory(
-      `this node's data directory is new, but ${informant} knows a different one for this member: ${memberWords(self)} has lost its votes and its log, and must not vote again under this id. ${directory} was left empty. Restore the latest data directory of that member, or ${replaceWords(self.name)}. If this cluster has never been used, empty the directories of all its members instead`,
+      `this node's data directory is new, but ${informant} knows a different one for this member: ${memberLabel(self)} has lost its votes and its log, and must not vote again under this id. ${directory} was left empty. Restore the latest data directory of that member, or ${replaceAdvice(self.name)}. If this cluster has never been used, empty the directories of all its members instead`,
     );
   }
 }

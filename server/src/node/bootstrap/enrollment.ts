@@ -15,7 +15,7 @@ import {
   requestEnrollment,
 } from "../../transport/enrollment-calls.js";
 import { callProblem, hasStatus } from "../../transport/peer-channel.js";
-import { memberWords } from "../members/directory-words.js";
+import { memberLabel } from "../members/member-advice.js";
 import { type Contact, nextStep } from "./enrollment-step.js";
 import { freshIncarnation } from "./incarnation.js";
 import { type Installation, installationOf, mismatchOf } from "./installation.js";
@@ -153,7 +153,7 @@ export class Enrollment {
     if (known !== undefined) {
       logger.warn(
         { directory: directory.path },
-        `deleting the data of ${memberWords(known)}, which was removed`,
+        `deleting the data of ${memberLabel(known)}, which was removed`,
       );
       emptyDataDirectory(directory, known);
     }
@@ -167,7 +167,7 @@ export class Enrollment {
       founders: [],
     };
     directory.identityFile.write(identity);
-    logger.info({ clusterId: identity.clusterId }, `joined the cluster as ${memberWords(identity)}`);
+    logger.info({ clusterId: identity.clusterId }, `joined the cluster as ${memberLabel(identity)}`);
     return identity;
   }
 

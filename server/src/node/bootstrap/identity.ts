@@ -6,9 +6,9 @@ import { type DataDirectory, emptyDataDirectory } from "../../storage/data-direc
 import { UnusableDataDirectory } from "../../storage/errors.js";
 import type { Identity } from "../../storage/identity/identity-file.js";
 import type { Dialling } from "../../transport/dialling.js";
-import { NONCES_MAX } from "../../transport/life.js";
-import { addWords, disownedWords, memberWords, replaceWords } from "../members/directory-words.js";
+import { NONCES_MAX } from "../../transport/start-lineage.js";
 import { clusterIdOf, memberIdOf } from "../members/first-members.js";
+import { addAdvice, disownedAdvice, memberLabel, replaceAdvice } from "../members/member-advice.js";
 import { needsEnrollment } from "./enrollment.js";
 import { freshIncarnation, freshNonce } from "./incarnation.js";
 import { joinCluster } from "./joining.js";
@@ -47,7 +47,7 @@ export function knownIdentity(directory: DataDirectory, options: ServerOptions):
   if (!identityFile.exists) return undefined;
   const identity = identityFile.read();
   const { name, initialCluster, clusterToken } = options;
-  const member = memberWords(identity);
+  const member = memberLabel(identity);
   const unused =
     identity.standing === "fresh"
       ? "; the node never joined that cluster, so you can also empty the directory"
@@ -70,21 +70,21 @@ export function knownIdentity(directory: DataDirectory, options: ServerOptions):
     case "removed":
       if (needsEnrollment(options, identity)) return identity;
       throw new UnusableDataDirectory(
-        `${path} belongs to a member that was removed from its cluster, ${member}. To rejoin the cluster, ${addWords(name)}`,
+        `${path} belongs to a member that was removed from its cluster, ${member}. To rejoin the cluster, ${addAdvice(name)}`,
       );
     case "diverged":
       throw new UnusableDataDirectory(
-        `${path} holds the data of ${member}, whose state diverged from that of the majority of its cluster: ${replaceWords(name)}`,
+        `${path} holds the data of ${member}, whose state diverged from that of the majority of its cluster: ${replaceAdvice(name)}`,
       );
     case "disowned":
       throw new UnusableDataDirectory(
-        `${path} is not the newest directory of ${member}: the cluster has seen another copy of it. ${disownedWords(name)}`,
+        `${path} is not the newest directory of ${member}: the cluster has seen another copy of it. ${disownedAdvice(name)}`,
       );
     case "formed":
       // Without the log, its votes and acknowledgements are lost, though its identity is not.
       if (directory.hasLog) return identity;
       throw new UnusableDataDirectory(
-        `${path} is incomplete: it belongs to ${member}, which has joined the cluster, but it has no log. Restore the whole directory, or ${replaceWords(name)}`,
+        `${path} is incomplete: it belongs to ${member}, which has joined the cluster, but it has no log. Restore the whole directory, or ${replaceAdvice(name)}`,
       );
     case "fresh":
       return identity;
@@ -103,7 +103,7 @@ export async function establishIdentity(
   dialling: Dialling,
 ): Promise<Identity> {
   if (known?.standing === "formed") {
-    tellIgnored(directory, known, options, logger);
+    warnOfIgnoredOptions(directory, known, options, logger);
     return known;
   }
   if (options.join.length > 0) {
@@ -113,7 +113,7 @@ export async function establishIdentity(
     if (isFounders) {
       logger.warn(
         { directory: directory.path },
-        `forgetting ${memberWords(known)}, which never joined the cluster`,
+        `forgetting ${memberLabel(known)}, which never joined the cluster`,
       );
       emptyDataDirectory(directory, known);
     }
@@ -123,7 +123,7 @@ export async function establishIdentity(
   if (known !== undefined && known.founders.length > 0) return known;
   if (known !== undefined) {
     throw new ConfigurationError(
-      `${directory.path} has not joined its cluster yet, as ${memberWords(known)}: start it with --join again`,
+      `${directory.path} has not joined its cluster yet, as ${memberLabel(known)}: start it with --join again`,
     );
   }
   if (options.initialCluster.length === 0) {
@@ -137,7 +137,7 @@ export async function establishIdentity(
 }
 
 /** Warns about options that apply only to a node without an identity. */
-function tellIgnored(
+function warnOfIgnoredOptions(
   { path }: DataDirectory,
   known: Identity,
   { join, clusterToken, autoReplace }: ServerOptions,
@@ -152,7 +152,7 @@ function tellIgnored(
   if (ignored.length === 0) return;
   logger.warn(
     { directory: path },
-    `${ignored.join(" and ")} ignored: ${path} already belongs to ${memberWords(known)}`,
+    `${ignored.join(" and ")} ignored: ${path} already belongs to ${memberLabel(known)}`,
   );
 }
 

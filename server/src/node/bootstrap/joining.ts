@@ -4,9 +4,9 @@ import { ConfigurationError } from "../../options/configuration-error.js";
 import { type DataDirectory, emptyDataDirectory } from "../../storage/data-directory.js";
 import type { Identity, IdentityFile } from "../../storage/identity/identity-file.js";
 import type { Dialling } from "../../transport/dialling.js";
-import { askToJoin } from "../../transport/join-call.js";
-import { memberWords } from "../members/directory-words.js";
+import { requestJoin } from "../../transport/join-call.js";
 import { firstMemberJoins, isFirstMember } from "../members/first-members.js";
+import { memberLabel } from "../members/member-advice.js";
 import { freshIncarnation } from "./incarnation.js";
 
 /** Milliseconds between two rounds of requests to all endpoints. */
@@ -51,7 +51,7 @@ export async function joinCluster(
     const identity = isSame(told, noted) ? noted : told;
     if (identity !== noted) file.write(identity);
     const { clusterId } = identity;
-    logger.info({ clusterId, directory: directory.path }, `joined the cluster as ${memberWords(identity)}`);
+    logger.info({ clusterId, directory: directory.path }, `joined the cluster as ${memberLabel(identity)}`);
     return identity;
   } catch (error) {
     if (error instanceof ConfigurationError) emptyDataDirectory(directory, noted);
@@ -100,14 +100,14 @@ function isSame(one: Identity, other: Identity): boolean {
 
 async function askAny(
   endpoints: readonly string[],
-  request: Parameters<typeof askToJoin>[1],
+  request: Parameters<typeof requestJoin>[1],
   dialling: Dialling,
   logger: Logger,
-): Promise<Extract<Awaited<ReturnType<typeof askToJoin>>, { kind: "answered" }>["response"]> {
+): Promise<Extract<Awaited<ReturnType<typeof requestJoin>>, { kind: "answered" }>["response"]> {
   for (let round = 0; ; round++) {
     const problems: Record<string, string> = {};
     for (const endpoint of endpoints) {
-      const answer = await askToJoin(endpoint, request, dialling);
+      const answer = await requestJoin(endpoint, request, dialling);
       if (answer.kind === "answered") return answer.response;
       if (answer.kind === "refused") throw new ConfigurationError(`--join ${endpoint}: ${answer.reason}`);
       problems[endpoint] = answer.reason;

@@ -1,9 +1,9 @@
 import { UnusableDataDirectory } from "../../storage/errors.js";
 import type { Identity } from "../../storage/identity/identity-file.js";
-import { askAcquaintance } from "../../transport/acquaint-call.js";
+import { introduceTo } from "../../transport/acquaint-call.js";
 import type { Dialling } from "../../transport/dialling.js";
 import { type Admission, type Handshake, reportsRemoval } from "../../transport/handshake.js";
-import { memberWords } from "../members/directory-words.js";
+import { memberLabel } from "../members/member-advice.js";
 import type { MemberList } from "../members/member-list.js";
 
 /** What the check needs. */
@@ -34,7 +34,7 @@ export function survivorCheck({
     if (isChecking || address === "" || isFounder(caller) || !isFounder(identity.memberId)) return;
     if (!memberList.members().every(({ id }) => isFounder(id))) return;
     isChecking = true;
-    const isSurvivor = await askAcquaintance(address, dialling, { ...handshake, to: caller }).then(
+    const isSurvivor = await introduceTo(address, dialling, { ...handshake, to: caller }).then(
       (known) => known !== identity.incarnation,
       (error: unknown) => reportsRemoval(error, handshake),
     );
@@ -42,7 +42,7 @@ export function survivorCheck({
     if (!isSurvivor) return;
     onFatal(
       new UnusableDataDirectory(
-        `the node at ${address} knows ${memberWords(identity)} from an earlier cluster that is still running: it lost its data directory; remove the member and add it again. If that node belongs to another installation, block its connections, and start this node again`,
+        `the node at ${address} knows ${memberLabel(identity)} from an earlier cluster that is still running: it lost its data directory; remove the member and add it again. If that node belongs to another installation, block its connections, and start this node again`,
       ),
     );
   };

@@ -1,6 +1,6 @@
 import type { Logger } from "pino";
 import type { Raft } from "../../raft/index.js";
-import { heirOf } from "../members/leadership/heir.js";
+import { successorOf } from "../members/leadership/successor.js";
 import type { MemberList } from "../members/member-list.js";
 import type { Part } from "../part.js";
 import { IndexTimes } from "./index-times.js";
@@ -73,19 +73,19 @@ export class DiskStall implements Part {
   #handOver(stalled: string, lagMs: number): number | undefined {
     const { raft, memberList, logger } = this.#parts;
     const { commitIndex } = raft.status();
-    const heir = heirOf(
+    const successor = successorOf(
       raft,
       (id) => memberList.priorityOf(id),
       // A follower whose disk has stalled as well still counts as caught up, for some entries.
       ({ id, caughtUp, matchIndex }) => caughtUp && matchIndex >= commitIndex && !this.#tried.has(id),
     );
-    if (heir === undefined) this.#tried.clear();
-    if (heir === undefined || !raft.transferLeadership(heir).accepted) return undefined;
+    if (successor === undefined) this.#tried.clear();
+    if (successor === undefined || !raft.transferLeadership(successor).accepted) return undefined;
     logger.warn(
-      { peer: heir, lagMs },
+      { peer: successor, lagMs },
       `${stalled} has stalled: handing leadership over. See \`quorate runbook slow-disk\``,
     );
-    return heir;
+    return successor;
   }
 
   /**

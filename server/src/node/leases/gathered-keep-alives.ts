@@ -12,8 +12,8 @@ export class GatheredKeepAlives {
   /** Runs for `keepAlivesGatheredMs` after each release. */
   #timer: NodeJS.Timeout | undefined;
 
-  add(goOn: () => void): void {
-    this.#waiting.push(goOn);
+  add(resumeWork: () => void): void {
+    this.#waiting.push(resumeWork);
     if (this.#timer === undefined) this.#due();
   }
 
@@ -21,13 +21,13 @@ export class GatheredKeepAlives {
   release(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    for (const goOn of this.#waiting.splice(0)) goOn();
+    for (const resumeWork of this.#waiting.splice(0)) resumeWork();
   }
 
   #due(): void {
     const due = this.#waiting;
     this.#waiting = [];
     this.#timer = due.length === 0 ? undefined : setTimeout(() => this.#due(), bounds.keepAlivesGatheredMs);
-    for (const goOn of due) goOn();
+    for (const resumeWork of due) resumeWork();
   }
 }

@@ -1,7 +1,7 @@
 import { bounds } from "../../bounds.js";
 import { IdTable, type LeaseId } from "../../state-machine/index.js";
 import type { Settlement } from "../requests/requests.js";
-import { RenewalsUnderWay } from "./renewals-under-way.js";
+import { PendingRenewals } from "./pending-renewals.js";
 import { type Queued, TimerQueue } from "./timer-queue.js";
 
 /** What the clock needs to know about a lease. */
@@ -59,7 +59,7 @@ interface Timer {
   checkpointed: boolean;
   /** Proposals to clear the checkpoint that are under way. */
   resets: number;
-  looks: readonly [expiry: ScheduledCheck, checkpoint: ScheduledCheck] | undefined;
+  checks: readonly [expiry: ScheduledCheck, checkpoint: ScheduledCheck] | undefined;
 }
 
 /**
@@ -109,7 +109,7 @@ export class LeaseTimers {
   #stalledTicksMs: number[] = [];
   #expiryUnderWay = false;
   #checkpointUnderWay = false;
-  readonly #renewals = new RenewalsUnderWay();
+  readonly #renewals = new PendingRenewals();
   readonly #stallMs: number;
 
   /** Ticks more than `stallMs` apart mean that the process stalled. */
@@ -158,7 +158,7 @@ export class LeaseTimers {
   #inherit(): void {
     if (this.#inherited === undefined) return;
     const { rest, sinceMs } = this.#inherited;
-    for (let looks = 0; looks < bounds.leasesInheritedMax; looks++) {
+    for (let checks = 0; checks < bounds.leasesInheritedMax; checks++) {
       const { done, value } = rest.next();
       if (done) {
         this.#inherited = undefined;
@@ -208,11 +208,11 @@ export class LeaseTimers {
       expiry: "none",
       checkpointed: lease.remainingMs > 0,
       resets: 0,
-      looks: undefined,
+      checks: undefined,
     };
     const expiry: ScheduledCheck = { timer, dueMs: 0, at: -1 };
     const checkpoint: ScheduledCheck = { timer, dueMs: 0, at: -1 };
-    timer.looks = [expiry, checkpoint];
+    timer.checks = [expiry, checkpoint];
     this.#timers.set(lease.id, timer);
     this.#expiries.schedule(expiry, timer.deadlineMs);
     if (checkpointAfterMs < Number.POSITIVE_INFINITY)
@@ -221,9 +221,9 @@ export class LeaseTimers {
 
   ended(id: LeaseId): void {
     const timer = this.#timers.get(id);
-    if (timer?.looks === undefined) return;
+    if (timer?.checks === undefined) return;
     this.#timers.delete(id);
-    const [expiry, checkpoint] = timer.looks;
+    const [expiry, checkpoint] = timer.checks;
     this.#expiries.remove(expiry);
     this.#checkpoints.remove(checkpoint);
   }
@@ -326,8 +326,8 @@ export class LeaseTimers {
     const nowMs = this.#readUpTo(tickMs);
     if (nowMs === undefined) return NOTHING_DUE;
     const due = new DueBatch();
-    if (!this.#expiryUnderWay) this.#lookForExpired(nowMs, due, heldMsMax);
-    if (checkpoints && !this.#checkpointUnderWay) this.#lookForUnrenewed(nowMs, due);
+    if (!this.#expiryUnderWay) this.#collectExpired(nowMs, due, heldMsMax);
+    if (checkpoints && !this.#checkpointUnderWay) this.#collectUnrenewed(nowMs, due);
     if (due.expired.length > 0) this.#expiryUnderWay = true;
     if (due.unrenewed.length > 0) this.#checkpointUnderWay = true;
     return due;
@@ -351,23 +351,23 @@ export class LeaseTimers {
       : undefined;
   }
 
-  #lookForExpired(nowMs: number, due: DueBatch, heldMsMax: number): void {
-    for (let looks = 0; looks < bounds.leaseLooksMax; looks++) {
-      const look = this.#expiries.first;
-      if (look === undefined || look.dueMs > nowMs) return;
-      const { timer } = look;
+  #collectExpired(nowMs: number, due: DueBatch, heldMsMax: number): void {
+    for (let checks = 0; checks < bounds.leaseChecksMax; checks++) {
+      const check = this.#expiries.first;
+      if (check === undefined || check.dueMs > nowMs) return;
+      const { timer } = check;
       if (timer.deadlineMs > nowMs) {
-        this.#expiries.schedule(look, timer.deadlineMs);
+        this.#expiries.schedule(check, timer.deadlineMs);
         continue;
       }
       if (this.#isHeld(timer, nowMs, heldMsMax) || timer.resets > 0) {
         // A keepalive came in time and waits for leadership to be confirmed, or for its log entry.
-        this.#expiries.schedule(look, nowMs + 1);
+        this.#expiries.schedule(check, nowMs + 1);
         continue;
       }
       if (!due.expire(timer.lease)) return;
       if (timer.expiry === "none") timer.expiry = "proposed";
-      this.#expiries.remove(look);
+      this.#expiries.remove(check);
     }
   }
 
@@ -377,13 +377,13 @@ export class LeaseTimers {
     return sinceMs !== undefined && nowMs < Math.max(deadlineMs, sinceMs) + heldMsMax;
   }
 
-  #lookForUnrenewed(nowMs: number, due: DueBatch): void {
-    for (let looks = 0; looks < bounds.leaseLooksMax; looks++) {
-      const look = this.#checkpoints.first;
-      if (look === undefined || look.dueMs > nowMs) return;
-      const { timer } = look;
+  #collectUnrenewed(nowMs: number, due: DueBatch): void {
+    for (let checks = 0; checks < bounds.leaseChecksMax; checks++) {
+      const check = this.#checkpoints.first;
+      if (check === undefined || check.dueMs > nowMs) return;
+      const { timer } = check;
       if (timer.checkpointMs === Number.POSITIVE_INFINITY) {
-        this.#checkpoints.remove(look);
+        this.#checkpoints.remove(check);
         continue;
       }
       if (timer.checkpointMs <= nowMs) {
@@ -397,7 +397,7 @@ export class LeaseTimers {
         // lose at most half of it.
         timer.checkpointMs = 2 * nowMs - timer.sinceMs;
       }
-      this.#checkpoints.schedule(look, timer.checkpointMs);
+      this.#checkpoints.schedule(check, timer.checkpointMs);
     }
   }
 
@@ -412,10 +412,10 @@ export class LeaseTimers {
     this.#expiryUnderWay = false;
     for (const id of ids) {
       const timer = this.#timers.get(id);
-      if (timer?.looks === undefined || timer.expiry === "none") continue;
+      if (timer?.checks === undefined || timer.expiry === "none") continue;
       if (settlement === "unknown") timer.expiry = "lost";
       else if (settlement === "applied" || timer.expiry === "proposed") timer.expiry = "none";
-      this.#expiries.schedule(timer.looks[0], timer.deadlineMs);
+      this.#expiries.schedule(timer.checks[0], timer.deadlineMs);
     }
   }
 

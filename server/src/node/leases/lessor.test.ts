@@ -35,7 +35,7 @@ function leading(
     outbox: { queue: () => undefined },
     logger: pino({ level: "silent" }),
     stallMs: 500,
-    patienceMs: 2_000,
+    timeoutMs: 2_000,
     firstContext: 1,
     ...parts,
   });
@@ -181,7 +181,7 @@ test("an unconfirmed keepalive delays expiry by at most the read timeout", () =>
 });
 
 /** A leader of many sessions with a TTL of 1 s, whose reads are confirmed at once. */
-function crowded() {
+function withManySessions() {
   vi.useFakeTimers({ toFake: ["performance", "setTimeout", "clearTimeout"] });
   const t = new TestMachine();
   const first = t.lease({ ttlMs: 1_000, session: true });
@@ -191,7 +191,7 @@ function crowded() {
 }
 
 test("with many sessions, keepalives are batched, except for the first one and those of plain leases", () => {
-  const { keeper, first, plain } = crowded();
+  const { keeper, first, plain } = withManySessions();
   expect(renew(keeper, [first])).toEqual([[1_000]]);
   const later = [renew(keeper, [first + 1]), renew(keeper, [first + 2])];
   expect(renew(keeper, [plain])).toEqual([[5_000]]);
@@ -204,7 +204,7 @@ test("with many sessions, keepalives are batched, except for the first one and t
 });
 
 test("a session does not expire while its keepalive waits in a batch", () => {
-  const { keeper, proposed, first } = crowded();
+  const { keeper, proposed, first } = withManySessions();
   for (let i = 0; i < 9; i++) {
     vi.advanceTimersByTime(111);
     keeper.tick(performance.now());
@@ -223,7 +223,7 @@ test("a session does not expire while its keepalive waits in a batch", () => {
 });
 
 test("a stopping node responds to the keepalives that wait in a batch", () => {
-  const { keeper, first } = crowded();
+  const { keeper, first } = withManySessions();
   renew(keeper, [first]);
   const answers = renew(keeper, [first + 1]);
   keeper.stop();

@@ -33,7 +33,7 @@ export interface LessorParts {
   /** Ticks more than this many milliseconds apart mean that the process stalled. */
   readonly stallMs: number;
   /** Milliseconds after which an unconfirmed renewal has failed, and no longer delays an expiry. */
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
   /** For forwarded keepalives: random, so that an answer to an earlier run of the process matches none. */
   readonly firstContext: number;
 }
@@ -240,11 +240,11 @@ export class Lessor implements Part {
 
   tick(nowMs: number): void {
     const clock = this.#clock;
-    const { self, raft, state, memberList, requests, logger, patienceMs } = this.#parts;
-    this.#renewals.expire(nowMs, patienceMs);
+    const { self, raft, state, memberList, requests, logger, timeoutMs } = this.#parts;
+    this.#renewals.expire(nowMs, timeoutMs);
     const { term } = clock;
     const checkpoints = memberList.understands(CHECKPOINT_FORMAT);
-    const { expired, unrenewed } = during("leases", () => clock.tick(nowMs, checkpoints, patienceMs));
+    const { expired, unrenewed } = during("leases", () => clock.tick(nowMs, checkpoints, timeoutMs));
     if (expired.length === 0 && unrenewed.length === 0) return;
     // Expiries are valid only in the term in which the leader found them.
     if (raft.leader !== self || raft.term !== term) return;

@@ -17,13 +17,13 @@ it("logs low disk space once, with the amount and the directory", () => {
   disk.tick(0);
   disk.tick(bounds.diskSpaceIntervalMs);
   expect(disk.isLow).toBe(true);
-  expect(disk.trouble).toMatch(/low on disk space: \d+ bytes are free in .*--disk-space-min-bytes/);
+  expect(disk.warning).toMatch(/low on disk space: \d+ bytes are free in .*--disk-space-min-bytes/);
   expect(lines).toHaveLength(1);
 });
 
 it("logs nothing if disk space suffices, the minimum is 0, or free space is unknown", () => {
   for (const { disk, lines } of [watched(1), watched(0), watched(2 ** 62, "/no/such/directory")]) {
     disk.tick(0);
-    expect([disk.isLow, disk.trouble, lines]).toEqual([false, undefined, []]);
+    expect([disk.isLow, disk.warning, lines]).toEqual([false, undefined, []]);
   }
 });

@@ -1,6 +1,6 @@
 import type { Logger } from "pino";
 import { bounds } from "../../bounds.js";
-import { freeBytesOf } from "../../storage/disk-room.js";
+import { freeBytesOf } from "../../storage/free-space.js";
 import type { Part } from "../part.js";
 
 /**
@@ -45,7 +45,7 @@ export class DiskSpace implements Part {
   }
 
   /** A human-readable description of the shortage; undefined if there is none. */
-  get trouble(): string | undefined {
+  get warning(): string | undefined {
     if (!this.#low) return undefined;
     return `low on disk space: ${this.freeBytes} bytes are free in ${this.#directory}, but ${this.minBytes} must stay free (--disk-space-min-bytes)`;
   }
@@ -60,7 +60,7 @@ export class DiskSpace implements Part {
     const wantedBytes = this.#low ? this.minBytes * (1 + RECOVERY_SHARE) : this.minBytes;
     if (freeBytes < wantedBytes === this.#low) return;
     this.#low = !this.#low;
-    if (this.trouble === undefined) this.#logger.info({ freeBytes }, "free disk space is sufficient again");
-    else this.#logger.warn({ freeBytes }, `${this.trouble}: free some space before the node has to stop`);
+    if (this.warning === undefined) this.#logger.info({ freeBytes }, "free disk space is sufficient again");
+    else this.#logger.warn({ freeBytes }, `${this.warning}: free some space before the node has to stop`);
   }
 }

@@ -3,7 +3,7 @@ import { bounds } from "../../bounds.js";
 /** The oldest revision that another node reported as being read or kept, and when. */
 interface ReportedHold {
   readonly revision: number;
-  readonly toldMs: number;
+  readonly loggedMs: number;
 }
 
 /**
@@ -20,7 +20,7 @@ export class HeldHistory {
   readonly #holds = new Set<{ readonly revision: number }>();
   /** When each revision was last read. */
   readonly #readings = new Map<number, number>();
-  readonly #told = new Map<number | "leader", ReportedHold>();
+  readonly #reports = new Map<number | "leader", ReportedHold>();
 
   /** Keeps `revision`, and all after it, while this node leads and until the returned function is called. */
   hold(revision: number): () => void {
@@ -42,9 +42,9 @@ export class HeldHistory {
    * A follower reported the oldest revision being read from it, or the leader the oldest that it keeps; 0 for
    * none.
    */
-  heard(teller: number | "leader", revision: number, nowMs: number): void {
-    if (revision === 0) this.#told.delete(teller);
-    else this.#told.set(teller, { revision, toldMs: nowMs });
+  heard(reporter: number | "leader", revision: number, nowMs: number): void {
+    if (revision === 0) this.#reports.delete(reporter);
+    else this.#reports.set(reporter, { revision, loggedMs: nowMs });
   }
 
   /** The oldest revision that is being read from this node; Infinity for none. */
@@ -59,7 +59,7 @@ export class HeldHistory {
   /** The oldest revision that is being read from any node, as far as this one knows; Infinity for none. */
   oldest(nowMs: number): number {
     let oldest = this.own(nowMs);
-    for (const { revision } of this.#told.values()) oldest = Math.min(oldest, revision);
+    for (const { revision } of this.#reports.values()) oldest = Math.min(oldest, revision);
     return oldest;
   }
 
@@ -67,8 +67,8 @@ export class HeldHistory {
     for (const [revision, lastMs] of this.#readings) {
       if (nowMs - lastMs >= bounds.historyHeldMs) this.#readings.delete(revision);
     }
-    for (const [teller, { toldMs }] of this.#told) {
-      if (nowMs - toldMs >= bounds.historyHeldMs) this.#told.delete(teller);
+    for (const [reporter, { loggedMs }] of this.#reports) {
+      if (nowMs - loggedMs >= bounds.historyHeldMs) this.#reports.delete(reporter);
     }
   }
 }

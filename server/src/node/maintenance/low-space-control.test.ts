@@ -36,19 +36,19 @@ function leader(voters: number) {
       return { accepted: true };
     },
   };
-  const room = { isLow: false };
+  const capacity = { isLow: false };
   const memberList = { formatOf: (id: number): number => (old.has(id) ? 4 : 5), priorityOf: () => 50 };
   const logger = pino({ level: "silent" });
-  const lowSpace = new LowSpaceControl({ self: LEADER, raft, memberList, room, logger });
+  const lowSpace = new LowSpaceControl({ self: LEADER, raft, memberList, capacity, logger });
   const handOver = new LowSpaceHandOver({
     raft,
     memberList,
-    room,
+    capacity,
     logger,
-    hasRoom: (id) => lowSpace.hasRoom(id),
+    hasSpace: (id) => lowSpace.hasSpace(id),
   });
   const tell = (low: readonly number[]): void => {
-    room.isLow = low.includes(LEADER);
+    capacity.isLow = low.includes(LEADER);
     for (const id of ids) if (id !== LEADER && !down.has(id)) lowSpace.heard(id, low.includes(id));
   };
   return { lowSpace, handOver, tell, down, behind, old, transfers };

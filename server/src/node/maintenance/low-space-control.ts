@@ -3,14 +3,14 @@ import type { Logger } from "pino";
 import type { Raft } from "../../raft/index.js";
 import type { MemberList } from "../members/member-list.js";
 import type { Part } from "../part.js";
-import type { Room } from "./room.js";
+import type { Capacity } from "./capacity.js";
 
 /** What detecting a lack of space needs. */
 export interface LowSpaceParts {
   readonly self: number;
   readonly raft: Pick<Raft, "configuration" | "isSilent">;
   readonly memberList: Pick<MemberList, "formatOf">;
-  readonly room: Pick<Room, "isLow">;
+  readonly capacity: Pick<Capacity, "isLow">;
   readonly logger: Logger;
 }
 
@@ -27,7 +27,7 @@ export interface LowSpaceParts {
 export class LowSpaceControl implements Part {
   readonly #parts: LowSpaceParts;
   /** Whether each follower was low when it last answered this leader. */
-  readonly #told = new Map<number, boolean>();
+  readonly #reports = new Map<number, boolean>();
   #stopped = false;
 
   constructor(parts: LowSpaceParts) {
@@ -36,20 +36,22 @@ export class LowSpaceControl implements Part {
 
   /** A member answered a heartbeat. */
   heard(from: number, isLow: boolean): void {
-    this.#told.set(from, isLow);
+    this.#reports.set(from, isLow);
   }
 
   /**
    * Whether a follower has reported enough free space. A follower whose version cannot report it counts as
    * low.
    */
-  hasRoom(id: number): boolean {
-    return this.#told.get(id) === false && this.#parts.memberList.formatOf(id) >= levelOf("lowSpaceReports");
+  hasSpace(id: number): boolean {
+    return (
+      this.#reports.get(id) === false && this.#parts.memberList.formatOf(id) >= levelOf("lowSpaceReports")
+    );
   }
 
   /** Leader or term changed: earlier reports may be out of date. */
   leaderChanged(): void {
-    this.#told.clear();
+    this.#reports.clear();
   }
 
   /**
@@ -72,14 +74,14 @@ export class LowSpaceControl implements Part {
 
   /** Undefined until every voter that takes part has reported. */
   #judge(): boolean | undefined {
-    const { self, raft, room } = this.#parts;
+    const { self, raft, capacity } = this.#parts;
     const voters = raft.configuration.members.filter(({ role }) => role === "voter");
     let low = 0;
     let ample = 0;
     for (const { id } of voters) {
       // Skip unresponsive voters. A voter that has not yet contacted a new leader counts as unknown instead.
       if (id !== self && raft.isSilent(id)) continue;
-      const isLow = id === self ? room.isLow : this.#told.get(id);
+      const isLow = id === self ? capacity.isLow : this.#reports.get(id);
       if (isLow === undefined) return undefined;
       if (isLow) low += 1;
       else ample += 1;

@@ -101,17 +101,17 @@ it("compacts early when puts use up the space, but retries a lost compaction onl
   const maintenance = leader();
   maintenance.tick(0);
   for (const _ of [1, 2, 3]) t.run(put("/a", "v".repeat(200)));
-  maintenance.makeRoomIfDue(1);
-  maintenance.makeRoomIfDue(2);
+  maintenance.compactEarlyIfDue(1);
+  maintenance.compactEarlyIfDue(2);
   expect(proposed()).toEqual([{ kind: "compact", revision: 2 }]);
   submitted[0]?.ended();
-  maintenance.makeRoomIfDue(3);
+  maintenance.compactEarlyIfDue(3);
   expect(submitted).toHaveLength(1);
   maintenance.tick(bounds.flushIntervalMs);
   t.run({ kind: "compact", revision: 2 });
   submitted[1]?.ended();
   t.run(put("/a", "v".repeat(200)));
-  maintenance.makeRoomIfDue(bounds.flushIntervalMs + 1);
+  maintenance.compactEarlyIfDue(bounds.flushIntervalMs + 1);
   expect(submitted).toHaveLength(3);
 });
 
@@ -121,10 +121,10 @@ it("compacts even a small history immediately if it caused a put to be rejected"
   t.run(put("/a", "v".repeat(9_300)));
   t.run(put("/b", "v".repeat(200)));
   t.run(del("/b"));
-  maintenance.makeRoomIfDue(1);
+  maintenance.compactEarlyIfDue(1);
   expect(submitted).toEqual([]);
   expect(t.run(put("/c", "v".repeat(400)))).toMatchObject({ code: "SPACE_EXCEEDED" });
-  maintenance.makeRoomIfDue(2);
+  maintenance.compactEarlyIfDue(2);
   expect(proposed()).toEqual([{ kind: "compact", revision: 3 }]);
 });
 
@@ -134,7 +134,7 @@ it("does not compact early if a full store has little history", () => {
   t.run(put("/a", "v".repeat(9_400)));
   t.run(put("/b"));
   t.run(del("/b"));
-  maintenance.makeRoomIfDue(1);
+  maintenance.compactEarlyIfDue(1);
   expect(submitted).toEqual([]);
 });
 
@@ -210,7 +210,7 @@ it("divides a large compaction into entries, and proposes each as soon as the pr
   for (const { body, ended } of submitted) {
     t.run(body);
     ended();
-    maintenance.makeRoomIfDue(1);
+    maintenance.compactEarlyIfDue(1);
   }
   expect(proposed()).toEqual([4, 6, 7].map((revision) => ({ kind: "compact", revision })));
 });

@@ -101,7 +101,7 @@ export class Maintenance implements Part {
   }
 
   /** Continues a large compaction, or starts one early if a few more puts could use up the space. */
-  makeRoomIfDue(nowMs: number): void {
+  compactEarlyIfDue(nowMs: number): void {
     if (this.#compactionProposed) return;
     const { machine } = this.#parts.state;
     // A failed compaction is retried with the next interval, not in every turn.

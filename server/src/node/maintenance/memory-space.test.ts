@@ -17,7 +17,7 @@ function watched() {
   let nowMs = 0;
   const isLowAt = (share: number | undefined): boolean => {
     heap.share = share;
-    nowMs += bounds.memoryLookMs;
+    nowMs += bounds.memoryPollMs;
     memory.tick(nowMs);
     return memory.isLow;
   };

@@ -31,7 +31,7 @@ export class MemorySpace implements Part {
   readonly #parts: MemorySpaceParts;
   #nextMs = 0;
   #low = false;
-  #hasLooked = false;
+  #hasPolled = false;
   /** The largest size of the state since the last garbage collection that was requested here. */
   #peakBytes = 0;
 
@@ -55,7 +55,7 @@ export class MemorySpace implements Part {
   }
 
   /** A human-readable description of the shortage; undefined if there is none. */
-  get trouble(): string | undefined {
+  get warning(): string | undefined {
     return this.#low
       ? "low on memory: the state nearly fills the memory limit of the container or the heap limit (--max-old-space-size)"
       : undefined;
@@ -65,11 +65,11 @@ export class MemorySpace implements Part {
   tick(nowMs: number): void {
     const { heap, state, logger } = this.#parts;
     if (heap === undefined || nowMs < this.#nextMs) return;
-    this.#nextMs = nowMs + bounds.memoryLookMs;
+    this.#nextMs = nowMs + bounds.memoryPollMs;
     const { share } = heap;
     // The state was just loaded and may fill the memory already. A collection delays nobody yet.
-    if (share === undefined && !this.#hasLooked) heap.collect();
-    this.#hasLooked = true;
+    if (share === undefined && !this.#hasPolled) heap.collect();
+    this.#hasPolled = true;
     const { spaceBytes } = state.machine;
     this.#peakBytes = Math.max(this.#peakBytes, spaceBytes);
     if (share === undefined || share >= (this.#low ? AMPLE_SHARE : LOW_SHARE) === this.#low) {
@@ -81,8 +81,8 @@ export class MemorySpace implements Part {
       return;
     }
     this.#low = !this.#low;
-    if (this.trouble === undefined) logger.info({ share }, "free memory is sufficient again");
+    if (this.warning === undefined) logger.info({ share }, "free memory is sufficient again");
     else
-      logger.warn({ share }, `${this.trouble}: delete keys, or raise the limit before the node has to stop`);
+      logger.warn({ share }, `${this.warning}: delete keys, or raise the limit before the node has to stop`);
   }
 }

@@ -76,8 +76,8 @@ function asked(change: AdministeredChange, world: Partial<World> = {}) {
     formatOf: (id: number) => formats[id] ?? 0,
     priorityOf: () => 50,
     isOlderThanVoters: (id: number) => (formats[id] ?? 0) < 3,
-    lacking: (_format: number, cannotTell: number | undefined) =>
-      committed.members.find(({ id, name }) => name === olderMember && id !== cannotTell),
+    lacking: (_format: number, unreachableId: number | undefined) =>
+      committed.members.find(({ id, name }) => name === olderMember && id !== unreachableId),
   } as unknown as MemberList;
   const link = {
     isConnected: true,
@@ -94,7 +94,7 @@ function asked(change: AdministeredChange, world: Partial<World> = {}) {
     read: (fresh) => reads.push(fresh),
     link: () => link,
     schedule: () => undefined,
-    patienceMs: 1_000,
+    timeoutMs: 1_000,
   });
   administration.change(change, (answer) => answers.push(answer));
   const apply = (configuration: Configuration, index: number) => {

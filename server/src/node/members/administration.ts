@@ -30,7 +30,7 @@ export interface AdministrationParts {
   /** Called when Raft has work to do. */
   readonly schedule: () => void;
   /** Milliseconds after which to stop waiting for a change that was begun. */
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
 }
 
 interface Wait {
@@ -104,7 +104,7 @@ export class Administration implements Part {
     change: AdministeredChange,
     decided: (decision: Decided | Missing | Failure) => void,
   ): void {
-    const { raft, self, link, patienceMs } = this.#parts;
+    const { raft, self, link, timeoutMs } = this.#parts;
     const { leader } = raft;
     if (leader === self) this.#decide(change, decided);
     else {
@@ -112,7 +112,7 @@ export class Administration implements Part {
       // A call that cannot reach the leader certainly changes nothing.
       if (leaderLink === undefined || !leaderLink.isConnected) decided(noQuorum);
       else
-        passOn(leaderLink, change, patienceMs).then(
+        passOn(leaderLink, change, timeoutMs).then(
           (response) => decided(fromWire(response, namedBy(change))),
           (error: unknown) => {
             // The leader rejects the calls of a removed node, and only a committed entry removes one.
@@ -154,7 +154,7 @@ export class Administration implements Part {
   }
 
   #wait(change: AdministeredChange, decision: Decided, done: AdministeredDone): void {
-    const giveUpAtMs = performance.now() + this.#parts.patienceMs;
+    const giveUpAtMs = performance.now() + this.#parts.timeoutMs;
     this.#waits.push({ change, decision, giveUpAtMs, done });
     this.#settle();
   }

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { FollowerStatus, Member, MembershipChange } from "../../raft/index.js";
 import type { AdministeredChange } from "../../transport/administration.js";
 import { type DecidingRaft, decide } from "./administrative-decision.js";
-import { heirOf } from "./leadership/heir.js";
+import { successorOf } from "./leadership/successor.js";
 
 const SELF = 1;
 
@@ -205,21 +205,21 @@ describe("changing an address", () => {
 describe("transferring leadership", () => {
   it("transfers leadership to the responsive voter with the longest log", () => {
     const raft = new Leader([...three, member(4, "learner")], [2, 4]);
-    expect(heirOf(raft, alike)).toBe(2);
+    expect(successorOf(raft, alike)).toBe(2);
     expect(transfer(raft, "")).toMatchObject({ kind: "decided", memberId: 2 });
     expect(raft.transfers).toEqual([2]);
-    expect(heirOf(new Leader(three, []), alike)).toBeUndefined();
+    expect(successorOf(new Leader(three, []), alike)).toBeUndefined();
     expect(transfer(new Leader(three, []), "")).toEqual(refused(/no other voter/));
   });
 
   it("transfers leadership to a voter with a higher priority if it has caught up", () => {
     const raft = new Leader([...three, member(4)], [2, 3, 4]);
     const priorities = (id: number) => (id === 4 ? 10 : 100 - id);
-    expect(heirOf(raft, priorities)).toBe(2);
+    expect(successorOf(raft, priorities)).toBe(2);
     raft.behind = [2];
-    expect(heirOf(raft, priorities)).toBe(3);
+    expect(successorOf(raft, priorities)).toBe(3);
     raft.behind = [2, 3, 4];
-    expect(heirOf(raft, priorities)).toBe(2);
+    expect(successorOf(raft, priorities)).toBe(2);
   });
 
   it("does not report an unknown member based on an uncommitted configuration", () => {

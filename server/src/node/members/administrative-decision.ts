@@ -9,7 +9,7 @@ import type {
 import type { AdministeredChange } from "../../transport/administration.js";
 import { type Failure, handingOver, leaderOverloaded, membershipRefused, noQuorum } from "../failure.js";
 import { freshMemberId } from "./first-members.js";
-import { heirOf, type PriorityOf } from "./leadership/heir.js";
+import { type PriorityOf, successorOf } from "./leadership/successor.js";
 
 /** A change that is under way, or was not necessary. */
 export interface Decision {
@@ -184,7 +184,7 @@ function transfer(
   named: string,
   priorityOf: PriorityOf,
 ): Decision | Missing | Failure {
-  const id = named === "" ? heirOf(raft, priorityOf) : findMember(raft.configuration, named)?.id;
+  const id = named === "" ? successorOf(raft, priorityOf) : findMember(raft.configuration, named)?.id;
   if (id === undefined) {
     return named === ""
       ? membershipRefused("there is no other voter to transfer leadership to")

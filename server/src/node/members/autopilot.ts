@@ -36,7 +36,7 @@ export class Autopilot implements Part {
   readonly #silent = new SteadyMembers();
   /** Voters and learners that do not respond. */
   readonly #absent = new SteadyMembers();
-  #isAsking = false;
+  #isRequestPending = false;
   #nextMs = 0;
   #refusal = "";
   /** How many members this node promoted. */
@@ -61,19 +61,19 @@ export class Autopilot implements Part {
     if (!raft.leadsUpToDate) return;
     const followers = raft.followers();
     const those = (are: (follower: FollowerStatus) => boolean) => followers.filter(are).map(({ id }) => id);
-    this.#ready.look(
+    this.#ready.observe(
       nowMs,
       those(({ id, standing, caughtUp }) => standing === "learner" && caughtUp && memberList.seeksVote(id)),
     );
-    this.#silent.look(
+    this.#silent.observe(
       nowMs,
       those(({ standing, active }) => standing === "voter" && !active),
     );
-    this.#absent.look(
+    this.#absent.observe(
       nowMs,
       those(({ active }) => !active),
     );
-    if (this.#isAsking || nowMs < this.#nextMs) return;
+    if (this.#isRequestPending || nowMs < this.#nextMs) return;
     const learner = this.#ready.find(bounds.steadyMs);
     const dead = removeDeadAfterMs > 0 ? this.#silent.find(removeDeadAfterMs) : undefined;
     if (learner !== undefined) this.#promote(learner, nowMs);
@@ -87,7 +87,7 @@ export class Autopilot implements Part {
   replace(id: number, nowMs: number): string | undefined {
     const silentForMs = Math.round(this.#absent.forMs(id));
     if (silentForMs < bounds.steadyMs) return `it must be silent for ${bounds.steadyMs / 1_000} s`;
-    if (this.#isAsking) return "another membership change is in progress";
+    if (this.#isRequestPending) return "another membership change is in progress";
     const value = { $typeName: "quorate.v1.ReplaceMemberRequest", member: idText(id) } as const;
     this.#ask({ case: "replace", value }, { peer: id, silentForMs }, nowMs, () => {
       this.replacements += 1;
@@ -123,10 +123,10 @@ export class Autopilot implements Part {
   /** `done` counts the change, and returns what was done and why. */
   #ask(change: AdministeredChange, facts: object, nowMs: number, done: () => string): void {
     const { administration, logger } = this.#parts;
-    this.#isAsking = true;
+    this.#isRequestPending = true;
     this.#nextMs = nowMs + bounds.autopilotRetryMs;
     administration.change(change, (outcome) => {
-      this.#isAsking = false;
+      this.#isRequestPending = false;
       if (outcome.kind === "done") {
         logger.info(facts, done());
       } else if (outcome.message !== this.#refusal) {

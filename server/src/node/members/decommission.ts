@@ -4,7 +4,7 @@ import type { DataDirectory } from "../../storage/data-directory.js";
 import { UnusableDataDirectory } from "../../storage/errors.js";
 import type { Identity } from "../../storage/identity/identity-file.js";
 import type { Part } from "../part.js";
-import { disownedWords, memberWords } from "./directory-words.js";
+import { disownedAdvice, memberLabel } from "./member-advice.js";
 import { MemberRemoved } from "./member-removed.js";
 
 /** What decommissioning needs. */
@@ -75,7 +75,7 @@ export class Decommission implements Part {
     const identity = this.#identity;
     const directory = this.#directory;
     const { identityFile, path } = directory;
-    const member = memberWords(identity);
+    const member = memberLabel(identity);
     const found = identityFile.read();
     if (found.incarnation === identity.incarnation && found.starts !== identity.starts) {
       return new UnusableDataDirectory(
@@ -84,7 +84,7 @@ export class Decommission implements Part {
     }
     identityFile.write({ ...identity, standing: "disowned" });
     return new UnusableDataDirectory(
-      `${path} is not the newest directory of ${member}: ${reason}. ${disownedWords(identity.name)}`,
+      `${path} is not the newest directory of ${member}: ${reason}. ${disownedAdvice(identity.name)}`,
     );
   }
 

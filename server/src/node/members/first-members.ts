@@ -1,6 +1,6 @@
 import { createHash, randomBytes } from "node:crypto";
 import type { MemberAddress } from "../../options/addresses.js";
-import { replaceWords } from "./directory-words.js";
+import { replaceAdvice } from "./member-advice.js";
 
 /** A hash of a text, below 2^52 and the same on every node. */
 function numberOf(text: string): number {
@@ -31,7 +31,7 @@ export function isFirstMember(clusterId: number, id: number, name: string): bool
 
 /** Why a first member cannot join, and what to do instead. */
 export function firstMemberJoins(name: string): string {
-  return `member "${name}" is one of the first members of the cluster, which may have voted already. If its data directory is lost, ${replaceWords(name)}; if it never joined the cluster, start it with --initial-cluster instead`;
+  return `member "${name}" is one of the first members of the cluster, which may have voted already. If its data directory is lost, ${replaceAdvice(name)}; if it never joined the cluster, start it with --initial-cluster instead`;
 }
 
 /**

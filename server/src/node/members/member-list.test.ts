@@ -127,7 +127,7 @@ it("permanently remembers the newest start lineage of a member", () => {
 });
 
 /** Records calls from unknown peers, each with its own start lineage. */
-function crowd(known: MemberList, from: number, count: number): void {
+function meetUnknownPeers(known: MemberList, from: number, count: number): void {
   for (let id = from; id < from + count; id++) known.meet(id, { number: 1, nonce: "ff", before: [] });
 }
 
@@ -142,18 +142,18 @@ it("enforces the start lineage of a peer that is not yet known as a member, also
 
 it("keeps unknown peers in memory once the disk limit is reached, and persists them when they become members", () => {
   const known = memberList();
-  crowd(known, 1_000, 64);
-  const life = { number: 4, nonce: "aa", before: [] };
-  expect(known.meet(7, life)).toBeUndefined();
-  expect(known.meet(7, { number: 4, nonce: "bb", before: [] })).toEqual(life);
-  expect(notes.lifeOf(7)).toBeUndefined();
+  meetUnknownPeers(known, 1_000, 64);
+  const lineage = { number: 4, nonce: "aa", before: [] };
+  expect(known.meet(7, lineage)).toBeUndefined();
+  expect(known.meet(7, { number: 4, nonce: "bb", before: [] })).toEqual(lineage);
+  expect(notes.lineageOf(7)).toBeUndefined();
   configure(voter(1), voter(2), voter(7));
   // The peer's connection may last until this node restarts, so there may be no second handshake.
   known.noteNewMembers();
-  expect(notes.lifeOf(7)).toBe("4-aa");
-  expect(known.meet(7, life)).toBeUndefined();
+  expect(notes.lineageOf(7)).toBe("4-aa");
+  expect(known.meet(7, lineage)).toBeUndefined();
   // Any host can connect, so the least recent unknown peers are evicted.
-  crowd(known, 100, 100);
+  meetUnknownPeers(known, 100, 100);
   expect(known.meet(100, { number: 1, nonce: "cc", before: [] })).toBeUndefined();
   expect(known.meet(199, { number: 1, nonce: "cc", before: [] })).toMatchObject({ nonce: "ff" });
 });
@@ -165,13 +165,13 @@ it("a joining node records a bounded number of peers before it knows the members
   const again = memberList({ ...identity, memberId: 9, founders: [] });
   expect(again.meet(2, { number: 4, nonce: "bb", before: [] })).toMatchObject({ number: 4, nonce: "aa" });
   for (let id = 100; id < 200; id++) again.meet(id, { number: 1, nonce: "cc", before: [] });
-  expect(notes.lifeCount).toBe(64);
+  expect(notes.lineageCount).toBe(64);
 });
 
 it("enforces a recorded start lineage before any configuration is applied", () => {
   configure(voter(1), voter(2), voter(7));
   expect(memberList().meet(7, { number: 4, nonce: "aa", before: [] })).toBeUndefined();
-  crowd(memberList(), 1_000, 64);
+  meetUnknownPeers(memberList(), 1_000, 64);
   // The node restarts, and has applied nothing yet.
   machine = new StateMachine({ change: () => undefined });
   notes = new KnownPeers(join(dir, "peers.json"));
@@ -179,7 +179,7 @@ it("enforces a recorded start lineage before any configuration is applied", () =
   const known = memberList();
   expect(known.meet(7, next)).toBeUndefined();
   expect(known.meet(7, { number: 5, nonce: "cc", before: ["aa"] })).toMatchObject({ number: 5, nonce: "bb" });
-  expect(notes.lifeOf(7)).toBe("5-bb");
+  expect(notes.lineageOf(7)).toBe("5-bb");
 });
 
 it("drops the start lineages of removed members", () => {
@@ -187,7 +187,7 @@ it("drops the start lineages of removed members", () => {
   known.meet(2, { number: 1, nonce: "aa", before: [] });
   configure(voter(1), voter(3));
   known.meet(3, { number: 1, nonce: "bb", before: [] });
-  expect([notes.lifeOf(2), notes.lifeOf(3)]).toEqual([undefined, "1-bb"]);
+  expect([notes.lineageOf(2), notes.lineageOf(3)]).toEqual([undefined, "1-bb"]);
 });
 
 it("looks up a member's incarnation in the log or in the bootstrap records", () => {

@@ -10,8 +10,13 @@ import {
 import type { SetMember, StateMachine } from "../../state-machine/index.js";
 import type { Identity } from "../../storage/identity/identity-file.js";
 import type { KnownPeers } from "../../storage/identity/known-peers.js";
-import { isHeeded, lifeText, parseLife, type StartLineage } from "../../transport/life.js";
 import type { PeerAddress } from "../../transport/peers.js";
+import {
+  isAcceptedStart,
+  parseLineage,
+  type StartLineage,
+  startText,
+} from "../../transport/start-lineage.js";
 import type { StateKeeper } from "../state/state-keeper.js";
 import { formatInUse } from "./format-in-use.js";
 
@@ -19,7 +24,7 @@ import { formatInUse } from "./format-in-use.js";
  * The start lineages of unknown peers are persisted while fewer than this many are on disk. After that, up to
  * as many are kept in memory. It exceeds the number of members that a cluster adds at once.
  */
-const STRANGERS_MAX = 64;
+const UNKNOWN_PEERS_MAX = 64;
 
 /** A member and the record that it published; undefined until it first joined. */
 export interface KnownMember extends Member {
@@ -44,7 +49,7 @@ export class MemberList {
   readonly #addressBook: ReadonlyMap<string, string>;
   readonly #notes: KnownPeers;
   /** The start lineages of peers that are not members as of the applied index, least recent first. */
-  readonly #strangers = new Map<number, StartLineage>();
+  readonly #unknownPeers = new Map<number, StartLineage>();
   #decodedFrom: Uint8Array | undefined;
   #decoded: ConfigurationAt;
 
@@ -88,17 +93,17 @@ export class MemberList {
    *
    * An initial member without a record is ignored if it never registered its incarnation here, because then
    * it has not participated. A node that joined later cannot know that, and waits for it. Also ignored are
-   * the unreachable member `cannotTell`, learners that have not announced a format, and learners too old for
+   * the unreachable member `unreachableId`, learners that have not announced a format, and learners too old for
    * the state. A voter that joined was promoted because it had the log, so it will announce its format
    * eventually.
    */
-  lacking(format: number, cannotTell?: number): Member | undefined {
+  lacking(format: number, unreachableId?: number): Member | undefined {
     const { members } = this.applied.configuration;
     const inUse = formatInUse(this.#machine(), members);
     return members.find(({ id, role }) => {
       const told = this.#machine().member(id)?.format;
       if (told === undefined) {
-        return id === this.#self || (id !== cannotTell && role === "voter" && this.#mayTakePart(id));
+        return id === this.#self || (id !== unreachableId && role === "voter" && this.#mayTakePart(id));
       }
       if (told >= format) return false;
       return told >= inUse || role === "voter";
@@ -209,21 +214,22 @@ export class MemberList {
    * may be a member that this node has not learned of yet, so a stale copy of it must be rejected after a
    * restart too. But any host can connect, so beyond a limit these lineages are only cached in memory.
    */
-  meet(id: number, life: StartLineage): StartLineage | undefined {
-    const text = lifeText(life);
-    const noted = this.#notes.lifeOf(id);
+  meet(id: number, lineage: StartLineage): StartLineage | undefined {
+    const text = startText(lineage);
+    const noted = this.#notes.lineageOf(id);
     if (noted === text) return undefined;
-    const known = noted === undefined ? this.#strangers.get(id) : parseLife(noted);
-    if (known !== undefined && !isHeeded(life, known)) return known;
-    this.#strangers.delete(id);
+    const known = noted === undefined ? this.#unknownPeers.get(id) : parseLineage(noted);
+    if (known !== undefined && !isAcceptedStart(lineage, known)) return known;
+    this.#unknownPeers.delete(id);
     const isKept = noted !== undefined || this.find(id) !== undefined;
-    if (isKept || this.#notes.lifeCount < STRANGERS_MAX) {
-      this.#noteLife(id, text);
+    if (isKept || this.#notes.lineageCount < UNKNOWN_PEERS_MAX) {
+      this.#noteLineage(id, text);
       return undefined;
     }
-    this.#strangers.set(id, life);
-    const [oldest] = this.#strangers.keys();
-    if (this.#strangers.size > STRANGERS_MAX && oldest !== undefined) this.#strangers.delete(oldest);
+    this.#unknownPeers.set(id, lineage);
+    const [oldest] = this.#unknownPeers.keys();
+    if (this.#unknownPeers.size > UNKNOWN_PEERS_MAX && oldest !== undefined)
+      this.#unknownPeers.delete(oldest);
     return undefined;
   }
 
@@ -232,15 +238,15 @@ export class MemberList {
    * they were known.
    */
   noteNewMembers(): void {
-    for (const [id, life] of [...this.#strangers]) {
+    for (const [id, lineage] of [...this.#unknownPeers]) {
       if (this.find(id) === undefined) continue;
-      this.#strangers.delete(id);
-      this.#noteLife(id, lifeText(life));
+      this.#unknownPeers.delete(id);
+      this.#noteLineage(id, startText(lineage));
     }
   }
 
-  #noteLife(id: number, text: string): void {
-    this.#notes.noteLife(id, text, (other) => !this.isRemoved(other));
+  #noteLineage(id: number, text: string): void {
+    this.#notes.noteLineage(id, text, (other) => !this.isRemoved(other));
   }
 
   /** The ID of the cluster's history; "" until this node has applied it. */
@@ -258,7 +264,7 @@ export class MemberList {
     this.#notes.noteIp(
       id,
       ip,
-      (other) => this.find(other) !== undefined || this.#notes.lifeOf(other) !== undefined,
+      (other) => this.find(other) !== undefined || this.#notes.lineageOf(other) !== undefined,
     );
   }
 

@@ -22,7 +22,7 @@ function refusing(reason: Reason) {
   const nodes = [1, 2].map((self) => {
     const propose = (): Proposal => ({ accepted: false, reason });
     const raft = { leader: 1, isLed: true, propose, status: () => ({}) } as unknown as Raft;
-    const proposals = new Proposals({ origin: BigInt(self), firstBatchId: self * 1_000, patienceMs: 1_000 });
+    const proposals = new Proposals({ origin: BigInt(self), firstBatchId: self * 1_000, timeoutMs: 1_000 });
     const queue = (to: number, content: PeerMessageContent): void => {
       const receiver = nodes[to - 1]?.route;
       const { message } = create(PeerMessageSchema, { message: content });
@@ -59,7 +59,7 @@ describe("a write during a leadership transfer", () => {
     const sent: number[] = [];
     const outcomes: (Result | Failure)[] = [];
     const raft = { leader: 1, isLed: true, isTransferring: true, propose: () => expect.fail() };
-    const proposals = new Proposals({ origin: 1n, firstBatchId: 1, patienceMs: 1_000 });
+    const proposals = new Proposals({ origin: 1n, firstBatchId: 1, timeoutMs: 1_000 });
     const outbox = { queue: (to: number) => sent.push(to) };
     const route = new ProposalRoute({ self: 1, raft: raft as unknown as Raft, proposals, outbox });
     route.propose(0);

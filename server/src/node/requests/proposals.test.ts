@@ -11,7 +11,7 @@ const bad: CommandBody = { kind: "revoke", lease: 2 ** 63 };
 describe("proposals", () => {
   it("proposals are rejected while too many are pending, and accepted again afterwards", () => {
     vi.spyOn(bounds, "pendingCommandsMax", "get").mockReturnValue(2);
-    const proposals = new Proposals({ origin: 1n, firstBatchId: 1, patienceMs: 1_000 });
+    const proposals = new Proposals({ origin: 1n, firstBatchId: 1, timeoutMs: 1_000 });
     const outcomes: (Result | Failure)[] = [];
     const collect = (): void => proposals.collect(sessionless(good), (outcome) => outcomes.push(outcome));
     collect();
@@ -28,7 +28,7 @@ describe("proposals", () => {
 
   it("lease proposals bypass the pending limit and go first, in a separate batch", () => {
     vi.spyOn(bounds, "pendingCommandsMax", "get").mockReturnValue(1);
-    const proposals = new Proposals({ origin: 1n, firstBatchId: 1, patienceMs: 1_000 });
+    const proposals = new Proposals({ origin: 1n, firstBatchId: 1, timeoutMs: 1_000 });
     const outcomes: (Result | Failure)[] = [];
     proposals.collect(sessionless(good), (outcome) => outcomes.push(outcome));
     proposals.collect(sessionless(good), (outcome) => outcomes.push(outcome), true);
@@ -45,7 +45,7 @@ describe("proposals", () => {
   });
 
   it("an encoding error fails only its own batch", () => {
-    const proposals = new Proposals({ origin: 1n, firstBatchId: 1, patienceMs: 1_000 });
+    const proposals = new Proposals({ origin: 1n, firstBatchId: 1, timeoutMs: 1_000 });
     const outcomes: (Result | Failure)[] = [];
     proposals.collect(sessionless(bad), (outcome) => outcomes.push(outcome));
     expect(proposals.takeBatches(0)).toEqual([]);
@@ -58,7 +58,7 @@ describe("proposals", () => {
   });
 
   it("after a leader change, pending proposals are failed in chunks unless they are applied first", async () => {
-    const proposals = new Proposals({ origin: 1n, firstBatchId: 1, patienceMs: 1_000 });
+    const proposals = new Proposals({ origin: 1n, firstBatchId: 1, timeoutMs: 1_000 });
     const outcomes: string[] = [];
     const commands = 3 * bounds.batchCommandsMax;
     for (let at = 0; at < commands; at += 1) {
@@ -83,7 +83,7 @@ describe("after a change of leader", () => {
     const proposals = new Proposals({
       origin: 1n,
       firstBatchId: 1,
-      patienceMs: 1_000,
+      timeoutMs: 1_000,
       wasHandedOver: () => wasHandedOver,
     });
     const [plain, ofSession] = [vi.fn(), vi.fn()];

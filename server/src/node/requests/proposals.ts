@@ -50,7 +50,7 @@ export interface ProposalsParts {
    */
   readonly firstBatchId: number;
   /** Milliseconds after which an unanswered batch is given up. */
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
   /** Whether the last leader handed its leadership over, and with it its whole log. */
   readonly wasHandedOver?: () => boolean;
 }
@@ -62,7 +62,7 @@ export interface ProposalsParts {
  */
 export class Proposals implements Part {
   readonly #origin: bigint;
-  readonly #patienceMs: number;
+  readonly #timeoutMs: number;
   readonly #wasHandedOver: ProposalsParts["wasHandedOver"];
   /** Ids of the batches that still wait although their leader has handed over. */
   #inherited: number[] = [];
@@ -82,11 +82,11 @@ export class Proposals implements Part {
   #applyingMs: number | undefined;
   #settledBatch: SettledBatch | undefined;
 
-  constructor({ origin, firstBatchId, patienceMs, wasHandedOver }: ProposalsParts) {
+  constructor({ origin, firstBatchId, timeoutMs, wasHandedOver }: ProposalsParts) {
     this.#wasHandedOver = wasHandedOver;
     this.#origin = origin;
     this.#nextBatchId = firstBatchId;
-    this.#patienceMs = patienceMs;
+    this.#timeoutMs = timeoutMs;
   }
 
   get hasCollected(): boolean {
@@ -247,7 +247,7 @@ export class Proposals implements Part {
   tick(nowMs: number): void {
     for (const [id, { sentAtMs }] of this.#waiting) {
       // Batches are ordered by send time, so the rest have not timed out either.
-      if (nowMs - sentAtMs < this.#patienceMs) return;
+      if (nowMs - sentAtMs < this.#timeoutMs) return;
       this.fail(id, leaderLost);
     }
   }

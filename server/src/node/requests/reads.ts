@@ -135,7 +135,7 @@ export class Reads implements Part {
     const { isDetached, isLed } = this.#parts.raft;
     if (isDetached) this.leaderUnreachable();
     // The previous leader may never answer.
-    else if (isLed) this.#askAgain(performance.now(), 0);
+    else if (isLed) this.#retryPending(performance.now(), 0);
   }
 
   /** Fails all reads now, rather than when they time out. */
@@ -155,11 +155,11 @@ export class Reads implements Part {
       this.#forget(batch);
       this.#finish(batch.callers, noQuorum);
     }
-    this.#askAgain(nowMs, retryMs);
+    this.#retryPending(nowMs, retryMs);
   }
 
   /** Repeats the unanswered attempts that were made at least `agoMs` ago. */
-  #askAgain(nowMs: number, agoMs: number): void {
+  #retryPending(nowMs: number, agoMs: number): void {
     const again: number[] = [];
     for (const batch of this.#unanswered) {
       if (nowMs - batch.attemptedAtMs < agoMs) continue;

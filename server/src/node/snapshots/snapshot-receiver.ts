@@ -4,7 +4,7 @@ import { dirname } from "node:path";
 import { crc32 } from "node:zlib";
 import type { SendSnapshotRequest } from "@quorate/proto";
 import { removeDatabase } from "../../storage/database-files.js";
-import { checkRoom } from "../../storage/disk-room.js";
+import { checkFreeSpace } from "../../storage/free-space.js";
 import { refusalBehind } from "../../storage/refusal-kind.js";
 import { DamagedSnapshot, type SnapshotProgress } from "../../transport/snapshot-service.js";
 
@@ -116,7 +116,7 @@ export class SnapshotReceiver {
       );
     }
     this.#drop();
-    checkRoom(dirname(this.file), "a snapshot", announced.size);
+    checkFreeSpace(dirname(this.file), "a snapshot", announced.size);
     await (await open(this.file, "w", 0o600)).close();
     const transfer = { announced, term, offset: 0, synced: 0, hash: createHash("sha256"), verified: false };
     this.#transfer = transfer;

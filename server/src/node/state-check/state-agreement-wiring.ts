@@ -34,7 +34,7 @@ export function agreementOf({ options, raft, memberList, outbox }: StateAgreemen
         .map(({ id }) => id),
     send: (to, message) => outbox.queue(to, toWire(message)),
     intervalMs: heartbeatMs,
-    patienceMs: electionTimeoutMs,
+    timeoutMs: electionTimeoutMs,
   });
 }
 

@@ -30,7 +30,7 @@ class Nodes {
           others: () => ids.filter((other) => other !== id),
           send: (to, message) => this.#inFlight.push({ from: id, to, message }),
           intervalMs: 100,
-          patienceMs: 1_000,
+          timeoutMs: 1_000,
         }),
       );
     }
@@ -173,7 +173,7 @@ describe("state divergence", () => {
       others: () => [],
       send: (_to, { index }) => asked.push(index),
       intervalMs: 100,
-      patienceMs: 1_000,
+      timeoutMs: 1_000,
     });
     for (let index = 1; index <= 200; index += 1) counting.receive(1, { kind: "sample", index, hash: "" }, 0);
     for (let index = 1; index <= 200; index += 1) counting.applied({ index, hash: String(index) });

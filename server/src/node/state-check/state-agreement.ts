@@ -21,7 +21,7 @@ export interface AgreementParts {
   /** Milliseconds between two comparisons. */
   readonly intervalMs: number;
   /** Milliseconds after which a difference that no majority has decided counts against the follower. */
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
 }
 
 /** The members' state hashes at one index, as collected by the leader. */
@@ -156,7 +156,7 @@ export class StateAgreement implements Part {
     const { round, sinceMs } = this.#dispute;
     const own = round.hashes.get(this.#parts.self);
     if (this.#decide(round)) this.#dispute = undefined;
-    else if (nowMs - sinceMs >= this.#parts.patienceMs && own !== undefined) {
+    else if (nowMs - sinceMs >= this.#parts.timeoutMs && own !== undefined) {
       this.#dispute = undefined;
       this.#accuse(round, own, false);
     }

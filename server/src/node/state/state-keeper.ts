@@ -10,8 +10,8 @@ import {
 } from "../../state-machine/index.js";
 import type { DataDirectory } from "../../storage/data-directory.js";
 import { removeDatabase } from "../../storage/database-files.js";
-import { checkRoom } from "../../storage/disk-room.js";
 import { CorruptData } from "../../storage/errors.js";
+import { checkFreeSpace } from "../../storage/free-space.js";
 import type { NodeStorage } from "../../storage/node-storage.js";
 import { Durations } from "../durations.js";
 import { nextTurn } from "../next-turn.js";
@@ -204,7 +204,7 @@ export class StateKeeper implements HistoryReader {
   /** @throws NotEnoughSpace when a copy that is yet to be made, or one that exists, uses the disk reserve. */
   checkReserve(copy: "planned" | "made" = "made"): void {
     const bytes = copy === "planned" ? this.#stored(() => this.#store.copyBytes ?? 0) : 0;
-    checkRoom(this.#directory.path, "a copy of the state", bytes, this.#reserveBytes);
+    checkFreeSpace(this.#directory.path, "a copy of the state", bytes, this.#reserveBytes);
   }
 
   /**

@@ -65,10 +65,10 @@ interface Delivery {
 /** Accepts a set number of deliveries, then blocks until the test allows more. */
 class Sink implements WatchSink {
   readonly deliveries: Delivery[] = [];
-  room = Number.POSITIVE_INFINITY;
+  capacity = Number.POSITIVE_INFINITY;
 
   get blocked(): boolean {
-    return this.deliveries.length >= this.room;
+    return this.deliveries.length >= this.capacity;
   }
 
   get keys(): string[] {
@@ -265,18 +265,18 @@ describe("a watch of large revisions", () => {
   it("an unblocked watch receives the rest of a revision, then each later change once", async () => {
     const { hub, apply } = hubOf();
     const sink = new Sink();
-    sink.room = 2;
+    sink.capacity = 2;
     hub.add(everything, 1, sink);
     const first = revisionOf(1, LARGE);
     apply([...first, ...revisionOf(2, 3)]);
     apply(revisionOf(3, 3));
     await turns();
     expect(sink.deliveries.map(({ more }) => more)).toEqual([true, true]);
-    sink.room = 3;
+    sink.capacity = 3;
     hub.drained();
     await turns();
     expect(sink.deliveries.length).toBe(3);
-    sink.room = Number.POSITIVE_INFINITY;
+    sink.capacity = Number.POSITIVE_INFINITY;
     hub.drained();
     await until(() => sink.deliveries.at(-1)?.revision === 3);
     apply(revisionOf(4, 1));
@@ -288,13 +288,13 @@ describe("a watch of large revisions", () => {
   it("a watch blocked between revisions buffers nothing, and resumes from history", async () => {
     const { history, hub, apply } = hubOf();
     const sink = new Sink();
-    sink.room = 1;
+    sink.capacity = 1;
     const watch = hub.add(everything, 1, sink);
     apply([1, 2, 3].flatMap((revision) => revisionOf(revision, 8)));
     expect(sink.deliveries.map(({ revision }) => revision)).toEqual([1]);
     expect(watch.pending).toBe(false);
     expect(watch.nextRevision).toBe(2);
-    sink.room = Number.POSITIVE_INFINITY;
+    sink.capacity = Number.POSITIVE_INFINITY;
     hub.drained();
     await until(() => sink.deliveries.at(-1)?.revision === 3);
     expect(sink.keys).toEqual(history.changes.map(({ key }) => key));
@@ -315,7 +315,7 @@ describe("a watch of large revisions", () => {
     const { history, hub, apply } = hubOf();
     const sink = new Sink();
     const behind = new Sink();
-    behind.room = 0;
+    behind.capacity = 0;
     hub.add(everything, 1, sink);
     hub.add(everything, 1, behind);
     apply(revisionOf(1, 1));
@@ -324,7 +324,7 @@ describe("a watch of large revisions", () => {
     apply([]);
     // As after a snapshot, all watches resume from history.
     hub.installed();
-    behind.room = Number.POSITIVE_INFINITY;
+    behind.capacity = Number.POSITIVE_INFINITY;
     hub.drained();
     await until(() => behind.ended !== undefined);
     apply(revisionOf(1_001, 1));
@@ -349,11 +349,11 @@ describe("a watch of large revisions", () => {
     const { history, hub } = hubOf();
     for (let revision = 1; revision <= 200; revision++) history.changes.push(...revisionOf(revision, 1));
     const sink = new Sink();
-    sink.room = 1;
+    sink.capacity = 1;
     hub.add(everything, 1, sink);
     await turns();
     expect(history.fetched.reduce((sum, count) => sum + count, 0)).toBeLessThanOrEqual(16);
-    sink.room = Number.POSITIVE_INFINITY;
+    sink.capacity = Number.POSITIVE_INFINITY;
     hub.drained();
     await until(() => sink.deliveries.at(-1)?.revision === 200);
     expect(sink.keys).toEqual(history.changes.map(({ key }) => key));
@@ -367,7 +367,7 @@ it("a watch receives changes during catch-up even if each fetch exhausts the ite
   const large = new Uint8Array(bounds.watchCatchUpBytesMax / 16);
   for (let revision = 1; revision <= 160; revision++) history.changes.push(change(revision, "/k", large));
   const sink = new Sink();
-  sink.room = 1;
+  sink.capacity = 1;
   hub.add(everything, 1, sink);
   await until(() => sink.blocked);
   expect(history.fetched).toEqual([16, 16]);

@@ -95,7 +95,11 @@ export class AuthAdministration {
     const wanted = [...new Set(roles.map((role) => checkedName(role, "a role")))];
     const limits = rate === 0 ? {} : { requestsPerSecondMax: rate };
     return await this.#replacing("user", name, ifModRevision, async (before) => {
-      checkRoom(this.#store.count("user") + (before === undefined ? 1 : 0), bounds.authNamesMax, "users");
+      checkFreeSpace(
+        this.#store.count("user") + (before === undefined ? 1 : 0),
+        bounds.authNamesMax,
+        "users",
+      );
       const missing = wanted.find((role) => this.#store.find("role", role) === undefined);
       if (missing !== undefined) throw new RequestError("INVALID_ARGUMENT", `there is no role ${missing}`);
       const key = authKey("user", name);
@@ -133,9 +137,13 @@ export class AuthAdministration {
    */
   async setRole(caller: Caller, role: string, record: RoleRecord, ifModRevision?: number): Promise<boolean> {
     const name = checkedName(role, "a role");
-    checkRoom(record.rules.length, bounds.authRulesMax, "rules in a role");
+    checkFreeSpace(record.rules.length, bounds.authRulesMax, "rules in a role");
     return await this.#replacing("role", name, ifModRevision, async (before) => {
-      checkRoom(this.#store.count("role") + (before === undefined ? 1 : 0), bounds.authNamesMax, "roles");
+      checkFreeSpace(
+        this.#store.count("role") + (before === undefined ? 1 : 0),
+        bounds.authNamesMax,
+        "roles",
+      );
       if (!record.administrator) await checkAdministratorIsLeft(this.#store, caller, { role: name });
       const key = authKey("role", name);
       return this.#store.write(
@@ -180,7 +188,7 @@ export class AuthAdministration {
       throw new RequestError("TOO_LARGE", `a token's note is limited to ${NOTE_CHARACTERS_MAX} characters`);
     }
     await this.#store.fresh();
-    checkRoom(this.#store.count("token") + 1, bounds.authTokensMax, "tokens");
+    checkFreeSpace(this.#store.count("token") + 1, bounds.authTokensMax, "tokens");
     const found = this.#store.find("user", name);
     if (found === undefined) throw new RequestError("INVALID_ARGUMENT", `there is no user ${name}`);
     const { secret, hash, record } = freshToken(name, found.record.id, note, ttlMs);
@@ -239,6 +247,6 @@ const alreadyOn = new RequestError(
   "authentication is already enabled: ask an administrator for a user and a token",
 );
 
-function checkRoom(count: number, max: number, what: string): void {
+function checkFreeSpace(count: number, max: number, what: string): void {
   if (count > max) throw new RequestError("TOO_LARGE", `the limit of ${max} ${what} would be exceeded`);
 }

@@ -55,11 +55,11 @@ it("revokes a deleted user's leases among many leases of other users", async () 
 });
 
 it.each<[string, (store: AuthStore) => Promise<unknown>]>([
-  ["a fresh state", (store) => store.fresh()],
-  ["all records of a kind", (store) => store.all("role")],
+  ["a linearizable read", (store) => store.fresh()],
+  ["listing records", (store) => store.all("role")],
   ["a write", (store) => store.write(nobody, [], [])],
-  ["the end of a name's leases", (store) => store.endLeasesOfDeleted("ann", nobody)],
-  ["members that understand", (store) => store.understoodByAll("this")],
+  ["revoking a user's leases", (store) => store.endLeasesOfDeleted("ann", nobody)],
+  ["a version check", (store) => store.understoodByAll("this")],
 ])("the auth store defers %s while an entry is partly applied", async (_, ask) => {
   const t = new TestMachine();
   const waits = new ApplyBarrier();

@@ -64,7 +64,7 @@ export class AuthTransfer {
     const records: string[] = [];
     let bytes = 0;
     for (const { key, entry } of entries) {
-      if (bytes >= bounds.answerBytesMax) return { enabled, records, next: placeOf(key) };
+      if (bytes >= bounds.responseBytesMax) return { enabled, records, next: placeOf(key) };
       const line = entry === undefined ? undefined : savedLine(entry);
       if (line !== undefined) records.push(line);
       bytes += line?.length ?? 0;

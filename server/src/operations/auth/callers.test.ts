@@ -191,11 +191,11 @@ describe("credentials that a lagging node does not know yet", () => {
   });
 
   it("a call rejected as anonymous gets a retryable error once its user is known", () => {
-    expect(callers.problemOfNobody(credentials)).toBeUndefined();
+    expect(callers.problemOfAnonymous(credentials)).toBeUndefined();
     turnOn();
     hear();
-    expect(callers.problemOfNobody(credentials)).toMatchObject({ code: "UNAVAILABLE" });
-    expect(callers.problemOfNobody(showing())).toBeUndefined();
+    expect(callers.problemOfAnonymous(credentials)).toMatchObject({ code: "UNAVAILABLE" });
+    expect(callers.problemOfAnonymous(showing())).toBeUndefined();
   });
 
   it("a call without credentials triggers no linearizable read", () => {

@@ -101,9 +101,9 @@ export class Callers {
   readonly #issuer: Issuer | undefined;
   readonly #renewals = new TokenRenewals();
   readonly #lasting = new Set<() => void>();
-  #looks: NodeJS.Timeout | undefined;
+  #rechecks: NodeJS.Timeout | undefined;
   #seenVersion = 0;
-  #isLooking = false;
+  #isPolling = false;
 
   constructor(node: IdentifyingNode, limits: LimiterBounds = unlimited, issuer?: Issuer) {
     this.#node = node;
@@ -166,7 +166,7 @@ export class Callers {
    * was served, this node learned of the user, or that authentication is on. Undefined if the caller is still
    * unknown.
    */
-  problemOfNobody(credentials: Credentials): RequestError | undefined {
+  problemOfAnonymous(credentials: Credentials): RequestError | undefined {
     return isShown(credentials) && this.#find(credentials) !== nobody ? knownByNow : undefined;
   }
 
@@ -240,43 +240,43 @@ export class Callers {
   }
 
   /**
-   * For a stream: calls `look` periodically, since permissions change and tokens expire, until the returned
+   * For a stream: calls `recheck` periodically, since permissions change and tokens expire, until the returned
    * function is called.
    */
-  whileOpen(look: () => void): () => void {
-    this.#lasting.add(look);
-    this.#looks ??= setInterval(() => this.#look(), bounds.authLookMs).unref();
+  whileOpen(recheck: () => void): () => void {
+    this.#lasting.add(recheck);
+    this.#rechecks ??= setInterval(() => this.#recheck(), bounds.authPollMs).unref();
     return () => {
-      this.#lasting.delete(look);
+      this.#lasting.delete(recheck);
       if (this.#lasting.size > 0) return;
-      clearInterval(this.#looks);
-      this.#looks = undefined;
+      clearInterval(this.#rechecks);
+      this.#rechecks = undefined;
     };
   }
 
-  #look(): void {
+  #recheck(): void {
     const { auth } = this.#node.machine;
     if (!auth.isOn && auth.version === this.#seenVersion) return;
-    if (this.#isLooking) return;
+    if (this.#isPolling) return;
     this.#seenVersion = auth.version;
-    this.#isLooking = true;
-    this.#lookFrom([...this.#lasting], 0);
+    this.#isPolling = true;
+    this.#recheckFrom([...this.#lasting], 0);
   }
 
   /**
    * There may be thousands of streams, each with thousands of watches, so some are looked at in each turn of
    * the event loop.
    */
-  #lookFrom(looks: readonly (() => void)[], first: number): void {
+  #recheckFrom(rechecks: readonly (() => void)[], first: number): void {
     const untilMs = performance.now() + bounds.readsTurnMs;
-    for (const [at, look] of looks.slice(first).entries()) {
+    for (const [at, recheck] of rechecks.slice(first).entries()) {
       if (performance.now() >= untilMs) {
-        setImmediate(() => this.#lookFrom(looks, first + at));
+        setImmediate(() => this.#recheckFrom(rechecks, first + at));
         return;
       }
-      if (this.#lasting.has(look)) look();
+      if (this.#lasting.has(recheck)) recheck();
     }
-    this.#isLooking = false;
+    this.#isPolling = false;
   }
 }
 

@@ -66,14 +66,14 @@ describe("a token of an issuer", () => {
   });
 
   it.each([
-    ["expired", { exp: seconds(-40) }, /^invalid token: it has expired$/],
-    ["without an end", { exp: undefined }, /invalid token: .*"exp"/],
-    ["not good yet", { nbf: seconds(60) }, /invalid token: .*"nbf"/],
+    ["that has expired", { exp: seconds(-40) }, /^invalid token: it has expired$/],
+    ["without an expiry", { exp: undefined }, /invalid token: .*"exp"/],
+    ["that is not valid yet", { nbf: seconds(60) }, /invalid token: .*"nbf"/],
     ["of another issuer", { iss: "https://evil" }, /invalid token: .*"iss"/],
-    ["for others", { aud: "shop" }, /invalid token: .*"aud"/],
-    ["for nobody in particular", { aud: undefined }, /invalid token: .*"aud"/],
-    ["of nobody", { sub: undefined }, /invalid token: .*"sub"/],
-    ["of something that is no name", { sub: 5 }, /invalid token: /],
+    ["for another audience", { aud: "shop" }, /invalid token: .*"aud"/],
+    ["without an audience", { aud: undefined }, /invalid token: .*"aud"/],
+    ["without a subject", { sub: undefined }, /invalid token: .*"sub"/],
+    ["whose subject is not a string", { sub: 5 }, /invalid token: /],
   ])("rejects a JWT %s", async (_, change, why) => {
     const tokens = await issuer(write(first));
     expect(await userOf(tokens, signedToken(first, { ...claims, ...change }))).toMatch(why);
@@ -93,7 +93,7 @@ describe("a token of an issuer", () => {
 
 describe("the keys of an issuer", () => {
   it("reloads issuer keys when their file changes, and keeps the old ones if it has none", async () => {
-    vi.spyOn(bounds, "certificatesLookMs", "get").mockReturnValue(0);
+    vi.spyOn(bounds, "certificatesPollMs", "get").mockReturnValue(0);
     const tokens = await issuer(write(first));
     expect(await userOf(tokens, signedToken(second, claims))).toMatch(/no applicable key/);
     write(second, first);
@@ -115,8 +115,8 @@ describe("the keys of an issuer", () => {
   );
 
   it("revoking an issuer key ends the streams opened with its tokens", async () => {
-    vi.spyOn(bounds, "certificatesLookMs", "get").mockReturnValue(0);
-    vi.spyOn(bounds, "issuerKeysLookForKeyMs", "get").mockReturnValue(0);
+    vi.spyOn(bounds, "certificatesPollMs", "get").mockReturnValue(0);
+    vi.spyOn(bounds, "issuerKeysUnknownKeyPollMs", "get").mockReturnValue(0);
     const tokens = await issuer(write(first, second));
     const isGood = [first, second].map((key) =>
       tokens.following(signedToken(key, claims), { user: "anna", expiresMs: claims.exp * 1_000 }),
@@ -149,7 +149,7 @@ describe("the keys of an issuer", () => {
     for (let i = 0; i < 5; i += 1)
       expect(await userOf(tokens, signedToken(second, claims))).toMatch(/no appl/);
     expect(asked).toBe(1);
-    vi.spyOn(bounds, "issuerKeysLookForKeyMs", "get").mockReturnValue(0);
+    vi.spyOn(bounds, "issuerKeysUnknownKeyPollMs", "get").mockReturnValue(0);
     const later = await issuer(`http://127.0.0.1:${port}/keys`);
     expect(await userOf(later, signedToken(second, claims))).toBe("anna");
     keys = [second, first];

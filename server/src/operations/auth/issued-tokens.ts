@@ -79,10 +79,10 @@ export class IssuedTokens implements Issuer {
    */
   following(token: string, { expiresMs }: IssuedToken): () => boolean {
     let isGood = true;
-    let lookedAtMs = performance.now();
+    let polledAtMs = performance.now();
     return () => {
-      if (isGood && performance.now() - lookedAtMs >= this.#keys.goodMs && this.known(token) === undefined) {
-        lookedAtMs = performance.now();
+      if (isGood && performance.now() - polledAtMs >= this.#keys.goodMs && this.known(token) === undefined) {
+        polledAtMs = performance.now();
         this.check(token).catch((error: unknown) => {
           // If the keys cannot be read, that says nothing against the token.
           isGood = !(error instanceof RequestError && error.code === "UNAUTHENTICATED");

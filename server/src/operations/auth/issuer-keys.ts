@@ -8,16 +8,16 @@ import { ConfigurationError } from "../../options/configuration-error.js";
 /** The source of an issuer's keys. */
 interface KeySource {
   /** Milliseconds after which the keys are read again: in general, and when a token names an unknown key. */
-  readonly lookMs: number;
-  readonly lookForKeyMs: number;
+  readonly pollMs: number;
+  readonly unknownKeyPollMs: number;
   /** The keys as JSON; undefined if they have not changed since the last read. */
   read(): Promise<string | undefined>;
 }
 
 /**
  * The public keys of an issuer, kept up to date: a token is checked against keys that were read at most
- * `lookMs` ago, or the last that could be read. Tokens that name unknown keys cause a new read at most every
- * `lookForKeyMs`, however many there are.
+ * `pollMs` ago, or the last that could be read. Tokens that name unknown keys cause a new read at most every
+ * `unknownKeyPollMs`, however many there are.
  */
 export class IssuerKeys {
   /**
@@ -27,11 +27,11 @@ export class IssuerKeys {
   readonly #source: KeySource;
   readonly #logger: Logger;
   #keys: JWTVerifyGetKey | undefined;
-  #lookedAtMs = Number.NEGATIVE_INFINITY;
-  #looking: Promise<void> | undefined;
+  #polledAtMs = Number.NEGATIVE_INFINITY;
+  #refreshing: Promise<void> | undefined;
 
   private constructor(source: KeySource, logger: Logger) {
-    this.goodMs = Math.max(source.lookMs, bounds.issuerKeysLookForKeyMs);
+    this.goodMs = Math.max(source.pollMs, bounds.issuerKeysUnknownKeyPollMs);
     this.#source = source;
     this.#logger = logger;
   }
@@ -44,7 +44,7 @@ export class IssuerKeys {
     if (/^\w+:\/\//.test(place)) {
       const followed = new IssuerKeys(urlSource(place), logger);
       // Not awaited: the node must start and serve other callers even if the issuer is down.
-      void followed.#look();
+      void followed.#refresh();
       return followed;
     }
     const keys = new IssuerKeys(fileSource(place), logger);
@@ -59,19 +59,19 @@ export class IssuerKeys {
 
   /** The key that a token names. Rejects with an error of jose, or if no keys could be read yet. */
   readonly keyOf: JWTVerifyGetKey = async (header, token) => {
-    if (this.#ageMs >= this.#source.lookMs) await this.#look();
+    if (this.#ageMs >= this.#source.pollMs) await this.#refresh();
     try {
       return await this.#known(header, token);
     } catch (error) {
-      const isNew = error instanceof errors.JWKSNoMatchingKey && this.#ageMs >= this.#source.lookForKeyMs;
+      const isNew = error instanceof errors.JWKSNoMatchingKey && this.#ageMs >= this.#source.unknownKeyPollMs;
       if (!isNew) throw error;
-      await this.#look();
+      await this.#refresh();
       return await this.#known(header, token);
     }
   };
 
   get #ageMs(): number {
-    return performance.now() - this.#lookedAtMs;
+    return performance.now() - this.#polledAtMs;
   }
 
   #known(...given: Parameters<JWTVerifyGetKey>): ReturnType<JWTVerifyGetKey> {
@@ -79,8 +79,8 @@ export class IssuerKeys {
     return this.#keys(...given);
   }
 
-  #look(): Promise<void> {
-    this.#looking ??= this.#read()
+  #refresh(): Promise<void> {
+    this.#refreshing ??= this.#read()
       .catch((error: unknown) => {
         const reason = error instanceof Error ? error.message : String(error);
         const until =
@@ -88,10 +88,10 @@ export class IssuerKeys {
         this.#logger.warn({ reason }, `--jwt-keys cannot be read: until this is fixed, ${until}`);
       })
       .finally(() => {
-        this.#lookedAtMs = performance.now();
-        this.#looking = undefined;
+        this.#polledAtMs = performance.now();
+        this.#refreshing = undefined;
       });
-    return this.#looking;
+    return this.#refreshing;
   }
 
   async #read(): Promise<void> {
@@ -105,8 +105,8 @@ export class IssuerKeys {
 function fileSource(path: string): KeySource {
   let seen = "";
   return {
-    lookMs: bounds.certificatesLookMs,
-    lookForKeyMs: bounds.certificatesLookMs,
+    pollMs: bounds.certificatesPollMs,
+    unknownKeyPollMs: bounds.certificatesPollMs,
     read: async () => {
       const { mtimeMs, ino, size } = await stat(path);
       const now = `${mtimeMs} ${ino} ${size}`;
@@ -127,8 +127,8 @@ function urlSource(given: string): KeySource {
     );
   }
   return {
-    lookMs: bounds.issuerKeysLookMs,
-    lookForKeyMs: bounds.issuerKeysLookForKeyMs,
+    pollMs: bounds.issuerKeysPollMs,
+    unknownKeyPollMs: bounds.issuerKeysUnknownKeyPollMs,
     read: async () => {
       const signal = AbortSignal.timeout(bounds.issuerKeysTimeoutMs);
       const answer = await fetch(url, { signal, redirect: "error", headers: { accept: "application/json" } });

@@ -14,7 +14,7 @@ const SALT_BYTES = 16;
 /**
  * A hash that no password has. It is used where there is no password, so that the check takes just as long.
  */
-const nobodys = { ...parameters, salt: "00".repeat(SALT_BYTES), hash: "00".repeat(HASH_BYTES) };
+const dummyRecord = { ...parameters, salt: "00".repeat(SALT_BYTES), hash: "00".repeat(HASH_BYTES) };
 
 /** @throws RequestError for a password that is too short or too long to be set. */
 export function checkNewPassword(password: string, bytesMin: number): void {
@@ -57,7 +57,7 @@ export class PasswordChecks {
   isRight(password: string, kept: PasswordRecord | undefined, begin: () => void): Promise<boolean> {
     return this.#inTurn(async () => {
       begin();
-      const { hash, ...salted } = kept ?? nobodys;
+      const { hash, ...salted } = kept ?? dummyRecord;
       const digest = createHmac("sha256", this.#key).update(`${hash} ${password}`).digest("base64");
       if (this.#verified.has(digest)) return true;
       const isSame = timingSafeEqual(await hashOf(password, salted), Buffer.from(hash, "hex"));

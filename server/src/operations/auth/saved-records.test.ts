@@ -47,9 +47,9 @@ describe("an invalid saved record", () => {
   const user = { auth: "user", name: "anna", record: { id: "0a", roles: ["some"] } };
 
   it.each([
-    ["no JSON", "{"],
-    ["of no kind", { ...user, auth: "on" }],
-    ["of a name that nobody can have", { ...user, name: "line\nbreak" }],
+    ["not JSON", "{"],
+    ["with an invalid kind", { ...user, auth: "on" }],
+    ["with an invalid name", { ...user, name: "line\nbreak" }],
     ["without a field", { ...user, record: { id: "0a" } }],
     ["with a field of another type", { ...user, record: { id: "0a", roles: "some" } }],
     [

@@ -2,7 +2,7 @@ import { bounds } from "../../bounds.js";
 import type { Key, LeaseInfo, StateMachine } from "../../state-machine/index.js";
 import type { Problem } from "../errors.js";
 import type { LeaseRequest } from "../operation-request.js";
-import { AnswerRoom } from "../reads/answer-room.js";
+import { ResponseBudget } from "../reads/response-budget.js";
 import { isOwnerless, refusalOfKeys } from "./ownerless-leases.js";
 
 /** Bytes that a path takes in a message besides its own, for its tag and length. */
@@ -35,11 +35,11 @@ export function leaseState(
   }
   const isGuarded = isOwnerless(machine, user, lease);
   const limit = asked.limit === 0 ? bounds.listNodesMax : Math.min(asked.limit, bounds.listNodesMax);
-  const room = new AnswerRoom();
+  const byteBudget = new ResponseBudget();
   const keys: Key[] = [];
   let more = false;
   for (const key of lease.keys(asked.after === "" ? "" : `${asked.after}\0`)) {
-    more = keys.length >= limit || !room.take(key.length + PATH_OVERHEAD_BYTES);
+    more = keys.length >= limit || !byteBudget.take(key.length + PATH_OVERHEAD_BYTES);
     if (more) break;
     keys.push(key);
   }

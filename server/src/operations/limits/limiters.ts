@@ -15,7 +15,7 @@ export interface LimiterBounds {
 export type LimitedBy = "rate" | "in flight" | "answers";
 
 /** Bytes of answers that clients have yet to read. */
-interface Untaken {
+interface UnreadResponses {
   bytes: number;
   /** Large responses are counted here instead. */
   readonly large: ResponseMemory;
@@ -40,7 +40,7 @@ export class Limiters {
   readonly #limits: LimiterBounds;
   readonly #node: Pick<Node, "machine">;
   readonly #limiters = new Map<string, Limiter>();
-  readonly #untaken: Untaken = { bytes: 0, large: new ResponseMemory() };
+  readonly #unread: UnreadResponses = { bytes: 0, large: new ResponseMemory() };
 
   constructor(limits: LimiterBounds, node: Pick<Node, "machine">) {
     this.#limits = limits;
@@ -61,7 +61,7 @@ export class Limiters {
       () => this.#rateOf(user),
       this.#limits.userRequestsInFlightMax,
       this.refused,
-      this.#untaken,
+      this.#unread,
     );
     this.#limiters.set(name, limiter);
     return limiter;
@@ -93,14 +93,14 @@ export class Limiter {
   readonly #inFlightMax: number;
   readonly #refused: Map<LimitedBy, number>;
   /** Shared by all limiters. */
-  readonly #untaken: Untaken;
-  #untakenBytes = 0;
+  readonly #unread: UnreadResponses;
+  #unreadBytes = 0;
   /** Reads that run once the client has read more answers: while any read waits, there are unread answers. */
   readonly #waiting: (() => void)[] = [];
   #isWaking = false;
   #inFlight = 0;
   /** Requests that may come now; undefined before the first rate-limited one. */
-  #room: number | undefined;
+  #tokens: number | undefined;
   #filledAtMs = 0;
 
   constructor(
@@ -108,13 +108,13 @@ export class Limiter {
     rate: () => number,
     inFlightMax: number,
     refused: Map<LimitedBy, number>,
-    untaken: Untaken,
+    unread: UnreadResponses,
   ) {
     this.#name = name;
     this.#rate = rate;
     this.#inFlightMax = inFlightMax;
     this.#refused = refused;
-    this.#untaken = untaken;
+    this.#unread = unread;
   }
 
   /** Admits a request, after which `end` must be called; or returns why it is refused. */
@@ -125,18 +125,18 @@ export class Limiter {
     const rate = this.#rate();
     if (rate !== 0) {
       const nowMs = performance.now();
-      const room = Math.min(rate, (this.#room ?? rate) + ((nowMs - this.#filledAtMs) * rate) / 1_000);
+      const tokens = Math.min(rate, (this.#tokens ?? rate) + ((nowMs - this.#filledAtMs) * rate) / 1_000);
       this.#filledAtMs = nowMs;
-      this.#room = room;
-      if (room < 1) {
-        const retryAfterMs = Math.ceil(((1 - room) * 1_000) / rate);
+      this.#tokens = tokens;
+      if (tokens < 1) {
+        const retryAfterMs = Math.ceil(((1 - tokens) * 1_000) / rate);
         return this.#refusal(
           "rate",
           `${rate} ${rate === 1 ? "request" : "requests"} per second at this node`,
           retryAfterMs,
         );
       }
-      this.#room = room - 1;
+      this.#tokens = tokens - 1;
     }
     this.#inFlight += 1;
     return undefined;
@@ -152,29 +152,29 @@ export class Limiter {
    * take no more room than is left for others, so some room is always left, however many users do not read
    * theirs. A small answer always passes: it takes no more than its refusal would.
    */
-  refusalOfAnswer(bytes: number): Failure | undefined {
-    const leftBytes = bounds.untakenBytesMax - this.#untaken.bytes;
-    if (bytes <= bounds.untakenSmallBytes || this.#untakenBytes + bytes <= leftBytes) return undefined;
+  refusalOfResponse(bytes: number): Failure | undefined {
+    const leftBytes = bounds.unreadBytesMax - this.#unread.bytes;
+    if (bytes <= bounds.unreadSmallBytes || this.#unreadBytes + bytes <= leftBytes) return undefined;
     return this.#refusal("answers", "unread responses at this node");
   }
 
   /** Reserves memory for a large response: see {@link ResponseMemory.reserve}. */
   reserve(bytes: number, granted: () => void): Reservation {
-    return this.#untaken.large.reserve(this, bytes, granted);
+    return this.#unread.large.reserve(this, bytes, granted);
   }
 
   /** An answer of this many bytes waits for its client. It counts as in flight until it is read. */
   hold(bytes: number): void {
     this.#inFlight += 1;
-    this.#untakenBytes += bytes;
-    this.#untaken.bytes += bytes;
+    this.#unreadBytes += bytes;
+    this.#unread.bytes += bytes;
   }
 
   /** The client has read such an answer, or is gone. */
   taken(bytes: number): void {
     this.#inFlight -= 1;
-    this.#untakenBytes -= bytes;
-    this.#untaken.bytes -= bytes;
+    this.#unreadBytes -= bytes;
+    this.#unread.bytes -= bytes;
     this.#wake();
   }
 
@@ -182,7 +182,7 @@ export class Limiter {
    * Calls `read` as soon as there is room for an answer of any size. So a client that reads its answers is
    * never refused one, however many it asks for at once. If `read` answers, it must do so before it returns.
    */
-  whenRoom(read: () => void): void {
+  whenWritable(read: () => void): void {
     if (this.#hasRoom) read();
     else this.#waiting.push(read);
   }
@@ -204,8 +204,8 @@ export class Limiter {
   }
 
   get #hasRoom(): boolean {
-    const leftBytes = bounds.untakenBytesMax - this.#untaken.bytes;
-    return this.#untakenBytes === 0 || this.#untakenBytes + bounds.grpcMessageBytesMax <= leftBytes;
+    const leftBytes = bounds.unreadBytesMax - this.#unread.bytes;
+    return this.#unreadBytes === 0 || this.#unreadBytes + bounds.grpcMessageBytesMax <= leftBytes;
   }
 
   /** Whether the limiter can be evicted, because it is equivalent to a new one. */

@@ -48,17 +48,17 @@ it("truncates overlong names in audit records", () => {
 });
 
 it("rate-limits audit records of anonymous rejections, but not those of known users", () => {
-  for (let i = 0; i < 10 * bounds.auditOfNobodyMax; i += 1) {
+  for (let i = 0; i < 10 * bounds.auditAnonymousMax; i += 1) {
     logIn("anna");
     audit.refused("/quorate.v1.KVService/Get", "", "10.0.0.1:5000", refusal);
   }
-  expect(records).toHaveLength(bounds.auditOfNobodyMax);
+  expect(records).toHaveLength(bounds.auditAnonymousMax);
   logIn("anna", "", null);
   logIn("anna", "bert");
   audit.refused("/quorate.v1.KVService/Get", "bert", "10.0.0.1:5000", refusal);
-  expect(records).toHaveLength(bounds.auditOfNobodyMax + 3);
+  expect(records).toHaveLength(bounds.auditAnonymousMax + 3);
   vi.advanceTimersByTime(60_000);
   logIn("anna");
   logIn("anna");
-  expect(records.slice(-2).map(({ leftOut }) => leftOut)).toEqual([19 * bounds.auditOfNobodyMax, undefined]);
+  expect(records.slice(-2).map(({ leftOut }) => leftOut)).toEqual([19 * bounds.auditAnonymousMax, undefined]);
 });

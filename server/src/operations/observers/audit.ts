@@ -113,7 +113,7 @@ export class Audit {
       subjects,
       ...(code === undefined ? given : {}),
     };
-    if (user === "" && (code !== undefined || call.isRationed)) this.#noteNobodys(record);
+    if (user === "" && (code !== undefined || call.isRationed)) this.#noteAnonymous(record);
     else this.#note(record);
   }
 
@@ -127,7 +127,7 @@ export class Audit {
   ): void {
     if (!refusals.has(code)) return;
     const record = { user, address, call, subjects, outcome: code };
-    if (user === "") this.#noteNobodys(record);
+    if (user === "") this.#noteAnonymous(record);
     else this.#note(record);
   }
 
@@ -136,13 +136,13 @@ export class Audit {
     this.#note({ user: "", address: "", call: "auth regain", subjects: [user], outcome: "ok" });
   }
 
-  #noteNobodys(record: Omit<AuditRecord, "time" | "node">): void {
+  #noteAnonymous(record: Omit<AuditRecord, "time" | "node">): void {
     const nowMs = performance.now();
     if (nowMs - this.#minuteBeganMs >= 60_000) {
       this.#minuteBeganMs = nowMs;
       this.#ofNobody = 0;
     }
-    if (this.#ofNobody >= bounds.auditOfNobodyMax) {
+    if (this.#ofNobody >= bounds.auditAnonymousMax) {
       this.#leftOut += 1;
       return;
     }

@@ -38,7 +38,7 @@ export class RequestLog {
     const stagesMs = Object.fromEntries(
       Object.entries(this.stages(beganMs, nowMs)).map(([stage, ms]) => [stage, Math.round(ms)]),
     );
-    const facts = { ...factsOf(info, code), ...askerOf(info.origin) };
+    const facts = { ...factsOf(info, code), ...requesterOf(info.origin) };
     const tookMs = Math.round(nowMs - beganMs);
     this.#logger.warn({ ...facts, tookMs, stagesMs }, "a request was slow");
   }
@@ -57,7 +57,7 @@ export class RequestLog {
   defect(err: unknown, { call, origin }: RequestInfo): void {
     if (!this.#mayLog()) return;
     this.#logger.error(
-      { operation: call.name, ...askerOf(origin), err },
+      { operation: call.name, ...requesterOf(origin), err },
       "a request failed with an internal server error",
     );
   }
@@ -107,7 +107,7 @@ function factsOf({ call, request, origin: { parent } }: RequestInfo, code: strin
 }
 
 /** The session of a request, its number there, and its user. */
-function askerOf({ client, sessionId = 0, sequence }: Origin): object {
+function requesterOf({ client, sessionId = 0, sequence }: Origin): object {
   return {
     ...(sessionId === 0 ? {} : { session: sessionId, request: sequence }),
     ...(client.user === "" ? {} : { user: client.user }),

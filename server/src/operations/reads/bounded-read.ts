@@ -10,8 +10,8 @@ import {
   type Steps,
 } from "../../state-machine/index.js";
 import type { Problem } from "../errors.js";
-import { ENTRY_OVERHEAD_BYTES } from "./answer-room.js";
 import { ReadStep, STEP_ENTRIES } from "./read-step.js";
+import { ENTRY_OVERHEAD_BYTES } from "./response-budget.js";
 
 /** Entries fetched first: even if all have the maximum size, they fit in memory. */
 const FIRST_FETCH = 16;
@@ -41,11 +41,11 @@ export function readBounded(machine: Read, range: Range, bytesMax: number): Rang
  */
 export function* readingBounded(machine: () => Read, range: Range, bytesMax: number): Reading<RangeResult> {
   const step = new ReadStep();
-  return yield* readingAnew(range, () => readingAt(machine, range, bytesMax, step));
+  return yield* readingWithRestart(range, () => readingAt(machine, range, bytesMax, step));
 }
 
 /** Reads a range. A read of the current state restarts if its revision is compacted meanwhile. */
-export function* readingAnew<Result extends RangeResult | Problem>(
+export function* readingWithRestart<Result extends RangeResult | Problem>(
   range: Range,
   reading: () => Steps<Result>,
 ): Steps<Result> {

@@ -26,7 +26,7 @@ it("the pages of a key's history contain each version exactly once", () => {
 
 it("a history page respects the byte limit, but has at least one version", () => {
   const t = new TestMachine();
-  for (let n = 0; n < 6; n += 1) t.run(put("/a", "x".repeat(bounds.answerBytesMax / 4)));
+  for (let n = 0; n < 6; n += 1) t.run(put("/a", "x".repeat(bounds.responseBytesMax / 4)));
   expect(pages(t, 0)).toEqual([
     [1, 2, 3],
     [4, 5, 6],

@@ -1,6 +1,6 @@
 import { bounds } from "../../bounds.js";
 import type { Change, ErrorResult, HistoryRange, StateMachine } from "../../state-machine/index.js";
-import { AnswerRoom, ENTRY_OVERHEAD_BYTES } from "./answer-room.js";
+import { ENTRY_OVERHEAD_BYTES, ResponseBudget } from "./response-budget.js";
 
 /** Changes of a key, the oldest first. */
 export interface HistoryPage {
@@ -23,12 +23,12 @@ export function historyPage(
   const found = machine.history(range);
   if ("kind" in found) return found;
   const max = limit === 0 ? bounds.historyVersionsMax : Math.min(limit, bounds.historyVersionsMax);
-  const room = new AnswerRoom();
+  const byteBudget = new ResponseBudget();
   const changes: Change[] = [];
   let more = false;
   for (const change of found) {
     const bytes = change.key.length + (change.entry?.value.length ?? 0) + ENTRY_OVERHEAD_BYTES;
-    more = changes.length >= max || (!room.take(bytes) && changes.length > 0);
+    more = changes.length >= max || (!byteBudget.take(bytes) && changes.length > 0);
     if (more) break;
     changes.push(change);
   }

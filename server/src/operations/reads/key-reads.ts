@@ -6,7 +6,7 @@ import type { Problem } from "../errors.js";
 import type { InFlightOperation } from "../in-flight-operation.js";
 import type { RequestLog } from "../observers/request-log.js";
 import { readingBounded } from "./bounded-read.js";
-import { KeptLists } from "./kept-lists.js";
+import { ListCache } from "./list-cache.js";
 import type { ReadPace } from "./read-pace.js";
 import { readInSteps } from "./reserved-steps.js";
 import { readingWhole, type Selection } from "./whole-read.js";
@@ -35,7 +35,7 @@ export interface WholeRead {
 /** Reads keys for clients. */
 export class KeyReads {
   readonly #parts: KeyReadsParts;
-  readonly #kept = new KeptLists();
+  readonly #kept = new ListCache();
 
   constructor(parts: KeyReadsParts) {
     this.#parts = parts;
@@ -56,7 +56,7 @@ export class KeyReads {
         );
         return;
       }
-      client.whenRoom(() => {
+      client.whenWritable(() => {
         if (client.isGone) operation.end(unawaited);
         else this.#afterApply(operation, get);
       });
@@ -70,7 +70,7 @@ export class KeyReads {
     freshness: Freshness,
     whole?: WholeRead,
   ): void {
-    const bytesMax = whole === undefined ? bounds.answerBytesMax : bounds.wholeAnswerBytesMax;
+    const bytesMax = whole === undefined ? bounds.responseBytesMax : bounds.unpagedResponseBytesMax;
     const isCached = whole?.selection === undefined;
     const { node, pace } = this.#parts;
     const { client } = operation.origin;

@@ -66,7 +66,7 @@ export class ReadPace {
 
   #make(read: PacedRead): void {
     if (read.client === undefined) this.#makeNow(read);
-    else read.client.whenRoom(() => this.#makeNow(read));
+    else read.client.whenWritable(() => this.#makeNow(read));
   }
 
   #makeNow({ make, refuse, client }: PacedRead): void {

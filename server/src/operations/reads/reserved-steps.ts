@@ -28,7 +28,7 @@ export function readInSteps<Found extends RangeResult | TxnResult>(
   { client, bytesMax: firstBytesMax, canGrow = false, begin, done }: SteppedRead<Found>,
 ): void {
   let bytesMax = firstBytesMax;
-  const memory = bytesMax > bounds.answerBytesMax ? client.memory : undefined;
+  const memory = bytesMax > bounds.responseBytesMax ? client.memory : undefined;
   const refuse = (failure: Failure): void => done(failure);
   const later = (read: () => void): void => pace.makeLater(read, refuse, client);
   const restart = (): void => later(() => go(begin(bytesMax)));

@@ -1,5 +1,6 @@
 import { bounds } from "../../bounds.js";
 import {
+  type ByteBudget,
   type Compare,
   Comparer,
   cut,
@@ -9,7 +10,6 @@ import {
   type Range,
   type RangeResult,
   type Result,
-  type Room,
   resultBytes,
   type StateMachine,
   type Steps,
@@ -27,7 +27,7 @@ type Read = Pick<StateMachine, "read" | "revision" | "countChildren">;
 
 /** The most bytes that a read-only transaction returns, in a protocol without pages or with them. */
 export function txnBytesMax(readsWhole: boolean): number {
-  return readsWhole ? bounds.wholeAnswerBytesMax : bounds.answerBytesMax;
+  return readsWhole ? bounds.unpagedResponseBytesMax : bounds.responseBytesMax;
 }
 
 /**
@@ -53,7 +53,7 @@ class TxnRead {
   readonly revision: number;
   readonly #machine: () => Read;
   readonly #readsWhole: boolean;
-  readonly #room: Room;
+  readonly #byteBudget: ByteBudget;
   readonly #comparer = new Comparer(true);
   readonly #step = new ReadStep();
 
@@ -61,7 +61,7 @@ class TxnRead {
     this.revision = machine().revision;
     this.#machine = machine;
     this.#readsWhole = readsWhole;
-    this.#room = { leftBytes: txnBytesMax(readsWhole) };
+    this.#byteBudget = { leftBytes: txnBytesMax(readsWhole) };
   }
 
   *evaluating(txn: Txn): Steps<TxnResult | Problem> {
@@ -126,18 +126,18 @@ class TxnRead {
     if (isProblem(outcome)) return outcome;
     const found = { ...outcome, revision };
     yield* this.#counting(found);
-    if (!this.#readsWhole) return cut(found, this.#room);
-    this.#room.leftBytes -= resultBytes(found);
-    return this.#room.leftBytes < 0 ? new ResponseTooLarge(txnBytesMax(true)) : found;
+    if (!this.#readsWhole) return cut(found, this.#byteBudget);
+    this.#byteBudget.leftBytes -= resultBytes(found);
+    return this.#byteBudget.leftBytes < 0 ? new ResponseTooLarge(txnBytesMax(true)) : found;
   }
 
   *#fetching(range: Range): Steps<RangeResult | Problem> {
     if (range.end === undefined) return this.#machine().read(range);
-    const { leftBytes } = this.#room;
+    const { leftBytes } = this.#byteBudget;
     if (this.#readsWhole) return yield* readingWhole(this.#machine, range, leftBytes);
     return yield* readingBounded(
       this.#machine,
-      { ...range, limit: range.limit || bounds.answerItemsMax },
+      { ...range, limit: range.limit || bounds.responseItemsMax },
       leftBytes,
     );
   }

@@ -11,7 +11,7 @@ import {
 } from "../../state-machine/index.js";
 import { type Problem, RequestError } from "../errors.js";
 import { keyRange } from "../ranges.js";
-import { bytesOf, readingAnew } from "./bounded-read.js";
+import { bytesOf, readingWithRestart } from "./bounded-read.js";
 import { ReadStep, STEP_ENTRIES } from "./read-step.js";
 
 /** Keys counted in one step. */
@@ -51,7 +51,7 @@ export function* readingWhole(
   bytesMax: number,
   selection?: Selection,
 ): Reading<RangeResult> {
-  return yield* readingAnew(range, () => readingAt(machine, range, bytesMax, selection));
+  return yield* readingWithRestart(range, () => readingAt(machine, range, bytesMax, selection));
 }
 
 function* readingAt(
@@ -109,7 +109,7 @@ function* readingAt(
     more = page.more;
     const last = page.entries.at(-1);
     if (last !== undefined) key = `${last.key}\0`;
-    if (mustMeasure && more && bytes - entries.length * ENTRY_BYTES > bounds.answerBytesMax) {
+    if (mustMeasure && more && bytes - entries.length * ENTRY_BYTES > bounds.responseBytesMax) {
       mustMeasure = false;
       const rest = { ...range, key, revision, limit: limit - readCount };
       if (yield* exceeding(machine, rest, bytesMax - bytes, selection)) return new ResponseTooLarge(bytesMax);

@@ -3,7 +3,7 @@ import type { StateMachine } from "../../state-machine/index.js";
 import { RequestError, rollbackMessage } from "../errors.js";
 
 /** Minimum milliseconds between two log messages, since every client may report the same loss. */
-const TOLD_MS = 60_000;
+const LOG_INTERVAL_MS = 60_000;
 
 /**
  * Detects, from the revisions that clients have seen, that the cluster lost acknowledged writes within one
@@ -12,7 +12,7 @@ const TOLD_MS = 60_000;
  */
 export class LostRevisions {
   readonly #logger: Logger;
-  #toldMs = Number.NEGATIVE_INFINITY;
+  #loggedMs = Number.NEGATIVE_INFINITY;
 
   constructor(logger: Logger) {
     this.#logger = logger;
@@ -30,8 +30,8 @@ export class LostRevisions {
     if (seen <= revision) return undefined;
     const what = `${rollbackMessage}: its data ends at revision ${revision} of history ${historyId}, but a client has seen revision ${seen}`;
     const nowMs = performance.now();
-    if (nowMs - this.#toldMs >= TOLD_MS) {
-      this.#toldMs = nowMs;
+    if (nowMs - this.#loggedMs >= LOG_INTERVAL_MS) {
+      this.#loggedMs = nowMs;
       this.#logger.error(
         { revision, seen },
         `${what}: the data directories were replaced with older copies, or disks lost synced writes. Restart every application that uses the cluster`,

@@ -3,12 +3,12 @@ import type { Node } from "../../node/node.js";
 import type { Done } from "../../node/requests/proposals.js";
 import { withdrawal } from "../../state-machine/index.js";
 import { type Problem, RequestError } from "../errors.js";
-import { checkSession, refusalOfQuestion, type ShownSecret } from "../session-secret.js";
+import { checkSession, type PresentedSecret, refusalOfQuestion } from "../session-secret.js";
 
 /** Identifies a mutation of a session, and the caller that wants its outcome. */
 export interface OutcomeQuery {
   readonly user: string;
-  readonly secret: ShownSecret;
+  readonly secret: PresentedSecret;
   readonly sessionId: number;
   readonly sequence: number;
 }

@@ -7,7 +7,7 @@ import { isProblem, type Problem, RequestError } from "../errors.js";
 import { checkedGrant } from "../limits/mutation-bounds.js";
 import type { Audit } from "../observers/audit.js";
 import type { Client } from "../origin.js";
-import { expired, refusalOfSecret, type ShownSecret } from "../session-secret.js";
+import { expired, type PresentedSecret, refusalOfSecret } from "../session-secret.js";
 import type { LostRevisions } from "./lost-revisions.js";
 
 const CONNECT_PATH = "/quorate.v1.SessionService/Connect";
@@ -18,7 +18,7 @@ export type OpeningNode = Pick<Node, "machine" | "read" | "renewLeases" | "submi
 /** What opening a session needs. */
 export interface SessionOpeningParts {
   readonly client: Pick<Client, "user" | "address" | "limiter">;
-  readonly secret: ShownSecret;
+  readonly secret: PresentedSecret;
   /** The process that opens a new session, if it sent a description. */
   readonly clientInfo?: ClientInfo | undefined;
   /** The newest revision that the client has seen of this history; 0 if unknown. */

@@ -34,11 +34,11 @@ export class WatchAccess {
   }
 
   /**
-   * Calls `look` when permissions or the caller's credentials may have changed, until the returned function
+   * Calls `recheck` when permissions or the caller's credentials may have changed, until the returned function
    * is called.
    */
-  whileOpen(look: () => void): () => void {
-    return this.#guard.callers.whileOpen(look);
+  whileOpen(recheck: () => void): () => void {
+    return this.#guard.callers.whileOpen(recheck);
   }
 
   /** Whether permissions may have changed since `renew` was called. */

@@ -30,7 +30,7 @@ export class Auth {
   readonly #mvcc: Mvcc;
   readonly #leases: LeaseTable;
   /** Caches of what was derived from the records since any of them last changed. */
-  readonly #people = new Map<string, UserPermissions>();
+  readonly #permissionsByUser = new Map<string, UserPermissions>();
   readonly #tokens = new Map<string, TokenRecord>();
   readonly #passwords = new Map<string, PasswordRecord>();
   #on: boolean | undefined;
@@ -65,21 +65,21 @@ export class Auth {
     this.#version += 1;
     this.#on = undefined;
     this.#hasUsers = undefined;
-    this.#people.clear();
+    this.#permissionsByUser.clear();
     this.#tokens.clear();
     this.#passwords.clear();
   }
 
   /** What a user may do; undefined for an unknown user. */
   person(name: string): UserPermissions | undefined {
-    const known = this.#people.get(name);
+    const known = this.#permissionsByUser.get(name);
     if (known !== undefined) return known;
     const user = this.#record("user", name);
     const roles = user?.roles.flatMap((role) => this.#record("role", role) ?? []);
     const person =
       roles === undefined ? undefined : new UserPermissions(name, roles, user?.requestsPerSecondMax);
     // Unknown names are not cached, because their number is unbounded.
-    if (person !== undefined) this.#people.set(name, person);
+    if (person !== undefined) this.#permissionsByUser.set(name, person);
     return person;
   }
 

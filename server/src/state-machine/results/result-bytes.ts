@@ -37,21 +37,21 @@ export function boundedResult(result: Result, bytesMax: number = RESULT_BYTES_MA
 }
 
 /** The bytes left in a response. */
-export interface Room {
+export interface ByteBudget {
   leftBytes: number;
 }
 
-/** The part of a result that fits in `room`, which shrinks by its size. */
-export function cut(result: Result, room: Room): Result {
+/** The part of a result that fits in `byteBudget`, which shrinks by its size. */
+export function cut(result: Result, byteBudget: ByteBudget): Result {
   switch (result.kind) {
     case "put":
-      return { ...result, previous: result.previous && cutEntry(result.previous, room) };
+      return { ...result, previous: result.previous && cutEntry(result.previous, byteBudget) };
     case "delete":
-      return { ...result, previous: cutDeleted(result, room) };
+      return { ...result, previous: cutDeleted(result, byteBudget) };
     case "range": {
       const entries: RangeEntry[] = [];
       for (const node of result.entries) {
-        const fits = take(room, nodeBytes(node));
+        const fits = take(byteBudget, nodeBytes(node));
         // There is always a first entry, or there would be no key to continue after.
         if (!fits && entries.length > 0) break;
         const entry = fits ? node.entry : node.entry && omitted(node.entry);
@@ -61,7 +61,7 @@ export function cut(result: Result, room: Room): Result {
       return { ...result, entries, more: result.more || entries.length < result.entries.length };
     }
     case "txn":
-      return { ...result, results: result.results.map((part) => cut(part, room)) };
+      return { ...result, results: result.results.map((part) => cut(part, byteBudget)) };
     case "error":
     case "grant":
     case "done":
@@ -69,10 +69,10 @@ export function cut(result: Result, room: Room): Result {
   }
 }
 
-function cutDeleted({ previous }: DeleteResult, room: Room): Entry[] {
+function cutDeleted({ previous }: DeleteResult, byteBudget: ByteBudget): Entry[] {
   const kept: Entry[] = [];
   for (const entry of previous) {
-    if (take(room, entryBytes(entry))) kept.push(entry);
+    if (take(byteBudget, entryBytes(entry))) kept.push(entry);
     else {
       if (kept.length === 0) kept.push(omitted(entry));
       break;
@@ -81,8 +81,8 @@ function cutDeleted({ previous }: DeleteResult, room: Room): Entry[] {
   return kept;
 }
 
-function cutEntry(entry: Entry, room: Room): Entry {
-  return take(room, entryBytes(entry)) ? entry : omitted(entry);
+function cutEntry(entry: Entry, byteBudget: ByteBudget): Entry {
+  return take(byteBudget, entryBytes(entry)) ? entry : omitted(entry);
 }
 
 /** The entry without its value, and marked as such. */
@@ -90,9 +90,9 @@ export function omitted(entry: Entry): Entry {
   return valueLength(entry) === 0 ? entry : { ...withValue(entry, ""), valueOmitted: true };
 }
 
-function take(room: Room, bytes: number): boolean {
-  if (bytes > room.leftBytes) return false;
-  room.leftBytes -= bytes;
+function take(byteBudget: ByteBudget, bytes: number): boolean {
+  if (bytes > byteBudget.leftBytes) return false;
+  byteBudget.leftBytes -= bytes;
   return true;
 }
 

@@ -4,7 +4,7 @@ import { RESULT_BYTES_MAX, SESSIONLESS_LOADED_BYTES_MAX } from "../limits.js";
 import type { StepBudget } from "../step-budget.js";
 import type { Steps } from "../steps.js";
 import type { RangeEntry, Result } from "./result.js";
-import { omitted, type Room } from "./result-bytes.js";
+import { type ByteBudget, omitted } from "./result-bytes.js";
 
 /** Bytes of the values in a result that are still in the storage. */
 export function storedBytes(result: Result): number {
@@ -72,22 +72,22 @@ export class ResultLoader {
   *loadingBounded(result: Result): Steps<Result> {
     const fits = storedBytes(result) <= this.#leftBytes;
     const allowed = fits ? this.#leftBytes : Math.min(this.#leftBytes, RESULT_BYTES_MAX);
-    const room = { leftBytes: allowed };
-    const filled = yield* this.#loading(result, room);
-    this.#leftBytes -= allowed - room.leftBytes;
+    const byteBudget = { leftBytes: allowed };
+    const filled = yield* this.#loading(result, byteBudget);
+    this.#leftBytes -= allowed - byteBudget.leftBytes;
     return filled;
   }
 
-  *#loading(result: Result, room: Room): Steps<Result> {
+  *#loading(result: Result, byteBudget: ByteBudget): Steps<Result> {
     switch (result.kind) {
       case "put":
         if (this.#budget.ends(1)) yield;
-        return { ...result, previous: result.previous && this.#load(result.previous, room) };
+        return { ...result, previous: result.previous && this.#load(result.previous, byteBudget) };
       case "delete": {
         const previous: Entry[] = [];
         for (const entry of result.previous) {
           if (this.#budget.ends(1)) yield;
-          previous.push(this.#load(entry, room));
+          previous.push(this.#load(entry, byteBudget));
         }
         return { ...result, previous };
       }
@@ -95,13 +95,13 @@ export class ResultLoader {
         const entries: RangeEntry[] = [];
         for (const node of result.entries) {
           if (this.#budget.ends(1)) yield;
-          entries.push({ ...node, entry: node.entry && this.#load(node.entry, room) });
+          entries.push({ ...node, entry: node.entry && this.#load(node.entry, byteBudget) });
         }
         return { ...result, entries };
       }
       case "txn": {
         const results: Result[] = [];
-        for (const part of result.results) results.push(yield* this.#loading(part, room));
+        for (const part of result.results) results.push(yield* this.#loading(part, byteBudget));
         return { ...result, results };
       }
       case "error":
@@ -111,12 +111,12 @@ export class ResultLoader {
     }
   }
 
-  #load(entry: Entry, room: Room): Entry {
+  #load(entry: Entry, byteBudget: ByteBudget): Entry {
     if (!(entry instanceof StoredEntry)) return entry;
     const known = this.#entries.get(entry.seq);
     if (known !== undefined) return known;
-    if (entry.valueLength > room.leftBytes) return omitted(entry);
-    room.leftBytes -= entry.valueLength;
+    if (entry.valueLength > byteBudget.leftBytes) return omitted(entry);
+    byteBudget.leftBytes -= entry.valueLength;
     const full = loaded(entry);
     this.#entries.set(entry.seq, full);
     return full;

@@ -27,15 +27,15 @@ it("keeps a peer's first incarnation permanently, across restarts", () => {
 it("keeps each member's newest start lineage across restarts, until it is no longer needed", () => {
   const notes = new KnownPeers(file);
   notes.note(7, "aa");
-  notes.noteLife(7, "3-ab", () => true);
-  notes.noteLife(8, "1-cd", () => true);
+  notes.noteLineage(7, "3-ab", () => true);
+  notes.noteLineage(8, "1-cd", () => true);
   const again = new KnownPeers(file);
-  expect([again.incarnationOf(7), again.lifeOf(7), again.lifeOf(8)]).toEqual(["aa", "3-ab", "1-cd"]);
-  again.noteLife(7, "4-ef", (id) => id !== 8);
+  expect([again.incarnationOf(7), again.lineageOf(7), again.lineageOf(8)]).toEqual(["aa", "3-ab", "1-cd"]);
+  again.noteLineage(7, "4-ef", (id) => id !== 8);
   // Recording another incarnation must preserve the lineages.
   again.note(9, "bb");
   const last = new KnownPeers(file);
-  expect([last.lifeOf(7), last.lifeOf(8), last.incarnationOf(9)]).toEqual(["4-ef", undefined, "bb"]);
+  expect([last.lineageOf(7), last.lineageOf(8), last.incarnationOf(9)]).toEqual(["4-ef", undefined, "bb"]);
 });
 
 it("a peer's incarnation is on disk before the call returns", () => {

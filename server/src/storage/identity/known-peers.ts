@@ -28,7 +28,7 @@ export class KnownPeers {
       const { peers, lives, ips } = notesOf(found);
       for (const [id, ip] of ips) this.#ips.set(id, ip);
       for (const [id, incarnation] of peers) this.#incarnations.set(id, incarnation);
-      for (const [id, life] of lives) this.#lives.set(id, life);
+      for (const [id, lineage] of lives) this.#lives.set(id, lineage);
     } catch (cause) {
       if (refusalBehind(cause) !== undefined) throw cause;
       throw new UnusableDataDirectory(
@@ -53,18 +53,18 @@ export class KnownPeers {
   }
 
   /** The newest recorded start lineage of a member. */
-  lifeOf(id: number): string | undefined {
+  lineageOf(id: number): string | undefined {
     return this.#lives.get(id);
   }
 
   /** The number of members with a recorded start lineage. */
-  get lifeCount(): number {
+  get lineageCount(): number {
     return this.#lives.size;
   }
 
   /** Durably records a member's newest start lineage, and drops the lineages that are no longer needed. */
-  noteLife(id: number, life: string, isNeeded: (id: number) => boolean): void {
-    const lives = new Map([...this.#lives].filter(([other]) => isNeeded(other)).concat([[id, life]]));
+  noteLineage(id: number, lineage: string, isNeeded: (id: number) => boolean): void {
+    const lives = new Map([...this.#lives].filter(([other]) => isNeeded(other)).concat([[id, lineage]]));
     this.#write(this.#incarnations, lives);
     this.#lives.clear();
     for (const [each, text] of lives) this.#lives.set(each, text);

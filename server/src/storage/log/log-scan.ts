@@ -43,7 +43,7 @@ export interface Scanned {
 }
 
 /** Called with every record, in order. */
-export type RecordTold = (record: LogRecord, sequence: number) => void;
+export type RecordListener = (record: LogRecord, sequence: number) => void;
 
 /**
  * Reads a log from its first segment on. A group is written only after the one before it was synced, so only
@@ -51,13 +51,13 @@ export type RecordTold = (record: LogRecord, sequence: number) => void;
  * fails verification is damage.
  * @throws CorruptData for damage, with the file and the place in it.
  */
-export function scanLog(segments: Segments, told?: RecordTold): Scanned {
-  return new LogScan(segments, told).run();
+export function scanLog(segments: Segments, onRecord?: RecordListener): Scanned {
+  return new LogScan(segments, onRecord).run();
 }
 
 class LogScan {
   readonly #segments: Segments;
-  readonly #told: RecordTold | undefined;
+  readonly #onRecord: RecordListener | undefined;
   readonly #image = new LogImage();
   readonly #first: number;
   #salt: string | undefined;
@@ -67,9 +67,9 @@ class LogScan {
   #at = 0;
   #lastGroup: StoredGroup | undefined;
 
-  constructor(segments: Segments, told: RecordTold | undefined) {
+  constructor(segments: Segments, onRecord: RecordListener | undefined) {
     this.#segments = segments;
-    this.#told = told;
+    this.#onRecord = onRecord;
     this.#first = firstOf(segments.numbers);
     this.#number = this.#first;
     this.#bytes = segments.read(this.#first);
@@ -125,7 +125,7 @@ class LogScan {
         mask: header.mask,
         offset: offset + HEADER_BYTES + at,
       }));
-      this.#told?.(record, header.sequence);
+      this.#onRecord?.(record, header.sequence);
       if (record.kind === "checkpoint") begins = this.#checkLength(record.segmentBytes);
       if (record.kind === "end") nextBytes = record.nextBytes;
     }
@@ -159,7 +159,7 @@ class LogScan {
     this.#number = number;
     this.#at = 0;
     // A listener may keep the data of entries.
-    this.#bytes = this.#segments.read(number, this.#told === undefined ? this.#bytes : undefined);
+    this.#bytes = this.#segments.read(number, this.#onRecord === undefined ? this.#bytes : undefined);
     this.#checkLength(bytes);
   }
 

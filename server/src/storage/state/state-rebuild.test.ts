@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { beforeEach, expect, it, vi } from "vitest";
 import type { DataDirectory } from "../data-directory.js";
-import * as diskRoom from "../disk-room.js";
+import * as freeSpace from "../free-space.js";
 import { connect } from "../sqlite.js";
 import { contentIn, save, sql, temporaryDirectory, withLargeValues } from "./state.test-support.js";
 import * as stateCopy from "./state-copy.js";
@@ -44,7 +44,7 @@ it.each(["before", "during"])("keeps the old file if the disk is full %s the cop
   const fail = (): never => {
     throw new Error("not enough space");
   };
-  if (when === "before") vi.spyOn(diskRoom, "checkRoom").mockImplementationOnce(fail);
+  if (when === "before") vi.spyOn(freeSpace, "checkFreeSpace").mockImplementationOnce(fail);
   else vi.spyOn(stateCopy, "copyState").mockImplementationOnce((from, to) => copyState(from, to, fail));
   const before = readFileSync(file);
   expect(rebuild()).toMatch(/stays as it is.*not enough space/);

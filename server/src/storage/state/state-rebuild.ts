@@ -1,7 +1,7 @@
 import { closeSync, existsSync, fsyncSync, openSync, renameSync } from "node:fs";
 import type { DataDirectory } from "../data-directory.js";
-import { checkRoom } from "../disk-room.js";
 import { removeIfPossible, syncDirectory } from "../durable-file.js";
+import { checkFreeSpace } from "../free-space.js";
 import { copyState } from "./state-copy.js";
 import { openStateDatabase } from "./state-tables.js";
 import { canShrink, sizeOf } from "./state-upkeep.js";
@@ -23,7 +23,7 @@ export function rebuildIfOld(
   if (isCurrent || existsSync(`${stateFile}-wal`)) return;
   report(`rewriting state.db (${usedBytes} bytes) once, so that it can return free space`);
   try {
-    checkRoom(path, "a copy of the state", usedBytes);
+    checkFreeSpace(path, "a copy of the state", usedBytes);
     copyState(stateFile, outgoingFile);
     const descriptor = openSync(outgoingFile, "r+");
     try {

@@ -4,7 +4,7 @@ import { dirname } from "node:path";
 import { parentPort, workerData } from "node:worker_threads";
 import type { Database } from "better-sqlite3";
 import { bounds } from "../../bounds.js";
-import { checkRoom } from "../disk-room.js";
+import { checkFreeSpace } from "../free-space.js";
 import { damageOf } from "../sqlite.js";
 import { copyState } from "./state-copy.js";
 import { connectWriter } from "./state-tables.js";
@@ -56,7 +56,7 @@ const calls: {
     return copyState(file, to, () => {
       checkWanted();
       if (performance.now() < nextCheckMs) return;
-      checkRoom(dirname(to), "a copy of the state", 0, reserveBytes);
+      checkFreeSpace(dirname(to), "a copy of the state", 0, reserveBytes);
       nextCheckMs = performance.now() + bounds.copySpaceIntervalMs;
     });
   },

@@ -2,8 +2,8 @@ import { statSync } from "node:fs";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { del, put, type TestMachine } from "../../state-machine/machine.test-support.js";
 import { finish } from "../../state-machine/steps.js";
-import * as diskRoom from "../disk-room.js";
 import { CorruptData, NotEnoughSpace } from "../errors.js";
+import * as freeSpace from "../free-space.js";
 import { connect } from "../sqlite.js";
 import {
   contentIn,
@@ -105,7 +105,7 @@ it("rejects a copy that would contain a damaged value", async () => {
 it("aborts a copy when the disk reaches its reserve after the copy has begun", async () => {
   await write(withLargeValues(1));
   // Only the check on this thread, which precedes the copy.
-  vi.spyOn(diskRoom, "checkRoom").mockReturnValue();
+  vi.spyOn(freeSpace, "checkFreeSpace").mockReturnValue();
   await expect(store.backup(copy, 2 ** 60)).rejects.toThrow(NotEnoughSpace);
   expect(await store.sync()).toBe(true);
 });

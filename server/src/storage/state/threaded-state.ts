@@ -3,7 +3,7 @@ import type { StateDelta, StateMeta } from "../../state-machine/state-image.js";
 import type { StateStorage } from "../../state-machine/state-storage.js";
 import type { Steps } from "../../state-machine/steps.js";
 import { replaceDatabase } from "../database-files.js";
-import { checkRoom } from "../disk-room.js";
+import { checkFreeSpace } from "../free-space.js";
 import { partsOf } from "./delta-parts.js";
 import { StateReader } from "./state-reader.js";
 import { openStateDatabase } from "./state-tables.js";
@@ -66,7 +66,7 @@ export class ThreadedState extends StateReader implements StateStorage {
   }
 
   async backup(file: string, reserveBytes = 0): Promise<StateMeta | undefined> {
-    checkRoom(dirname(file), "a copy of the state", this.copyBytes, reserveBytes);
+    checkFreeSpace(dirname(file), "a copy of the state", this.copyBytes, reserveBytes);
     const copier = new StateThread(this.file);
     this.#copiers.add(copier);
     try {

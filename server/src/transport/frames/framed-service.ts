@@ -13,7 +13,7 @@ const ANSWER = Buffer.of(HEARD);
  * Milliseconds between acknowledgements while data arrives. On a slow link, a ping may be queued far behind
  * that data.
  */
-const ANSWER_MS = 1_000;
+const ACK_INTERVAL_MS = 1_000;
 
 /** Serves calls in frames, by the same rules as those of gRPC. */
 export class FramedService {
@@ -72,7 +72,7 @@ export class FramedService {
         exchange = this.#begin(incoming(socket, caller, metadata));
         if (exchange === undefined) return;
       }
-      if (performance.now() - answeredMs >= ANSWER_MS) answer();
+      if (performance.now() - answeredMs >= ACK_INTERVAL_MS) answer();
       for (let next = read(request); next !== undefined; next = read(request)) {
         if (next.messages.length > 0) exchange.receive(next);
         else answer();

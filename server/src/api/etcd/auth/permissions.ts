@@ -1,6 +1,6 @@
 import type { Written } from "@quorate/proto";
 import { type Permission, Permission_Type as Type } from "@quorate/proto/etcd";
-import type { Place } from "../../../operations/auth/rule-places.js";
+import type { Place } from "../../../operations/auth/rule-paths.js";
 import {
   type Right,
   type RoleRecord,

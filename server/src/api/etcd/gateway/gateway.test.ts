@@ -13,7 +13,7 @@ import { etcdError } from "../errors.js";
 import { Headers } from "../header.js";
 import { type StreamMethod, streaming, type UnaryMethod, unary } from "../method.js";
 import { Serving } from "../serving.js";
-import { toWatchResponse } from "../watch/watch-answers.js";
+import { toWatchResponse } from "../watch/watch-responses.js";
 import { createGateway } from "./gateway.js";
 import { Reports } from "./reports.js";
 

@@ -8,14 +8,14 @@ import type { Guard } from "../../../operations/auth/guard.js";
 import { outcomeOf } from "../../../operations/errors.js";
 import { RequestClient } from "../../../operations/origin.js";
 import type { StateReader } from "../../../operations/state-reader.js";
-import { LongAnswer, StreamedAnswer } from "../answers/long-answer.js";
-import { inJson, inJsonLine } from "../answers/long-writing.js";
-import { OrderedAnswers } from "../answers/ordered-answers.js";
 import { EtcdError, etcdError, unimplemented } from "../errors.js";
 import type { StreamMethod, UnaryMethod } from "../method.js";
+import { LongResponse, StreamedResponse } from "../responses/long-response.js";
+import { inJson, inJsonLine } from "../responses/long-writing.js";
+import { OrderedResponses } from "../responses/ordered-responses.js";
 import { type Serving, toEtcdError } from "../serving.js";
 import { errorBody, httpStatusOf, streamErrorBody } from "./gateway-errors.js";
-import { answerJson, Documents, requestOf } from "./json.js";
+import { Documents, requestOf, responseJson } from "./json.js";
 import type { Reports } from "./reports.js";
 import { Routes } from "./routes.js";
 
@@ -84,16 +84,16 @@ function serveOne(
           message,
           async () => {
             const result = await method.serve(message, client);
-            if (result instanceof StreamedAnswer) {
+            if (result instanceof StreamedResponse) {
               response.setTimeout(STALLED_MS, () => response.destroy());
               response.writeHead(200, { "content-type": "application/json" });
               const output = response instanceof Http2ServerResponse ? response.stream : response;
               await authorizer.serving.send(result, inJson, client, output);
               return undefined;
             }
-            return result instanceof LongAnswer
+            return result instanceof LongResponse
               ? await authorizer.serving.written(result, inJson, client)
-              : answerJson(method.desc.output, result);
+              : responseJson(method.desc.output, result);
           },
           outcomeOfError,
         ),
@@ -151,7 +151,7 @@ function serveStream(
   };
   const serve = ({ caller, client }: Admitted): void => {
     if (client.isGone) return;
-    const answers = new OrderedAnswers(
+    const answers = new OrderedResponses(
       (answer) => authorizer.serving.written(answer, inJsonLine, client),
       (thrown) => end(toEtcdError(thrown)),
     );
@@ -162,7 +162,7 @@ function serveStream(
       write: (message, sent) =>
         answers.add(message, (ready) => {
           if (isOver) return;
-          say(Buffer.isBuffer(ready) ? ready : { result: answerJson(method.desc.output, ready) }, sent);
+          say(Buffer.isBuffer(ready) ? ready : { result: responseJson(method.desc.output, ready) }, sent);
         }),
       pause: () => void request.pause(),
       resume: () => void request.resume(),

@@ -1,6 +1,6 @@
 import { PutRequestSchema, RangeRequestSchema, RangeResponseSchema } from "@quorate/proto/etcd";
 import { expect, it } from "vitest";
-import { answerJson, Documents, requestOf } from "./json.js";
+import { Documents, requestOf, responseJson } from "./json.js";
 
 it("splits chunked input into JSON documents", () => {
   const text = '{"a":{"b":"}\\"{"}} \n{}{"c":1}';
@@ -37,7 +37,7 @@ it("JSON responses use the field names of etcd's gateway and omit zero values", 
     more: false,
     count: 1,
   } as const;
-  expect(answerJson(RangeResponseSchema, answer)).toEqual({
+  expect(responseJson(RangeResponseSchema, answer)).toEqual({
     kvs: [{ key: "YQ==", create_revision: "2", mod_revision: "3", version: "1" }],
     count: "1",
   });

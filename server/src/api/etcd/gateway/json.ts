@@ -22,7 +22,7 @@ function codecFor(desc: DescMessage): Codec<Message> {
 }
 
 /** An answer in protobuf's JSON, with the names of the fields as etcd's gateway has them. */
-export function answerJson(desc: DescMessage, answer: Written<Message>): JsonValue {
+export function responseJson(desc: DescMessage, answer: Written<Message>): JsonValue {
   return toJson(desc, fromBinary(desc, codecFor(desc).lend(answer)), { useProtoFieldName: true });
 }
 

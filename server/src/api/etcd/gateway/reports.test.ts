@@ -4,14 +4,14 @@ import { Reports } from "./reports.js";
 
 /** The response of a healthy voter, with `differences` overriding its status. */
 function get(url: string, differences: object = {}) {
-  const room = { isLow: false };
+  const budget = { isLow: false };
   const node = {
     readiness: { ready: true, reason: "ok" },
     leader: 1,
     status: { id: 1 },
     isLearner: false,
-    disk: room,
-    memory: room,
+    disk: budget,
+    memory: budget,
   };
   const [path = "", query] = url.split("?");
   const differing = { ...node, ...differences } as never;

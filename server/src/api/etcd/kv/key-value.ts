@@ -1,8 +1,8 @@
 import type { Written } from "@quorate/proto";
 import type { KeyValue } from "@quorate/proto/etcd";
 import { type Entry, leaseIdField } from "../../../state-machine/index.js";
-import type { ListOf } from "../answers/long-answer.js";
 import { keyToEtcd } from "../keys.js";
+import type { ListOf } from "../responses/long-response.js";
 
 /** An entry as etcd's clients see it. */
 export function toKeyValue(entry: Entry, keysOnly = false): Written<KeyValue> {

@@ -17,16 +17,16 @@ import {
   TXN_PAST_BYTES_MAX,
   type TxnResult,
 } from "../../../state-machine/index.js";
-import { LongAnswer, StreamedAnswer } from "../answers/long-answer.js";
-import { reserved, reservedFor } from "../answers/reserving.js";
-import { answerTooLarge, appliedButTooLarge } from "../errors.js";
+import { appliedButTooLarge, responseTooLarge } from "../errors.js";
 import type { Headers } from "../header.js";
 import { originOf } from "../limits.js";
 import { type UnaryMethod, unary } from "../method.js";
 import { numberOf } from "../numbers.js";
+import { LongResponse, StreamedResponse } from "../responses/long-response.js";
+import { reserved, reservedFor } from "../responses/reserving.js";
 import { translated } from "../translated.js";
-import { answeringRange, selectionOf, toRange } from "./ranges.js";
-import { answeringTxn, toTxn } from "./transactions.js";
+import { buildingRangeResponse, selectionOf, toRange } from "./ranges.js";
+import { buildingTxnResponse, toTxn } from "./transactions.js";
 import { toDelete, toDeleteResponse, toPut, toPutResponse } from "./writes.js";
 
 /** The calls of etcd's KV service. */
@@ -44,7 +44,7 @@ export function kvMethods(operations: Operations, headers: Headers): UnaryMethod
       if (bytes > bounds.unreservedBytesMax && client.memory?.isReserved === false)
         await reserved(client, bytes);
       const response = await inTurns(
-        answeringRange(request, result, headers.at(result.revision)),
+        buildingRangeResponse(request, result, headers.at(result.revision)),
         operations.pace,
         client,
       );
@@ -59,7 +59,7 @@ export function kvMethods(operations: Operations, headers: Headers): UnaryMethod
     unary(KV.method.deleteRange, operationCalls.delete, async (request, client) => {
       const command = translated(operations, "delete", client, request, toDelete);
       const expectedBytes = operations.state.returnedBytesOf(command);
-      if (expectedBytes > bounds.answerBytesMax) await reserved(client, expectedBytes);
+      if (expectedBytes > bounds.responseBytesMax) await reserved(client, expectedBytes);
       const result = await outcomeOf<DeleteResult>((done) =>
         operations.change(originOf(client), command, done),
       );
@@ -74,13 +74,13 @@ export function kvMethods(operations: Operations, headers: Headers): UnaryMethod
       const expectedBytes = isReadOnly(txn)
         ? 0
         : Math.max(operations.state.returnedBytesOf(txn), readsPast(txn) ? TXN_PAST_BYTES_MAX : 0);
-      if (expectedBytes > bounds.answerBytesMax) await reserved(client, expectedBytes);
+      if (expectedBytes > bounds.responseBytesMax) await reserved(client, expectedBytes);
       const result = await outcomeOf<TxnResult>((done) =>
         operations.change(originOf(client), txn, done),
       ).catch(explained);
       await reservedFor(client, result);
       const response = await inTurns(
-        answeringTxn(request, result, headers.at(result.revision)),
+        buildingTxnResponse(request, result, headers.at(result.revision)),
         operations.pace,
         client,
       );
@@ -99,12 +99,12 @@ export function kvMethods(operations: Operations, headers: Headers): UnaryMethod
 }
 
 /** A large response is encoded while it is sent, so that its values are in memory only once. */
-function streamedIfLarge<Response>(response: Response, bytes: number): Response | StreamedAnswer {
-  const isLarge = response instanceof LongAnswer && bytes >= bounds.streamedResponseBytesMin;
-  return isLarge ? new StreamedAnswer(response) : response;
+function streamedIfLarge<Response>(response: Response, bytes: number): Response | StreamedResponse {
+  const isLarge = response instanceof LongResponse && bytes >= bounds.streamedResponseBytesMin;
+  return isLarge ? new StreamedResponse(response) : response;
 }
 
 /** etcd's text for TOO_LARGE would blame the request. */
 function explained(thrown: unknown): never {
-  throw thrown instanceof ResponseTooLarge ? answerTooLarge(thrown) : thrown;
+  throw thrown instanceof ResponseTooLarge ? responseTooLarge(thrown) : thrown;
 }

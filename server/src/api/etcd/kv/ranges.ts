@@ -16,11 +16,11 @@ import {
   type RangeResult,
   type Steps,
 } from "../../../state-machine/index.js";
-import { answerWith, type LongAnswer } from "../answers/long-answer.js";
-import { sorting } from "../answers/sorting.js";
 import { etcdError } from "../errors.js";
 import { endFromEtcd, keyFromEtcd } from "../keys.js";
 import { numberOf } from "../numbers.js";
+import { type LongResponse, responseWith } from "../responses/long-response.js";
+import { sorting } from "../responses/sorting.js";
 import { listOf } from "./key-value.js";
 
 /** Entries looked at in one step: less than a millisecond. */
@@ -51,7 +51,7 @@ function limitOf(request: RangeRequest): number {
 }
 
 /**
- * The range to read for a request. {@link answeringRange} builds the response from its result, because the
+ * The range to read for a request. {@link buildingRangeResponse} builds the response from its result, because the
  * state machine does not sort or filter.
  * @throws EtcdError for a request that etcd rejects.
  */
@@ -95,11 +95,11 @@ export function selectionOf(request: RangeRequest): Selection | undefined {
 }
 
 /** Builds the response from the result of {@link toRange}, in steps if it is large. */
-export function* answeringRange(
+export function* buildingRangeResponse(
   request: RangeRequest,
   { entries, count }: Pick<RangeResult, "entries" | "count">,
   header: Written<ResponseHeader>,
-): Steps<Written<RangeResponse> | LongAnswer> {
+): Steps<Written<RangeResponse> | LongResponse> {
   const passed: Entry[] = [];
   const isFiltered = needsAll(request);
   for (const [at, { entry }] of entries.entries()) {
@@ -110,7 +110,7 @@ export function* answeringRange(
   const limit = limitOf(request);
   const isCut = limit > 0 && (isFiltered ? wanted.length : request.countOnly ? 0 : count) > limit;
   if (limit > 0 && wanted.length > limit) wanted.length = limit;
-  return answerWith<RangeResponse, Entry>(
+  return responseWith<RangeResponse, Entry>(
     RangeResponseSchema,
     { $typeName: "etcdserverpb.RangeResponse", header, kvs: [], more: isCut, count },
     "kvs",

@@ -18,11 +18,11 @@ import {
   type TxnOperation,
   type TxnResult,
 } from "../../../state-machine/index.js";
-import { answerWith, type InnerAnswer, LongAnswer } from "../answers/long-answer.js";
 import { etcdError } from "../errors.js";
+import { LongResponse, type NestedResponse, responseWith } from "../responses/long-response.js";
 import { toCompare } from "./compares.js";
 import { bytesOfEntry } from "./key-value.js";
-import { answeringRange, toRange } from "./ranges.js";
+import { buildingRangeResponse, toRange } from "./ranges.js";
 import { toDelete, toDeleteResponse, toPut, toPutResponse } from "./writes.js";
 
 /**
@@ -67,22 +67,22 @@ function toOperation({ request }: RequestOp, operationsMax: number): TxnOperatio
  * Builds a transaction's response, in steps if it is large. The headers of nested responses contain only the
  * revision.
  */
-export function* answeringTxn(
+export function* buildingTxnResponse(
   request: TxnRequest,
   { succeeded, results }: TxnResult,
   header: Written<ResponseHeader>,
-): Steps<Written<TxnResponse> | LongAnswer> {
+): Steps<Written<TxnResponse> | LongResponse> {
   const operations = succeeded ? request.success : request.failure;
-  const responses: (Written<ResponseOp> | InnerAnswer)[] = [];
+  const responses: (Written<ResponseOp> | NestedResponse)[] = [];
   for (const [at, operation] of operations.entries()) {
     responses.push(within(yield* answering(operation, results[at])));
   }
   const head = { $typeName: "etcdserverpb.TxnResponse", header, succeeded, responses: [] } as const;
-  if (responses.some((response) => "answer" in response)) {
-    const slices = responses.map((response) => ("answer" in response ? response : [response]));
-    return new LongAnswer(TxnResponseSchema, head, "responses", slices);
+  if (responses.some((response) => "nested" in response)) {
+    const slices = responses.map((response) => ("nested" in response ? response : [response]));
+    return new LongResponse(TxnResponseSchema, head, "responses", slices);
   }
-  return answerWith<TxnResponse, number>(TxnResponseSchema, { ...head, responses: [] }, "responses", {
+  return responseWith<TxnResponse, number>(TxnResponseSchema, { ...head, responses: [] }, "responses", {
     items: [...responses.keys()],
     bytesOf: (at) => bytesIn(results[at]),
     make: (at) => responses[at],
@@ -92,12 +92,12 @@ export function* answeringTxn(
 /** The answer to an operation, with its field in the answer to the transaction. */
 interface Answered {
   readonly field: Exclude<ResponseOp["response"]["case"], undefined>;
-  readonly answer: Written<Message> | LongAnswer;
+  readonly answer: Written<Message> | LongResponse;
 }
 
 function* answering({ request }: RequestOp, result: Result | undefined): Steps<Answered> {
   if (request.case === "requestRange" && result?.kind === "range") {
-    const answer = yield* answeringRange(request.value, result, headerAt(result.revision));
+    const answer = yield* buildingRangeResponse(request.value, result, headerAt(result.revision));
     return { field: "responseRange", answer };
   }
   if (request.case === "requestPut" && result?.kind === "put") {
@@ -107,13 +107,13 @@ function* answering({ request }: RequestOp, result: Result | undefined): Steps<A
     return { field: "responseDeleteRange", answer: toDeleteResponse(result, headerAt(result.revision)) };
   }
   if (request.case === "requestTxn" && result?.kind === "txn") {
-    return { field: "responseTxn", answer: yield* answeringTxn(request.value, result, headerAt(0)) };
+    return { field: "responseTxn", answer: yield* buildingTxnResponse(request.value, result, headerAt(0)) };
   }
   throw new Error(`${request.case} had the result ${result?.kind}`);
 }
 
-function within({ field, answer }: Answered): Written<ResponseOp> | InnerAnswer {
-  if (answer instanceof LongAnswer) return { desc: ResponseOpSchema, field, answer };
+function within({ field, answer }: Answered): Written<ResponseOp> | NestedResponse {
+  if (answer instanceof LongResponse) return { desc: ResponseOpSchema, field, nested: answer };
   const response = { case: field, value: answer } as Written<ResponseOp["response"]>;
   return { $typeName: "etcdserverpb.ResponseOp", response };
 }

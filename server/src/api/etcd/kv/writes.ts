@@ -16,9 +16,9 @@ import {
   type Put,
   type PutResult,
 } from "../../../state-machine/index.js";
-import { answerWith, type LongAnswer } from "../answers/long-answer.js";
 import { etcdError } from "../errors.js";
 import { endFromEtcd, keyFromEtcd } from "../keys.js";
+import { type LongResponse, responseWith } from "../responses/long-response.js";
 import { listOf, toKeyValue } from "./key-value.js";
 
 /** @throws EtcdError for a request that etcd refuses. */
@@ -64,8 +64,8 @@ export function toDelete(request: DeleteRangeRequest): DeleteRange {
 export function toDeleteResponse(
   { deleted, previous }: DeleteResult,
   header: Written<ResponseHeader>,
-): Written<DeleteRangeResponse> | LongAnswer {
-  return answerWith<DeleteRangeResponse, Entry>(
+): Written<DeleteRangeResponse> | LongResponse {
+  return responseWith<DeleteRangeResponse, Entry>(
     DeleteRangeResponseSchema,
     { $typeName: "etcdserverpb.DeleteRangeResponse", header, deleted, prevKvs: [] },
     "prevKvs",

@@ -27,7 +27,6 @@ import {
   leaseIdOf,
 } from "../../../state-machine/index.js";
 import { Outflow } from "../../grpc/outflow.js";
-import { answerWith, type LongAnswer } from "../answers/long-answer.js";
 import { type EtcdError, etcdError } from "../errors.js";
 import type { Headers } from "../header.js";
 import { keyToEtcd } from "../keys.js";
@@ -42,6 +41,7 @@ import {
   unary,
 } from "../method.js";
 import { numberOf } from "../numbers.js";
+import { type LongResponse, responseWith } from "../responses/long-response.js";
 import { toEtcdError } from "../serving.js";
 import { translated } from "../translated.js";
 
@@ -95,7 +95,7 @@ export function leaseMethods(operations: Operations, headers: Headers, ttlMin: n
     unary(
       Lease.method.leaseTimeToLive,
       operationCalls.timeToLive,
-      async (request, client): Promise<Written<LeaseTimeToLiveResponse> | LongAnswer> => {
+      async (request, client): Promise<Written<LeaseTimeToLiveResponse> | LongResponse> => {
         const { lease, remainingMs, keys } = await stateOf(
           operations,
           client,
@@ -110,7 +110,7 @@ export function leaseMethods(operations: Operations, headers: Headers, ttlMin: n
           grantedTTL: lease === undefined ? 0 : secondsOf(lease.ttlMs),
           keys: [],
         } as const;
-        return answerWith<LeaseTimeToLiveResponse, Key>(
+        return responseWith<LeaseTimeToLiveResponse, Key>(
           LeaseTimeToLiveResponseSchema,
           { ...head, keys: [] },
           "keys",
@@ -125,7 +125,7 @@ export function leaseMethods(operations: Operations, headers: Headers, ttlMin: n
     unary(
       Lease.method.leaseLeases,
       operationCalls.leases,
-      async (_request, client): Promise<Written<LeaseLeasesResponse> | LongAnswer> => {
+      async (_request, client): Promise<Written<LeaseLeasesResponse> | LongResponse> => {
         const ids: LeaseId[] = [];
         for (let more = true; more; ) {
           const page = await outcomeOf<LeasesPage>((done) =>
@@ -135,7 +135,7 @@ export function leaseMethods(operations: Operations, headers: Headers, ttlMin: n
           more = page.more;
         }
         const head = { $typeName: "etcdserverpb.LeaseLeasesResponse", header: headers.now() } as const;
-        return answerWith<LeaseLeasesResponse, LeaseId>(
+        return responseWith<LeaseLeasesResponse, LeaseId>(
           LeaseLeasesResponseSchema,
           { ...head, leases: [] },
           "leases",

@@ -6,8 +6,8 @@ import { partialNode } from "../../../operations/node.test-support.js";
 import { Operations } from "../../../operations/operations.js";
 import { type Change, type CommandBody, finish } from "../../../state-machine/index.js";
 import { TestMachine } from "../../../state-machine/machine.test-support.js";
-import { LongAnswer } from "../answers/long-answer.js";
 import { Headers } from "../header.js";
+import { LongResponse } from "../responses/long-response.js";
 import { EtcdWatchStream } from "./watch-stream.js";
 
 /** A response without its events. */
@@ -67,8 +67,8 @@ function openStream(operations: Operations, headers: Headers) {
     refusalOf: ({ key }: { key: string }) => (isDenied(key) ? { code: "PERMISSION_DENIED" } : undefined),
     refused: ignore,
   };
-  const write = (response: Written<WatchResponse> | LongAnswer, flushed: () => void): void => {
-    const isLong = response instanceof LongAnswer;
+  const write = (response: Written<WatchResponse> | LongResponse, flushed: () => void): void => {
+    const isLong = response instanceof LongResponse;
     const { watchId, fragment, canceled, created } = (
       isLong ? response.head : response
     ) as Written<WatchResponse>;

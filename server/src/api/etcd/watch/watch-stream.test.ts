@@ -7,15 +7,15 @@ import type { WatchSink, WatchSpec } from "../../../node/watches/watch.js";
 import { type OperatedNode, Operations } from "../../../operations/operations.js";
 import type { WatchAccess } from "../../../operations/watches/watch-access.js";
 import type { Change } from "../../../state-machine/index.js";
-import { LongAnswer } from "../answers/long-answer.js";
 import { Headers } from "../header.js";
+import { LongResponse } from "../responses/long-response.js";
 import { EtcdWatchStream } from "./watch-stream.js";
 
 const megabyte = "x".repeat(1_048_576);
 
 /** Opens a stream with one watch. Returns the sent responses and the watch's sink. */
 async function watching(request: object = {}) {
-  const sent: (Written<WatchResponse> | LongAnswer)[] = [];
+  const sent: (Written<WatchResponse> | LongResponse)[] = [];
   let sink: WatchSink | undefined;
   let watched: WatchSpec | undefined;
   const synced: { revision: number | undefined } = { revision: undefined };
@@ -106,7 +106,7 @@ it("a watch receives a revision in one response, even if the hub delivers it in 
   expect(sent).toHaveLength(1);
   sink.events([change("1")], 6, false);
   const [, whole] = sent;
-  if (!(whole instanceof LongAnswer)) throw new Error("it is no long answer");
+  if (!(whole instanceof LongResponse)) throw new Error("it is no long answer");
   expect(whole.head).toMatchObject({ header: { revision: 6 }, fragment: false });
   expect([...whole.slices].flat()).toHaveLength(4);
 });

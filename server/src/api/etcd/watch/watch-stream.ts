@@ -14,25 +14,31 @@ import type {
 import type { WatchAccess } from "../../../operations/watches/watch-access.js";
 import type { Change } from "../../../state-machine/index.js";
 import { Outflow } from "../../grpc/outflow.js";
-import type { LongAnswer } from "../answers/long-answer.js";
 import { type EtcdError, etcdError, etcdErrorOf } from "../errors.js";
 import type { Headers } from "../header.js";
 import type { EtcdStream, StreamHandler } from "../method.js";
 import { numberOf } from "../numbers.js";
-import { bytesOfChange, NO_WATCH, type Said, toEvents, toWatchResponse } from "./watch-answers.js";
+import type { LongResponse } from "../responses/long-response.js";
+import {
+  bytesOfChange,
+  NO_WATCH,
+  toEvents,
+  toWatchResponse,
+  type WatchResponseFields,
+} from "./watch-responses.js";
 import { toSpec } from "./watch-specs.js";
 
 /** Bytes that an answer takes besides its events. */
-const ANSWER_BYTES = 64;
+const RESPONSE_BYTES = 64;
 /** Milliseconds between checks of whether all watches have caught up, while a progress request waits. */
-const PROGRESS_LOOK_MS = 50;
+const PROGRESS_POLL_MS = 50;
 /** Maximum size of one revision for a watch that did not request fragments. */
 const REVISION_BYTES_MAX = 64 * 1024 * 1024;
 
 /** Requests that may wait on one stream while a watch is created. */
 const REQUESTS_MAX = 1_024;
 
-type Reply = Written<WatchResponse> | LongAnswer;
+type Reply = Written<WatchResponse> | LongResponse;
 
 export interface WatchStreamParts {
   readonly operations: Pick<Operations, "pace" | "watches">;
@@ -189,14 +195,14 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
         this.#progressTimer = setTimeout(() => {
           this.#progressTimer = undefined;
           this.#progress();
-        }, PROGRESS_LOOK_MS);
+        }, PROGRESS_POLL_MS);
       },
       () => undefined,
     );
   }
 
   /** Sends a response without events. All events up to `revision` have been delivered. */
-  say(id: bigint, said: Said, revision?: number): void {
+  say(id: bigint, said: WatchResponseFields, revision?: number): void {
     const { headers } = this.#parts;
     const header = revision === undefined ? headers.now() : headers.at(revision);
     const response = toWatchResponse(id, header, said);
@@ -224,8 +230,8 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
 
   #write(reply: Reply, bytes: number): void {
     if (this.#isOver) return;
-    this.#outflow.reserve(bytes + ANSWER_BYTES);
-    this.#outflow.write(reply, bytes + ANSWER_BYTES);
+    this.#outflow.reserve(bytes + RESPONSE_BYTES);
+    this.#outflow.write(reply, bytes + RESPONSE_BYTES);
   }
 }
 

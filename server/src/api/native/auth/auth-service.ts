@@ -3,7 +3,7 @@ import { AuthService, grpcServiceDefinition } from "@quorate/proto";
 import type { Accounts } from "../../../operations/auth/accounts.js";
 import { type Caller, type Callers, nobody } from "../../../operations/auth/callers.js";
 import { checkedName } from "../../../operations/auth/names.js";
-import { placeOfPath } from "../../../operations/auth/rule-places.js";
+import { placeOfPath } from "../../../operations/auth/rule-paths.js";
 import { outcomeOf, RequestError } from "../../../operations/errors.js";
 import type { StateReader } from "../../../operations/state-reader.js";
 import { scopeBelow, scopeOf } from "../../../state-machine/index.js";

@@ -9,7 +9,7 @@ import {
   Right as WireRight,
 } from "@quorate/proto";
 import type { Named } from "../../../operations/auth/auth-store.js";
-import { pathOfPlace, placeOfPath } from "../../../operations/auth/rule-places.js";
+import { pathOfPlace, placeOfPath } from "../../../operations/auth/rule-paths.js";
 import { RequestError } from "../../../operations/errors.js";
 import type { Right, RoleRecord, Rule, TokenRecord } from "../../../state-machine/index.js";
 

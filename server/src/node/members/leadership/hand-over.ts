@@ -1,8 +1,8 @@
 import type { Logger } from "pino";
 import type { Raft } from "../../../raft/index.js";
 import type { MemberList } from "../member-list.js";
-import { heirOf } from "./heir.js";
 import type { LeaderTracker } from "./leader-tracker.js";
+import { successorOf } from "./successor.js";
 
 /** What handing over needs from a node. */
 export interface HandOverParts {
@@ -14,7 +14,7 @@ export interface HandOverParts {
   /** Called when Raft has work to do. */
   readonly schedule: () => void;
   /** Milliseconds after which the node stops anyway. */
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
 }
 
 /**
@@ -22,16 +22,16 @@ export interface HandOverParts {
  * bounded time, to whether another node took over.
  */
 export async function handOver(parts: HandOverParts): Promise<boolean> {
-  const { self, raft, memberList, leadership, logger, schedule, patienceMs } = parts;
-  const heir = raft.leader === self ? heirOf(raft, (id) => memberList.priorityOf(id)) : undefined;
-  if (heir === undefined || !raft.transferLeadership(heir).accepted) return false;
+  const { self, raft, memberList, leadership, logger, schedule, timeoutMs } = parts;
+  const successor = raft.leader === self ? successorOf(raft, (id) => memberList.priorityOf(id)) : undefined;
+  if (successor === undefined || !raft.transferLeadership(successor).accepted) return false;
   await new Promise<void>((resolve) => {
     const finish = (): void => {
       clearTimeout(timer);
       forget();
       resolve();
     };
-    const timer = setTimeout(finish, patienceMs);
+    const timer = setTimeout(finish, timeoutMs);
     const forget = leadership.onChange(() => {
       // Wait until the new leader is known, so that clients can be redirected to it.
       if (raft.leader !== self && raft.leader !== 0) finish();

@@ -26,7 +26,7 @@ class Leader {
       self: SELF,
       raft: this,
       memberList: { priorityOf: (id) => priorities[id] ?? 50 },
-      hasRoom: (id) => !this.low.has(id),
+      hasSpace: (id) => !this.low.has(id),
       logger: pino({ level: "silent" }),
     });
   }

@@ -4,7 +4,7 @@ import type { Raft } from "../../../raft/index.js";
 import type { Part } from "../../part.js";
 import type { MemberList } from "../member-list.js";
 import { SteadyMembers } from "../steady-members.js";
-import { heirOf } from "./heir.js";
+import { successorOf } from "./successor.js";
 
 /** Dependencies of {@link LeaderPreference}. */
 export interface LeaderPreferenceParts {
@@ -12,7 +12,7 @@ export interface LeaderPreferenceParts {
   readonly raft: Pick<Raft, "leadsUpToDate" | "followers" | "transferLeadership">;
   readonly memberList: Pick<MemberList, "priorityOf">;
   /** Whether a follower has enough free disk space and memory. */
-  readonly hasRoom: (id: number) => boolean;
+  readonly hasSpace: (id: number) => boolean;
   readonly logger: Logger;
 }
 
@@ -48,36 +48,36 @@ export class LeaderPreference implements Part {
   tick(nowMs: number): void {
     const { raft, memberList, logger } = this.#parts;
     if (!raft.leadsUpToDate) return;
-    this.#fit.look(nowMs, this.#preferred());
-    const heir = heirOf(
+    this.#fit.observe(nowMs, this.#preferred());
+    const successor = successorOf(
       raft,
       (id) => memberList.priorityOf(id),
       ({ id }) => this.#fit.has(id),
     );
-    if (heir === undefined) return;
-    const fitForMs = this.#fit.forMs(heir);
+    if (successor === undefined) return;
+    const fitForMs = this.#fit.forMs(successor);
     this.#latelyMs = this.#latelyMs.filter((atMs) => nowMs - atMs < bounds.preferenceRememberedMs);
     if (fitForMs < bounds.steadyMs * 2 ** this.#latelyMs.length) return;
-    if (!raft.transferLeadership(heir).accepted) return;
+    if (!raft.transferLeadership(successor).accepted) return;
     // If the transfer fails, the voter has to be fit for the whole time again.
     this.#fit.clear();
     this.#latelyMs = [...this.#latelyMs, nowMs];
     this.transfers += 1;
-    const [priority, own] = [heir, this.#parts.self].map((id) => memberList.priorityOf(id));
+    const [priority, own] = [successor, this.#parts.self].map((id) => memberList.priorityOf(id));
     logger.info(
-      { peer: heir, priority, own, fitForMs: Math.round(fitForMs) },
+      { peer: successor, priority, own, fitForMs: Math.round(fitForMs) },
       "handing leadership over to a node of higher priority",
     );
   }
 
   #preferred(): number[] {
-    const { self, raft, memberList, hasRoom } = this.#parts;
+    const { self, raft, memberList, hasSpace } = this.#parts;
     const own = memberList.priorityOf(self);
     const isPreferred = (id: number): boolean => memberList.priorityOf(id) > own;
     const fit = raft
       .followers()
       .filter(
-        ({ id, standing, caughtUp }) => standing === "voter" && caughtUp && isPreferred(id) && hasRoom(id),
+        ({ id, standing, caughtUp }) => standing === "voter" && caughtUp && isPreferred(id) && hasSpace(id),
       );
     return fit.map(({ id }) => id);
   }

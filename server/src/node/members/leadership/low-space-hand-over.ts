@@ -3,16 +3,16 @@ import { bounds } from "../../../bounds.js";
 import type { Raft } from "../../../raft/index.js";
 import type { Part } from "../../part.js";
 import type { MemberList } from "../member-list.js";
-import { heirOf } from "./heir.js";
+import { successorOf } from "./successor.js";
 
 /** Dependencies of {@link LowSpaceHandOver}. */
 export interface LowSpaceHandOverParts {
   readonly raft: Pick<Raft, "configuration" | "leadsUpToDate" | "followers" | "transferLeadership">;
   readonly memberList: Pick<MemberList, "priorityOf">;
   /** This node's disk and memory. */
-  readonly room: { readonly isLow: boolean };
+  readonly capacity: { readonly isLow: boolean };
   /** Whether a follower has reported enough free space. */
-  readonly hasRoom: (id: number) => boolean;
+  readonly hasSpace: (id: number) => boolean;
   readonly logger: Logger;
 }
 
@@ -29,17 +29,17 @@ export class LowSpaceHandOver implements Part {
   }
 
   tick(nowMs: number): void {
-    const { raft, memberList, room, hasRoom, logger } = this.#parts;
-    if (!room.isLow || !raft.leadsUpToDate || nowMs < this.#nextMs) return;
-    const heir = heirOf(
+    const { raft, memberList, capacity, hasSpace, logger } = this.#parts;
+    if (!capacity.isLow || !raft.leadsUpToDate || nowMs < this.#nextMs) return;
+    const successor = successorOf(
       raft,
       (id) => memberList.priorityOf(id),
-      ({ id, state }) => state === "replicate" && hasRoom(id),
+      ({ id, state }) => state === "replicate" && hasSpace(id),
     );
-    if (heir === undefined || !raft.transferLeadership(heir).accepted) return;
+    if (successor === undefined || !raft.transferLeadership(successor).accepted) return;
     this.#nextMs = nowMs + bounds.diskSpaceHandOverMs;
     logger.warn(
-      { peer: heir },
+      { peer: successor },
       "low on disk space or memory: handing leadership over to a node that has enough",
     );
   }

@@ -3,10 +3,10 @@ import type { Written } from "@quorate/proto";
 import { RequestOpSchema, TxnRequestSchema, TxnResponseSchema } from "@quorate/proto/etcd";
 import { expect, it } from "vitest";
 import type { Entry, Steps, TxnResult } from "../../../state-machine/index.js";
-import { answeringTxn } from "../kv/transactions.js";
-import { LongAnswer } from "./long-answer.js";
+import { buildingTxnResponse } from "../kv/transactions.js";
+import { LongResponse } from "./long-response.js";
 import { inJson, inProtobuf, writing } from "./long-writing.js";
-import { OrderedAnswers } from "./ordered-answers.js";
+import { OrderedResponses } from "./ordered-responses.js";
 import { sorting } from "./sorting.js";
 
 const header = {
@@ -45,20 +45,20 @@ const range = (count: number, value?: string) => ({
 });
 
 /** The answer to a transaction with these results: two ranges, and a transaction with one. */
-function answerTo(first: TxnResult["results"][number], second = range(2)): Written<Message> | LongAnswer {
+function answerTo(first: TxnResult["results"][number], second = range(2)): Written<Message> | LongResponse {
   const asked = create(RequestOpSchema, { request: { case: "requestRange", value: {} } });
   const inner = create(RequestOpSchema, { request: { case: "requestTxn", value: { success: [asked] } } });
   const outer = create(TxnRequestSchema, { success: [asked, asked, inner] });
   const nested = { kind: "txn", succeeded: true, revision: 3, results: [first] } as const;
   const result = { kind: "txn", succeeded: true, revision: 3, results: [first, second, nested] } as const;
-  return counted(answeringTxn(outer, result, header))[0];
+  return counted(buildingTxnResponse(outer, result, header))[0];
 }
 
 it("a response encoded in slices equals one encoded at once, in protobuf and JSON", () => {
   const short = answerTo(range(900));
   const long = answerTo(range(2_500));
-  expect([short instanceof LongAnswer, long instanceof LongAnswer]).toEqual([false, true]);
-  const [bytes, steps] = counted(writing(long as LongAnswer, inProtobuf));
+  expect([short instanceof LongResponse, long instanceof LongResponse]).toEqual([false, true]);
+  const [bytes, steps] = counted(writing(long as LongResponse, inProtobuf));
   expect(steps).toBeGreaterThan(6);
   const message = fromBinary(TxnResponseSchema, bytes);
   const counts = message.responses.map(({ response }) =>
@@ -66,15 +66,15 @@ it("a response encoded in slices equals one encoded at once, in protobuf and JSO
   );
   expect(counts).toEqual([2_500, 2, "responseTxn"]);
   const json = JSON.parse(
-    counted(writing(answerTo(range(2_500)) as LongAnswer, inJson))[0].toString(),
+    counted(writing(answerTo(range(2_500)) as LongResponse, inJson))[0].toString(),
   ) as JsonValue;
   expect(equals(TxnResponseSchema, fromJson(TxnResponseSchema, json), message)).toBe(true);
 });
 
 it("a transaction with many small results is encoded in slices", () => {
   const value = "x".repeat(700_000);
-  expect(answerTo(range(1, value)) instanceof LongAnswer).toBe(false);
-  expect(answerTo(range(1, value), range(1, value)) instanceof LongAnswer).toBe(true);
+  expect(answerTo(range(1, value)) instanceof LongResponse).toBe(false);
+  expect(answerTo(range(1, value), range(1, value)) instanceof LongResponse).toBe(true);
 });
 
 it("sorting a long list in steps gives the same order as a plain sort", () => {
@@ -88,16 +88,16 @@ it("sorting a long list in steps gives the same order as a plain sort", () => {
 it("stream responses stay in order while a long one is encoded", async () => {
   const sent: unknown[] = [];
   let release = (): void => undefined;
-  const answers = new OrderedAnswers(
+  const responses = new OrderedResponses(
     () => new Promise((resolve) => (release = () => resolve(Buffer.from("long")))),
     (thrown) => sent.push(thrown),
   );
   const short = (text: string) => text as unknown as Written<Message>;
   const send = (ready: unknown): void => void sent.push(String(ready));
-  answers.add(short("first"), send);
-  answers.add(new LongAnswer(TxnResponseSchema, short(""), "responses", []), send);
-  answers.add(short("last"), send);
-  answers.end(() => sent.push("end"));
+  responses.add(short("first"), send);
+  responses.add(new LongResponse(TxnResponseSchema, short(""), "responses", []), send);
+  responses.add(short("last"), send);
+  responses.end(() => sent.push("end"));
   expect(sent).toEqual(["first"]);
   release();
   await new Promise((resolve) => setImmediate(resolve));

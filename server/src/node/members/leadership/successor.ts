@@ -7,19 +7,19 @@ export type PriorityOf = (id: number) => number;
  * Picks the next leader among the responsive, eligible voters. It prefers a voter that has caught up, then
  * the highest priority, then the longest log.
  */
-export function heirOf(
+export function successorOf(
   raft: Pick<Raft, "followers">,
   priorityOf: PriorityOf,
   isFit: (follower: FollowerStatus) => boolean = () => true,
 ): number | undefined {
-  const heirs = raft
+  const successors = raft
     .followers()
     .filter((follower) => follower.standing === "voter" && follower.active && isFit(follower));
-  heirs.sort(
+  successors.sort(
     (a, b) =>
       Number(b.caughtUp) - Number(a.caughtUp) ||
       priorityOf(b.id) - priorityOf(a.id) ||
       b.matchIndex - a.matchIndex,
   );
-  return heirs[0]?.id;
+  return successors[0]?.id;
 }

@@ -3,15 +3,15 @@ import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import type { Written } from "@quorate/proto";
 import { etcdCodecOf } from "@quorate/proto/etcd";
 import type { Steps } from "../../../state-machine/index.js";
-import { answerJson } from "../gateway/json.js";
-import type { LongAnswer, Slice } from "./long-answer.js";
+import { responseJson } from "../gateway/json.js";
+import type { LongResponse, Slice } from "./long-response.js";
 
 /** Bytes copied at once: about a millisecond. */
 const COPIED_BYTES = 4_194_304;
 
 /** Encodes a long response in steps, in the encoding `form`. */
-export function* writing(answer: LongAnswer, form: Form): Steps<Buffer> {
-  const pieces = yield* collecting(answer, form);
+export function* writing(response: LongResponse, form: Form): Steps<Buffer> {
+  const pieces = yield* collecting(response, form);
   const whole = Buffer.allocUnsafeSlow(lengthOf(pieces));
   let at = 0;
   let copied = 0;
@@ -26,38 +26,38 @@ export function* writing(answer: LongAnswer, form: Form): Steps<Buffer> {
 }
 
 /** An encoding of long responses. Each step passes about one slice to `emit`, in pieces. */
-export type Form = (answer: LongAnswer, emit: (piece: Buffer) => void) => Steps<void>;
+export type Form = (response: LongResponse, emit: (piece: Buffer) => void) => Steps<void>;
 
-function* collecting(answer: LongAnswer, form: Form): Steps<Buffer[]> {
+function* collecting(response: LongResponse, form: Form): Steps<Buffer[]> {
   const pieces: Buffer[] = [];
-  yield* form(answer, (piece) => pieces.push(piece));
+  yield* form(response, (piece) => pieces.push(piece));
   return pieces;
 }
 
 /** The length of an answer in bytes, without keeping them. */
-export function* measuring(answer: LongAnswer, form: Form): Steps<number> {
+export function* measuring(response: LongResponse, form: Form): Steps<number> {
   let length = 0;
-  yield* form(answer, (piece) => {
+  yield* form(response, (piece) => {
     length += piece.length;
   });
   return length;
 }
 
 /** A nested answer follows its length. It is measured once, so that its bytes need not be kept. */
-const innerLengths = new WeakMap<LongAnswer, number>();
+const innerLengths = new WeakMap<LongResponse, number>();
 
 /** The protobuf encoding. It relies on concatenated messages merging their repeated fields. */
 export const inProtobuf: Form = function* ({ desc, head, list, slices }, emit) {
   const codec = etcdCodecOf(desc);
   emit(codec.encode(head));
   for (const slice of slices) {
-    if ("answer" in slice) {
-      const length = innerLengths.get(slice.answer) ?? (yield* measuring(slice.answer, inProtobuf));
-      innerLengths.set(slice.answer, length);
+    if ("nested" in slice) {
+      const length = innerLengths.get(slice.nested) ?? (yield* measuring(slice.nested, inProtobuf));
+      innerLengths.set(slice.nested, length);
       const opening = beginning(slice.desc, slice.field, length);
       emit(beginning(desc, list, opening.length + length));
       emit(opening);
-      yield* inProtobuf(slice.answer, emit);
+      yield* inProtobuf(slice.nested, emit);
     } else emit(codec.encode(onlyList(desc, list, slice)));
     yield;
   }
@@ -66,16 +66,16 @@ export const inProtobuf: Form = function* ({ desc, head, list, slices }, emit) {
 /** The JSON encoding of the gateway. */
 export const inJson: Form = function* ({ desc, head, list, slices }, emit) {
   const name = nameOf(desc, list);
-  const begun = JSON.stringify(answerJson(desc, head)).slice(0, -1);
+  const begun = JSON.stringify(responseJson(desc, head)).slice(0, -1);
   emit(Buffer.from(`${begun}${begun === "{" ? "" : ","}"${name}":[`));
   let comma = "";
   for (const slice of slices) {
-    if ("answer" in slice) {
+    if ("nested" in slice) {
       emit(Buffer.from(`${comma}{"${nameOf(slice.desc, slice.field)}":`));
-      yield* inJson(slice.answer, emit);
+      yield* inJson(slice.nested, emit);
       emit(Buffer.from("}"));
     } else {
-      const items = Reflect.get(Object(answerJson(desc, onlyList(desc, list, slice))), name);
+      const items = Reflect.get(Object(responseJson(desc, onlyList(desc, list, slice))), name);
       emit(Buffer.from(comma + JSON.stringify(items).slice(1, -1)));
     }
     comma = ",";
@@ -85,9 +85,9 @@ export const inJson: Form = function* ({ desc, head, list, slices }, emit) {
 };
 
 /** The JSON encoding of one line of a gateway stream. */
-export const inJsonLine: Form = function* (answer, emit) {
+export const inJsonLine: Form = function* (response, emit) {
   emit(Buffer.from('{"result":'));
-  yield* inJson(answer, emit);
+  yield* inJson(response, emit);
   emit(Buffer.from("}\n"));
 };
 

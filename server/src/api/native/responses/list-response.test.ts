@@ -2,8 +2,8 @@ import { codecOf, ListResponseSchema } from "@quorate/proto";
 import { expect, it } from "vitest";
 import { listRange } from "../../../operations/ranges.js";
 import { put, TestMachine } from "../../../state-machine/machine.test-support.js";
-import { answerBytes } from "./answer-bytes.js";
-import { toListAnswer } from "./list-answer.js";
+import { toCachedListResponse } from "./list-response.js";
+import { responseBytes } from "./response-bytes.js";
 
 const wire = codecOf(ListResponseSchema);
 
@@ -13,16 +13,16 @@ it("a cached list encodes like an uncached one, with each response's own revisio
   const read = test.machine.read(listRange({ directory: "/d", limit: 2 }));
   if (read.kind === "error") throw new Error(read.message);
   for (const revision of [3, 4_000_000]) {
-    const plain = toListAnswer({ ...read, revision });
-    const kept = toListAnswer({ ...read, revision, isKept: true });
+    const plain = toCachedListResponse({ ...read, revision });
+    const kept = toCachedListResponse({ ...read, revision, isKept: true });
     expect(wire.decode(wire.encode(kept))).toEqual(wire.decode(wire.encode(plain)));
-    expect(answerBytes({ case: "list", value: kept })).toBeGreaterThanOrEqual(wire.encode(plain).length);
+    expect(responseBytes({ case: "list", value: kept })).toBeGreaterThanOrEqual(wire.encode(plain).length);
   }
 });
 
 it("an empty cached list is encoded correctly", () => {
   const read = new TestMachine().machine.read(listRange({ directory: "/none", limit: 2 }));
   if (read.kind === "error") throw new Error(read.message);
-  const answer = toListAnswer({ ...read, isKept: true });
+  const answer = toCachedListResponse({ ...read, isKept: true });
   expect(wire.decode(wire.encode(answer)).nodes).toEqual([]);
 });

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { pathOfPlace, placeOfPath } from "./rule-places.js";
+import { pathOfPlace, placeOfPath } from "./rule-paths.js";
 
 it.each([
   ["prefix:", "\x01\x01", ""],

@@ -11,7 +11,7 @@ const OVERHEAD_BYTES = 1_024;
  */
 const FIRST_READ_ENTRIES_MAX = 100;
 
-interface KeptList {
+interface CachedList {
   /** Undefined for a large list that was requested only once since it last changed. */
   readonly result: RangeResult | undefined;
   readonly bytes: number;
@@ -26,9 +26,9 @@ interface KeptList {
  * Invariant: a cached result equals a fresh read. It is returned only if the change log shows that no key in
  * the range has changed, including keys below its directories, which affect the child counts.
  */
-export class KeptLists {
+export class ListCache {
   /** Keyed by request, least recently used first. */
-  readonly #lists = new Map<string, KeptList>();
+  readonly #lists = new Map<string, CachedList>();
   readonly #bytesMax: number;
   #bytes = 0;
   /**
@@ -37,14 +37,14 @@ export class KeptLists {
    */
   #machine: WeakRef<StateMachine> | undefined;
 
-  constructor(bytesMax: number = bounds.keptListsBytesMax) {
+  constructor(bytesMax: number = bounds.listCacheBytesMax) {
     this.#bytesMax = bytesMax;
   }
 
-  /** The cached result of a read of at most `answerBytesMax` bytes; undefined on a miss. */
-  find(machine: StateMachine, range: Range, answerBytesMax: number): RangeResult | undefined {
+  /** The cached result of a read of at most `responseBytesMax` bytes; undefined on a miss. */
+  find(machine: StateMachine, range: Range, responseBytesMax: number): RangeResult | undefined {
     if (range.revision !== 0 || machine !== this.#machine?.deref()) return undefined;
-    const question = questionOf(range, answerBytesMax);
+    const question = questionOf(range, responseBytesMax);
     const list = this.#lists.get(question);
     if (list?.result === undefined) return undefined;
     this.#lists.delete(question);
@@ -59,14 +59,14 @@ export class KeptLists {
   }
 
   /** Caches the result of a read. */
-  keep(machine: StateMachine, range: Range, answerBytesMax: number, result: RangeResult): void {
+  keep(machine: StateMachine, range: Range, responseBytesMax: number, result: RangeResult): void {
     if (range.revision !== 0) return;
     if (machine !== this.#machine?.deref()) {
       this.#lists.clear();
       this.#bytes = 0;
       this.#machine = new WeakRef(machine);
     }
-    const question = questionOf(range, answerBytesMax);
+    const question = questionOf(range, responseBytesMax);
     const cached =
       result.entries.length <= FIRST_READ_ENTRIES_MAX || this.#lists.has(question) ? result : undefined;
     this.#drop(question);
@@ -87,6 +87,6 @@ export class KeptLists {
   }
 }
 
-function questionOf(range: Range, answerBytesMax: number): string {
-  return JSON.stringify([range, answerBytesMax]);
+function questionOf(range: Range, responseBytesMax: number): string {
+  return JSON.stringify([range, responseBytesMax]);
 }

@@ -1,5 +1,5 @@
 import type { WatchReply, Written } from "@quorate/proto";
-import { Outflow, type Patience, type ReplyStream } from "../../grpc/outflow.js";
+import { Outflow, type ReplyStream, type StallTimeout } from "../../grpc/outflow.js";
 import type { History } from "../history-binding.js";
 import { areSame, replyBytes, type SeenChanges, toEventsReply } from "./watch-replies.js";
 
@@ -23,9 +23,9 @@ export class WatchOutflow {
   #isClosed = false;
 
   /** `drained` is called when it is no longer blocked. */
-  constructor(stream: ReplyStream<Reply>, state: History, drained: () => void, patience: Patience) {
+  constructor(stream: ReplyStream<Reply>, state: History, drained: () => void, stallTimeout: StallTimeout) {
     this.#state = state;
-    this.#outflow = new Outflow(stream, drained, patience);
+    this.#outflow = new Outflow(stream, drained, stallTimeout);
   }
 
   /** Whether too many bytes are unsent for the client to be sent more. */

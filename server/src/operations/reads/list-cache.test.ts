@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { del, put, TestMachine } from "../../state-machine/machine.test-support.js";
 import { listRange } from "../ranges.js";
-import { KeptLists } from "./kept-lists.js";
+import { ListCache } from "./list-cache.js";
 
 const BYTES = 4_096;
 const ranges = ["", "/a", "/a/b", "/c"].flatMap((directory) =>
@@ -15,7 +15,7 @@ it("a cached list always equals a fresh read, after arbitrary writes", () => {
   fc.assert(
     fc.property(fc.array(fc.array(change, { maxLength: 2 }), { maxLength: 20 }), (rounds) => {
       const { machine, ...test } = machineWith();
-      const lists = new KeptLists();
+      const lists = new ListCache();
       for (const changes of rounds) {
         for (const { key, isPut } of changes) test.run(isPut ? put(key, "v") : del(key));
         for (const range of ranges) {
@@ -34,7 +34,7 @@ it("a cached list always equals a fresh read, after arbitrary writes", () => {
 it("a list stays cached while other directories change, and reports the current revision", () => {
   const { machine, run } = machineWith();
   run(put("/a/x", "1"));
-  const lists = new KeptLists();
+  const lists = new ListCache();
   const [range = listRange({ directory: "/a", limit: 9 })] = ranges.slice(2);
   const read = machine.read(range);
   if (read.kind === "error") throw new Error(read.message);
@@ -50,7 +50,7 @@ it("a list stays cached while other directories change, and reports the current 
 it("the list cache is not used for past revisions or another state machine", () => {
   const { machine, run } = machineWith();
   run(put("/a/x", "1"));
-  const lists = new KeptLists();
+  const lists = new ListCache();
   const range = listRange({ directory: "/a", limit: 9 });
   const read = machine.read(range);
   if (read.kind === "error") throw new Error(read.message);
@@ -62,7 +62,7 @@ it("the list cache is not used for past revisions or another state machine", () 
 it("the list cache evicts the least recently used lists", () => {
   const { machine, run } = machineWith();
   for (const key of ["/a/x", "/b/x", "/c/x"]) run(put(key, "1"));
-  const lists = new KeptLists(2_500);
+  const lists = new ListCache(2_500);
   const listOf = (directory: string) => listRange({ directory, limit: 9 });
   const keep = (directory: string): void => {
     const read = machine.read(listOf(directory));
@@ -79,7 +79,7 @@ it("the list cache evicts the least recently used lists", () => {
 it("a large list is cached only on its second request", () => {
   const { machine, run } = machineWith();
   for (let key = 0; key < 200; key++) run(put(`/a/${key}`, "1"));
-  const lists = new KeptLists();
+  const lists = new ListCache();
   const range = listRange({ directory: "/a", limit: 200 });
   const read = machine.read(range);
   if (read.kind === "error") throw new Error(read.message);

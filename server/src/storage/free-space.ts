@@ -8,7 +8,7 @@ import { NotEnoughSpace } from "./errors.js";
  * node rejects puts below the reserve, and stops on a full disk.
  * @throws NotEnoughSpace when they do not.
  */
-export function checkRoom(directory: string, what: string, bytes: number, reserveBytes = 0): void {
+export function checkFreeSpace(directory: string, what: string, bytes: number, reserveBytes = 0): void {
   const freeBytes = freeBytesOf(directory);
   const keptBytes = reserveBytes + bounds.logSegmentBytes;
   if (freeBytes === undefined || freeBytes >= bytes + keptBytes) return;

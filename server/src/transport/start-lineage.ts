@@ -35,7 +35,7 @@ export const NONCES_MAX = 64;
  * Whether a peer that has recorded the start `known` of a member accepts another start. It also does if
  * `known` is too old for its nonce to be in the other lineage, because the peer was away for that long.
  */
-export function isHeeded(
+export function isAcceptedStart(
   { number, nonce, before }: StartLineage,
   known: Pick<StartLineage, "number" | "nonce">,
 ): boolean {
@@ -45,17 +45,17 @@ export function isHeeded(
 }
 
 /** The stored form of a start. It omits the earlier nonces, which later starts send. */
-export function lifeText({ number, nonce }: Pick<StartLineage, "number" | "nonce">): string {
+export function startText({ number, nonce }: Pick<StartLineage, "number" | "nonce">): string {
   return `${number}-${nonce}`;
 }
 
 /** The wire form of a start, with its earlier nonces. */
-export function lineageText(life: StartLineage): string {
-  return [lifeText(life), ...life.before].join(".");
+export function lineageText(lineage: StartLineage): string {
+  return [startText(lineage), ...lineage.before].join(".");
 }
 
-/** Parses what lifeText() or lineageText() wrote; undefined for any other text. */
-export function parseLife(text: string): StartLineage | undefined {
+/** Parses what startText() or lineageText() wrote; undefined for any other text. */
+export function parseLineage(text: string): StartLineage | undefined {
   const [own = "", ...before] = text.split(".", NONCES_MAX);
   const [, number, nonce] = /^(\d{1,15})-([0-9a-f]{1,16})$/.exec(own) ?? [];
   if (number === undefined || nonce === undefined) return undefined;

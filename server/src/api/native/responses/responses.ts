@@ -20,8 +20,8 @@ import type { KeptAlive } from "../../../operations/leases/keep-alive.js";
 import type { LeaseState } from "../../../operations/leases/lease-state.js";
 import type { Mutation } from "../../../operations/operation-request.js";
 import { pathOf } from "../../../operations/path.js";
-import { AnswerRoom, ENTRY_OVERHEAD_BYTES } from "../../../operations/reads/answer-room.js";
 import { bytesOf } from "../../../operations/reads/bounded-read.js";
+import { ENTRY_OVERHEAD_BYTES, ResponseBudget } from "../../../operations/reads/response-budget.js";
 import {
   type DeleteResult,
   type DoneResult,
@@ -51,8 +51,8 @@ export function toEntry(entry: Entry): Written<WireEntry> {
 }
 
 /** The entry without its value when there is no room for it. */
-function toEntryWithin(room: AnswerRoom, entry: Entry): Written<WireEntry> {
-  if (room.take(entryBytes(entry))) return toEntry(entry);
+function toEntryWithin(budget: ResponseBudget, entry: Entry): Written<WireEntry> {
+  if (budget.take(entryBytes(entry))) return toEntry(entry);
   return toWireEntry(entry, "", entry.valueOmitted === true || entry.value.length > 0);
 }
 
@@ -82,15 +82,15 @@ function entryBytes(entry: Entry): number {
  * A transaction's gets then cannot be distinguished from its lists.
  */
 export function toAnswer(result: Exclude<Result, ErrorResult>, mutation?: Mutation): Answer {
-  const room = new AnswerRoom();
+  const budget = new ResponseBudget();
   switch (result.kind) {
     case "put":
-      return { case: "put", value: toPutResponse(result, room) };
+      return { case: "put", value: toPutResponse(result, budget) };
     case "delete":
-      return { case: "delete", value: toDeleteResponse(result, room) };
+      return { case: "delete", value: toDeleteResponse(result, budget) };
     case "txn": {
       const txn = mutation?.kind === "txn" ? mutation : shapeOf(result);
-      return { case: "txn", value: toTxnResponse(txn, result, room) };
+      return { case: "txn", value: toTxnResponse(txn, result, budget) };
     }
     case "grant":
       return { case: "grant", value: toGrantResponse(result) };
@@ -109,22 +109,22 @@ function shapeOf(result: TxnResult): Txn {
   return { kind: "txn", compares: [], then: branch, otherwise: branch };
 }
 
-function toPutResponse(result: PutResult, room: AnswerRoom): Written<PutResponse> {
+function toPutResponse(result: PutResult, budget: ResponseBudget): Written<PutResponse> {
   const response: Written<PutResponse> = {
     $typeName: "quorate.v1.PutResponse",
     revision: result.revision,
     path: pathOf(result.key),
   };
-  if (result.previous !== undefined) response.previous = toEntryWithin(room, result.previous);
+  if (result.previous !== undefined) response.previous = toEntryWithin(budget, result.previous);
   return response;
 }
 
-export function toDeleteResponse(result: DeleteResult, room: AnswerRoom): Written<DeleteResponse> {
+export function toDeleteResponse(result: DeleteResult, budget: ResponseBudget): Written<DeleteResponse> {
   const previous: Written<WireEntry>[] = [];
   for (const entry of result.previous) {
-    if (room.take(entryBytes(entry))) previous.push(toEntry(entry));
+    if (budget.take(entryBytes(entry))) previous.push(toEntry(entry));
     else {
-      if (previous.length === 0) previous.push(toEntryWithin(room, entry));
+      if (previous.length === 0) previous.push(toEntryWithin(budget, entry));
       break;
     }
   }
@@ -136,20 +136,20 @@ export function toDeleteResponse(result: DeleteResult, room: AnswerRoom): Writte
   };
 }
 
-export function toGetResponse(result: RangeResult, room: AnswerRoom): Written<GetResponse> {
+export function toGetResponse(result: RangeResult, budget: ResponseBudget): Written<GetResponse> {
   const response: Written<GetResponse> = { $typeName: "quorate.v1.GetResponse", revision: result.revision };
   const entry = result.entries[0]?.entry;
-  if (entry !== undefined) response.entry = toEntryWithin(room, entry);
+  if (entry !== undefined) response.entry = toEntryWithin(budget, entry);
   return response;
 }
 
-export function toListResponse(result: RangeResult, room: AnswerRoom): Written<ListResponse> {
+export function toListResponse(result: RangeResult, budget: ResponseBudget): Written<ListResponse> {
   const nodes: Written<WireNode>[] = [];
   for (const found of result.entries) {
-    if (room.take(bytesOf(found))) nodes.push(toNode(found, found.entry && toEntry(found.entry)));
+    if (budget.take(bytesOf(found))) nodes.push(toNode(found, found.entry && toEntry(found.entry)));
     else {
       // Return at least one node, or the client would have no cursor for the next page.
-      if (nodes.length === 0) nodes.push(toNode(found, found.entry && toEntryWithin(room, found.entry)));
+      if (nodes.length === 0) nodes.push(toNode(found, found.entry && toEntryWithin(budget, found.entry)));
       break;
     }
   }
@@ -206,41 +206,41 @@ export function toTimeToLiveResponse({
 }
 
 /** `txn` is the request: it distinguishes gets from lists, which are both ranges to the state machine. */
-export function toTxnResponse(txn: Txn, result: TxnResult, room: AnswerRoom): Written<TxnResponse> {
+export function toTxnResponse(txn: Txn, result: TxnResult, budget: ResponseBudget): Written<TxnResponse> {
   const branch = result.succeeded ? txn.then : txn.otherwise;
   return {
     $typeName: "quorate.v1.TxnResponse",
     succeeded: result.succeeded,
     revision: result.revision,
-    results: result.results.map((part, i) => toOperationResult(branch[i], part, room)),
+    results: result.results.map((part, i) => toOperationResult(branch[i], part, budget)),
   };
 }
 
 function toOperationResult(
   operation: TxnOperation | undefined,
   result: Result,
-  room: AnswerRoom,
+  budget: ResponseBudget,
 ): Written<TxnOperationResult> {
-  return { $typeName: "quorate.v1.TxnOperationResult", result: toCase(operation, result, room) };
+  return { $typeName: "quorate.v1.TxnOperationResult", result: toCase(operation, result, budget) };
 }
 
 function toCase(
   operation: TxnOperation | undefined,
   result: Result,
-  room: AnswerRoom,
+  budget: ResponseBudget,
 ): Written<TxnOperationResult["result"]> {
   switch (result.kind) {
     case "put":
-      return { case: "put", value: toPutResponse(result, room) };
+      return { case: "put", value: toPutResponse(result, budget) };
     case "delete":
-      return { case: "delete", value: toDeleteResponse(result, room) };
+      return { case: "delete", value: toDeleteResponse(result, budget) };
     case "range":
       return isGet(operation)
-        ? { case: "get", value: toGetResponse(result, room) }
-        : { case: "list", value: toListResponse(result, room) };
+        ? { case: "get", value: toGetResponse(result, budget) }
+        : { case: "list", value: toListResponse(result, budget) };
     case "txn":
       if (operation?.kind !== "txn") break;
-      return { case: "txn", value: toTxnResponse(operation, result, room) };
+      return { case: "txn", value: toTxnResponse(operation, result, budget) };
     case "error":
     case "grant":
     case "done":

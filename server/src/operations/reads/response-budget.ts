@@ -4,16 +4,16 @@ import { bounds } from "../../bounds.js";
 export const ENTRY_OVERHEAD_BYTES = 64;
 
 /** The room left in an answer. The results of a transaction share one. */
-export class AnswerRoom {
-  #leftBytes: number = bounds.answerBytesMax;
-  #leftItems: number = bounds.answerItemsMax;
+export class ResponseBudget {
+  #leftBytes: number = bounds.responseBytesMax;
+  #leftItems: number = bounds.responseItemsMax;
 
   /**
    * Takes room for an entry, node or path of this many bytes, and returns whether there was enough. An
    * estimate will do. The first item always fits: with a raised limit, one value can exceed the whole room.
    */
   take(bytes: number): boolean {
-    const isFirst = this.#leftItems === bounds.answerItemsMax;
+    const isFirst = this.#leftItems === bounds.responseItemsMax;
     if ((bytes > this.#leftBytes && !isFirst) || this.#leftItems === 0) return false;
     this.#leftItems -= 1;
     this.#leftBytes -= bytes;

@@ -1,10 +1,10 @@
 import { codecOf, TxnResponseSchema } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
 import { bounds } from "../../../bounds.js";
-import { AnswerRoom } from "../../../operations/reads/answer-room.js";
+import { ResponseBudget } from "../../../operations/reads/response-budget.js";
 import type { TxnOperation } from "../../../state-machine/index.js";
 import { del, put, range, TestMachine, txn } from "../../../state-machine/machine.test-support.js";
-import { answerBytes } from "./answer-bytes.js";
+import { responseBytes } from "./response-bytes.js";
 import { toDeleteResponse, toTxnResponse } from "./responses.js";
 
 const MIB = 1_048_576;
@@ -20,7 +20,7 @@ function answerTo(test: TestMachine, ...then: TxnOperation[]): ReturnType<typeof
   const asked = txn([], then);
   const result = test.run(asked);
   if (result.kind !== "txn") throw new Error(`not a transaction's result: ${result.kind}`);
-  return toTxnResponse(asked, result, new AnswerRoom());
+  return toTxnResponse(asked, result, new ResponseBudget());
 }
 
 describe("responses", () => {
@@ -28,7 +28,7 @@ describe("responses", () => {
     const test = machineOf(9);
     const result = test.run(del("/d", { subtree: true, returnPrevious: true }));
     if (result.kind !== "delete") throw new Error(`not a delete's result: ${result.kind}`);
-    const { deleted, previous } = toDeleteResponse(result, new AnswerRoom());
+    const { deleted, previous } = toDeleteResponse(result, new ResponseBudget());
     expect(deleted).toBe(9);
     expect(previous.map(({ path, value }) => [path, value.length])).toEqual([
       ["/d/0", MIB],
@@ -66,14 +66,14 @@ describe("responses", () => {
       ...[true, true, true, true, true, true],
     ]);
     expect(entries.map((entry) => entry?.value.length)).toEqual([MIB, MIB, MIB, 0, 0, 0, 0, 0, 0]);
-    expect(wire.encode(answer).length).toBeLessThan(bounds.answerBytesMax + 65_536);
+    expect(wire.encode(answer).length).toBeLessThan(bounds.responseBytesMax + 65_536);
   });
 
   it("the estimated size of a response is close to its encoded size", () => {
     const test = machineOf(3);
     const answer = answerTo(test, range("/d/0"), range("/d/", { end: "/d0", limit: 100 }));
     const wireBytes = wire.encode(answer).length;
-    const weighed = answerBytes({ case: "txn", value: answer });
+    const weighed = responseBytes({ case: "txn", value: answer });
     expect(weighed).toBeGreaterThanOrEqual(wireBytes);
     expect(weighed).toBeLessThan(wireBytes + 4_096);
   });

@@ -5,11 +5,11 @@ import { ServerInterceptingCall, type ServerInterceptor } from "@grpc/grpc-js";
 // messages, so queued messages are written together.
 
 /** Answers that are serialized and sent at once: about a millisecond of work. */
-const BATCH_ANSWERS_MAX = 256;
+const BATCH_RESPONSES_MAX = 256;
 
 /** Responses that are written as one message, and that the client receives as several. */
-export class AnswerBatch<Answer> {
-  readonly answers: Answer[] = [];
+export class ResponseBatch<Answer> {
+  readonly responses: Answer[] = [];
   /** For each response, the callback to run once it is sent. */
   readonly sent: (() => void)[] = [];
   /** Whether the batch is still queued. */
@@ -17,24 +17,24 @@ export class AnswerBatch<Answer> {
 }
 
 interface BatchStream<Answer> {
-  write(batch: AnswerBatch<Answer>, sent: () => void): unknown;
+  write(batch: ResponseBatch<Answer>, sent: () => void): unknown;
 }
 
 /** Writes the answers of a stream, in order, to a server with {@link sendingBatches}. */
-export class AnswerBatches<Answer> {
+export class ResponseBatches<Answer> {
   readonly #stream: BatchStream<Answer>;
-  #last: AnswerBatch<Answer> | undefined;
+  #last: ResponseBatch<Answer> | undefined;
 
   constructor(stream: BatchStream<Answer>) {
     this.#stream = stream;
   }
 
   /** Calls `sent` once the response is sent. */
-  write(answer: Answer, sent: () => void): void {
+  write(response: Answer, sent: () => void): void {
     const last = this.#last;
-    const fits = last?.isWaiting === true && last.answers.length < BATCH_ANSWERS_MAX;
-    const batch = fits ? last : new AnswerBatch<Answer>();
-    batch.answers.push(answer);
+    const fits = last?.isWaiting === true && last.responses.length < BATCH_RESPONSES_MAX;
+    const batch = fits ? last : new ResponseBatch<Answer>();
+    batch.responses.push(response);
     batch.sent.push(sent);
     if (fits) return;
     this.#last = batch;
@@ -46,14 +46,14 @@ export class AnswerBatches<Answer> {
 
 class BatchSendingCall extends ServerInterceptingCall {
   override sendMessage(message: unknown, callback: () => void): void {
-    if (!(message instanceof AnswerBatch)) {
+    if (!(message instanceof ResponseBatch)) {
       super.sendMessage(message, callback);
       return;
     }
     message.isWaiting = false;
-    const answers = message.answers.splice(0);
-    for (const [at, answer] of answers.entries()) {
-      super.sendMessage(answer, at === answers.length - 1 ? callback : () => undefined);
+    const responses = message.responses.splice(0);
+    for (const [at, response] of responses.entries()) {
+      super.sendMessage(response, at === responses.length - 1 ? callback : () => undefined);
     }
   }
 }

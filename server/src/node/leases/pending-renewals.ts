@@ -12,7 +12,7 @@ interface UnderWay {
  * the start of a leadership, when the new leader may not have applied its predecessors' entries yet, and so
  * not know all leases.
  */
-export class RenewalsUnderWay {
+export class PendingRenewals {
   #term = 0;
   #leases = new IdTable<UnderWay>();
 

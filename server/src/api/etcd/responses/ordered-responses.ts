@@ -1,37 +1,37 @@
 import type { Message } from "@bufbuild/protobuf";
 import type { Written } from "@quorate/proto";
-import { LongAnswer } from "./long-answer.js";
+import { LongResponse } from "./long-response.js";
 
 /** A response that is ready to send. A long response is already encoded. */
 export type Ready = Written<Message> | Buffer;
 
 /** What a stream sends, in order: an answer, or its end. */
 interface Sending {
-  readonly answer: Written<Message> | LongAnswer | undefined;
+  readonly response: Written<Message> | LongResponse | undefined;
   readonly send: (ready: Ready | undefined) => void;
 }
 
 /** Keeps a stream's responses in order, although a long one takes several event-loop iterations to encode. */
-export class OrderedAnswers {
-  readonly #written: (answer: LongAnswer) => Promise<Buffer>;
+export class OrderedResponses {
+  readonly #written: (response: LongResponse) => Promise<Buffer>;
   readonly #failed: (thrown: unknown) => void;
   /** The first one is being written. */
   #waiting: Sending[] = [];
 
   /** `failed` is called if an answer could not be written; then nothing more is sent. */
-  constructor(written: (answer: LongAnswer) => Promise<Buffer>, failed: (thrown: unknown) => void) {
+  constructor(written: (response: LongResponse) => Promise<Buffer>, failed: (thrown: unknown) => void) {
     this.#written = written;
     this.#failed = failed;
   }
 
   /** Calls `send` after all earlier responses are sent. */
-  add(answer: Written<Message> | LongAnswer, send: (ready: Ready) => void): void {
-    this.#add({ answer, send: (ready) => ready !== undefined && send(ready) });
+  add(response: Written<Message> | LongResponse, send: (ready: Ready) => void): void {
+    this.#add({ response, send: (ready) => ready !== undefined && send(ready) });
   }
 
   /** Calls `end` when all answers were sent. */
   end(end: () => void): void {
-    this.#add({ answer: undefined, send: end });
+    this.#add({ response: undefined, send: end });
   }
 
   /** The stream is gone: nothing more is sent. */
@@ -40,16 +40,17 @@ export class OrderedAnswers {
   }
 
   #add(sending: Sending): void {
-    if (this.#waiting.length === 0 && !(sending.answer instanceof LongAnswer)) sending.send(sending.answer);
+    if (this.#waiting.length === 0 && !(sending.response instanceof LongResponse))
+      sending.send(sending.response);
     else if (this.#waiting.push(sending) === 1) void this.#sendAll();
   }
 
   async #sendAll(): Promise<void> {
     const waiting = this.#waiting;
     for (let next = waiting[0]; next !== undefined && waiting === this.#waiting; next = waiting[0]) {
-      const { answer, send } = next;
+      const { response, send } = next;
       try {
-        const ready = answer instanceof LongAnswer ? await this.#written(answer) : answer;
+        const ready = response instanceof LongResponse ? await this.#written(response) : response;
         if (waiting !== this.#waiting) return;
         send(ready);
         waiting.shift();

@@ -2,21 +2,21 @@ import { idText } from "../../raft/index.js";
 import type { Identity } from "../../storage/identity/identity-file.js";
 
 /** A member as `quorate member list` shows it. */
-export function memberWords({ name, memberId }: Pick<Identity, "name" | "memberId">): string {
+export function memberLabel({ name, memberId }: Pick<Identity, "name" | "memberId">): string {
   return `member "${name}" (${idText(memberId)})`;
 }
 
 /** How to replace a member whose data are lost, command by command. */
-export function replaceWords(name: string): string {
+export function replaceAdvice(name: string): string {
   return `replace the member (\`quorate member replace ${name}\`), and start it with --join and an empty --data-dir. With --auto-replace, only empty the directory`;
 }
 
 /** How to bring back a node that is no longer a member. */
-export function addWords(name: string): string {
+export function addAdvice(name: string): string {
   return `add it again (\`quorate member add ${name} PEER_HOST:PORT\`), and start it with --join and an empty --data-dir`;
 }
 
 /** Advice for a data directory that differs from the one the cluster has recorded for the member. */
-export function disownedWords(name: string): string {
-  return `It may lack votes and log entries of the member, so it must not be used again. If the member runs elsewhere, delete this directory; otherwise ${replaceWords(name)}`;
+export function disownedAdvice(name: string): string {
+  return `It may lack votes and log entries of the member, so it must not be used again. If the member runs elsewhere, delete this directory; otherwise ${replaceAdvice(name)}`;
 }

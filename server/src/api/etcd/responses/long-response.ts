@@ -9,7 +9,7 @@ const SLICE_ITEMS = 1_024;
 const SLICE_BYTES = 1_048_576;
 
 /** A response whose lists are built in slices while it is encoded. */
-export class LongAnswer {
+export class LongResponse {
   readonly desc: DescMessage;
   /** The answer without its list. */
   readonly head: Written<Message>;
@@ -26,21 +26,21 @@ export class LongAnswer {
 }
 
 /** A long response that is too large to hold in memory. Its slices can be read more than once. */
-export class StreamedAnswer extends LongAnswer {
-  constructor({ desc, head, list, slices }: LongAnswer) {
+export class StreamedResponse extends LongResponse {
+  constructor({ desc, head, list, slices }: LongResponse) {
     super(desc, head, list, slices);
   }
 }
 
 /** Some items of a list, or one that has a long answer within it. */
-export type Slice = readonly unknown[] | InnerAnswer;
+export type Slice = readonly unknown[] | NestedResponse;
 
 /** A message with a long answer in one of its fields, and nothing else. */
-export interface InnerAnswer {
+export interface NestedResponse {
   readonly desc: DescMessage;
   /** The local name of the field. */
   readonly field: string;
-  readonly answer: LongAnswer;
+  readonly nested: LongResponse;
 }
 
 /** How to make the items of a list. */
@@ -55,16 +55,16 @@ export interface ListOf<Item> {
  * Builds a response from `head`, whose list is empty, and the list's items. A short response is built
  * immediately.
  */
-export function answerWith<Output extends Message, Item>(
+export function responseWith<Output extends Message, Item>(
   desc: DescMessage,
   head: Written<Output>,
   list: keyof Output & string,
   source: ListOf<Item>,
-): Written<Output> | LongAnswer {
+): Written<Output> | LongResponse {
   const { items, make } = source;
   return sliceEnd(source, 0) === items.length
     ? { ...head, [list]: items.map((item) => make(item)) }
-    : new LongAnswer(desc, head, list, { [Symbol.iterator]: () => slicesOf(source) });
+    : new LongResponse(desc, head, list, { [Symbol.iterator]: () => slicesOf(source) });
 }
 
 function* slicesOf<Item>(source: ListOf<Item>): Generator<readonly unknown[]> {

@@ -6,15 +6,15 @@ import type {
   Entry as WireEntry,
   Written,
 } from "@quorate/proto";
-import { ENTRY_OVERHEAD_BYTES } from "../../../operations/reads/answer-room.js";
-import { keptBytes } from "./list-answer.js";
+import { ENTRY_OVERHEAD_BYTES } from "../../../operations/reads/response-budget.js";
+import { keptBytes } from "./list-response.js";
 import type { Answer } from "./responses.js";
 
 /** Bytes that every answer or reply takes for its numbers, tags and lengths. */
 export const REPLY_OVERHEAD_BYTES = 64;
 
 /** Approximate size of an answer in a message, in bytes. */
-export function answerBytes(answer: Answer): number {
+export function responseBytes(answer: Answer): number {
   switch (answer.case) {
     case "put":
       return putBytes(answer.value);
@@ -55,7 +55,7 @@ function listBytes(list: Written<ListResponse>): number {
 }
 
 function txnBytes({ results }: Written<TxnResponse>): number {
-  return sum(results, ({ result }) => answerBytes(result));
+  return sum(results, ({ result }) => responseBytes(result));
 }
 
 /** Bytes of an optional entry in a message. */

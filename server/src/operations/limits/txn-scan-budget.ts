@@ -7,7 +7,7 @@ import { type Problem, RequestError } from "../errors.js";
  * hundred compares, each of a whole tree. A few of those would keep every node from applying anything, and
  * from being heard, for minutes.
  */
-export class TxnRoom {
+export class TxnScanBudget {
   #keys = 0;
 
   /**

@@ -1,7 +1,7 @@
 import { Writable } from "node:stream";
 import { Metadata, type ServerUnaryCall } from "@grpc/grpc-js";
 import { bounds } from "../../../bounds.js";
-import { answerTooLarge } from "../errors.js";
+import { responseTooLarge } from "../errors.js";
 
 /**
  * Begins the response to a unary call, a message of `length` bytes, and returns the stream to write those to.
@@ -17,7 +17,7 @@ export function beginMessage(
 ): Writable {
   if (length > bounds.grpcResponseBytesMax) {
     const message = `the response exceeds gRPC's limit of ${bounds.grpcResponseBytesMax} bytes: use a limit, or RangeStream`;
-    throw answerTooLarge({ message });
+    throw responseTooLarge({ message });
   }
   const stream: unknown = Reflect.get(Object(Reflect.get(call, "call")), "stream");
   if (!(stream instanceof Writable)) throw new Error("a gRPC call has no HTTP/2 stream");

@@ -1,6 +1,6 @@
 import { Client, credentials, Server, ServerCredentials, type ServerWritableStream } from "@grpc/grpc-js";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { type AnswerBatch, AnswerBatches, sendingBatches } from "./answer-batches.js";
+import { type ResponseBatch, ResponseBatches, sendingBatches } from "./response-batches.js";
 
 const textOf = (bytes: Buffer): string => bytes.toString();
 const bytesOf = (text: string): Buffer => Buffer.from(text);
@@ -11,13 +11,13 @@ const method = {
 };
 
 it("a thousand stream responses arrive as separate, ordered messages in a few socket writes", async () => {
-  const answers = Array.from({ length: 1_000 }, (_, at) => String(at));
+  const responses = Array.from({ length: 1_000 }, (_, at) => String(at));
   const sent: string[] = [];
   let writes = 0;
-  const serve = (call: ServerWritableStream<string, AnswerBatch<string>>): void => {
+  const serve = (call: ServerWritableStream<string, ResponseBatch<string>>): void => {
     const write = vi.spyOn(call, "write");
-    const batches = new AnswerBatches<string>(call);
-    for (const answer of answers) batches.write(answer, () => sent.push(answer));
+    const batches = new ResponseBatches<string>(call);
+    for (const response of responses) batches.write(response, () => sent.push(response));
     // Flow control requires that no response is reported as sent early.
     expect(sent).toEqual([]);
     writes = write.mock.calls.length;
@@ -36,9 +36,9 @@ it("a thousand stream responses arrive as separate, ordered messages in a few so
     server.forceShutdown();
   });
   expect(await client.makeServerStreamRequest(method.path, bytesOf, textOf, "all").toArray()).toEqual(
-    answers,
+    responses,
   );
-  expect(sent).toEqual(answers);
+  expect(sent).toEqual(responses);
   // The first one at once, then 256 at a time.
   expect(writes).toBe(5);
 });

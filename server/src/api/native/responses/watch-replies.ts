@@ -1,7 +1,7 @@
 import { type Event, EventKind, type WatchReply, type Written } from "@quorate/proto";
 import { pathOf } from "../../../operations/path.js";
 import type { Change } from "../../../state-machine/index.js";
-import { entryBytes, REPLY_OVERHEAD_BYTES } from "./answer-bytes.js";
+import { entryBytes, REPLY_OVERHEAD_BYTES } from "./response-bytes.js";
 import { toEntry } from "./responses.js";
 
 /** Changes as a watch sees them. */

@@ -5,7 +5,7 @@ interface Supply {
 }
 
 /** Whether a node has enough free disk space and memory. */
-export class Room implements Supply {
+export class Capacity implements Supply {
   readonly #supplies: readonly Supply[];
 
   constructor(supplies: readonly Supply[]) {

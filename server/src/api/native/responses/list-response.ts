@@ -1,5 +1,5 @@
 import { codecOf, type ListResponse, ListResponseSchema, type Written } from "@quorate/proto";
-import { AnswerRoom } from "../../../operations/reads/answer-room.js";
+import { ResponseBudget } from "../../../operations/reads/response-budget.js";
 import type { RangeResult } from "../../../state-machine/index.js";
 import { toListResponse } from "./responses.js";
 
@@ -22,8 +22,8 @@ const LENGTH_DELIMITED = 2;
  * The response to a list. Encoding takes most of a list's time, so a cached list is encoded once. Later
  * responses carry its encoded nodes as an unknown field.
  */
-export function toListAnswer(result: RangeResult): Written<ListResponse> {
-  if (result.isKept !== true) return toListResponse(result, new AnswerRoom());
+export function toCachedListResponse(result: RangeResult): Written<ListResponse> {
+  if (result.isKept !== true) return toListResponse(result, new ResponseBudget());
   const { bytes, more } = writtenNodes(result);
   const answer: Written<ListResponse> = {
     $typeName: "quorate.v1.ListResponse",
@@ -40,7 +40,7 @@ export function toListAnswer(result: RangeResult): Written<ListResponse> {
 function writtenNodes(result: RangeResult): WrittenNodes {
   const known = written.get(result.entries);
   if (known !== undefined) return known;
-  const { nodes, more } = toListResponse(result, new AnswerRoom());
+  const { nodes, more } = toListResponse(result, new ResponseBudget());
   const bytes = lists.encode({ $typeName: "quorate.v1.ListResponse", revision: 0, more: false, nodes });
   const made = { bytes, more };
   written.set(result.entries, made);

@@ -7,15 +7,15 @@ import {
   WatchResponseSchema,
 } from "@quorate/proto/etcd";
 import type { Change } from "../../../state-machine/index.js";
-import { answerWith, type LongAnswer } from "../answers/long-answer.js";
 import { keyToEtcd } from "../keys.js";
 import { toKeyValue } from "../kv/key-value.js";
+import { type LongResponse, responseWith } from "../responses/long-response.js";
 
 /** Stands for no watch, and for all watches of a stream. */
 export const NO_WATCH = -1n;
 
 /** The fields of a watch response besides its header and id. */
-export type Said = Partial<
+export type WatchResponseFields = Partial<
   Pick<Written<WatchResponse>, "created" | "canceled" | "compactRevision" | "cancelReason" | "fragment">
 >;
 
@@ -26,9 +26,9 @@ export function toEvents(
   fragment: boolean,
   changes: readonly Change[],
   withPrevious: boolean,
-): Written<WatchResponse> | LongAnswer {
+): Written<WatchResponse> | LongResponse {
   const head = toWatchResponse(watchId, header, { fragment });
-  return answerWith<WatchResponse, Change>(WatchResponseSchema, head, "events", {
+  return responseWith<WatchResponse, Change>(WatchResponseSchema, head, "events", {
     items: changes,
     bytesOf: (change) => bytesOfChange(change, withPrevious),
     make: (change) => toEvent(change, withPrevious),
@@ -38,7 +38,7 @@ export function toEvents(
 export function toWatchResponse(
   watchId: bigint,
   header: Written<ResponseHeader>,
-  said: Said,
+  said: WatchResponseFields,
 ): Written<WatchResponse> {
   return {
     $typeName: "etcdserverpb.WatchResponse",
