@@ -34,7 +34,7 @@ export function processTerminal(): Terminal {
     input: () => process.stdin,
     readInput: () => wholeInput(process.stdin, "stdin"),
     // Not process.stdin.isTTY: that would create a stream that hardly any command reads.
-    asks: isatty(0),
+    canPrompt: isatty(0),
     confirm: async (question) => {
       if (!isatty(0)) return undefined;
       const { createInterface } = await import("node:readline/promises");
@@ -47,7 +47,7 @@ export function processTerminal(): Terminal {
         reader.close();
       }
     },
-    askSecret: async (question) => {
+    promptSecret: async (question) => {
       if (!isatty(0)) return undefined;
       const { createInterface } = await import("node:readline/promises");
       const { Writable } = await import("node:stream");
@@ -72,7 +72,7 @@ export function processTerminal(): Terminal {
     get rows() {
       return process.stdout.rows;
     },
-    tells: process.stderr.isTTY === true,
+    isStderrTerminal: process.stderr.isTTY === true,
     env: process.env,
   };
 }

@@ -19,13 +19,13 @@ export interface Terminal {
   /** Reads stdin to its end. @throws CommandFailure (usage) when it is longer than any request could be. */
   readInput(): Promise<Uint8Array>;
   /** Whether stdin is a terminal, so that the user can be prompted. */
-  readonly asks: boolean;
+  readonly canPrompt: boolean;
   /** Prompts for a yes or no; undefined if stdin is not a terminal. */
   confirm(question: string): Promise<boolean | undefined>;
   /** Prompts for a secret without echo; undefined if stdin is not a terminal, or the prompt is cancelled. */
-  askSecret(question: string): Promise<string | undefined>;
+  promptSecret(question: string): Promise<string | undefined>;
   /** Whether stderr is a terminal. */
-  readonly tells: boolean;
+  readonly isStderrTerminal: boolean;
   /** Whether stdout is a terminal. */
   readonly interactive: boolean;
   /** How many characters fit on a line of stdout; undefined when it is no terminal. */

@@ -38,7 +38,7 @@ const values = {
    * The longest time that a keepalive waits for one node before also trying another. With a short TTL it is a
    * sixth of the TTL, so that the fourth node is still tried in time if three hang.
    */
-  keepAlivePatienceMaxMs: 2_000,
+  keepAliveHedgeDelayMaxMs: 2_000,
   /** How long to wait for a connection to one endpoint before trying the next. */
   dialTimeoutMs: 1_000,
   /** How long a dial waits for DNS before it uses the name's last known addresses. */
@@ -119,11 +119,11 @@ const values = {
    */
   membersRefreshMs: 5_000,
   /** The timeout for refreshing the member list, which a node serves from local state. */
-  membersAskMs: 1_000,
+  membersTimeoutMs: 1_000,
   /** How long a client goes by its own clock before it asks a node for the time again. */
   clockRefreshMs: 60_000,
   /** Maximum interval between checks of the wall clock, which may be adjusted at any time. */
-  clockLookMs: 30_000,
+  clockPollMs: 30_000,
   /** Watches on one connection: as many as a server takes. Further ones go on another. */
   connectionWatchesMax: 10_000,
   /** Events a watch buffers for a slow consumer; beyond, it is paused at the server and resumed later. */

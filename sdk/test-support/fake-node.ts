@@ -84,7 +84,7 @@ export class FakeNode {
   onOperation: (operation: Operation) => OperationVerdict = () => ({ kind: "serve" });
   /** Client endpoints of the members it lists, and how often it was asked for them. */
   memberEndpoints: readonly string[] = [];
-  membersAsked = 0;
+  memberListRequests = 0;
   /** How far its clock is ahead, in milliseconds. */
   clockAheadMs = 0;
   port = 0;
@@ -199,7 +199,7 @@ export class FakeNode {
       { get: this.#bound(get), put: this.#bound(put), list: this.#bound(list) },
     );
     const members: handleUnaryCall<MembersRequest, MembersResponse> = (_call, done) => {
-      this.membersAsked += 1;
+      this.memberListRequests += 1;
       done(null, { $typeName: "quorate.v1.MembersResponse", members: this.#members() });
     };
     const {
@@ -261,7 +261,7 @@ export class FakeNode {
         const asked = request.hello.sessionId;
         const refusal =
           this.refuseHello ??
-          (this.isStrange(request.hello.historyId) ? ErrorCode.HISTORY_CHANGED : undefined) ??
+          (this.isForeignHistory(request.hello.historyId) ? ErrorCode.HISTORY_CHANGED : undefined) ??
           (asked !== 0n && !this.store.sessions.has(asked) ? ErrorCode.SESSION_EXPIRED : undefined);
         if (refusal !== undefined) {
           const details = `refused: ${ErrorCode[refusal]}`;
@@ -331,7 +331,7 @@ export class FakeNode {
   }
 
   /** Whether a request names another history than the node's. */
-  isStrange(named: string): boolean {
+  isForeignHistory(named: string): boolean {
     return this.historyId !== "" && named !== "" && named !== this.historyId;
   }
 
@@ -340,7 +340,7 @@ export class FakeNode {
    */
   #bound<Request, Response>(handler: handleUnaryCall<Request, Response>): handleUnaryCall<Request, Response> {
     return (call, done) => {
-      if (this.isStrange(call.metadata.get("quorate-history")[0]?.toString() ?? "")) {
+      if (this.isForeignHistory(call.metadata.get("quorate-history")[0]?.toString() ?? "")) {
         const metadata = trailer(ErrorCode.HISTORY_CHANGED);
         done({ code: status.FAILED_PRECONDITION, details: "another history", metadata });
         return;

@@ -9,7 +9,7 @@ interface WatchedNode {
   readonly store: FakeStore;
   readonly historyId: string;
   /** Whether a request names another history than the node's. */
-  isStrange(named: string): boolean;
+  isForeignHistory(named: string): boolean;
 }
 
 /** The watches of a fake node, which misbehave as a test scripts it. */
@@ -108,7 +108,7 @@ export class FakeWatches {
     const { watchId } = create;
     const send = (body: WatchReply["reply"]): void => this.#send(call, watchId, body);
     const refusal =
-      this.refusal ?? (this.#node.isStrange(create.historyId) ? ErrorCode.HISTORY_CHANGED : undefined);
+      this.refusal ?? (this.#node.isForeignHistory(create.historyId) ? ErrorCode.HISTORY_CHANGED : undefined);
     if (refusal !== undefined) {
       this.#sendEnd(call, watchId, refusal);
       return;

@@ -31,7 +31,7 @@ export function parseEndpoints(lists: readonly string[], option = ownEndpoints):
 }
 
 /** Whether any endpoint requires TLS, as `https://host:port` does. */
-export function askForTls(lists: string): boolean {
+export function requiresTls(lists: string): boolean {
   return /(?:^|[,;\s])https:/i.test(lists);
 }
 

@@ -8,7 +8,7 @@ import { type OutputFormat, outputFormats } from "../output/output.js";
 import type { Terminal } from "../terminal.js";
 import { readContexts, type Settings } from "./contexts.js";
 import { parseDurationMs } from "./duration.js";
-import { areAmong, askForTls, defaultEndpoints, parseEndpoints } from "./endpoints.js";
+import { areAmong, defaultEndpoints, parseEndpoints, requiresTls } from "./endpoints.js";
 import { type ArgumentValue, flagOf, type Options } from "./option.js";
 
 /**
@@ -166,7 +166,7 @@ export function readGlobalOptions(
   const context = contextInUse(named, env);
   const inEnvironment = (name: string): Given[] => {
     const variable = environmentVariable(name);
-    const text = meant(env[variable]);
+    const text = normalizeVariable(env[variable]);
     return text === undefined ? [] : [{ text, from: ` (from ${variable})` }];
   };
   const inContext = (name: string): Given[] => {
@@ -229,7 +229,7 @@ export function readGlobalOptions(
     color: read("color", (text) => choiceOf("color", colorChoices, text)) ?? globalOptions.color.usual,
     token: who.token,
     // Use the system's trusted CAs unless others are configured.
-    tls: who.tls ?? (read("endpoints", askForTls) === true ? {} : undefined),
+    tls: who.tls ?? (read("endpoints", requiresTls) === true ? {} : undefined),
     context: context?.name,
     reserved,
   };
@@ -278,7 +278,7 @@ function isOtherKey(cert: string, key: string): boolean {
  * so quotes, whitespace and Windows line endings are stripped, unless the raw value is the name of an
  * existing file.
  */
-function meant(text: string | undefined): string | undefined {
+function normalizeVariable(text: string | undefined): string | undefined {
   if (text === undefined) return undefined;
   const trimmed = text.trim();
   const plain = /^(["'])(.*)\1$/s.exec(trimmed)?.[2] ?? trimmed;
@@ -290,7 +290,7 @@ function contextInUse(
   env: Terminal["env"],
 ): { readonly name: string; readonly settings: Settings } | undefined {
   const { current, contexts } = readContexts(env);
-  const name = named ?? meant(env.QUORATE_CONTEXT) ?? current;
+  const name = named ?? normalizeVariable(env.QUORATE_CONTEXT) ?? current;
   if (name === undefined) return undefined;
   const settings = Object.hasOwn(contexts, name) ? contexts[name] : undefined;
   if (settings !== undefined) return { name, settings };

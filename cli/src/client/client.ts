@@ -2,7 +2,7 @@ import type { Quorate } from "@quorate/sdk";
 import type { GlobalOptions } from "../arguments/global-options.js";
 import type { Terminal } from "../terminal.js";
 import type { ClientPool } from "./client-pool.js";
-import { tellRefusal } from "./refusal.js";
+import { warnIfRefused } from "./connection-warning.js";
 import { admitted, explain } from "./reserved.js";
 
 /** Which kind of client a command needs. */
@@ -38,7 +38,7 @@ export async function withClient<T>(
   const options = await admitted(context.options);
   // A lock's session has its own TTL, and must end with the command.
   const shared = needs.session === "lasting" ? undefined : clients;
-  const telling = terminal?.tells === true ? tellRefusal(options, terminal) : undefined;
+  const refusalWarning = terminal?.isStderrTerminal === true ? warnIfRefused(options, terminal) : undefined;
   let client: Quorate | undefined;
   try {
     client =
@@ -52,7 +52,7 @@ export async function withClient<T>(
     explain(error, options);
     throw error;
   } finally {
-    telling?.abort();
+    refusalWarning?.abort();
     // The outcome is known by now, and a failure to close must not hide it. The session then expires by its
     // TTL.
     if (shared === undefined) await client?.close().catch(() => undefined);

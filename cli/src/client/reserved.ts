@@ -2,7 +2,7 @@ import { areAmong } from "../arguments/endpoints.js";
 import type { GlobalOptions, Reserved } from "../arguments/global-options.js";
 
 /** The timeout for listing the members of a context's cluster, which may be unreachable, in milliseconds. */
-const ASK_MS = 1_000;
+const MEMBERS_TIMEOUT_MS = 1_000;
 
 const known = new WeakMap<GlobalOptions, Promise<GlobalOptions>>();
 
@@ -25,7 +25,7 @@ export function admitted(options: GlobalOptions): Promise<GlobalOptions> {
 async function areMembers(endpoints: readonly string[], reserved: Reserved): Promise<boolean> {
   const { connect } = await import("@quorate/sdk");
   const { token, tls } = reserved;
-  const limits = { requestTimeoutMs: ASK_MS, connectTimeoutMs: ASK_MS };
+  const limits = { requestTimeoutMs: MEMBERS_TIMEOUT_MS, connectTimeoutMs: MEMBERS_TIMEOUT_MS };
   const client = await connect(reserved.endpoints, { session: false, token, tls, ...limits });
   try {
     const members = (await client.members()).map(({ clientEndpoint }) => clientEndpoint);

@@ -1,6 +1,6 @@
 import type { Member, Quorate } from "@quorate/sdk";
 import type { GlobalOptions } from "../arguments/global-options.js";
-import { type Answer, type ClusterView, isStatus, viewOf } from "./cluster-view.js";
+import { type ClusterView, isStatus, type StatusResult, viewOf } from "./cluster-view.js";
 
 /** The status collected from a cluster's nodes. */
 export interface ClusterStatus extends ClusterView {
@@ -26,14 +26,14 @@ export async function clusterStatus({ endpoints, tls, token }: Reach): Promise<C
   const { connect } = await import("@quorate/sdk");
   const client = await connect([...endpoints], { session: false, tls, token });
   try {
-    const configured = await askAll(client, endpoints);
-    const answered = [...configured].find(([, answer]) => isStatus(answer))?.[0];
+    const configured = await fetchStatuses(client, endpoints);
+    const answered = [...configured].find(([, response]) => isStatus(response))?.[0];
     const known = answered === undefined ? [] : await membersKnownAt(answered, { tls, token });
     const members = "problem" in known ? [] : known;
     const advertised = members.map((member) => member.clientEndpoint);
     const others = advertised.filter((endpoint) => endpoint !== "" && !configured.has(endpoint));
-    const answers = new Map([...configured, ...(await askAll(client, others))]);
-    return { ...viewOf(members, answers), membersProblem: "problem" in known ? known.problem : undefined };
+    const responses = new Map([...configured, ...(await fetchStatuses(client, others))]);
+    return { ...viewOf(members, responses), membersProblem: "problem" in known ? known.problem : undefined };
   } finally {
     await client.close();
   }
@@ -56,14 +56,17 @@ async function membersKnownAt(
 }
 
 /** Requests the status of all endpoints concurrently. */
-export async function askAll(client: Quorate, endpoints: readonly string[]): Promise<Map<string, Answer>> {
-  const answers = endpoints.map(async (endpoint) => {
-    const answer: Answer = await client
+export async function fetchStatuses(
+  client: Quorate,
+  endpoints: readonly string[],
+): Promise<Map<string, StatusResult>> {
+  const responses = endpoints.map(async (endpoint) => {
+    const response: StatusResult = await client
       .status(endpoint, { timeoutMs: NODE_STATUS_TIMEOUT_MS })
       .catch((error: unknown) => ({ problem: problemOf(endpoint, error) }));
-    return [endpoint, answer] as const;
+    return [endpoint, response] as const;
   });
-  return new Map(await Promise.all(answers));
+  return new Map(await Promise.all(responses));
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { Member, NodeStatus } from "@quorate/sdk";
 import { describe, expect, it } from "vitest";
-import { type Answer, viewOf } from "./cluster-view.js";
+import { type StatusResult, viewOf } from "./cluster-view.js";
 
 const member = (name: string, clientEndpoint: string): Member => ({
   name,
@@ -40,8 +40,11 @@ const status = (name: string, role: NodeStatus["role"]): NodeStatus => ({
 
 const refused = { problem: "connection refused" };
 
-const summary = (members: readonly Member[], answers: readonly (readonly [string, Answer])[]): string[] =>
-  viewOf(members, new Map(answers)).nodes.map(({ name, endpoint, role }) => `${name} ${endpoint} ${role}`);
+const summary = (
+  members: readonly Member[],
+  responses: readonly (readonly [string, StatusResult])[],
+): string[] =>
+  viewOf(members, new Map(responses)).nodes.map(({ name, endpoint, role }) => `${name} ${endpoint} ${role}`);
 
 describe("the status of a cluster", () => {
   it("lists all members sorted by name, including unreachable ones", () => {
@@ -57,19 +60,19 @@ describe("the status of a cluster", () => {
 
   it("lists nodes of other clusters that have the same name", () => {
     const other = { ...status("n1", "leader"), historyId: "fedcba9876543210" };
-    const answers = [
+    const responses = [
       ["h:1", status("n1", "leader")],
       ["h:9", other],
     ] as const;
-    expect(summary([member("n1", "h:1")], answers)).toEqual(["n1 h:1 leader", "n1 h:9 leader"]);
+    expect(summary([member("n1", "h:1")], responses)).toEqual(["n1 h:1 leader", "n1 h:9 leader"]);
   });
 
   it("distinguishes a follower that cannot reach the leader from a healthy follower", () => {
-    const answers = [
+    const responses = [
       ["h:1", status("n1", "leader")],
       ["h:2", { ...status("n2", "follower"), unheard: true }],
     ] as const;
-    expect(summary([], answers)).toEqual(["n1 h:1 leader", "n2 h:2 unheard"]);
+    expect(summary([], responses)).toEqual(["n1 h:1 leader", "n2 h:2 unheard"]);
   });
 
   it("lists a node once, under the first configured endpoint, even if it advertises another", () => {
@@ -86,13 +89,13 @@ describe("the status of a cluster", () => {
 
   it("separately reports an unreachable endpoint that belongs to no member", () => {
     const members = [member("n1", "h:1"), member("n2", "h:2")];
-    const answers = new Map<string, Answer>([
+    const responses = new Map<string, StatusResult>([
       ["h:1", status("n1", "leader")],
       ["h:2", refused],
       ["removed:1", refused],
     ]);
-    expect(summary(members, [...answers])).toEqual(["n1 h:1 leader", "n2 h:2 unreachable"]);
-    expect(viewOf(members, answers).strangers).toEqual(["removed:1"]);
+    expect(summary(members, [...responses])).toEqual(["n1 h:1 leader", "n2 h:2 unreachable"]);
+    expect(viewOf(members, responses).strangers).toEqual(["removed:1"]);
   });
 
   it("matches an endpoint to a member by its peer address, as in a container network", () => {
@@ -100,13 +103,13 @@ describe("the status of a cluster", () => {
       return { ...member(name, `127.0.0.1:${port}`), peerAddress: `${name}:7401` };
     };
     const members = [inside("q1", 7400), inside("q2", 7410)];
-    const answers = new Map<string, Answer>([
+    const responses = new Map<string, StatusResult>([
       ["q1:7400", status("q1", "leader")],
       ["q2:7400", refused],
       ["q3:7400", refused],
       ["q1:7499", refused],
     ]);
-    expect(viewOf(members, answers).strangers).toEqual(["q3:7400", "q1:7499"]);
+    expect(viewOf(members, responses).strangers).toEqual(["q3:7400", "q1:7499"]);
   });
 
   it("lists every endpoint while the member list is unavailable", () => {
@@ -115,10 +118,10 @@ describe("the status of a cluster", () => {
   });
 
   it("identifies the leader, even from its followers' reports, and detects a cluster that has not formed", () => {
-    const leadership = (...answers: readonly Answer[]): unknown =>
+    const leadership = (...responses: readonly StatusResult[]): unknown =>
       viewOf(
         [{ ...member("n1", "h:1"), memberId: "m1" }],
-        new Map(answers.map((each, at) => [`h:${at}`, each])),
+        new Map(responses.map((each, at) => [`h:${at}`, each])),
       ).leadership;
     const led = { ...status("n2", "follower"), leaderId: "m1" };
     expect(leadership(status("n1", "leader"), led)).toEqual({

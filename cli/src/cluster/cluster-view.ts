@@ -26,7 +26,7 @@ export interface NodeLine {
 }
 
 /** An endpoint's status response, or the reason why the request failed. */
-export type Answer = NodeStatus | { readonly problem: string };
+export type StatusResult = NodeStatus | { readonly problem: string };
 
 /** The combined status responses of a cluster's nodes. */
 export interface ClusterView {
@@ -37,11 +37,14 @@ export interface ClusterView {
 }
 
 /** Combines the member list and the status responses. `members` is empty if the list is unavailable. */
-export function viewOf(members: readonly Member[], answers: ReadonlyMap<string, Answer>): ClusterView {
+export function viewOf(
+  members: readonly Member[],
+  responses: ReadonlyMap<string, StatusResult>,
+): ClusterView {
   return {
-    nodes: nodeLines(members, answers),
-    strangers: strangers(members, answers),
-    leadership: leadershipOf(members, [...answers.values()].filter(isStatus)),
+    nodes: nodeLines(members, responses),
+    strangers: strangers(members, responses),
+    leadership: leadershipOf(members, [...responses.values()].filter(isStatus)),
   };
 }
 
@@ -49,10 +52,10 @@ export function viewOf(members: readonly Member[], answers: ReadonlyMap<string, 
  * One line for each node. Endpoints that did not answer and that no member advertises get a line only while
  * the members are unknown. See {@link strangers}.
  */
-function nodeLines(members: readonly Member[], answers: ReadonlyMap<string, Answer>): NodeLine[] {
+function nodeLines(members: readonly Member[], responses: ReadonlyMap<string, StatusResult>): NodeLine[] {
   const lines = new Map<string, NodeLine>();
   const names = new Set<string>();
-  for (const [endpoint, status] of answers) {
+  for (const [endpoint, status] of responses) {
     if (!isStatus(status)) continue;
     // Nodes of other clusters may have the same name.
     const node = `${status.clusterId} ${status.historyId} ${status.name}`;
@@ -65,12 +68,12 @@ function nodeLines(members: readonly Member[], answers: ReadonlyMap<string, Answ
   }
   for (const { name, clientEndpoint } of members) {
     if (names.has(name)) continue;
-    lines.set(name, unreachableLine(name, clientEndpoint, whyUnreachable(answers.get(clientEndpoint))));
+    lines.set(name, unreachableLine(name, clientEndpoint, whyUnreachable(responses.get(clientEndpoint))));
   }
   const named = [...lines.values()].sort((a, b) => compareNames(a.name ?? "", b.name ?? ""));
   if (members.length > 0) return named;
-  const silent = [...answers].flatMap(([endpoint, answer]) =>
-    isStatus(answer) ? [] : unreachableLine(null, endpoint, answer.problem),
+  const silent = [...responses].flatMap(([endpoint, response]) =>
+    isStatus(response) ? [] : unreachableLine(null, endpoint, response.problem),
   );
   return [...named, ...silent];
 }
@@ -79,10 +82,12 @@ function nodeLines(members: readonly Member[], answers: ReadonlyMap<string, Answ
  * Endpoints that did not answer and, as far as can be told, belong to no member: a typo, or a removed member.
  * Empty while the members are unknown.
  */
-function strangers(members: readonly Member[], answers: ReadonlyMap<string, Answer>): string[] {
+function strangers(members: readonly Member[], responses: ReadonlyMap<string, StatusResult>): string[] {
   if (members.length === 0) return [];
   const advertised = new Set(members.map((member) => member.clientEndpoint));
-  const answering = new Set([...answers.values()].flatMap((answer) => (isStatus(answer) ? answer.name : [])));
+  const answering = new Set(
+    [...responses.values()].flatMap((response) => (isStatus(response) ? response.name : [])),
+  );
   const silent = members
     .filter(({ name }) => !answering.has(name))
     .map(({ peerAddress }) => hostOf(peerAddress));
@@ -90,8 +95,8 @@ function strangers(members: readonly Member[], answers: ReadonlyMap<string, Answ
   // address may still match.
   const isOfOne = (endpoint: string): boolean =>
     silent.filter((host) => host === hostOf(endpoint)).length === 1;
-  return [...answers].flatMap(([endpoint, answer]) =>
-    isStatus(answer) || advertised.has(endpoint) || isOfOne(endpoint) ? [] : endpoint,
+  return [...responses].flatMap(([endpoint, response]) =>
+    isStatus(response) || advertised.has(endpoint) || isOfOne(endpoint) ? [] : endpoint,
   );
 }
 
@@ -99,9 +104,9 @@ function strangers(members: readonly Member[], answers: ReadonlyMap<string, Answ
  * Why a member was not found, given the answer from its advertised endpoint. Behind mapped ports, that
  * endpoint may lead to another node.
  */
-export function whyUnreachable(answer: Answer | undefined): string {
-  if (answer === undefined) return "it has never joined, or is still receiving the data";
-  return isStatus(answer) ? `its address leads to ${answer.name} from here` : answer.problem;
+export function whyUnreachable(response: StatusResult | undefined): string {
+  if (response === undefined) return "it has never joined, or is still receiving the data";
+  return isStatus(response) ? `its address leads to ${response.name} from here` : response.problem;
 }
 
 function hostOf(address: string): string {
@@ -109,8 +114,8 @@ function hostOf(address: string): string {
 }
 
 /** Whether an endpoint answered. */
-export function isStatus(answer: Answer): answer is NodeStatus {
-  return !("problem" in answer);
+export function isStatus(response: StatusResult): response is NodeStatus {
+  return !("problem" in response);
 }
 
 const nothing = {

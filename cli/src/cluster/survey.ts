@@ -2,7 +2,7 @@ import type { NodeSurvey } from "@quorate/common/health/survey";
 import type { Member, NodeReport, NodeStatus, Quorate } from "@quorate/sdk";
 import type { GlobalOptions } from "../arguments/global-options.js";
 import { hasCode } from "../errors/has-code.js";
-import { askAll, NODE_STATUS_TIMEOUT_MS } from "./cluster-status.js";
+import { fetchStatuses, NODE_STATUS_TIMEOUT_MS } from "./cluster-status.js";
 import { type ClusterView, isStatus, type NodeLine, viewOf } from "./cluster-view.js";
 
 /** The responses of one node, with the full types of the SDK. */
@@ -52,18 +52,19 @@ export class Surveyor implements AsyncDisposable {
     return this.#client;
   }
 
-  async look(): Promise<Survey> {
+  async poll(): Promise<Survey> {
     const client = this.#client;
     const timeoutMs = NODE_STATUS_TIMEOUT_MS;
     this.#members = await client.members({ timeoutMs }).catch(() => this.#members);
     const members = this.#members;
     const advertised = members.map(({ clientEndpoint }) => clientEndpoint).filter((each) => each !== "");
     const [atMs, time] = [performance.now(), new Date()];
-    const answers = await askAll(client, [...new Set([...this.#configured, ...advertised])]);
-    const { nodes: lines, ...view } = viewOf(members, answers);
+    const responses = await fetchStatuses(client, [...new Set([...this.#configured, ...advertised])]);
+    const { nodes: lines, ...view } = viewOf(members, responses);
     const nodes = lines.map(async ({ name, endpoint, role, problem }) => {
-      const answer = answers.get(endpoint);
-      const status = answer !== undefined && isStatus(answer) && answer.name === name ? answer : undefined;
+      const response = responses.get(endpoint);
+      const status =
+        response !== undefined && isStatus(response) && response.name === name ? response : undefined;
       const told = status === undefined ? undefined : await reportOf(client, endpoint);
       const refusal = this.#showsToken ? told?.refusal : undefined;
       return { name, endpoint, role, problem, status, report: told?.report, clock: told?.clock, refusal };

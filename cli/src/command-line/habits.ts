@@ -89,7 +89,7 @@ export function answerOf([, , here]: (typeof habits)[number]): string {
  * Looks up the typed words among other tools' commands to find the tool and the Quorate equivalent; undefined
  * if none matches.
  */
-export function habitOf(words: readonly string[]): (typeof habits)[number] | undefined {
+export function findForeignCommand(words: readonly string[]): (typeof habits)[number] | undefined {
   const typed = `${words.join(" ")} `;
   return (
     habits.find(([, habit]) => typed.startsWith(`${habit} `)) ??
@@ -98,7 +98,7 @@ export function habitOf(words: readonly string[]): (typeof habits)[number] | und
 }
 
 /** Maps options of other tools to their Quorate equivalents. */
-export const optionHabits: ReadonlyMap<string, string> = new Map([
+export const foreignOptions: ReadonlyMap<string, string> = new Map([
   ["--prefix", "--recursive"],
   ["--recurse", "--recursive"],
   ["-recurse", "--recursive"],
@@ -118,7 +118,7 @@ export const optionHabits: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Advice for options of other tools that have no Quorate equivalent. */
-export const optionAnswers: ReadonlyMap<string, string> = new Map([
+export const optionAdvice: ReadonlyMap<string, string> = new Map([
   ["--json", "use --output json"],
   ["--keys-only", "`quorate ls PATH --recursive` prints only the keys"],
   ["--count-only", "`quorate stat PATH` counts keys"],

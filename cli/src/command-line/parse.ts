@@ -12,8 +12,8 @@ import {
   type Topic,
   withCommands,
 } from "./command-tree.js";
-import { optionHabits } from "./habits.js";
-import { rejectHabit, unknownCommand, unknownOption, wrongUsage } from "./usage-errors.js";
+import { foreignOptions } from "./habits.js";
+import { rejectForeignCommand, unknownCommand, unknownOption, wrongUsage } from "./usage-errors.js";
 
 /** The values of a command's arguments and options, by their keys in its definition. */
 export type Input = Readonly<Record<string, ArgumentValue>>;
@@ -43,7 +43,7 @@ export function parseCommandLine(argv: readonly string[], catalogue: Catalogue):
   const { topic, input, unknown, problem } = parseArguments(args, catalogue);
   if (topic === undefined || "commands" in topic) {
     // Detect another tool's command before validating the options, which would belong to that tool too.
-    rejectHabit(plainWords(args), topic);
+    rejectForeignCommand(plainWords(args), topic);
   }
   if (unknown !== undefined) throw unknownOption(unknown, topic);
   if (topic === undefined && input.version === true) return { kind: "version" };
@@ -133,7 +133,7 @@ function normalized(args: readonly string[], options: Options): string[] {
   const isKnown = (word: string): boolean =>
     known.some(({ flag, short }) => [flag, `-${short}`].includes(word.replace(/=.*/s, "")));
   return args.map((typed) => {
-    const translated = typed.replace(/^[^=]+/, (name) => optionHabits.get(name) ?? name);
+    const translated = typed.replace(/^[^=]+/, (name) => foreignOptions.get(name) ?? name);
     const word = !isKnown(typed) && isKnown(translated) ? translated : typed;
     for (const { type, flag, short } of known) {
       if (type === "boolean" && word === `${flag}=true`) return flag;

@@ -4,7 +4,7 @@ import type { Catalogue, Command, CommandGroup } from "../command.js";
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
 import { optionsOf, type Topic, usageLine } from "./command-tree.js";
-import { answerOf, habitOf, optionAnswers } from "./habits.js";
+import { answerOf, findForeignCommand, optionAdvice } from "./habits.js";
 
 /** A usage error that ends with the command's usage line. Messages of yargs are reworded. */
 export function wrongUsage(problem: string, command: Command): CommandFailure {
@@ -33,8 +33,8 @@ export function wrongUsage(problem: string, command: Command): CommandFailure {
 }
 
 /** @throws CommandFailure that names the equivalent, if the words are a command of another tool. */
-export function rejectHabit(words: readonly string[], group: CommandGroup | undefined): void {
-  const habit = words.length > (group === undefined ? 0 : 1) ? habitOf(words) : undefined;
+export function rejectForeignCommand(words: readonly string[], group: CommandGroup | undefined): void {
+  const habit = words.length > (group === undefined ? 0 : 1) ? findForeignCommand(words) : undefined;
   if (habit === undefined) return;
   const [tool, typed] = habit;
   const equivalent = answerOf(habit);
@@ -66,7 +66,7 @@ export function unknownCommand(
 export function unknownOption(name: string, topic: Topic): CommandFailure {
   const problem = `there is no option ${name}`;
   const near = nearest(name.replace(/^-+/, ""), Object.keys(optionsOf(topic)).map(flagOf));
-  const hint = optionAnswers.get(name) ?? (near === undefined ? undefined : `did you mean --${near}?`);
+  const hint = optionAdvice.get(name) ?? (near === undefined ? undefined : `did you mean --${near}?`);
   if (hint !== undefined || topic === undefined || "commands" in topic) {
     return failure(topic, `${problem}; ${hint ?? `see ${helpCall(topic)}`}`);
   }

@@ -26,7 +26,7 @@ export const shell = defineCommand({
   async run({ keepGoing }, context) {
     await using clients = new ClientPool();
     const session = { ...context, clients };
-    context.exitWith(await (context.terminal.asks ? atPrompt(session) : inBatch(session, keepGoing)));
+    context.exitWith(await (context.terminal.canPrompt ? atPrompt(session) : inBatch(session, keepGoing)));
   },
 });
 

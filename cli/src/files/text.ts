@@ -38,7 +38,7 @@ export function textIn(bytes: Uint8Array, what: string): string {
  * A suffix for error messages that names characters pasted from editors, web pages or chats that JSON and
  * YAML do not accept; "" if there are none.
  */
-export function slipsIn(text: string): string {
+export function strayCharacterHint(text: string): string {
   if (/\r[^\n]/.test(text)) return "; it has CR-only line endings: save it with LF or CRLF line endings";
   if (/^\s*```/.test(text)) return "; it begins with a Markdown code fence: delete the lines with ```";
   if (/^\s*\/[/*]\s/m.test(text)) return "; it has a comment with a slash, which JSON does not allow";

@@ -30,7 +30,7 @@ export function byteProgress(
 function everySecond(terminal: Terminal): (text: () => string) => void {
   let nextMs = performance.now() + INTERVAL_MS;
   return (text) => {
-    if (!terminal.tells || performance.now() < nextMs) return;
+    if (!terminal.isStderrTerminal || performance.now() < nextMs) return;
     nextMs = performance.now() + INTERVAL_MS;
     terminal.error(`quorate: ${text()} …`);
   };

@@ -3,9 +3,9 @@ import { Unusual } from "./unusual.js";
 import type { Written } from "./written.js";
 
 /** Initial size of the buffer, in bytes. */
-const ROOM_BYTES = 65_536;
+const INITIAL_BUFFER_BYTES = 65_536;
 /** A buffer with more bytes than this is not kept for the next message. */
-const KEPT_ROOM_BYTES = 4_194_304;
+const RETAINED_BUFFER_BYTES_MAX = 4_194_304;
 /**
  * Strings of up to this many characters are written here; for longer ones, a call into the engine pays off.
  */
@@ -21,9 +21,9 @@ const NUMBERS_BYTES_MAX = 16;
  * all values.
  */
 export class WireWriter {
-  #bytes = Buffer.allocUnsafeSlow(ROOM_BYTES);
+  #bytes = Buffer.allocUnsafeSlow(INITIAL_BUFFER_BYTES);
   /** Offset of the first written byte. */
-  #at = ROOM_BYTES;
+  #at = INITIAL_BUFFER_BYTES;
 
   /** Falls back to the protobuf library, because the message has an invalid field value. */
   leave(): never {
@@ -37,7 +37,8 @@ export class WireWriter {
 
   /** Forgets what was written. */
   restart(): void {
-    if (this.#bytes.length > KEPT_ROOM_BYTES) this.#bytes = Buffer.allocUnsafeSlow(ROOM_BYTES);
+    if (this.#bytes.length > RETAINED_BUFFER_BYTES_MAX)
+      this.#bytes = Buffer.allocUnsafeSlow(INITIAL_BUFFER_BYTES);
     this.#at = this.#bytes.length;
   }
 

@@ -148,10 +148,10 @@ describe("argument validation", () => {
   });
 
   it("accepts the argument forms of earlier versions", () => {
-    class Patience {
+    class TransactionDeadline {
       readonly timeoutMs = 5;
     }
-    expect(get("/a", new Patience())[1]).toEqual({ timeoutMs: 5 });
+    expect(get("/a", new TransactionDeadline())[1]).toEqual({ timeoutMs: 5 });
     expect(() => put("/a", "b", held)).toThrow("got an object of class Handled");
     expect(get("/a", { timeoutMs: 0 })[1]).toEqual({ timeoutMs: 1 });
     expect(get("/a", { timeoutMs: -5 })[1]).toEqual({ timeoutMs: 1 });

@@ -202,11 +202,11 @@ function isCallable<Given>(value: unknown): value is Given {
  * A listener. What it throws becomes an uncaught exception, so that it does not interrupt the code that calls
  * the listener.
  */
-export function listener<Told>(value: unknown): (told: Told) => void {
-  const given = callable<(told: Told) => void>(value);
-  return (told) => {
+export function listener<Event>(value: unknown): (event: Event) => void {
+  const given = callable<(event: Event) => void>(value);
+  return (event) => {
     try {
-      given(told);
+      given(event);
     } catch (error) {
       queueMicrotask(() => {
         throw error;

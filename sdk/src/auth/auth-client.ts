@@ -37,8 +37,8 @@ export class AuthClient implements Auth {
 
   async whoAmI(...given: Parameters<Auth["whoAmI"]>): Promise<Identity> {
     const [options] = authCalls.whoAmI(...given);
-    const answer = await this.#ask(service.whoAmI, { $typeName: "quorate.v1.WhoAmIRequest" }, options);
-    const { enabled, user, roles, administrator } = answer;
+    const response = await this.#query(service.whoAmI, { $typeName: "quorate.v1.WhoAmIRequest" }, options);
+    const { enabled, user, roles, administrator } = response;
     return { enabled, user, roles, administrator };
   }
 
@@ -46,9 +46,9 @@ export class AuthClient implements Auth {
     const [user = "", { token, ...options }] = authCalls.enable(...given);
     const tokenHash = token === undefined ? "" : createHash("sha256").update(token).digest("hex");
     const request = { $typeName: "quorate.v1.EnableRequest", user, tokenHash } as const;
-    const answer = await this.#change(service.enable, request, options);
+    const response = await this.#change(service.enable, request, options);
     // An older server ignores the supplied token and generates its own.
-    return { user: answer.user, token: answer.token || (token ?? "") };
+    return { user: response.user, token: response.token || (token ?? "") };
   }
 
   async disable(...given: Parameters<Auth["disable"]>): Promise<void> {
@@ -73,7 +73,7 @@ export class AuthClient implements Auth {
 
   async listUsers(...given: Parameters<Auth["listUsers"]>): Promise<User[]> {
     const [options] = authCalls.listUsers(...given);
-    const { users } = await this.#ask(
+    const { users } = await this.#query(
       service.listUsers,
       { $typeName: "quorate.v1.ListUsersRequest" },
       options,
@@ -106,7 +106,7 @@ export class AuthClient implements Auth {
 
   async listRoles(...given: Parameters<Auth["listRoles"]>): Promise<UserRole[]> {
     const [options] = authCalls.listRoles(...given);
-    const { roles } = await this.#ask(
+    const { roles } = await this.#query(
       service.listRoles,
       { $typeName: "quorate.v1.ListRolesRequest" },
       options,
@@ -133,7 +133,7 @@ export class AuthClient implements Auth {
 
   async listTokens(...given: Parameters<Auth["listTokens"]>): Promise<Token[]> {
     const [options] = authCalls.listTokens(...given);
-    const { tokens } = await this.#ask(
+    const { tokens } = await this.#query(
       service.listTokens,
       { $typeName: "quorate.v1.ListTokensRequest" },
       options,
@@ -149,9 +149,9 @@ export class AuthClient implements Auth {
 
   async login(...given: Parameters<Auth["login"]>): ReturnType<Auth["login"]> {
     const [user, password, { ttlMs = 0, ...options }] = authCalls.login(...given);
-    const answer = await this.#unary.call(loginCall(user, password, ttlMs), options);
-    const expiresAt = answer.token === "" ? undefined : new Date(Date.now() + Number(answer.ttlMs));
-    return { token: answer.token, expiresAt };
+    const response = await this.#unary.call(loginCall(user, password, ttlMs), options);
+    const expiresAt = response.token === "" ? undefined : new Date(Date.now() + Number(response.ttlMs));
+    return { token: response.token, expiresAt };
   }
 
   async save(...given: Parameters<Auth["save"]>): Promise<SavedAuth> {
@@ -159,10 +159,10 @@ export class AuthClient implements Auth {
     const records: string[] = [];
     for (let next = ""; ; ) {
       const request = { $typeName: "quorate.v1.SaveRequest", revision: BigInt(revision), next } as const;
-      const answer = await this.#ask(service.save, request, options);
-      records.push(...answer.records);
-      if (answer.next === "") return { enabled: answer.enabled, records };
-      next = answer.next;
+      const response = await this.#query(service.save, request, options);
+      records.push(...response.records);
+      if (response.next === "") return { enabled: response.enabled, records };
+      next = response.next;
     }
   }
 
@@ -178,7 +178,7 @@ export class AuthClient implements Auth {
 
   async check(...given: Parameters<Auth["check"]>): Promise<Decision> {
     const [user, right, path, { recursive = false, ...options }] = authCalls.check(...given);
-    const { allowed, rule } = await this.#ask(
+    const { allowed, rule } = await this.#query(
       service.check,
       {
         ...({ $typeName: "quorate.v1.CheckRequest", user, right: toWire[right] } as const),
@@ -190,7 +190,7 @@ export class AuthClient implements Auth {
     return { allowed, rule: rule === undefined ? undefined : ruleOf(rule) };
   }
 
-  #ask<Request extends Message, Response extends Message>(
+  #query<Request extends Message, Response extends Message>(
     method: GrpcMethod<Request, Response>,
     request: Request,
     options: CallOptions,

@@ -25,16 +25,16 @@ interface Known extends GivenToken {
  * lifetime, while calls keep using the current one.
  */
 export class PasswordLogin implements TokenSource {
-  readonly #ask: (last: string) => Promise<GivenToken>;
+  readonly #requestToken: (last: string) => Promise<GivenToken>;
   #known: Known | undefined;
-  #asking: Promise<string> | undefined;
+  #pendingLogin: Promise<string> | undefined;
 
   /**
-   * `ask` gets the last token, "" for none: a client that shows it is not locked out when others guess
-   * passwords.
+   * `requestToken` gets the last token, "" for none: a client that shows it is not locked out when others
+   * guess passwords.
    */
-  constructor(ask: (last: string) => Promise<GivenToken>) {
-    this.#ask = ask;
+  constructor(requestToken: (last: string) => Promise<GivenToken>) {
+    this.#requestToken = requestToken;
   }
 
   token(): string | Promise<string> {
@@ -54,18 +54,18 @@ export class PasswordLogin implements TokenSource {
   }
 
   #next(): Promise<string> {
-    this.#asking ??= this.#login().finally(() => {
-      this.#asking = undefined;
+    this.#pendingLogin ??= this.#login().finally(() => {
+      this.#pendingLogin = undefined;
     });
-    return this.#asking;
+    return this.#pendingLogin;
   }
 
   async #login(): Promise<string> {
-    const askedAtMs = Date.now();
-    const given = await this.#ask(this.#known?.token ?? "");
+    const requestedAtMs = Date.now();
+    const given = await this.#requestToken(this.#known?.token ?? "");
     // Without a token, calls succeed until authentication is turned on.
     const ttlMs = given.token === "" ? Number.POSITIVE_INFINITY : given.ttlMs;
-    this.#known = { ...given, renewAtMs: askedAtMs + ttlMs / 2, endsAtMs: askedAtMs + ttlMs };
+    this.#known = { ...given, renewAtMs: requestedAtMs + ttlMs / 2, endsAtMs: requestedAtMs + ttlMs };
     return given.token;
   }
 }
@@ -83,7 +83,7 @@ export function loginCall(
     ttlMs: BigInt(Math.ceil(ttlMs)),
   };
   const { login: method } = grpcServiceDefinition(AuthService);
-  return { method, request, mutation: false, laborious: true };
+  return { method, request, mutation: false, expensive: true };
 }
 
 /**

@@ -3,12 +3,12 @@ import type { Client } from "@grpc/grpc-js";
 import { type GrpcMethod, grpcServiceDefinition, KVService, LeaseService } from "@quorate/proto";
 import { bounds } from "../bounds.js";
 import type { ChannelCache } from "../endpoints/channel.js";
+import { EndpointErrors } from "../endpoints/endpoint-errors.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
-import { EndpointTroubles } from "../endpoints/endpoint-troubles.js";
 import { NodeSearch } from "../endpoints/node-search.js";
 import { callName } from "../errors/call-name.js";
 import { withCallers } from "../errors/callers.js";
-import { askedPauseMs, isTransient, leavesOpen } from "../errors/classification.js";
+import { isAmbiguous, isTransient, retryAfterMsOf } from "../errors/classification.js";
 import { duration } from "../errors/duration.js";
 import {
   Cancelled,
@@ -51,7 +51,7 @@ export interface UnaryCall<Request extends Message, Response extends Message> {
    * Whether it is expensive for a node: the first node asked gets all the time left before another one is
    * tried.
    */
-  readonly laborious?: boolean;
+  readonly expensive?: boolean;
   /** Makes each attempt, if the call is not unary. */
   readonly send?: typeof sendUnary<Request, Response>;
 }
@@ -218,21 +218,21 @@ export class UnaryRunner implements OperationRunner {
     const { history } = this.#pool;
     const name = callName(call.method.path);
     const gaveUpMessage = `${name}: gave up after ${duration(options.timeoutMs)}`;
-    const troubles = new EndpointTroubles();
+    const endpointErrors = new EndpointErrors();
     const search = new NodeSearch(this.#pool, this.#options.backoff, endpoint);
     let hurried = false;
     return search.find<Response>({
       ended: () => {
         this.#checkOpen(name, options.signal);
-        if (deadline.passed) throw troubles.gaveUp(gaveUpMessage);
+        if (deadline.passed) throw endpointErrors.gaveUp(gaveUpMessage);
         return undefined;
       },
       order: () => ({ preferred: this.#preferred, every: hurried }),
-      ask: async (candidate, { left }) => {
+      tryEndpoint: async (candidate, { left }) => {
         const remainingMs = deadline.leftMs;
         // A mutation is never timed out early to try another node, since that would make its outcome unknown.
         const shareMs =
-          call.mutation || call.laborious === true
+          call.mutation || call.expensive === true
             ? remainingMs
             : Math.max(bounds.unaryAttemptMs, remainingMs / left);
         const timeoutMs = Math.min(remainingMs, shareMs);
@@ -240,28 +240,28 @@ export class UnaryRunner implements OperationRunner {
         const attempt = await this.#attempt(call, candidate, { ...options, timeoutMs, hurried }, named);
         let error: QuorateError;
         if (attempt.kind === "answered") {
-          const strange =
-            call.unbound === true ? undefined : history.strange(attempt.history, named, candidate);
-          if (strange === undefined) {
+          const mismatch =
+            call.unbound === true ? undefined : history.mismatch(attempt.history, named, candidate);
+          if (mismatch === undefined) {
             this.#preferred = candidate;
             this.#served(candidate);
             return attempt.response;
           }
-          if (call.mutation) throw doneElsewhere(name, strange);
-          error = strange;
+          if (call.mutation) throw unknownHistoryError(name, mismatch);
+          error = mismatch;
         } else {
           // If this attempt had all the remaining time, report its timeout, unless an earlier attempt gave a
           // more informative error.
-          const passable = timeoutMs < remainingMs || troubles.telling !== undefined;
+          const passable = timeoutMs < remainingMs || endpointErrors.mostInformative !== undefined;
           error = this.#retryable(call, attempt, passable);
         }
-        troubles.add(candidate, error, deadline.leftMs <= bounds.lastTriesMs);
+        endpointErrors.add(candidate, error, deadline.leftMs <= bounds.lastTriesMs);
         if (error.code === "HISTORY_CHANGED" && search.isRefusedEverywhere(candidate, error)) throw error;
         return undefined;
       },
       pause: async (ms) => {
-        if (deadline.passed) throw troubles.gaveUp(gaveUpMessage);
-        const waitMs = askedPauseMs(troubles.telling) + ms;
+        if (deadline.passed) throw endpointErrors.gaveUp(gaveUpMessage);
+        const waitMs = retryAfterMsOf(endpointErrors.mostInformative) + ms;
         // If that pause would outlast the deadline, pause for less: a node that comes back before the
         // deadline should be found.
         hurried = waitMs >= deadline.leftMs;
@@ -285,7 +285,7 @@ export class UnaryRunner implements OperationRunner {
     passable: boolean,
   ): QuorateError {
     const { error, fromServer } = attempt.failure;
-    if (call.mutation && attempt.sent && (!fromServer || leavesOpen(error))) {
+    if (call.mutation && attempt.sent && (!fromServer || isAmbiguous(error))) {
       throw new OutcomeUnknown(
         `${callName(call.method.path)}: the request was sent, but its outcome is unknown: ${error.message}`,
         { cause: error },
@@ -343,7 +343,7 @@ type EncodedCall<Request extends Message, Response extends Message> = UnaryCall<
  * The error of a mutation carried out by a node without support for histories: nobody can tell any more which
  * history it was applied in.
  */
-function doneElsewhere(name: string, cause: QuorateError): OutcomeUnknown {
+function unknownHistoryError(name: string, cause: QuorateError): OutcomeUnknown {
   return new OutcomeUnknown(
     `${name}: the request may have been applied before the history ID changed: ${cause.message}`,
     {

@@ -63,8 +63,8 @@ export class BoundClient implements SessionClient {
     return this.session.onLapse(listener);
   }
 
-  trouble(action: string): QuorateError | undefined {
-    const reason = this.session.trouble;
+  lastError(action: string): QuorateError | undefined {
+    const reason = this.session.lastError;
     return reason === undefined ? undefined : gaveUp(action, reason);
   }
 }

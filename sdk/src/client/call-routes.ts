@@ -56,7 +56,7 @@ export class CallRoutes implements SessionSource, TransactionClient {
   constructor(parts: RouteParts) {
     this.#parts = parts;
     this.#plain = new KvClient(parts.unary);
-    this.departures = new Departures(this.requestTimeoutMs, () => this.trouble !== undefined);
+    this.departures = new Departures(this.requestTimeoutMs, () => this.lastError !== undefined);
   }
 
   get requestTimeoutMs(): number {
@@ -67,8 +67,8 @@ export class CallRoutes implements SessionSource, TransactionClient {
     return this.#parts.closed;
   }
 
-  get trouble(): QuorateError | undefined {
-    return this.#parts.sessions?.trouble;
+  get lastError(): QuorateError | undefined {
+    return this.#parts.sessions?.lastError;
   }
 
   async onSession(action: string, options: CallOptions): Promise<SessionClient> {
@@ -127,15 +127,15 @@ export class CallRoutes implements SessionSource, TransactionClient {
     elsewhere: (left: Options) => Promise<Result>,
   ): Promise<Result> {
     const timeoutMs = options.timeoutMs ?? this.requestTimeoutMs;
-    const patienceMs = bounds.silenceTimeoutMs;
-    if (timeoutMs <= patienceMs) return read;
+    const hedgeDelayMs = bounds.silenceTimeoutMs;
+    if (timeoutMs <= hedgeDelayMs) return read;
     return new Promise((resolve, reject) => {
       let last = read;
       const timer = setTimeout(() => {
-        last = elsewhere({ ...options, timeoutMs: timeoutMs - patienceMs });
+        last = elsewhere({ ...options, timeoutMs: timeoutMs - hedgeDelayMs });
         // If both reads fail, report the session's error, which is more informative.
         last.then(resolve, () => read.catch(reject));
-      }, patienceMs);
+      }, hedgeDelayMs);
       read.then(
         (result) => {
           clearTimeout(timer);

@@ -327,11 +327,11 @@ describe("a client without a session", () => {
     given.memberEndpoints = [given.endpoint, added.endpoint];
     const client = await open(given.endpoint, { session: false });
     await client.put("/a", "1");
-    await until(() => given.membersAsked > 0);
+    await until(() => given.memberListRequests > 0);
     await client.get("/a");
     given.stop();
     expect((await client.get("/a"))?.text()).toBe("1");
-    expect(given.membersAsked).toBe(1);
+    expect(given.memberListRequests).toBe(1);
   });
 
   it("a client without a session discovers new members through its watches, which fail over to them", async () => {
@@ -340,7 +340,7 @@ describe("a client without a session", () => {
     given.memberEndpoints = [given.endpoint, added.endpoint];
     const client = await open(given.endpoint, { session: false });
     const watch = client.watch("/a");
-    await until(() => given.membersAsked > 0 && given.watches.creates.length > 0);
+    await until(() => given.memberListRequests > 0 && given.watches.creates.length > 0);
     given.stop();
     await until(() => added.watches.creates.length > 0);
     const other = await open(added.endpoint, { session: false });
@@ -355,7 +355,7 @@ describe("a client without a session", () => {
     const client = await open(given.endpoint, { session: false, followLeader: false });
     await client.put("/a", "1");
     await client.members();
-    expect(given.membersAsked).toBe(1);
+    expect(given.memberListRequests).toBe(1);
     given.stop();
     await expect(client.get("/a", { timeoutMs: 300 })).rejects.toMatchObject({ code: "UNAVAILABLE" });
   });

@@ -311,7 +311,7 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
       return keepLeaseAlive(this.#routes.renewer, lease, {
         timeoutMs,
         signal,
-        patienceMs: bounds.unaryAttemptMs,
+        hedgeDelayMs: bounds.unaryAttemptMs,
       });
     });
   }

@@ -94,7 +94,7 @@ describe("a recipe blocked by a quota", () => {
     async (step, who) => {
       const node = await startNode();
       const client = await open(node);
-      const look = vi.spyOn(IdleWatch.prototype, "look");
+      const look = vi.spyOn(IdleWatch.prototype, "update");
       const worker = await client.partitions("/work", 3, abortOf, { settleMs: step === "taken" ? 1 : 500 });
       if (step === "taken") await until(() => worker.owned.length === 3);
       const warned = useUpQuota(node);

@@ -19,11 +19,11 @@ export class ClusterClient implements Cluster {
   readonly #pool: EndpointPool;
 
   readonly #refresh = new MemberRefresh((endpoint) =>
-    this.#list({ timeoutMs: bounds.membersAskMs }, endpoint),
+    this.#list({ timeoutMs: bounds.membersTimeoutMs }, endpoint),
   );
 
   readonly clock = new ClusterClock(async () => {
-    const { timeMs } = await this.#status(undefined, { timeoutMs: bounds.membersAskMs });
+    const { timeMs } = await this.#status(undefined, { timeoutMs: bounds.membersTimeoutMs });
     return Number(timeMs);
   });
 

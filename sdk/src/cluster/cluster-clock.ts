@@ -20,13 +20,13 @@ const DRIFT_MAX_MS = 1_000;
  * changes to them. Until a node reports its time, local time is used.
  */
 export class ClusterClock {
-  readonly #ask: () => Promise<number>;
+  readonly #fetchTime: () => Promise<number>;
   #last: Measurement | undefined;
   #measuring: Promise<void> | undefined;
 
-  /** `ask` requests a node's time; 0 if the server is too old to report it. */
-  constructor(ask: () => Promise<number>) {
-    this.#ask = ask;
+  /** `fetchTime` requests a node's time; 0 if the server is too old to report it. */
+  constructor(fetchTime: () => Promise<number>) {
+    this.#fetchTime = fetchTime;
   }
 
   /** The current estimate of the time, without a request. */
@@ -58,9 +58,9 @@ export class ClusterClock {
 
   async #measure(): Promise<void> {
     // If the request fails, the next call retries it.
-    const toldMs = await this.#ask().catch(() => undefined);
-    if (toldMs === undefined) return;
+    const reportedMs = await this.#fetchTime().catch(() => undefined);
+    if (reportedMs === undefined) return;
     const wallMs = Date.now();
-    this.#last = { clusterMs: toldMs === 0 ? wallMs : toldMs, wallMs, runningMs: performance.now() };
+    this.#last = { clusterMs: reportedMs === 0 ? wallMs : reportedMs, wallMs, runningMs: performance.now() };
   }
 }

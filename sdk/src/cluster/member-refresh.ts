@@ -6,13 +6,13 @@ import { bounds } from "../bounds.js";
  * queries the node that has just responded, so it needs no timer and runs only while the client is in use.
  */
 export class MemberRefresh {
-  readonly #ask: (endpoint: string) => Promise<unknown>;
+  readonly #listMembers: (endpoint: string) => Promise<unknown>;
   #dueAtMs = Number.NEGATIVE_INFINITY;
-  #asking = false;
+  #isRefreshing = false;
 
-  /** `ask` lists the members at the node of an endpoint, and learns them. */
-  constructor(ask: (endpoint: string) => Promise<unknown>) {
-    this.#ask = ask;
+  /** `listMembers` lists the members at the node of an endpoint, and learns them. */
+  constructor(listMembers: (endpoint: string) => Promise<unknown>) {
+    this.#listMembers = listMembers;
   }
 
   /** Records that the members were listed, automatically or by the application. */
@@ -22,16 +22,16 @@ export class MemberRefresh {
 
   /** Called when the node at `endpoint` has responded to a call or delivered a watch message. */
   served(endpoint: string, nowMs: number): void {
-    if (this.#asking || nowMs < this.#dueAtMs) return;
-    this.#asking = true;
+    if (this.#isRefreshing || nowMs < this.#dueAtMs) return;
+    this.#isRefreshing = true;
     this.learned(nowMs);
-    this.#ask(endpoint).then(
+    this.#listMembers(endpoint).then(
       () => {
-        this.#asking = false;
+        this.#isRefreshing = false;
       },
       // Try again next time; the known endpoints remain in use.
       () => {
-        this.#asking = false;
+        this.#isRefreshing = false;
       },
     );
   }

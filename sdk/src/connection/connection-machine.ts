@@ -1,6 +1,6 @@
 import { bounds } from "../bounds.js";
 import { Rejections } from "../endpoints/rejections.js";
-import { isRollback, lacksRight } from "../errors/classification.js";
+import { isAuthError, isRollback } from "../errors/classification.js";
 import { type QuorateError, Unavailable } from "../errors/quorate-error.js";
 import { DialLoop } from "./dial-loop.js";
 import { connectPlan, migrationPlan, type PlanInputs } from "./dial-plans.js";
@@ -224,7 +224,7 @@ export class ConnectionMachine {
     if (link !== undefined) return false;
     const hasLapsed = name !== "connecting" && this.#validMs <= 0;
     // A live session may only be waiting for the client's next token.
-    if (lacksRight(error)) return name === "connecting" || hasLapsed;
+    if (isAuthError(error)) return name === "connecting" || hasLapsed;
     if (error.code !== "HISTORY_CHANGED") return error.code === "INVALID_ARGUMENT";
     return this.#rejections.isUnanimous(error.code) || (hasLapsed && this.#isHistoryLost(error));
   }

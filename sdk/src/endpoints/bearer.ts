@@ -19,7 +19,7 @@ export interface TokenSource {
  * Adds the caller's token, if there is one, to every call. A call waits for its token, and is never sent if
  * getting it fails.
  */
-export function bearing(source: TokenSource): Interceptor {
+export function bearerInterceptor(source: TokenSource): Interceptor {
   return (options, nextCall) => {
     /** Ends the call while it waits for its token: gRPC does not know of it yet. */
     let end: ((status: StatusObject) => void) | undefined;

@@ -2,7 +2,7 @@ import { createSecureContext, type SecureContext, type SecureContextOptions } fr
 import { type ChannelCredentials, type ClientOptions, credentials } from "@grpc/grpc-js";
 import { expectedServer } from "@quorate/proto";
 import { InvalidArgument } from "../errors/quorate-error.js";
-import { bearing, type TokenSource } from "./bearer.js";
+import { bearerInterceptor, type TokenSource } from "./bearer.js";
 
 /** How the connections of a client are secured. */
 export interface TlsOptions {
@@ -35,7 +35,7 @@ export function channelSecurity(
 ): ChannelSecurity {
   const connection = connectionSecurity(tls);
   if (tokens === undefined) return connection;
-  const interceptors = [bearing(tokens)];
+  const interceptors = [bearerInterceptor(tokens)];
   return (endpoint) => {
     const { credentials, options } = connection(endpoint);
     return { credentials, options: { ...options, interceptors } };

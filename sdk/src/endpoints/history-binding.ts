@@ -47,18 +47,18 @@ export class HistoryBinding {
   }
 
   /**
-   * Checks a response's history ID (`told`) against the request's (`named`); "" means none. Returns an error
-   * if the response must be discarded.
+   * Checks a response's history ID (`reported`) against the request's (`named`); "" means none. Returns an
+   * error if the response must be discarded.
    */
-  strange(told: string, named: string, endpoint: string): HistoryChanged | undefined {
+  mismatch(reported: string, named: string, endpoint: string): HistoryChanged | undefined {
     // A node that supports histories refuses requests that name another one than its own.
     const expected = named === "" ? this.#id : named;
-    if (told === "" ? named === "" : expected === "" || told === expected) {
-      if (this.#id === "") this.#id = told;
+    if (reported === "" ? named === "" : expected === "" || reported === expected) {
+      if (this.#id === "") this.#id = reported;
       return undefined;
     }
     return new HistoryChanged(
-      `${endpoint} responded with history ID ${told || "(none)"}, but this client is bound to history ID ${expected}: the cluster lost its data or was restored from a backup, or another cluster is at that address; check the endpoints, then reconnect and read again`,
+      `${endpoint} responded with history ID ${reported || "(none)"}, but this client is bound to history ID ${expected}: the cluster lost its data or was restored from a backup, or another cluster is at that address; check the endpoints, then reconnect and read again`,
     );
   }
 }

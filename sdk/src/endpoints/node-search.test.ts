@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { HistoryChanged, Unauthenticated } from "../errors/quorate-error.js";
 import { EndpointPool } from "./endpoint-pool.js";
-import { NodeSearch, type Order, type Seeker } from "./node-search.js";
+import { NodeSearch, type Order, type SearchCallbacks } from "./node-search.js";
 
 const backoff = { baseMs: 10, maxMs: 1_000 };
 const changed = new HistoryChanged("another cluster");
@@ -15,7 +15,10 @@ function poolOf(...endpoints: string[]): EndpointPool {
 async function asked(
   search: NodeSearch,
   rounds: number,
-  { order = {}, ask = async () => undefined }: { order?: Order; ask?: Seeker<"found" | "over">["ask"] } = {},
+  {
+    order = {},
+    tryEndpoint = async () => undefined,
+  }: { order?: Order; tryEndpoint?: SearchCallbacks<"found" | "over">["tryEndpoint"] } = {},
 ): Promise<{ found: string; endpoints: string[][]; pausesMs: number[] }> {
   const endpoints: string[][] = [];
   const pausesMs: number[] = [];
@@ -25,9 +28,9 @@ async function asked(
       endpoints.push([]);
       return order;
     },
-    ask: (endpoint, turn) => {
+    tryEndpoint: (endpoint, turn) => {
       endpoints.at(-1)?.push(endpoint);
-      return ask(endpoint, turn);
+      return tryEndpoint(endpoint, turn);
     },
     pause: async (ms) => void pausesMs.push(ms),
   });
@@ -40,7 +43,7 @@ describe("a search for a node", () => {
     const order = { preferred: "c", isAvoided: (endpoint: string) => endpoint === "a" };
     const { found, endpoints } = await asked(search, 9, {
       order,
-      ask: async (_endpoint, { round, left }) => (round === 2 && left === 2 ? "found" : undefined),
+      tryEndpoint: async (_endpoint, { round, left }) => (round === 2 && left === 2 ? "found" : undefined),
     });
     expect(found).toBe("found");
     expect(endpoints).toEqual([
@@ -55,11 +58,14 @@ describe("a search for a node", () => {
     const fail = async (endpoint: string): Promise<undefined> => {
       pool.failed(endpoint, performance.now());
     };
-    const patient = await asked(new NodeSearch(pool, backoff), 3, { ask: fail });
+    const patient = await asked(new NodeSearch(pool, backoff), 3, { tryEndpoint: fail });
     expect(patient.endpoints).toEqual([["a"], ["a"], []]);
     expect(patient.pausesMs[0]).toBeLessThanOrEqual(10);
     expect(patient.pausesMs[1]).toBeGreaterThan(20_000);
-    const urgent = await asked(new NodeSearch(pool, backoff), 2, { order: { every: true }, ask: fail });
+    const urgent = await asked(new NodeSearch(pool, backoff), 2, {
+      order: { every: true },
+      tryEndpoint: fail,
+    });
     expect(urgent.endpoints).toEqual([["a"], ["a"]]);
     expect(Math.max(...urgent.pausesMs)).toBeLessThanOrEqual(20);
   });

@@ -22,12 +22,12 @@ export interface Turn {
 }
 
 /** The callbacks that drive a search. */
-export interface Seeker<Found> {
+export interface SearchCallbacks<Found> {
   /** Called before each round and each attempt. Returning a value or throwing ends the search. */
   readonly ended: () => Found | undefined;
   readonly order: (round: number) => Order;
   /** Tries one endpoint. If it returns no result, the next is tried; an exception ends the search. */
-  readonly ask: (endpoint: string, turn: Turn) => Promise<Found | undefined>;
+  readonly tryEndpoint: (endpoint: string, turn: Turn) => Promise<Found | undefined>;
   /** Waits before the next round, for at least `ms` unless the caller's deadline is nearer. */
   readonly pause: (ms: number) => Promise<void>;
 }
@@ -60,19 +60,20 @@ export class NodeSearch {
   }
 
   /** Tries the endpoints in rounds until one returns a result or the caller ends the search. */
-  async find<Found>(seeker: Seeker<Found>): Promise<Found> {
+  async find<Found>(callbacks: SearchCallbacks<Found>): Promise<Found> {
     for (;;) {
-      const ended = seeker.ended();
+      const ended = callbacks.ended();
       if (ended !== undefined) return ended;
       const round = this.#round;
-      const order = seeker.order(round);
+      const order = callbacks.order(round);
       const endpoints = this.#candidates(order);
       for (const [index, endpoint] of endpoints.entries()) {
         const found =
-          seeker.ended() ?? (await seeker.ask(endpoint, { round, left: endpoints.length - index }));
+          callbacks.ended() ??
+          (await callbacks.tryEndpoint(endpoint, { round, left: endpoints.length - index }));
         if (found !== undefined) return found;
       }
-      await seeker.pause(this.nextBackoffMs(order.every));
+      await callbacks.pause(this.nextBackoffMs(order.every));
     }
   }
 

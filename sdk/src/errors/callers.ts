@@ -1,13 +1,13 @@
 import { QuorateError } from "./quorate-error.js";
 
 /** The original stack of an error, and the lines added since. */
-interface Told {
+interface StackParts {
   readonly stack: string;
   /** Undefined before any were added; "" once several calls have added theirs. */
   readonly callers: string | undefined;
 }
 
-const told = new WeakMap<QuorateError, Told>();
+const stacks = new WeakMap<QuorateError, StackParts>();
 
 /**
  * Adds the callers that wait for a failed call to the error's stack, and returns the error. The error was
@@ -22,14 +22,14 @@ export function withCallers(error: unknown): unknown {
   // Skip the message, the function that called this one, and Node.js internals.
   const lines = here.stack?.split("\n").slice(2) ?? [];
   const now = lines.flatMap((line) => (line.includes("node:internal") ? [] : `\n${line}`)).join("");
-  const { stack, callers } = told.get(error) ?? { stack: error.stack ?? "", callers: undefined };
+  const { stack, callers } = stacks.get(error) ?? { stack: error.stack ?? "", callers: undefined };
   // The lines are there already if an inner call added them, or if the error was thrown where its stack shows
   // them.
   if (`${stack}${callers ?? ""}`.endsWith(now)) return error;
   // Different lines mean that the same error ended several calls, as when the client is closed: show the
   // lines of none.
   const added = callers === undefined ? now : "";
-  told.set(error, { stack, callers: added });
+  stacks.set(error, { stack, callers: added });
   error.stack = `${stack}${added}`;
   return error;
 }

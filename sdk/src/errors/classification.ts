@@ -13,12 +13,12 @@ export function isTransient(error: QuorateError): boolean {
 }
 
 /** Milliseconds that the server asks the client to wait, at least, before it tries again. */
-export function askedPauseMs(error: QuorateError | undefined): number {
+export function retryAfterMsOf(error: QuorateError | undefined): number {
   return error instanceof Overloaded ? error.retryAfterMs : 0;
 }
 
 /** Whether a call failed temporarily and had no effect, so that long-running callers can retry it. */
-export function isPassing(error: unknown): error is QuorateError {
+export function isTemporary(error: unknown): error is QuorateError {
   return (
     error instanceof QuorateError &&
     error.outcome === "did-not-happen" &&
@@ -35,10 +35,10 @@ const final: ReadonlySet<string> = new Set([
 ]);
 
 /** Authentication and permission errors. */
-const refusalsOfRights: ReadonlySet<string> = new Set(["UNAUTHENTICATED", "PERMISSION_DENIED"]);
+const authErrorCodes: ReadonlySet<string> = new Set(["UNAUTHENTICATED", "PERMISSION_DENIED"]);
 
 /** Errors that require operator action. */
-const refusals: ReadonlySet<string> = new Set([...refusalsOfRights, "QUOTA_EXCEEDED", "SPACE_EXCEEDED"]);
+const refusals: ReadonlySet<string> = new Set([...authErrorCodes, "QUOTA_EXCEEDED", "SPACE_EXCEEDED"]);
 
 /** Whether a call failed because of missing permissions or an exhausted quota or limit. */
 export function isRefusal(error: unknown): error is QuorateError {
@@ -46,8 +46,8 @@ export function isRefusal(error: unknown): error is QuorateError {
 }
 
 /** Whether a call failed because the caller is unauthenticated or lacks permission. */
-export function lacksRight(error: unknown): boolean {
-  return error instanceof QuorateError && refusalsOfRights.has(error.code);
+export function isAuthError(error: unknown): boolean {
+  return error instanceof QuorateError && authErrorCodes.has(error.code);
 }
 
 /**
@@ -82,16 +82,16 @@ const losses: ReadonlySet<string> = new Set([
  * Whether work that failed with this error may succeed if restarted, because the cause is temporary and not a
  * bug in the work. Cancellation by the work's own signal does not count.
  */
-export function isOvercome(error: unknown): error is QuorateError {
+export function isRecoverable(error: unknown): error is QuorateError {
   if (error instanceof OutcomeUnknown) return !(error.cause instanceof Cancelled);
-  return isPassing(error) || (error instanceof QuorateError && losses.has(error.code));
+  return isTemporary(error) || (error instanceof QuorateError && losses.has(error.code));
 }
 
 /**
  * Whether an error leaves the mutation's outcome unknown: an internal error may occur before or after the
  * change, and a discarded result may have been a success.
  */
-export function leavesOpen(error: QuorateError): boolean {
+export function isAmbiguous(error: QuorateError): boolean {
   return definitionOf(error).mutation === "unknown";
 }
 

@@ -33,7 +33,7 @@ export class QuorateError extends Error {
  * Copies an error for use as the `cause` of an OutcomeUnknown, with its outcome set to unknown. The original
  * may be shared with other calls that certainly had no effect.
  */
-export function leftOpen(cause: unknown): unknown {
+export function withUnknownOutcome(cause: unknown): unknown {
   if (!(cause instanceof QuorateError)) return cause;
   const { stack } = cause;
   const copy: unknown = Object.create(Object.getPrototypeOf(cause), {

@@ -1,10 +1,10 @@
 import { isWireErrorCode } from "@quorate/proto";
-import { isPassing } from "./classification.js";
+import { isTemporary } from "./classification.js";
 import { DeadlineExceeded, type QuorateError } from "./quorate-error.js";
 import { errorOfCode } from "./wire-error.js";
 
 /** Persistent errors, which are more informative than a timeout. */
-const telling: ReadonlySet<string> = new Set(["HISTORY_CHANGED", "UNAUTHENTICATED"]);
+const persistentCodes: ReadonlySet<string> = new Set(["HISTORY_CHANGED", "UNAUTHENTICATED"]);
 
 /**
  * Builds the error for an expired deadline. It reports the last known failure, since "no quorum" is more
@@ -13,14 +13,14 @@ const telling: ReadonlySet<string> = new Set(["HISTORY_CHANGED", "UNAUTHENTICATE
  */
 export function gaveUp(
   message: string,
-  trouble: QuorateError | undefined,
-  reason = `last: ${trouble?.message}`,
+  lastError: QuorateError | undefined,
+  reason = `last: ${lastError?.message}`,
 ): QuorateError {
-  if (trouble === undefined) return new DeadlineExceeded(message);
-  const { code } = trouble;
+  if (lastError === undefined) return new DeadlineExceeded(message);
+  const { code } = lastError;
   const detailed = `${message}; ${reason}`;
-  const options = { cause: trouble };
-  return isWireErrorCode(code) && (isPassing(trouble) || telling.has(code))
+  const options = { cause: lastError };
+  return isWireErrorCode(code) && (isTemporary(lastError) || persistentCodes.has(code))
     ? errorOfCode(code, detailed, 0, options)
     : new DeadlineExceeded(detailed, options);
 }

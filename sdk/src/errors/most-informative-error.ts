@@ -5,9 +5,9 @@ import type { QuorateError } from "./quorate-error.js";
  * connection failure, regardless of their order.
  */
 export function mostInformativeError(before: QuorateError | undefined, latest: QuorateError): QuorateError {
-  return before !== undefined && isTelling(before) && !isTelling(latest) ? before : latest;
+  return before !== undefined && isInformative(before) && !isInformative(latest) ? before : latest;
 }
 
-function isTelling({ code }: QuorateError): boolean {
+function isInformative({ code }: QuorateError): boolean {
   return code === "NO_QUORUM" || code === "HISTORY_CHANGED";
 }

@@ -1,4 +1,4 @@
-import { errorClass, leftOpen, OwnershipLost } from "./error-class.js";
+import { errorClass, OwnershipLost, withUnknownOutcome } from "./error-class.js";
 
 export { type Outcome, OwnershipLost, QuorateError, type QuorateErrorCode } from "./error-class.js";
 
@@ -77,7 +77,7 @@ export class OutcomeUnknown extends errorClass("OUTCOME_UNKNOWN") {
    */
   readonly mutation: MutationId | undefined;
   constructor(message: string, options?: ErrorOptions & { readonly mutation?: MutationId }) {
-    super(message, options?.cause === undefined ? options : { cause: leftOpen(options.cause) });
+    super(message, options?.cause === undefined ? options : { cause: withUnknownOutcome(options.cause) });
     this.mutation = options?.mutation;
   }
 }

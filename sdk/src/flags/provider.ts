@@ -24,7 +24,7 @@ import { flagSchemas, flagStorage } from "./flag-definitions.js";
  */
 const SILENT_MAX_MS = 15_000;
 /** The interval between staleness checks, in milliseconds. */
-const LOOK_INTERVAL_MS = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 
 const providerCall = call("QuorateProvider", argument("quorate", client), argument("path", text));
 
@@ -119,7 +119,7 @@ export class QuorateProvider implements Provider {
         this.#use(config);
         if (isFirst) began();
         else this.events.emit(ProviderEvents.Ready);
-        await this.#tellOf(config);
+        await this.#reportStaleness(config);
       } catch (error) {
         if (isFirst) failed(error);
         else if (!signal.aborted) this.events.emit(ProviderEvents.Error, { message: String(error) });
@@ -133,26 +133,26 @@ export class QuorateProvider implements Provider {
    * Reports to OpenFeature whether the flags are up to date while they are watched. Rejects with the error
    * that ends the watch.
    */
-  async #tellOf(config: Config<typeof flagSchemas>): Promise<never> {
-    let told: string | undefined;
-    const look = (): void => {
+  async #reportStaleness(config: Config<typeof flagSchemas>): Promise<never> {
+    let lastMessage: string | undefined;
+    const poll = (): void => {
       const message = staleness(config);
-      if (message === told) return;
-      told = message;
+      if (message === lastMessage) return;
+      lastMessage = message;
       if (message === undefined) this.events.emit(ProviderEvents.Ready);
       else this.events.emit(ProviderEvents.Stale, { message });
     };
     config.onChange(() => {
       this.events.emit(ProviderEvents.ConfigurationChanged, { flagsChanged: this.#use(config) });
-      look();
+      poll();
     });
-    config.onProblem(look);
-    const looking = setInterval(look, LOOK_INTERVAL_MS);
-    looking.unref();
+    config.onProblem(poll);
+    const pollTimer = setInterval(poll, POLL_INTERVAL_MS);
+    pollTimer.unref();
     // Deferred, because OpenFeature marks the provider as ready when `initialize` resolves.
-    immediately(look);
+    immediately(poll);
     await abortOf(config.signal);
-    clearInterval(looking);
+    clearInterval(pollTimer);
     throw config.signal.reason;
   }
 

@@ -22,7 +22,7 @@ export interface GrpcExperimental {
 }
 
 interface ResolverClass {
-  new (target: Target, listener: Listener["told"], channelOptions: object): Resolver;
+  new (target: Target, listener: Listener["onResult"], channelOptions: object): Resolver;
   getDefaultAuthority(target: Target): string;
 }
 
@@ -32,7 +32,7 @@ interface Target {
 
 /** A method, so that TypeScript accepts gRPC's more specific parameter types. */
 interface Listener {
-  told(endpoints: object, attributes: object, serviceConfig: object | null, note: string): boolean;
+  onResult(endpoints: object, attributes: object, serviceConfig: object | null, note: string): boolean;
 }
 
 interface Resolver {
@@ -107,10 +107,10 @@ export function registerResolver(
   grpc.registerResolver(
     "quorate",
     class extends ServiceResolver {
-      constructor({ path }: Target, told: Listener["told"], channelOptions: object) {
+      constructor({ path }: Target, onResult: Listener["onResult"], channelOptions: object) {
         const config = serviceConfigFor(Reflect.get(channelOptions, "grpc.service_config"));
         super(grpc, quorate, `${parent}/${path.replace(/^\/+/, "")}`, (endpoints, note) => {
-          told(endpoints, {}, config === undefined ? null : { ok: true, value: config }, note);
+          onResult(endpoints, {}, config === undefined ? null : { ok: true, value: config }, note);
         });
       }
 
@@ -131,26 +131,26 @@ class ServiceResolver implements Resolver {
   readonly #grpc: GrpcExperimental;
   readonly #quorate: Discoverer;
   readonly #service: string;
-  readonly #tell: (endpoints: object, note: string) => void;
+  readonly #report: (endpoints: object, note: string) => void;
   #following: AbortController | undefined;
-  #told: string | undefined;
+  #onResult: string | undefined;
 
   constructor(
     grpc: GrpcExperimental,
     quorate: Discoverer,
     service: string,
-    tell: (endpoints: object, note: string) => void,
+    report: (endpoints: object, note: string) => void,
   ) {
     this.#grpc = grpc;
     this.#quorate = quorate;
     this.#service = service;
-    this.#tell = tell;
+    this.#report = report;
   }
 
   updateResolution(): void {
     if (this.#following !== undefined) return;
     this.#following = new AbortController();
-    this.#told = undefined;
+    this.#onResult = undefined;
     void this.#follow(this.#following.signal);
   }
 
@@ -166,8 +166,8 @@ class ServiceResolver implements Resolver {
           signal,
           unservedTimeoutMs: UNSERVED_TIMEOUT_MS,
         });
-        this.#tellOf(service);
-        service.onChange(() => this.#tellOf(service));
+        this.#reportInstances(service);
+        service.onChange(() => this.#reportInstances(service));
         await new Promise<never>((_, reject) => onAbort(service.signal, () => reject(service.signal.reason)));
       } catch (error) {
         if (signal.aborted) return;
@@ -186,14 +186,14 @@ class ServiceResolver implements Resolver {
    * Reports the addresses of the instances that are up, if they have changed: a channel starts over with each
    * report.
    */
-  #tellOf({ instances }: DiscoveredService): void {
+  #reportInstances({ instances }: DiscoveredService): void {
     const endpoints = instances.flatMap(({ status, address }) =>
       status === "up" ? endpointOf(address) : [],
     );
-    const told = JSON.stringify(endpoints);
-    if (told === this.#told) return;
-    this.#told = told;
-    this.#tell({ ok: true, value: endpoints }, "");
+    const onResult = JSON.stringify(endpoints);
+    if (onResult === this.#onResult) return;
+    this.#onResult = onResult;
+    this.#report({ ok: true, value: endpoints }, "");
     // Without an address, the channel's calls would wait for their deadlines.
     if (endpoints.length === 0) this.#refuse("no instance is up");
   }
@@ -201,7 +201,7 @@ class ServiceResolver implements Resolver {
   /** Makes calls fail while there is no instance; while the channel knows one, it keeps using it. */
   #refuse(why: string): void {
     const details = `${this.#service}: ${why}`;
-    this.#tell(this.#grpc.statusOrFromError({ code: unavailable, details }), details);
+    this.#report(this.#grpc.statusOrFromError({ code: unavailable, details }), details);
   }
 }
 

@@ -9,7 +9,7 @@ const LEASES_MAX = 10_000;
 /** The timeouts of a call and of its connection, in milliseconds. */
 export interface BatchLimits {
   readonly timeoutMs: number;
-  readonly patienceMs: number;
+  readonly hedgeDelayMs: number;
 }
 
 /** The result of one call for several leases: when it was sent, and their TTLs in order. */
@@ -45,7 +45,7 @@ export class KeepAliveBatches {
   }
 
   /** Renews one lease at an endpoint. Never rejects. */
-  ask(endpoint: string, id: bigint, limits: BatchLimits): Promise<Renewal | QuorateError> {
+  tryEndpoint(endpoint: string, id: bigint, limits: BatchLimits): Promise<Renewal | QuorateError> {
     return new Promise((answer) => {
       const asked = { id, answer, ...limits };
       const waiting = this.#waiting.get(endpoint);
@@ -69,7 +69,7 @@ export class KeepAliveBatches {
   async #renew(endpoint: string, asked: readonly Waiting[]): Promise<void> {
     const limits = {
       timeoutMs: Math.max(...asked.map(({ timeoutMs }) => timeoutMs)),
-      patienceMs: Math.min(...asked.map(({ patienceMs }) => patienceMs)),
+      hedgeDelayMs: Math.min(...asked.map(({ hedgeDelayMs }) => hedgeDelayMs)),
     };
     const ids = asked.map(({ id }) => id);
     const renewed = await this.#send(endpoint, ids, limits);

@@ -10,7 +10,7 @@ import type { CallFailure } from "../errors/wire-error.js";
 const { keepAlive } = grpcServiceDefinition(LeaseService);
 
 /** The result of one call. */
-export type KeepAliveAnswer =
+export type KeepAliveResult =
   | {
       readonly kind: "answered";
       /** TTL of each lease, in order; 0 for one that does not exist. */
@@ -21,10 +21,10 @@ export type KeepAliveAnswer =
   | { readonly kind: "failed"; readonly failure: CallFailure };
 
 /** The answer to a keepalive on the session's own stream: the TTLs in order, or why there is none. */
-export type StreamAnswer = readonly number[] | CallFailure;
+export type StreamKeepAliveResult = readonly number[] | CallFailure;
 
 /** Sends a keepalive on the session's stream. Never rejects; if no answer comes, it ends with the stream. */
-export type SendOnStream = (leaseIds: readonly bigint[]) => Promise<StreamAnswer>;
+export type SendOnStream = (leaseIds: readonly bigint[]) => Promise<StreamKeepAliveResult>;
 
 /** The parts of the client's session that keepalives use. */
 export interface RenewedSession {
@@ -78,7 +78,7 @@ export class KeepAliveConnections {
   /** When each endpoint last responded, on any connection or stream. */
   readonly #heardAtMs = new Map<string, number>();
   /** For each endpoint, since when a keepalive has been pending on the session's stream. */
-  readonly #streamOwes = new Map<string, { readonly sinceMs: number }>();
+  readonly #pendingOnStream = new Map<string, { readonly sinceMs: number }>();
   readonly #security: ChannelSecurity;
   readonly #session: Partial<RenewedSession>;
   #closed = false;
@@ -92,7 +92,10 @@ export class KeepAliveConnections {
   silentMs(endpoint: string, nowMs: number): number {
     const heardAtMs = this.#heardAtMs.get(endpoint) ?? Number.NEGATIVE_INFINITY;
     const connections = this.#connections.get(endpoint) ?? [];
-    const owed = [this.#streamOwes.get(endpoint)?.sinceMs, ...connections.map((each) => each.silentSinceMs)];
+    const owed = [
+      this.#pendingOnStream.get(endpoint)?.sinceMs,
+      ...connections.map((each) => each.silentSinceMs),
+    ];
     const sinceMs = Math.min(nowMs, ...owed.flatMap((ms) => (ms === undefined || ms < heardAtMs ? [] : ms)));
     return nowMs - sinceMs;
   }
@@ -108,7 +111,7 @@ export class KeepAliveConnections {
     history: string,
     timeoutMs: number,
     freshAfterMs: number,
-  ): Promise<KeepAliveAnswer> {
+  ): Promise<KeepAliveResult> {
     const startedAtMs = performance.now();
     const sendOnStream = this.#session.idleStream?.(endpoint);
     if (sendOnStream !== undefined) {
@@ -124,7 +127,7 @@ export class KeepAliveConnections {
     try {
       await channelReady(connection.channel, endpoint, Math.min(timeoutMs, bounds.sharedDialMs));
       const leftMs = timeoutMs - (performance.now() - startedAtMs);
-      const answer = await this.#ask(connection, call, endpoint, leaseIds, history, leftMs);
+      const answer = await this.#tryEndpoint(connection, call, endpoint, leaseIds, history, leftMs);
       if (answer.kind === "answered" || answer.failure.fromServer) {
         connection.heardAtMs = performance.now();
         this.#heardAtMs.set(endpoint, connection.heardAtMs);
@@ -142,13 +145,13 @@ export class KeepAliveConnections {
 
   async #onStream(
     endpoint: string,
-    answering: Promise<StreamAnswer>,
+    answering: Promise<StreamKeepAliveResult>,
     sinceMs: number,
-  ): Promise<StreamAnswer> {
+  ): Promise<StreamKeepAliveResult> {
     const owes = { sinceMs };
-    this.#streamOwes.set(endpoint, owes);
+    this.#pendingOnStream.set(endpoint, owes);
     const answer = await answering;
-    if (this.#streamOwes.get(endpoint) === owes) this.#streamOwes.delete(endpoint);
+    if (this.#pendingOnStream.get(endpoint) === owes) this.#pendingOnStream.delete(endpoint);
     const nowMs = performance.now();
     if (!("error" in answer) || answer.fromServer) this.#heardAtMs.set(endpoint, nowMs);
     for (const each of this.#connections.get(endpoint) ?? []) {
@@ -208,14 +211,14 @@ export class KeepAliveConnections {
     else this.#connections.delete(endpoint);
   }
 
-  async #ask(
+  async #tryEndpoint(
     { channel }: KeepAliveConnection,
     call: Call,
     endpoint: string,
     leaseIds: readonly bigint[],
     history: string,
     timeoutMs: number,
-  ): Promise<KeepAliveAnswer> {
+  ): Promise<KeepAliveResult> {
     if (this.#closed) throw new Unavailable(`${endpoint}: the client is closed`);
     const request: KeepAliveRequest = { $typeName: "quorate.v1.KeepAliveRequest", leaseIds: [...leaseIds] };
     const bytes = keepAlive.requestSerialize(request);
@@ -224,7 +227,7 @@ export class KeepAliveConnections {
     const sent = { method: keepAlive, request, bytes, timeoutMs, signal, history, sessionSecret };
     const attempt = await sendUnary(channel, endpoint, sent);
     if (attempt.kind === "failed") return attempt;
-    const { history: told, response } = attempt;
-    return { kind: "answered", ttlsMs: response.ttlsMs.map(Number), history: told };
+    const { history: reported, response } = attempt;
+    return { kind: "answered", ttlsMs: response.ttlsMs.map(Number), history: reported };
   }
 }

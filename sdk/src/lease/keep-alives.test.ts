@@ -50,14 +50,14 @@ describe("a keepalive", () => {
     const id = Number(store.createSession(9_000n));
     const sent = keepAlives([hung.endpoint, other.endpoint], hung.endpoint);
     const startedAtMs = performance.now();
-    const renewal = await sent.renew(id, { timeoutMs: 60_000, patienceMs: 500 });
+    const renewal = await sent.renew(id, { timeoutMs: 60_000, hedgeDelayMs: 500 });
     expect(renewal.ttlMs).toBe(9_000);
     // The TTL counts from when the successful call was sent, not from the first attempt.
     expect(renewal.sentAtMs - startedAtMs).toBeGreaterThan(450);
     expect(hung.keepAlives).toHaveLength(1);
     expect(sent.silentMs(hung.endpoint)).toBeGreaterThan(450);
     expect(sent.silentMs(other.endpoint)).toBe(0);
-    await sent.renew(id, { timeoutMs: 60_000, patienceMs: 500 });
+    await sent.renew(id, { timeoutMs: 60_000, hedgeDelayMs: 500 });
     expect(hung.keepAlives).toHaveLength(1);
     expect(other.keepAlives).toHaveLength(2);
   });
@@ -71,7 +71,7 @@ describe("a keepalive", () => {
         own.keepAlives.length <= count ? { kind: "answer", code: ErrorCode.NO_QUORUM } : { kind: "ignore" };
       const id = Number(own.store.createSession(9_000n));
       const sent = keepAlives([own.endpoint, other.endpoint], own.endpoint);
-      const renewal = sent.renew(id, { timeoutMs: 10_000, patienceMs: 60_000, stayMs: 300 });
+      const renewal = sent.renew(id, { timeoutMs: 10_000, hedgeDelayMs: 60_000, preferredOnlyMs: 300 });
       await expect(renewal).resolves.toMatchObject({ ttlMs: 9_000 });
     },
   );
@@ -80,7 +80,7 @@ describe("a keepalive", () => {
     const node = await startNode(new FakeStore());
     const ids = Array.from({ length: 1_000 }, () => Number(node.store.createSession(9_000n)));
     const sent = keepAlives([node.endpoint], node.endpoint);
-    const options = { timeoutMs: 60_000, patienceMs: 60_000 };
+    const options = { timeoutMs: 60_000, hedgeDelayMs: 60_000 };
     const renewals = await Promise.all([...ids, 5_000_000].map((id) => sent.renew(id, options)));
     expect(renewals.map(({ ttlMs }) => ttlMs)).toEqual([...ids.map(() => 9_000), 0]);
     expect(node.keepAlives.length).toBeLessThanOrEqual(3);
@@ -98,14 +98,14 @@ describe("a keepalive", () => {
     const id = Number(store.createSession(9_000n));
     const [first, second] = [await silent(), await silent()];
     const sent = keepAlives([first, gone, refusing, second, serving].map(({ endpoint }) => endpoint));
-    await sent.renew(id, { timeoutMs: 60_000, patienceMs: 100 });
+    await sent.renew(id, { timeoutMs: 60_000, hedgeDelayMs: 100 });
     expect(serving.keepAlives).toHaveLength(1);
   });
 
-  it("a keepalive dials a hung node once per two attempt timeouts, and fails at its deadline", async () => {
+  it("a keepalive dials a hung node once per two hedge delays, and fails at its deadline", async () => {
     const hung = await silent();
     const sent = keepAlives([hung.endpoint]);
-    await expect(sent.renew(7, { timeoutMs: 1_000, patienceMs: 100 })).rejects.toMatchObject({
+    await expect(sent.renew(7, { timeoutMs: 1_000, hedgeDelayMs: 100 })).rejects.toMatchObject({
       code: expect.stringMatching(/DEADLINE_EXCEEDED|UNAVAILABLE/),
     });
     expect(hung.connections()).toBeGreaterThan(1);
@@ -118,13 +118,13 @@ describe("a keepalive", () => {
     node.onOperation = () => ({ kind: node.keepAlives.length < 3 ? "ignore" : "serve" });
     const id = Number(store.createSession(9_000n));
     const sent = keepAlives([node.endpoint]);
-    expect((await sent.renew(id, { timeoutMs: 60_000, patienceMs: 100 })).ttlMs).toBe(9_000);
+    expect((await sent.renew(id, { timeoutMs: 60_000, hedgeDelayMs: 100 })).ttlMs).toBe(9_000);
   });
 
   it("a keepalive fails immediately for another user's lease, or when no node authenticates the caller", async () => {
     const nodes = [await startNode(), await startNode()];
     const sent = keepAlives(nodes.map(({ endpoint }) => endpoint));
-    const patiently = { timeoutMs: 60_000, patienceMs: 60_000 };
+    const patiently = { timeoutMs: 60_000, hedgeDelayMs: 60_000 };
     for (const [code, asked] of [
       ["PERMISSION_DENIED", 1],
       ["UNAUTHENTICATED", 2],
@@ -138,7 +138,7 @@ describe("a keepalive", () => {
     }
     nodes[1]?.stop();
     // An unreachable node might still accept the caller.
-    await expect(sent.renew(5, { timeoutMs: 300, patienceMs: 50 })).rejects.toMatchObject({
+    await expect(sent.renew(5, { timeoutMs: 300, hedgeDelayMs: 50 })).rejects.toMatchObject({
       message: expect.stringContaining("gave up"),
     });
   });
@@ -146,10 +146,10 @@ describe("a keepalive", () => {
   it("a keepalive reports a missing lease, and stops when aborted", async () => {
     const node = await startNode();
     const sent = keepAlives([node.endpoint]);
-    expect((await sent.renew(5, { timeoutMs: 60_000, patienceMs: 60_000 })).ttlMs).toBe(0);
+    expect((await sent.renew(5, { timeoutMs: 60_000, hedgeDelayMs: 60_000 })).ttlMs).toBe(0);
     node.onOperation = () => ({ kind: "ignore" });
     const abort = new AbortController();
-    const aborted = sent.renew(5, { timeoutMs: 60_000, patienceMs: 60_000, signal: abort.signal });
+    const aborted = sent.renew(5, { timeoutMs: 60_000, hedgeDelayMs: 60_000, signal: abort.signal });
     await until(() => node.keepAlives.length > 1);
     abort.abort();
     await expect(aborted).rejects.toMatchObject({ code: "CANCELLED" });
@@ -158,7 +158,7 @@ describe("a keepalive", () => {
 
 describe("keepalives and history IDs", () => {
   const [a, b] = ["aaaaaaaaaaaaaaaa", "bbbbbbbbbbbbbbbb"];
-  const patiently = { timeoutMs: 60_000, patienceMs: 60_000 };
+  const patiently = { timeoutMs: 60_000, hedgeDelayMs: 60_000 };
 
   /**
    * Starts a node with this history ID ("" for a version without IDs), whose first lease has the given TTL.
@@ -222,7 +222,7 @@ describe("keepalives and history IDs", () => {
     const [stranger, down] = [await nodeOf(b, 9_000n), await nodeOf(a, 9_000n)];
     down.node.stop();
     const sent = keepAlives([stranger.node.endpoint, down.node.endpoint], undefined, a);
-    const trouble = await new Promise((onLapse) => {
+    const lastError = await new Promise((onLapse) => {
       const keeper = new LeaseKeeper({
         renewer: sent,
         leaseId: 1,
@@ -233,8 +233,8 @@ describe("keepalives and history IDs", () => {
       });
       ends.push(() => keeper.stop());
     });
-    expect(trouble).toBeInstanceOf(HistoryChanged);
-    const short = { timeoutMs: 300, patienceMs: 50 };
+    expect(lastError).toBeInstanceOf(HistoryChanged);
+    const short = { timeoutMs: 300, hedgeDelayMs: 50 };
     await expect(sent.renew(1, short)).rejects.toBeInstanceOf(HistoryChanged);
   });
 });

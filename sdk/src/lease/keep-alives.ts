@@ -15,23 +15,23 @@ import { KeepAliveConnections, type RenewedSession } from "./keep-alive-connecti
 import { leaseId } from "./lease-calls.js";
 import type { Renewal, Renewer, RenewOptions } from "./renewer.js";
 
-/** A connection that has been silent for this many attempt timeouts gets no further keepalives. */
-const FRESH_CONNECTION_PATIENCE = 2;
+/** A connection that has been silent for this many hedge delays gets no further keepalives. */
+const REDIAL_AFTER_HEDGE_DELAYS = 2;
 /** How often a keepalive is sent to a node that rejects it, at most, within its timeout. */
-const STAY_ATTEMPTS = 20;
+const PREFERRED_ATTEMPTS_MAX = 20;
 
 /**
  * Sends keepalives ahead of all other client traffic: first to the preferred node and, while there is no
  * response, to additional nodes one at a time. Any node can forward them to the leader.
  *
  * Invariant: a keepalive never queues behind the client's operations, and is sent to the n-th best endpoint
- * within n - 1 attempt timeouts plus its `stayMs`. A node that failed to respond is tried last until it
+ * within n - 1 hedge delays plus its `preferredOnlyMs`. A node that failed to respond is tried last until it
  * responds again, so a hung node delays only one keepalive.
  *
  * A keepalive carries the client's history ID. Nodes with another ID are skipped, since the lease ID means
  * nothing there. If all nodes have another ID, the lease is gone.
  *
- * While no node responds, the cost is at most one call per attempt timeout, and one connection per endpoint
+ * While no node responds, the cost is at most one call per hedge delay, and one connection per endpoint
  * in twice that time. After all nodes have rejected it, a keepalive backs off.
  */
 export class KeepAlives implements Renewer {
@@ -39,7 +39,9 @@ export class KeepAlives implements Renewer {
   readonly #backoff: BackoffOptions;
   readonly #preferred: () => string | undefined;
   readonly #connections: KeepAliveConnections;
-  readonly #batches = new KeepAliveBatches((endpoint, ids, limits) => this.#ask(endpoint, ids, limits));
+  readonly #batches = new KeepAliveBatches((endpoint, ids, limits) =>
+    this.#tryEndpoint(endpoint, ids, limits),
+  );
   readonly #underWay = new Set<Renewing>();
   /** The endpoint that answered last. */
   #answered: string | undefined;
@@ -70,9 +72,10 @@ export class KeepAlives implements Renewer {
       const renewing = new Renewing(
         {
           search: new NodeSearch(this.#pool, this.#backoff),
-          order: (avoided) => this.#order(options.patienceMs, avoided),
+          order: (avoided) => this.#order(options.hedgeDelayMs, avoided),
           preferred: this.#preferred,
-          ask: (endpoint, timeoutMs) => this.#batches.ask(endpoint, leaseId(id), { ...options, timeoutMs }),
+          tryEndpoint: (endpoint, timeoutMs) =>
+            this.#batches.tryEndpoint(endpoint, leaseId(id), { ...options, timeoutMs }),
           settled: (settle) => {
             this.#underWay.delete(renewing);
             settle();
@@ -103,29 +106,29 @@ export class KeepAlives implements Renewer {
     this.#connections.close();
   }
 
-  #order(patienceMs: number, avoided: string | undefined): Order {
+  #order(hedgeDelayMs: number, avoided: string | undefined): Order {
     const nowMs = performance.now();
     const isAvoided = (endpoint: string): boolean =>
-      endpoint === avoided || this.#connections.silentMs(endpoint, nowMs) >= patienceMs / 2;
+      endpoint === avoided || this.#connections.silentMs(endpoint, nowMs) >= hedgeDelayMs / 2;
     const preferred = this.#preferred() ?? this.#answered;
     const usable = preferred === undefined || isAvoided(preferred) ? undefined : preferred;
     return { preferred: usable, isAvoided, every: true };
   }
 
-  async #ask(
+  async #tryEndpoint(
     endpoint: string,
     ids: readonly bigint[],
-    { timeoutMs, patienceMs }: BatchLimits,
+    { timeoutMs, hedgeDelayMs }: BatchLimits,
   ): Promise<RenewedLeases | QuorateError> {
     const sentAtMs = performance.now();
-    const freshAfterMs = FRESH_CONNECTION_PATIENCE * patienceMs;
+    const freshAfterMs = REDIAL_AFTER_HEDGE_DELAYS * hedgeDelayMs;
     const { history } = this.#pool;
     const named = history.named(undefined);
     const answer = await this.#connections.send(endpoint, ids, named, timeoutMs, freshAfterMs);
     if (answer.kind === "answered") {
       this.#pool.succeeded(endpoint);
-      const strange = history.strange(answer.history, named, endpoint);
-      if (strange !== undefined) return strange;
+      const mismatch = history.mismatch(answer.history, named, endpoint);
+      if (mismatch !== undefined) return mismatch;
       prefetchNames(this.#pool.endpoints);
       this.#answered = endpoint;
       this.#connections.keepOnly([endpoint, this.#preferred()]);
@@ -149,7 +152,7 @@ interface RenewingOptions {
   readonly search: NodeSearch;
   readonly order: (avoided: string | undefined) => Order;
   readonly preferred: () => string | undefined;
-  readonly ask: (endpoint: string, timeoutMs: number) => Promise<Renewal | QuorateError>;
+  readonly tryEndpoint: (endpoint: string, timeoutMs: number) => Promise<Renewal | QuorateError>;
   /** Called once, when the renewal succeeds or fails. */
   readonly settled: (settle: () => void) => void;
 }
@@ -166,12 +169,12 @@ class Renewing {
   readonly #abort = (): void =>
     this.fail(new Cancelled("keepLeaseAlive: aborted", { cause: this.#limits.signal?.reason }));
   readonly #turn = new InterruptiblePause();
-  #isStaying = false;
+  #isPreferredOnly = false;
   /** Whether the preferred node changed during the last attempt at the preferred node. */
   #isResumed = false;
   /** Whether any endpoint has rejected the keepalive since the last attempt started. */
   #isRefused = false;
-  #trouble: QuorateError | undefined;
+  #lastError: QuorateError | undefined;
   /** Stops listening to the caller's signal. */
   #forget: (() => void) | undefined;
   #over = false;
@@ -187,7 +190,7 @@ class Renewing {
     this.#resolve = resolve;
     this.#reject = reject;
     this.#deadline = new Deadline(limits.timeoutMs, () => {
-      this.fail(gaveUp(`keepLeaseAlive: gave up after ${duration(limits.timeoutMs)}`, this.#trouble));
+      this.fail(gaveUp(`keepLeaseAlive: gave up after ${duration(limits.timeoutMs)}`, this.#lastError));
     });
   }
 
@@ -198,14 +201,14 @@ class Renewing {
       return;
     }
     if (signal !== undefined) this.#forget = onAbort(signal, this.#abort);
-    const { stayMs = 0, timeoutMs } = this.#limits;
-    if (stayMs === 0) this.#search();
-    else if (stayMs >= timeoutMs) void this.#stay(stayMs);
-    else void this.#stay(stayMs).then((tried) => this.#search(tried));
+    const { preferredOnlyMs = 0, timeoutMs } = this.#limits;
+    if (preferredOnlyMs === 0) this.#search();
+    else if (preferredOnlyMs >= timeoutMs) void this.#tryPreferred(preferredOnlyMs);
+    else void this.#tryPreferred(preferredOnlyMs).then((tried) => this.#search(tried));
   }
 
   resume(): void {
-    if (!this.#isStaying) return;
+    if (!this.#isPreferredOnly) return;
     this.#isResumed = true;
     this.#turn.wake();
   }
@@ -214,27 +217,27 @@ class Renewing {
    * Uses only the preferred node for a while, or waits for one. In a large fleet, keepalives that dialled
    * during every election or reconnect would multiply the connections. Returns the endpoint asked last.
    */
-  async #stay(stayMs: number): Promise<string | undefined> {
+  async #tryPreferred(preferredOnlyMs: number): Promise<string | undefined> {
     let tried: string | undefined;
-    const untilMs = performance.now() + stayMs;
-    this.#isStaying = true;
+    const untilMs = performance.now() + preferredOnlyMs;
+    this.#isPreferredOnly = true;
     while (!this.#over && performance.now() < untilMs) {
       const endpoint = this.#options.preferred();
       this.#isResumed = false;
       if (endpoint !== undefined) {
         tried = endpoint;
-        await this.#ask(
+        await this.#tryEndpoint(
           endpoint,
-          Math.min(this.#limits.patienceMs, Math.max(1, untilMs - performance.now())),
+          Math.min(this.#limits.hedgeDelayMs, Math.max(1, untilMs - performance.now())),
         );
         if (this.#isResumed) continue;
         if (this.#over || !this.#isRefused) break;
       }
       const leftMs = Math.max(1, untilMs - performance.now());
-      const retryMs = this.#limits.timeoutMs / STAY_ATTEMPTS;
+      const retryMs = this.#limits.timeoutMs / PREFERRED_ATTEMPTS_MAX;
       await this.#turn.wait(endpoint === undefined ? leftMs : Math.min(leftMs, retryMs));
     }
-    this.#isStaying = false;
+    this.#isPreferredOnly = false;
     return tried;
   }
 
@@ -244,9 +247,9 @@ class Renewing {
     void search.find({
       ended: () => (this.#over ? "over" : undefined),
       order: (round) => order(round === 0 ? tried : undefined),
-      ask: (endpoint) => this.#ask(endpoint),
+      tryEndpoint: (endpoint) => this.#tryEndpoint(endpoint),
       // Waiting for a silent node already counts as the backoff.
-      pause: (ms) => (this.#isRefused ? this.#turn.wait(Math.min(this.#limits.patienceMs, ms)) : nothing),
+      pause: (ms) => (this.#isRefused ? this.#turn.wait(Math.min(this.#limits.hedgeDelayMs, ms)) : nothing),
     });
   }
 
@@ -267,15 +270,15 @@ class Renewing {
    * Sends to one endpoint, and resolves when the next one should be tried. Earlier attempts may still
    * succeed.
    */
-  async #ask(endpoint: string, patienceMs = this.#limits.patienceMs): Promise<undefined> {
+  async #tryEndpoint(endpoint: string, hedgeDelayMs = this.#limits.hedgeDelayMs): Promise<undefined> {
     this.#isRefused = false;
     void this.#answerOf(endpoint, this.#deadline.leftMs);
-    await this.#turn.wait(patienceMs);
+    await this.#turn.wait(hedgeDelayMs);
   }
 
   async #answerOf(endpoint: string, timeoutMs: number): Promise<void> {
     const sentAtMs = performance.now();
-    const answer = await this.#options.ask(endpoint, timeoutMs);
+    const answer = await this.#options.tryEndpoint(endpoint, timeoutMs);
     if (this.#over) return;
     if (!(answer instanceof Error)) {
       this.#settle(() => this.#resolve(answer));
@@ -285,15 +288,15 @@ class Renewing {
       this.fail(answer);
       return;
     }
-    this.#trouble = mostInformativeError(this.#trouble, answer);
-    this.#limits.onTrouble?.(answer);
+    this.#lastError = mostInformativeError(this.#lastError, answer);
+    this.#limits.onAttemptError?.(answer);
     if (lasting.has(answer.code) && this.#options.search.isRefusedEverywhere(endpoint, answer)) {
       if (answer instanceof HistoryChanged) {
         this.#settle(() => this.#resolve({ ttlMs: 0, sentAtMs, changed: answer }));
       } else this.fail(answer);
       return;
     }
-    // After a rejection, move on without waiting for the attempt timeout.
+    // After a rejection, move on without waiting for the hedge delay.
     if (this.#isRefused) return;
     this.#isRefused = true;
     this.#turn.wake();

@@ -76,13 +76,13 @@ describe("a lease clock", () => {
 
   it("counts system suspend time against the lease, although the monotonic clock does not", () => {
     let sleptMs = 0;
-    const look = (): number => {
+    const poll = (): number => {
       const ms = sleptMs;
       sleptMs = 0;
       return ms;
     };
     const shared = { validUntilMs: 0, extend: vi.fn() };
-    const lease = new LeaseClock(0, 10_000, lapses, () => nowMs, shared, { look });
+    const lease = new LeaseClock(0, 10_000, lapses, () => nowMs, shared, { poll });
     pass(1_000);
     sleptMs = 5_000;
     expect(lease.lapsed).toBe(false);

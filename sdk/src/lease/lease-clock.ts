@@ -4,7 +4,7 @@ import { SleepMeter } from "../process/sleep-meter.js";
  * The interval between clock checks in milliseconds, which bounds how late a lapse is reported after a
  * suspend. Aligning the checks of all leases saves no CPU time, even with 600 in a process.
  */
-const LOOK_INTERVAL_MS = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 
 /** The time until which a lease is guaranteed valid, shared between the threads that renew it. */
 export interface SharedValidity {
@@ -22,7 +22,7 @@ export class LeaseClock {
   readonly #now: () => number;
   readonly #onLapse: () => void;
   readonly #shared: SharedValidity | undefined;
-  readonly #sleep: Pick<SleepMeter, "look">;
+  readonly #sleep: Pick<SleepMeter, "poll">;
   /** When a system suspend was detected. Keepalives sent before then may be too old to count. */
   #wokenAtMs = Number.NEGATIVE_INFINITY;
   /** The shared deadline at that time, which is too late by the length of the suspend. */
@@ -39,7 +39,7 @@ export class LeaseClock {
     onLapse: () => void,
     now = () => performance.now(),
     shared?: SharedValidity,
-    sleep: Pick<SleepMeter, "look"> = new SleepMeter(),
+    sleep: Pick<SleepMeter, "poll"> = new SleepMeter(),
   ) {
     this.#sleep = sleep;
     this.#now = now;
@@ -65,7 +65,7 @@ export class LeaseClock {
   }
 
   #countSleep(): void {
-    const sleptMs = this.#sleep.look();
+    const sleptMs = this.#sleep.poll();
     if (sleptMs === 0) return;
     this.#validUntilMs -= sleptMs;
     this.#wokenAtMs = this.#now();
@@ -103,7 +103,7 @@ export class LeaseClock {
 
   #arm(): void {
     clearTimeout(this.#timer);
-    const remainingMs = Math.min(LOOK_INTERVAL_MS, Math.max(0, Math.ceil(this.#validUntilMs - this.#now())));
+    const remainingMs = Math.min(POLL_INTERVAL_MS, Math.max(0, Math.ceil(this.#validUntilMs - this.#now())));
     this.#timer = setTimeout(() => {
       if (!this.lapsed) this.#arm();
     }, remainingMs);

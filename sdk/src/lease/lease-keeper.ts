@@ -10,8 +10,8 @@ const KEEP_ALIVES_PER_TTL = 3;
 const NODES_PER_TTL = 6;
 
 /** How long a keepalive waits for one node before also trying another, in milliseconds. */
-export function patienceMsOf(ttlMs: number): number {
-  return Math.min(ttlMs / NODES_PER_TTL, bounds.keepAlivePatienceMaxMs);
+export function hedgeDelayMsOf(ttlMs: number): number {
+  return Math.min(ttlMs / NODES_PER_TTL, bounds.keepAliveHedgeDelayMaxMs);
 }
 
 /** Options of {@link LeaseKeeper}. */
@@ -22,12 +22,12 @@ export interface LeaseKeeperOptions {
   /** When the request that made the lease was sent. */
   readonly sentAtMs: number;
   /** State shared with the thread that keeps the lease alive while this one is busy. */
-  readonly shared?: (SharedValidity & { lookAfter(): void }) | undefined;
+  readonly shared?: (SharedValidity & { markResponsive(): void }) | undefined;
   /**
    * The lease may have expired: no keepalive was answered in time. Called again if it lapses again after a
-   * late renewal. `trouble` is the cause, if known.
+   * late renewal. `lastError` is the cause, if known.
    */
-  readonly onLapse: (trouble: QuorateError | undefined) => void;
+  readonly onLapse: (lastError: QuorateError | undefined) => void;
   /** A request that was sent at `sentAtMs` renewed the lease. */
   readonly onRenewed?: ((sentAtMs: number) => void) | undefined;
   /** The lease was renewed after it had lapsed. */
@@ -41,7 +41,7 @@ export interface LeaseKeeperOptions {
  *
  * Invariant: a lease is renewed as long as this process runs and knows a node, connected to a majority, that
  * answers in time. That is a TTL, less a third of it until the next keepalive and a sixth (at most
- * `keepAlivePatienceMaxMs`) for each silent node tried before. A keepalive counts until a TTL after it was
+ * `keepAliveHedgeDelayMaxMs`) for each silent node tried before. A keepalive counts until a TTL after it was
  * sent, however late the answer.
  */
 export class LeaseKeeper {
@@ -56,13 +56,13 @@ export class LeaseKeeper {
    */
   #renewing = false;
   /** Why keepalives have failed since the last one that was answered. */
-  #trouble: QuorateError | undefined;
+  #lastError: QuorateError | undefined;
 
   constructor(options: LeaseKeeperOptions) {
     this.#options = options;
     const { sentAtMs, ttlMs, shared } = options;
-    shared?.lookAfter();
-    this.#clock = new LeaseClock(sentAtMs, ttlMs, () => options.onLapse(this.#trouble), undefined, shared);
+    shared?.markResponsive();
+    this.#clock = new LeaseClock(sentAtMs, ttlMs, () => options.onLapse(this.#lastError), undefined, shared);
     this.#timer = setInterval(() => this.renew(), Math.max(1, options.ttlMs / KEEP_ALIVES_PER_TTL));
   }
 
@@ -72,8 +72,8 @@ export class LeaseKeeper {
   }
 
   /** Why keepalives have failed since the last successful one, if known. */
-  get trouble(): QuorateError | undefined {
-    return this.#trouble;
+  get lastError(): QuorateError | undefined {
+    return this.#lastError;
   }
 
   /** The lease was renewed for `ttlMs` by a keepalive or another request, sent at `sentAtMs`. */
@@ -82,36 +82,38 @@ export class LeaseKeeper {
     this.#options.onRenewed?.(sentAtMs);
     const hadLapsed = this.#clock.lapsed;
     this.#clock.renew(sentAtMs, ttlMs);
-    this.#trouble = undefined;
+    this.#lastError = undefined;
     if (hadLapsed && !this.#clock.lapsed) this.#options.onRevival?.();
   }
 
   /** Sends a keepalive now. */
   renew(): void {
     if (this.#stopped) return;
-    this.#options.shared?.lookAfter();
+    this.#options.shared?.markResponsive();
     if (this.#renewing) return;
     this.#renewing = true;
     const { renewer, leaseId, ttlMs } = this.#options;
-    const patienceMs = patienceMsOf(ttlMs);
-    const onTrouble = (error: QuorateError): void => {
-      this.#trouble = mostInformativeError(this.#trouble, error);
+    const hedgeDelayMs = hedgeDelayMsOf(ttlMs);
+    const onAttemptError = (error: QuorateError): void => {
+      this.#lastError = mostInformativeError(this.#lastError, error);
     };
-    renewer.renew(leaseId, { timeoutMs: ttlMs, patienceMs, signal: this.#letGo.signal, onTrouble }).then(
-      (renewal) => {
-        this.#renewing = false;
-        if (this.#stopped) return;
-        if (renewal.ttlMs > 0) {
-          this.renewed(renewal.sentAtMs, renewal.ttlMs);
-          // It was sent before a suspend, or answered too late.
-          if (this.#clock.lapsed) this.renew();
-        } else this.#options.onGone(renewal.changed);
-      },
-      // The next keepalive is on its way; if none is answered, the clock lapses.
-      () => {
-        this.#renewing = false;
-      },
-    );
+    renewer
+      .renew(leaseId, { timeoutMs: ttlMs, hedgeDelayMs, signal: this.#letGo.signal, onAttemptError })
+      .then(
+        (renewal) => {
+          this.#renewing = false;
+          if (this.#stopped) return;
+          if (renewal.ttlMs > 0) {
+            this.renewed(renewal.sentAtMs, renewal.ttlMs);
+            // It was sent before a suspend, or answered too late.
+            if (this.#clock.lapsed) this.renew();
+          } else this.#options.onGone(renewal.changed);
+        },
+        // The next keepalive is on its way; if none is answered, the clock lapses.
+        () => {
+          this.#renewing = false;
+        },
+      );
   }
 
   /** The lease is over or given up. Lapses if it has not. */

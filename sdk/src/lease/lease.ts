@@ -8,7 +8,7 @@ import {
 } from "../errors/quorate-error.js";
 import type { MutationOptions } from "../kv/options.js";
 import { Handle } from "../process/handle.js";
-import { lookingController } from "../process/looking-controller.js";
+import { lazyAbortController } from "../process/lazy-abort-controller.js";
 import { leaseCalls } from "./arguments.js";
 import { grantLease, revokeLease } from "./lease-calls.js";
 import { LeaseKeeper } from "./lease-keeper.js";
@@ -29,7 +29,7 @@ export class Lease extends Handle implements AsyncDisposable {
   readonly #runner: OperationRunner;
   readonly #keeper: LeaseKeeper;
   /** Looks at the clock, so that a process that was paused sees a loss even before its timers run. */
-  readonly #lost = lookingController(() => this.#keeper.lapsed);
+  readonly #lost = lazyAbortController(() => this.#keeper.lapsed);
   readonly #onEnd: (lease: Lease) => void;
 
   private constructor(
@@ -50,11 +50,11 @@ export class Lease extends Handle implements AsyncDisposable {
       leaseId: id,
       ttlMs,
       sentAtMs,
-      onLapse: (trouble) => {
+      onLapse: (lastError) => {
         const problem = `lease ${id} may have expired: no keepalive succeeded in time`;
         this.end(
-          trouble instanceof HistoryChanged
-            ? new HistoryChanged(`${problem}; last: ${trouble.message}`, { cause: trouble })
+          lastError instanceof HistoryChanged
+            ? new HistoryChanged(`${problem}; last: ${lastError.message}`, { cause: lastError })
             : new LeaseNotFound(problem),
         );
       },
@@ -107,7 +107,7 @@ export class Lease extends Handle implements AsyncDisposable {
       await revokeLease(this.#runner, this.id, taken);
     } catch (error) {
       if (!(error instanceof LeaseNotFound)) {
-        if (!livesOn(error)) this.end(new LeaseNotFound(`lease ${this.id} may have been revoked`));
+        if (!revokeHadNoEffect(error)) this.end(new LeaseNotFound(`lease ${this.id} may have been revoked`));
         throw error;
       }
     }
@@ -140,7 +140,7 @@ export class Lease extends Handle implements AsyncDisposable {
  * Whether a failed revoke certainly changed nothing, so that the lease must be kept alive. Without its
  * session or client, nothing can renew it.
  */
-function livesOn(error: unknown): boolean {
+function revokeHadNoEffect(error: unknown): boolean {
   return !isWithoutSession(error) && error instanceof QuorateError && error.outcome === "did-not-happen";
 }
 

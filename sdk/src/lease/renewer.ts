@@ -16,11 +16,11 @@ export interface Renewal {
 export interface RenewOptions extends CallOptions {
   readonly timeoutMs: number;
   /** How long to wait for an answer, in milliseconds, before another node is asked as well. */
-  readonly patienceMs: number;
+  readonly hedgeDelayMs: number;
   /** For this many milliseconds, only the preferred node is used, if there is one. Default 0. */
-  readonly stayMs?: number;
+  readonly preferredOnlyMs?: number;
   /** Called with the error each time that a node did not renew the lease. */
-  readonly onTrouble?: ((error: QuorateError) => void) | undefined;
+  readonly onAttemptError?: ((error: QuorateError) => void) | undefined;
 }
 
 /** Renews leases without waiting for any operation of the client. */

@@ -50,12 +50,12 @@ const stops = new WeakMap<AbortSignal, () => void>();
 
 function listen(signal: AbortSignal): Set<() => void> {
   const told = new Set<() => void>();
-  const tell = (): void => {
+  const notify = (): void => {
     stop(signal);
     for (const listener of [...told]) if (told.delete(listener)) listener();
   };
-  stops.set(signal, () => signal.removeEventListener("abort", tell));
-  signal.addEventListener("abort", tell, { once: true });
+  stops.set(signal, () => signal.removeEventListener("abort", notify));
+  signal.addEventListener("abort", notify, { once: true });
   return told;
 }
 

@@ -1,5 +1,5 @@
 import { bounds } from "../bounds.js";
-import { isPassing } from "../errors/classification.js";
+import { isTemporary } from "../errors/classification.js";
 import { FutureRevision } from "../errors/quorate-error.js";
 import { onceAborted } from "./abort-listeners.js";
 import { type BackoffOptions, backoffMs } from "./backoff.js";
@@ -27,9 +27,9 @@ export class RefusalPause {
 
   /** Waits before the next attempt after `error`. */
   async wait(error: unknown): Promise<void> {
-    if (isPassing(error)) this.#nextMs = DISTURBED_PAUSE_MS;
+    if (isTemporary(error)) this.#nextMs = DISTURBED_PAUSE_MS;
     await pause(this.#nextMs);
-    if (!isPassing(error)) this.#nextMs = Math.min(2 * this.#nextMs, REFUSED_PAUSE_MAX_MS);
+    if (!isTemporary(error)) this.#nextMs = Math.min(2 * this.#nextMs, REFUSED_PAUSE_MAX_MS);
   }
 
   /** The last attempt was not refused. */
@@ -76,12 +76,12 @@ export function pauseUnlessAborted(ms: number, signal: AbortSignal): Promise<voi
 }
 
 /** Retries a call after transient errors. Rejects once the signal is aborted. */
-export async function patiently<T>(call: () => Promise<T>, signal: AbortSignal): Promise<T> {
+export async function retryTemporary<T>(call: () => Promise<T>, signal: AbortSignal): Promise<T> {
   for (;;) {
     try {
       return await call();
     } catch (error) {
-      if (signal.aborted || !isPassing(error)) throw error;
+      if (signal.aborted || !isTemporary(error)) throw error;
       await pause(DISTURBED_PAUSE_MS);
     }
   }
@@ -115,7 +115,7 @@ export async function untilServed<T>(
         return await read();
       } catch (error) {
         const { passed } = error instanceof FutureRevision ? future : unserved;
-        if (signal?.aborted || !isPassing(error) || passed) throw error;
+        if (signal?.aborted || !isTemporary(error) || passed) throw error;
       }
       await pause(DISTURBED_PAUSE_MS);
     }

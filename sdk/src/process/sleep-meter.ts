@@ -46,7 +46,7 @@ export class SleepMeter {
   }
 
   /** Milliseconds for which the machine was suspended since the last call. */
-  look(): number {
+  poll(): number {
     // In this order: a process stopped between the two must not seem to have been suspended.
     const wallMs = this.#clocks.wallMs();
     const monotonicMs = this.#clocks.monotonicMs();

@@ -37,7 +37,7 @@ export function refuseAborted(action: string, signal: AbortSignal | undefined): 
 
 /**
  * Waits for `work` as a call's options say: rejects with Cancelled if aborted, and on timeout with
- * DeadlineExceeded or the error that `trouble` gives. The work itself goes on. `action` says what was not
+ * DeadlineExceeded or the error that `lastError` gives. The work itself goes on. `action` says what was not
  * done.
  */
 export async function within<T>(
@@ -45,10 +45,10 @@ export async function within<T>(
   action: string,
   { signal, timeoutMs }: CallOptions,
   defaultTimeoutMs: number,
-  trouble: () => QuorateError | undefined = () => undefined,
+  lastError: () => QuorateError | undefined = () => undefined,
 ): Promise<T> {
   const waitMs = timeoutMs ?? defaultTimeoutMs;
-  const late = (): QuorateError => gaveUp(`${action} within ${duration(waitMs)}`, trouble());
+  const late = (): QuorateError => gaveUp(`${action} within ${duration(waitMs)}`, lastError());
   try {
     return await untilDeadline(work, signal?.aborted ? 0 : waitMs, late, signal);
   } catch (error) {

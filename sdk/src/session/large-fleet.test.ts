@@ -115,8 +115,8 @@ it.each([
 ])(
   "a session leaves a stopping node for a random other one (%f), and stays connected",
   async (random, streams) => {
-    const [own, heir] = await largeFleetNodes();
-    const nodes = [own, heir, await startNode(own.store)];
+    const [own, successor] = await largeFleetNodes();
+    const nodes = [own, successor, await startNode(own.store)];
     const draw = vi.spyOn(Math, "random").mockReturnValue(0);
     const states: string[] = [];
     await open(
@@ -125,7 +125,7 @@ it.each([
     );
     expect(own.sessionStreams).toBe(1);
     draw.mockReturnValue(random);
-    own.announceLeader(heir.endpoint);
+    own.announceLeader(successor.endpoint);
     own.announceStop();
     await until(() => own.sessionStreams === 0);
     expect(nodes.map(({ sessionStreams }) => sessionStreams)).toEqual(streams);

@@ -2,7 +2,7 @@ import type { Operation, OperationResult } from "@quorate/proto";
 import { isMutation, type OperationRequest, type OperationResponse, responseOf } from "../calls/operation.js";
 import { presentTrace } from "../calls/trace-context.js";
 import { callName } from "../errors/call-name.js";
-import { askedPauseMs, isDecided, isTransient, leavesOpen } from "../errors/classification.js";
+import { isAmbiguous, isDecided, isTransient, retryAfterMsOf } from "../errors/classification.js";
 import { duration } from "../errors/duration.js";
 import { gaveUp } from "../errors/give-up.js";
 import {
@@ -40,11 +40,11 @@ export interface OperationSpec {
 }
 
 /** The effect of a reply. */
-export interface Answered {
+export interface ReplySummary {
   /** Operations that ended. */
   readonly settled: number;
   /** The last NO_QUORUM or UNAVAILABLE among the answers. */
-  readonly trouble: QuorateError | undefined;
+  readonly lastError: QuorateError | undefined;
   /** The error of an answer that said that the session no longer exists, if any. */
   readonly expired: QuorateError | undefined;
 }
@@ -167,7 +167,7 @@ export class OperationQueue {
       sentAtMs: 0,
       retries: 0,
       retryAtMs: 0,
-      trouble: undefined,
+      lastError: undefined,
       settled: false,
       isPipelined: spec.request.case === "txn" || isMutation(spec.request),
       earlier: undefined,
@@ -240,9 +240,9 @@ export class OperationQueue {
    * Settles the operations that a stream answered, or schedules their retries. Ignores answers to any that
    * are not pending.
    */
-  answer(stream: StreamId, results: readonly OperationResult[], nowMs: number): Answered {
+  answer(stream: StreamId, results: readonly OperationResult[], nowMs: number): ReplySummary {
     let settled = 0;
-    let trouble: QuorateError | undefined;
+    let lastError: QuorateError | undefined;
     let expired: QuorateError | undefined;
     for (const { sequence, result } of results) {
       const operation = this.#pending.get(Number(sequence));
@@ -258,7 +258,7 @@ export class OperationQueue {
       } else if (response.code === "CANCELLED") {
         this.#renumber(operation, response);
       } else if (isTransient(response)) {
-        if (response.code === "NO_QUORUM" || response.code === "UNAVAILABLE") trouble = response;
+        if (response.code === "NO_QUORUM" || response.code === "UNAVAILABLE") lastError = response;
         // Drop results that are kept only in case somebody asks for them, rather than let them block the
         // session.
         if (response.code === "SESSION_FULL") this.#doubts.clear();
@@ -269,7 +269,7 @@ export class OperationQueue {
         settled += 1;
       }
     }
-    return { settled, trouble, expired };
+    return { settled, lastError, expired };
   }
 
   /**
@@ -298,9 +298,9 @@ export class OperationQueue {
       if (!this.#writes.returned(operation)) return;
       this.#writeRejection = error;
     }
-    operation.trouble = error;
+    operation.lastError = error;
     const pauseMs =
-      askedPauseMs(error) + backoffMs(operation.retries, this.#options.backoff, this.#options.random);
+      retryAfterMsOf(error) + backoffMs(operation.retries, this.#options.backoff, this.#options.random);
     // At least 1 ms, so that `retryAtMs` is never the 0 that means none.
     operation.retryAtMs = nowMs + Math.max(1, pauseMs);
     operation.retries += 1;
@@ -330,7 +330,7 @@ export class OperationQueue {
   }
 
   /** When the stream's oldest in-flight operation was sent; undefined if it has none. */
-  owedSinceMs(stream: StreamId): number | undefined {
+  inFlightSinceMs(stream: StreamId): number | undefined {
     let sinceMs: number | undefined;
     for (const operation of this.#pending.values()) {
       if (operation.stream === stream) sinceMs = Math.min(sinceMs ?? operation.sentAtMs, operation.sentAtMs);
@@ -354,10 +354,10 @@ export class OperationQueue {
   }
 
   /**
-   * Fails the operations whose deadline passed. `trouble` is what keeps the session itself from working, if
+   * Fails the operations whose deadline passed. `lastError` is what keeps the session itself from working, if
    * anything.
    */
-  expire(nowMs: number, trouble: QuorateError | undefined): void {
+  expire(nowMs: number, lastError: QuorateError | undefined): void {
     if (nowMs < this.#earliestDeadlineMs) return;
     this.#earliestDeadlineMs = Number.POSITIVE_INFINITY;
     for (const operation of this.#pending.values()) {
@@ -365,7 +365,7 @@ export class OperationQueue {
         const isHeld = operation.isPipelined && operation.stream === undefined;
         this.giveUp(
           operation,
-          deadlineError(operation, trouble ?? (isHeld ? this.#writeRejection : undefined)),
+          deadlineError(operation, lastError ?? (isHeld ? this.#writeRejection : undefined)),
         );
       } else if (operation.deadlineMs < this.#earliestDeadlineMs) {
         this.#earliestDeadlineMs = operation.deadlineMs;
@@ -398,10 +398,10 @@ export class OperationQueue {
     operation.fail(error);
   }
 
-  /** Fails all operations, except those in flight on the stream `owing`, if given. */
-  giveUpAll(reason: QuorateError, owing?: StreamId): void {
+  /** Fails all operations, except those in flight on the stream `draining`, if given. */
+  giveUpAll(reason: QuorateError, draining?: StreamId): void {
     for (const operation of [...this.#pending.values()]) {
-      if (owing === undefined || operation.stream !== owing) this.giveUp(operation, reason);
+      if (draining === undefined || operation.stream !== draining) this.giveUp(operation, reason);
     }
     this.#ready = [];
     this.#readyHead = 0;
@@ -430,7 +430,7 @@ export class OperationQueue {
    */
   #finalError(operation: PendingOperation, error: QuorateError): QuorateError {
     if (!isMutation(operation.request)) return error;
-    if (leavesOpen(error))
+    if (isAmbiguous(error))
       return this.#unknown(operation, "the response does not say whether the request was applied", error);
     if (!operation.uncertain || isDecided(error)) return error;
     return this.#unknown(operation, "an earlier attempt may have been applied", error);
@@ -452,9 +452,9 @@ function isTooLate(operation: PendingOperation, atMs: number, latencyMs: number)
   return atMs + 2 * latencyMs + marginMs > operation.deadlineMs;
 }
 
-function deadlineError(operation: PendingOperation, trouble: QuorateError | undefined): QuorateError {
+function deadlineError(operation: PendingOperation, lastError: QuorateError | undefined): QuorateError {
   const timeout = `gave up after ${duration(operation.timeoutMs)}`;
   // An in-flight operation is late rather than rejected, so only a session-wide error explains its timeout.
-  const reason = operation.stream === undefined ? (operation.trouble ?? trouble) : trouble;
+  const reason = operation.stream === undefined ? (operation.lastError ?? lastError) : lastError;
   return gaveUp(`${callName(operation.request.case)}: ${timeout}`, reason);
 }

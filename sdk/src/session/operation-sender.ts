@@ -29,7 +29,7 @@ export interface SenderOptions extends Pick<ClientOptions, "backoff" | "requestT
   /** Where operations go now; undefined while there is no stream. */
   readonly stream: () => SessionStream | undefined;
   /** What keeps the session from working, if anything. */
-  readonly trouble: () => QuorateError | undefined;
+  readonly lastError: () => QuorateError | undefined;
   /** Called when no operation is pending any more. */
   readonly onDrained: () => void;
   /** Called repeatedly while the stream has operations in flight and has been silent for `silentMs`. */
@@ -140,7 +140,7 @@ export class OperationSender {
    * silent for long.
    */
   expectsOf(stream: SessionStream): boolean {
-    const owes = this.queue.owedSinceMs(stream) !== undefined;
+    const owes = this.queue.inFlightSinceMs(stream) !== undefined;
     return owes && this.#silentMs(stream, performance.now()) < bounds.silenceTimeoutMs;
   }
 
@@ -148,7 +148,7 @@ export class OperationSender {
   #silentMs(stream: SessionStream, nowMs: number): number {
     const unheardMs = nowMs - stream.heardAtMs;
     if (unheardMs < bounds.silenceTimeoutMs) return 0;
-    return Math.min(unheardMs, nowMs - (this.queue.owedSinceMs(stream) ?? nowMs));
+    return Math.min(unheardMs, nowMs - (this.queue.inFlightSinceMs(stream) ?? nowMs));
   }
 
   /** An operation cannot be encoded. */
@@ -157,9 +157,9 @@ export class OperationSender {
     this.queue.unsendable(Number(sequence), new InvalidArgument(message, { cause }));
   }
 
-  /** Stops sending, and fails all operations except those in flight on the stream `owing`, if given. */
-  stop(reason: QuorateError, owing?: SessionStream): void {
-    this.queue.giveUpAll(reason, owing);
+  /** Stops sending, and fails all operations except those in flight on the stream `draining`, if given. */
+  stop(reason: QuorateError, draining?: SessionStream): void {
+    this.queue.giveUpAll(reason, draining);
     if (this.queue.size === 0) this.#stopTicking();
   }
 
@@ -180,7 +180,7 @@ export class OperationSender {
     const judgedMs = ticks.tick(nowMs);
     // Deferred, so that answers already waiting in the sockets are read first.
     immediately(() => {
-      queue.expire(judgedMs, this.#options.trouble());
+      queue.expire(judgedMs, this.#options.lastError());
       const stream = this.#options.stream();
       const silentMs = stream === undefined ? 0 : this.#silentMs(stream, judgedMs);
       if (silentMs > 0) this.#options.onSilent(silentMs);

@@ -33,7 +33,7 @@ export interface PendingOperation {
   /** When to send it again; 0 if no retry is scheduled. */
   retryAtMs: number;
   /** The error of the last retryable rejection. */
-  trouble: QuorateError | undefined;
+  lastError: QuorateError | undefined;
   /** Whether it left the queue. */
   settled: boolean;
   /** Whether it goes through the `WritePipeline`. */

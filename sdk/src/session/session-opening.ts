@@ -1,4 +1,4 @@
-import { EndpointTroubles } from "../endpoints/endpoint-troubles.js";
+import { EndpointErrors } from "../endpoints/endpoint-errors.js";
 import { duration } from "../errors/duration.js";
 import { Cancelled, type QuorateError } from "../errors/quorate-error.js";
 import { onceAborted } from "../process/abort-listeners.js";
@@ -8,7 +8,7 @@ import { Deadline } from "../process/deadline.js";
 export class SessionOpening {
   /** Rejects after the timeout with each endpoint's error, with Cancelled, or with the error of `end`. */
   readonly done: Promise<void>;
-  readonly #errors = new EndpointTroubles();
+  readonly #errors = new EndpointErrors();
   readonly #onError: ((error: QuorateError) => void) | undefined;
   #end = (_: QuorateError | undefined): void => undefined;
 

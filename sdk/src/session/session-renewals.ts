@@ -13,7 +13,7 @@ import type { SessionStream } from "./session-stream.js";
 /** With more operations pending, a keepalive would have to wait for them on the session's stream. */
 const FEW_OPERATIONS = 8;
 /**
- * The fraction of a keepalive's attempt timeout after which a silent node counts as hung. Below 1, since
+ * The fraction of a keepalive's hedge delay after which a silent node counts as hung. Below 1, since
  * timers are imprecise.
  */
 const SILENT_SHARE = 0.75;
@@ -21,7 +21,7 @@ const SILENT_SHARE = 0.75;
  * Share of a lease's TTL for which its keepalive uses only the session's node, in a large fleet. It begins
  * with two thirds left, so it can still dial another node afterwards.
  */
-const STAY_SHARE = 1 / 6;
+const PREFERRED_ONLY_SHARE = 1 / 6;
 
 /** What {@link SessionRenewals} needs from its session. */
 export interface RenewalsOptions extends Pick<ClientOptions, "backoff"> {
@@ -67,10 +67,10 @@ export class SessionRenewals implements Renewer {
     const resumeMs = stream() === undefined && staggerMs > bounds.tickMs ? staggerMs : 0;
     // A migration renews the session itself. Relying on that costs a large fleet one dial for each client.
     const isOwn = leaseId === sessionId();
-    const stayMs = pacing.scaled(resumeMs, isOwn ? timeoutMs : timeoutMs * STAY_SHARE);
-    const patienceMs = Math.max(options.patienceMs + staggerMs, isOwn ? stayMs : 0);
-    const renewal = await this.#keepAlives.renew(leaseId, { ...options, patienceMs, stayMs });
-    this.#leaveIfSilent(patienceMs);
+    const preferredOnlyMs = pacing.scaled(resumeMs, isOwn ? timeoutMs : timeoutMs * PREFERRED_ONLY_SHARE);
+    const hedgeDelayMs = Math.max(options.hedgeDelayMs + staggerMs, isOwn ? preferredOnlyMs : 0);
+    const renewal = await this.#keepAlives.renew(leaseId, { ...options, hedgeDelayMs, preferredOnlyMs });
+    this.#leaveIfSilent(hedgeDelayMs);
     return renewal;
   }
 
@@ -91,16 +91,16 @@ export class SessionRenewals implements Renewer {
 
   /**
    * Leaves the current node if it hangs: other nodes respond, but this one has been silent on all connections
-   * for about one keepalive attempt timeout. Its pending operations are stuck too.
+   * for about one keepalive hedge delay. Its pending operations are stuck too.
    */
-  #leaveIfSilent(patienceMs: number): void {
+  #leaveIfSilent(hedgeDelayMs: number): void {
     const stream = this.#options.stream();
     if (stream === undefined || this.#options.isClosing()) return;
     const silentMs = Math.min(
       this.#keepAlives.silentMs(stream.endpoint),
       performance.now() - stream.heardAtMs,
     );
-    if (silentMs < patienceMs * SILENT_SHARE) return;
+    if (silentMs < hedgeDelayMs * SILENT_SHARE) return;
     stream.destroy(new Unavailable(`${stream.endpoint}: no response for ${duration(silentMs)}`));
     this.#options.pool.hangs(stream.endpoint);
   }

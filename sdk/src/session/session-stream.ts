@@ -13,7 +13,7 @@ import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { duration } from "../errors/duration.js";
 import { DeadlineExceeded, type QuorateError, Unavailable } from "../errors/quorate-error.js";
 import { type CallFailure, failureOfStatus } from "../errors/wire-error.js";
-import type { StreamAnswer } from "../lease/keep-alive-connections.js";
+import type { StreamKeepAliveResult } from "../lease/keep-alive-connections.js";
 import type { ClientInfo } from "../options/client-info.js";
 import { onAbort } from "../process/abort-listeners.js";
 import { Deadline } from "../process/deadline.js";
@@ -49,10 +49,10 @@ export interface Dialled {
 /** What a stream reports to its session. */
 export interface StreamHandlers {
   /**
-   * Checks the history ID in a node's response (`told`) against the hello's (`named`); "" means none. Returns
-   * an error if the client must not use that node.
+   * Checks the history ID in a node's response (`reported`) against the hello's (`named`); "" means none.
+   * Returns an error if the client must not use that node.
    */
-  onHistory(told: string, named: string, endpoint: string): QuorateError | undefined;
+  onHistory(reported: string, named: string, endpoint: string): QuorateError | undefined;
   onReply(stream: SessionStream, reply: SessionReply): void;
   /** More can be written. */
   onDrain(stream: SessionStream): void;
@@ -215,7 +215,7 @@ export class SessionStream {
   /**
    * Sends a keepalive, for one or more leases. Never rejects; if no answer comes, it ends with the stream.
    */
-  keepAlive(leaseIds: readonly bigint[], lowestPending: number): Promise<StreamAnswer> {
+  keepAlive(leaseIds: readonly bigint[], lowestPending: number): Promise<StreamKeepAliveResult> {
     return new Promise((resolve) => {
       this.send([this.#keepAlives.begin(leaseIds, resolve)], lowestPending);
     });
@@ -244,9 +244,9 @@ export class SessionStream {
    * Called when another stream replaces this one. Ends it immediately, or after a drain period if responses
    * are pending.
    */
-  replaced(owesAnswers: boolean): void {
+  replaced(hasInFlight: boolean): void {
     const end = (): void => this.destroy(new Unavailable("replaced by another stream"));
-    if (!owesAnswers) {
+    if (!hasInFlight) {
       end();
       return;
     }
@@ -268,11 +268,11 @@ export class SessionStream {
     this.#heardAtMs = performance.now();
     if (reply.stopping) this.#isStopping = true;
     // Later replies include the history ID only when it is new.
-    const told = reply.historyId;
-    if (reply.welcome !== undefined || told !== "") {
-      const strange = this.#handlers.onHistory(told, this.#historyId, this.endpoint);
-      if (strange !== undefined) {
-        this.#finish({ error: strange, fromServer: false });
+    const reported = reply.historyId;
+    if (reply.welcome !== undefined || reported !== "") {
+      const mismatch = this.#handlers.onHistory(reported, this.#historyId, this.endpoint);
+      if (mismatch !== undefined) {
+        this.#finish({ error: mismatch, fromServer: false });
         return;
       }
     }

@@ -16,7 +16,7 @@ import { WaitingCalls } from "./waiting-calls.js";
 interface Opened {
   readonly session: Session;
   /** Reports the changes so far, and every later one. */
-  readonly tell: (report: (change: StateChange) => void) => void;
+  readonly subscribe: (report: (change: StateChange) => void) => void;
 }
 
 /**
@@ -39,13 +39,13 @@ export class SessionSuccession {
   /** Pending while the next session is being opened; stays rejected if there can be no other. */
   #next: Promise<void> | undefined;
   /** The last error that kept the next one from being opened. */
-  #trouble: QuorateError | undefined;
+  #lastError: QuorateError | undefined;
 
   private constructor(pool: EndpointPool, options: ClientOptions, first: Opened) {
     this.#pool = pool;
     this.#options = options;
     this.#current = first.session;
-    first.tell(this.#report);
+    first.subscribe(this.#report);
   }
 
   /** Creates the first session; see `Session.open`. */
@@ -76,8 +76,8 @@ export class SessionSuccession {
   }
 
   /** What keeps the session from working now, or the next one from being opened, if anything. */
-  get trouble(): QuorateError | undefined {
-    return this.#next === undefined ? this.#current.trouble : this.#trouble;
+  get lastError(): QuorateError | undefined {
+    return this.#next === undefined ? this.#current.lastError : this.#lastError;
   }
 
   /**
@@ -96,12 +96,12 @@ export class SessionSuccession {
   ): Promise<Result> {
     if (this.isUnsettled) {
       const missing = this.#next === undefined ? "no live session" : "no new session";
-      const trouble = (): QuorateError | undefined => this.trouble;
+      const lastError = (): QuorateError | undefined => this.lastError;
       const { requestTimeoutMs } = this.#options;
       this.#waiting += 1;
       try {
         await this.#calls.wait((settled) =>
-          within(settled, `${action}: ${missing}`, options, requestTimeoutMs, trouble),
+          within(settled, `${action}: ${missing}`, options, requestTimeoutMs, lastError),
         );
       } finally {
         this.#waiting -= 1;
@@ -157,8 +157,8 @@ export class SessionSuccession {
 
   async #openOnce(): Promise<void> {
     const { signal } = this.#closing;
-    const { session, tell } = await open(this.#pool, this.#options, signal, (trouble) => {
-      this.#trouble = trouble;
+    const { session, subscribe } = await open(this.#pool, this.#options, signal, (lastError) => {
+      this.#lastError = lastError;
     });
     if (signal.aborted) {
       await session.close();
@@ -166,7 +166,7 @@ export class SessionSuccession {
     }
     this.#current = session;
     this.#next = undefined;
-    tell(this.#report);
+    subscribe(this.#report);
   }
 
   async #openNext(): Promise<void> {
@@ -180,7 +180,7 @@ export class SessionSuccession {
         if (isFinal(error)) throw error;
         // Covers errors that the callback above does not receive, such as all nodes rejecting the
         // credentials.
-        if (error instanceof QuorateError) this.#trouble = error;
+        if (error instanceof QuorateError) this.#lastError = error;
         await refusal.wait(error);
       }
     }
@@ -191,17 +191,17 @@ async function open(
   pool: EndpointPool,
   options: ClientOptions,
   signal: AbortSignal | undefined,
-  onTrouble?: (error: QuorateError) => void,
+  onAttemptError?: (error: QuorateError) => void,
 ): Promise<Opened> {
   const early: StateChange[] = [];
   let report = (change: StateChange): void => {
     early.push(change);
   };
   const onStateChange = (change: StateChange): void => report(change);
-  const session = await Session.open(pool, { ...options, onStateChange }, signal, onTrouble);
+  const session = await Session.open(pool, { ...options, onStateChange }, signal, onAttemptError);
   return {
     session,
-    tell: (to) => {
+    subscribe: (to) => {
       report = to;
       for (const change of early) to(change);
     },

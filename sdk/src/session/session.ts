@@ -18,7 +18,7 @@ import type { Renewal, Renewer, RenewOptions } from "../lease/renewer.js";
 import { LeaseThread } from "../lease/thread/lease-thread.js";
 import type { ClientOptions, ConnectionState } from "../options/options.js";
 import type { CallOptions } from "../process/call-options.js";
-import { lookingController } from "../process/looking-controller.js";
+import { lazyAbortController } from "../process/lazy-abort-controller.js";
 import { refuseAborted } from "../process/timeout.js";
 import type { OperationQueue } from "./operation-queue.js";
 import { OperationSender } from "./operation-sender.js";
@@ -47,7 +47,7 @@ export class Session implements OperationRunner, Renewer {
   /** Callbacks to run once it is known whether a possibly expired session is still alive. */
   readonly #undecided = new Set<() => void>();
   /** Looks at the clock, so that a process that was paused sees a loss even before its timers run. */
-  readonly #lost = lookingController(() => this.#keeper?.lapsed);
+  readonly #lost = lazyAbortController(() => this.#keeper?.lapsed);
   readonly #states: SessionStates;
   /** Set until the session has its first stream. */
   #opening: SessionOpening | undefined;
@@ -57,7 +57,7 @@ export class Session implements OperationRunner, Renewer {
   /** The renewal thread; undefined unless the application enabled it. */
   readonly #thread: LeaseThread | undefined;
   /** Why there is no stream, or why the servers refuse. */
-  #trouble: QuorateError | undefined;
+  #lastError: QuorateError | undefined;
   #closing = false;
   #closed: Promise<void> | undefined;
   /** Why the session is over; undefined while it is not. */
@@ -74,7 +74,7 @@ export class Session implements OperationRunner, Renewer {
       requestTimeoutMs: options.requestTimeoutMs,
       mutationId: (sequence) => this.#identity.mutationId(sequence),
       stream: () => this.#current,
-      trouble: () => this.#trouble,
+      lastError: () => this.#lastError,
       onDrained: () => this.#closer.drained(),
       onSilent: (forMs) => this.#connection.step({ kind: "silent", forMs }),
     });
@@ -85,7 +85,7 @@ export class Session implements OperationRunner, Renewer {
       sendClose: () => this.#current?.sendClose(this.#queue.lowestPending),
     });
     const handlers: StreamHandlers = {
-      onHistory: (told, named, endpoint) => pool.history.strange(told, named, endpoint),
+      onHistory: (reported, named, endpoint) => pool.history.mismatch(reported, named, endpoint),
       onReply: (stream, reply) => this.#replied(stream, reply),
       onDrain: (stream) => {
         if (stream === this.#current) this.#sender.flush();
@@ -99,8 +99,9 @@ export class Session implements OperationRunner, Renewer {
       adopt: (dialled) => this.#adopt(dialled),
       report: (endpoint, error) => {
         this.#opening?.attemptFailed(endpoint, error);
-        const previous = this.#trouble;
-        this.#trouble = previous?.code === "HISTORY_CHANGED" ? mostInformativeError(previous, error) : error;
+        const previous = this.#lastError;
+        this.#lastError =
+          previous?.code === "HISTORY_CHANGED" ? mostInformativeError(previous, error) : error;
       },
       fail: (error) => (this.#opening === undefined ? this.#expire(error) : this.#opening.end(error)),
     });
@@ -117,18 +118,18 @@ export class Session implements OperationRunner, Renewer {
 
   /**
    * Creates a session at some endpoint. Rejects with NoQuorum, Unavailable or DeadlineExceeded after
-   * `connectTimeoutMs`, with Cancelled when `signal` is aborted. `onTrouble` is called with the error of each
-   * failed attempt.
+   * `connectTimeoutMs`, with Cancelled when `signal` is aborted. `onAttemptError` is called with the error of
+   * each failed attempt.
    */
   static async open(
     pool: EndpointPool,
     options: ClientOptions,
     signal: AbortSignal | undefined,
-    onTrouble?: (error: QuorateError) => void,
+    onAttemptError?: (error: QuorateError) => void,
   ): Promise<Session> {
     refuseAborted("connect", signal);
     const session = new Session(pool, options);
-    const opening = new SessionOpening(options.connectTimeoutMs, signal, onTrouble);
+    const opening = new SessionOpening(options.connectTimeoutMs, signal, onAttemptError);
     session.#opening = opening;
     session.#connection.step({ kind: "tick" });
     try {
@@ -152,11 +153,11 @@ export class Session implements OperationRunner, Renewer {
   }
 
   /** Why the session does not work now: no stream, or a node that refuses. Undefined when it works. */
-  get trouble(): QuorateError | undefined {
-    const renewalError = this.isInDoubt ? this.#keeper?.trouble : undefined;
+  get lastError(): QuorateError | undefined {
+    const renewalError = this.isInDoubt ? this.#keeper?.lastError : undefined;
     if (renewalError !== undefined) return this.#connection.reportable(renewalError);
     // A past refusal means nothing once every operation issued since has been answered.
-    return this.#current !== undefined && this.#queue.size === 0 ? undefined : this.#trouble;
+    return this.#current !== undefined && this.#queue.size === 0 ? undefined : this.#lastError;
   }
 
   /** Aborted when the session has ended or first may have ended, whichever comes first. */
@@ -182,7 +183,7 @@ export class Session implements OperationRunner, Renewer {
   }
 
   #decide(): void {
-    for (const tell of this.#undecided) tell();
+    for (const notify of this.#undecided) notify();
     this.#undecided.clear();
   }
 
@@ -285,7 +286,7 @@ export class Session implements OperationRunner, Renewer {
     if (this.#keeper === undefined) this.#begin(dialled);
     const previous = this.#current;
     this.#current = stream;
-    this.#trouble = undefined;
+    this.#lastError = undefined;
     this.#pool.setSession({
       endpoint: stream.endpoint,
       isLeader: welcome.leaderEndpoint === stream.endpoint,
@@ -306,11 +307,11 @@ export class Session implements OperationRunner, Renewer {
     if (last?.case === "put" || last?.case === "txn" || last?.case === "delete") {
       this.#pool.history.saw(last.value.revision);
     }
-    const { settled, trouble, expired } = this.#queue.answer(stream, reply.results, performance.now());
+    const { settled, lastError, expired } = this.#queue.answer(stream, reply.results, performance.now());
     if (expired !== undefined) this.#expire(expired);
     if (stream === this.#current) {
-      const outcome = trouble !== undefined ? "rejected" : settled > 0 ? "served" : "none";
-      if (outcome !== "none") this.#trouble = trouble;
+      const outcome = lastError !== undefined ? "rejected" : settled > 0 ? "served" : "none";
+      if (outcome !== "none") this.#lastError = lastError;
       this.#connection.received(reply, outcome);
       if (reply.leaderEndpoint !== "") {
         this.#pool.setSession({
@@ -344,7 +345,7 @@ export class Session implements OperationRunner, Renewer {
       this.#expire(failure.error);
       return;
     }
-    this.#trouble = new Unavailable(`the session's stream broke: ${failure.error.message}`, {
+    this.#lastError = new Unavailable(`the session's stream broke: ${failure.error.message}`, {
       cause: failure.error,
     });
     this.#pool.setSession("reconnecting");
@@ -391,9 +392,9 @@ export class Session implements OperationRunner, Renewer {
     this.#current = undefined;
     // Wait for pending responses: the servers reject late operations, and a rejection is better than an
     // unknown outcome.
-    const owing = state === "expired" && stream !== undefined && this.#sender.expectsOf(stream);
-    this.#sender.stop(reason, owing ? stream : undefined);
-    if (owing) stream.replaced(true);
+    const draining = state === "expired" && stream !== undefined && this.#sender.expectsOf(stream);
+    this.#sender.stop(reason, draining ? stream : undefined);
+    if (draining) stream.replaced(true);
     else stream?.destroy(reason);
     this.#closer.finished();
   }

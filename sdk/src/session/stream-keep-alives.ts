@@ -2,14 +2,14 @@ import type { Operation, OperationResult } from "@quorate/proto";
 import { responseOf, unexpectedResponse } from "../calls/operation.js";
 import { QuorateError } from "../errors/quorate-error.js";
 import type { CallFailure } from "../errors/wire-error.js";
-import type { StreamAnswer } from "../lease/keep-alive-connections.js";
+import type { StreamKeepAliveResult } from "../lease/keep-alive-connections.js";
 
 /** First sequence for keepalives, beyond those of operations: the servers keep no results for them. */
 const firstSequence = 2n ** 52n;
 
 /** The keepalives that one stream of a session carries beside its operations. */
 export class StreamKeepAlives {
-  readonly #waiting = new Map<bigint, (answer: StreamAnswer) => void>();
+  readonly #waiting = new Map<bigint, (answer: StreamKeepAliveResult) => void>();
   #nextSequence = firstSequence;
 
   /** How many have no answer yet. */
@@ -18,7 +18,7 @@ export class StreamKeepAlives {
   }
 
   /** Makes a keepalive to send. `answered` is called once, with its answer or failure. */
-  begin(leaseIds: readonly bigint[], answered: (answer: StreamAnswer) => void): Operation {
+  begin(leaseIds: readonly bigint[], answered: (answer: StreamKeepAliveResult) => void): Operation {
     const sequence = this.#nextSequence++;
     this.#waiting.set(sequence, answered);
     const value = { $typeName: "quorate.v1.KeepAliveRequest" as const, leaseIds: [...leaseIds] };
@@ -44,7 +44,7 @@ export class StreamKeepAlives {
   }
 }
 
-function answerOf(result: OperationResult["result"]): StreamAnswer {
+function answerOf(result: OperationResult["result"]): StreamKeepAliveResult {
   const response = responseOf(result);
   if (response instanceof QuorateError) return { error: response, fromServer: true };
   if (response.case === "keepAlive") return response.value.ttlsMs.map(Number);

@@ -34,7 +34,7 @@ export class WaitingCalls {
    * The callback waits for the given event with the caller's timeout. Rejects with Overloaded if too many
    * calls are waiting.
    */
-  async wait(patience: (event: Promise<void>) => Promise<void>): Promise<void> {
+  async wait(withTimeout: (event: Promise<void>) => Promise<void>): Promise<void> {
     if (this.#waiters.size >= bounds.pendingOperationsMax) {
       // In a later turn: a caller that retries in a tight loop would otherwise block everything else.
       await new Promise<void>((resolve) => immediately(resolve));
@@ -47,7 +47,7 @@ export class WaitingCalls {
     });
     this.#watch();
     try {
-      await patience(event);
+      await withTimeout(event);
     } finally {
       if (waiter !== undefined) this.#waiters.delete(waiter);
     }
@@ -56,15 +56,15 @@ export class WaitingCalls {
   #watch(): void {
     if (this.#isWatching) return;
     this.#isWatching = true;
-    const tell = (how: (waiter: Waiter) => void): void => {
+    const settleAll = (how: (waiter: Waiter) => void): void => {
       this.#isWatching = false;
       const waiters = [...this.#waiters];
       this.#waiters.clear();
       waiters.forEach(how);
     };
     this.#event().then(
-      () => tell(({ resolve }) => resolve()),
-      (reason: unknown) => tell(({ reject }) => reject(reason)),
+      () => settleAll(({ resolve }) => resolve()),
+      (reason: unknown) => settleAll(({ reject }) => reject(reason)),
     );
   }
 }

@@ -86,7 +86,7 @@ export function instrument<Client extends Quorate>(quorate: Client): Client {
         try {
           return await call(...given);
         } catch (error) {
-          failure = told(span, error);
+          failure = recordError(span, error);
           throw error;
         } finally {
           duration.record((performance.now() - beganMs) / 1_000, { ...about, ...failure });
@@ -103,7 +103,7 @@ export function instrument<Client extends Quorate>(quorate: Client): Client {
  * Marks a span as failed, and returns the error's attribute for the metric, which must have few different
  * values.
  */
-function told(span: Span, error: unknown): { "error.type": string } {
+function recordError(span: Span, error: unknown): { "error.type": string } {
   const type = error instanceof QuorateError ? error.code : error instanceof Error ? error.name : "_OTHER";
   span.setAttribute("error.type", type);
   span.setStatus({

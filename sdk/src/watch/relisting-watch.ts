@@ -1,5 +1,5 @@
 import { bounds } from "../bounds.js";
-import { isPassing } from "../errors/classification.js";
+import { isTemporary } from "../errors/classification.js";
 import { Cancelled, Compacted, PermissionDenied } from "../errors/quorate-error.js";
 import type { Entry } from "../kv/entry.js";
 import { type WalkedClient, walkSubtree } from "../kv/walk.js";
@@ -213,7 +213,7 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
       } catch (error) {
         // The read was compacted or interrupted. The delivered keys are recorded, so the next read delivers
         // the rest. A read that could not start has already been retried for the watch's timeout.
-        if (!(error instanceof Compacted) && !(state !== undefined && isPassing(error))) throw error;
+        if (!(error instanceof Compacted) && !(state !== undefined && isTemporary(error))) throw error;
         if (attempt >= bounds.watchRelistAttemptsMax) throw error;
         continue;
       }

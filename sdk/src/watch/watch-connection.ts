@@ -43,7 +43,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
    * The last connection error. A watch that starts during an outage may time out before any attempt of its
    * own.
    */
-  #trouble: QuorateError | undefined;
+  #lastError: QuorateError | undefined;
   #closed = false;
   #nextId = 1n;
 
@@ -126,9 +126,9 @@ export class WatchConnection implements WatchFeed, StreamUser {
     }
     clearTimeout(this.#idle);
     // The error is stale, since no connection was attempted after the last watch ended.
-    if (this.#wanted.size === 0) this.#trouble = undefined;
+    if (this.#wanted.size === 0) this.#lastError = undefined;
     this.#wanted.add(watcher);
-    watcher.unserved(this.#trouble);
+    watcher.unserved(this.#lastError);
     if (watcher.awaitsTurn) this.#stream.followLeader();
     if (this.#stream.isOpen) this.#start(watcher);
     else this.#stream.open();
@@ -149,12 +149,12 @@ export class WatchConnection implements WatchFeed, StreamUser {
   }
 
   opened(): void {
-    this.#trouble = undefined;
+    this.#lastError = undefined;
     for (const watcher of this.#wanted) this.#start(watcher);
   }
 
   unserved(reason: QuorateError): void {
-    this.#trouble = reason;
+    this.#lastError = reason;
     for (const watcher of this.#wanted) watcher.unserved(reason);
   }
 
@@ -198,12 +198,12 @@ export class WatchConnection implements WatchFeed, StreamUser {
   receive({ watchId, reply, historyId }: WatchReply): void {
     const watcher = this.#active.get(watchId);
     if (watcher !== undefined && reply.case !== "ended") {
-      const strange = this.#pool.history.strange(historyId, watcher.named, this.#stream.endpoint);
-      if (strange !== undefined) {
-        this.#stranger(watcher, strange);
+      const mismatch = this.#pool.history.mismatch(historyId, watcher.named, this.#stream.endpoint);
+      if (mismatch !== undefined) {
+        this.#stranger(watcher, mismatch);
         return;
       }
-      watcher.told(historyId);
+      watcher.setHistory(historyId);
     }
     if (reply.case !== "ended") this.#stream.serves();
     if (watcher === undefined) return;
@@ -277,7 +277,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
       watcher.end(error);
       return;
     }
-    if (this.#stream.noteStranger(error)) for (const each of [...this.#wanted]) each.end(error);
+    if (this.#stream.recordForeignNode(error)) for (const each of [...this.#wanted]) each.end(error);
     else this.#stream.replace(error);
   }
 

@@ -29,7 +29,7 @@ export class WatchConnections {
   }
 
   watch(path: string, options: WatcherOptions): Watcher {
-    return this.#withRoom().watch(path, options);
+    return this.#withCapacity().watch(path, options);
   }
 
   /** Ends every watch with `reason`. */
@@ -38,7 +38,7 @@ export class WatchConnections {
     for (const connection of this.#connections) connection.close(reason);
   }
 
-  #withRoom(): WatchConnection {
+  #withCapacity(): WatchConnection {
     const found = this.#connections.find(({ size }) => size < this.#watchesMax);
     if (found !== undefined) return found;
     const opened = this.#open();

@@ -143,7 +143,7 @@ export class WatchStream {
       await this.#search.find({
         ended: () => (this.#user.wantsStream ? undefined : "unwanted"),
         order: () => ({ preferred: this.#leader, isAvoided: (endpoint) => this.#avoided.has(endpoint) }),
-        ask: async (endpoint) => ((await this.#openAt(endpoint)) ? "opened" : undefined),
+        tryEndpoint: async (endpoint) => ((await this.#openAt(endpoint)) ? "opened" : undefined),
         pause,
       });
     } finally {
@@ -231,7 +231,7 @@ export class WatchStream {
   }
 
   /** Notes that the present node has another history. Returns whether all nodes have. */
-  noteStranger(error: QuorateError): boolean {
+  recordForeignNode(error: QuorateError): boolean {
     return this.#search.isRefusedEverywhere(this.endpoint, error);
   }
 

@@ -63,7 +63,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
   #over: { readonly error: QuorateError | undefined } | undefined;
   #unserved: Deadline | undefined;
   /** Why no node serves the watch, as last heard. */
-  #trouble: QuorateError | undefined;
+  #lastError: QuorateError | undefined;
   /**
    * How often the initial entries were started over because their revision was compacted before they were
    * complete.
@@ -182,7 +182,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
   }
 
   /** A server named the history of the watch, or "" for none. */
-  told(history: string): void {
+  setHistory(history: string): void {
     if (history !== "") this.#history = history;
   }
 
@@ -195,28 +195,28 @@ export class Watcher extends Handle implements Watch<Delivered> {
   }
 
   /**
-   * No node serves the watch at present; if that lasts too long, the watch ends. `trouble` is the reason, if
-   * known.
+   * No node serves the watch at present; if that lasts too long, the watch ends. `lastError` is the reason,
+   * if known.
    */
-  unserved(trouble?: QuorateError): void {
-    if (trouble !== undefined) this.#trouble = mostInformativeError(this.#trouble, trouble);
+  unserved(lastError?: QuorateError): void {
+    if (lastError !== undefined) this.#lastError = mostInformativeError(this.#lastError, lastError);
     const asked = this.#options.unservedTimeoutMs ?? bounds.watchUnservedMs;
     const waits = !Number.isFinite(asked);
     if (this.#over !== undefined || this.#unserved !== undefined) return;
     // Even a watch that waits for ever does not do so if only nodes with another history are left.
-    if (waits && this.#trouble?.code !== "HISTORY_CHANGED") return;
+    if (waits && this.#lastError?.code !== "HISTORY_CHANGED") return;
     const timeoutMs = waits ? bounds.watchUnservedMs : asked;
     this.#unserved = new Deadline(timeoutMs, () => {
       this.#unserved = undefined;
-      if (waits && this.#trouble?.code !== "HISTORY_CHANGED") return;
-      this.end(gaveUp(`watch ${this.#path}: no node served it for ${duration(timeoutMs)}`, this.#trouble));
+      if (waits && this.#lastError?.code !== "HISTORY_CHANGED") return;
+      this.end(gaveUp(`watch ${this.#path}: no node served it for ${duration(timeoutMs)}`, this.#lastError));
     });
   }
 
   #served(): void {
     this.#unserved?.cancel();
     this.#unserved = undefined;
-    this.#trouble = undefined;
+    this.#lastError = undefined;
   }
 
   initial({ entries, revision, more }: WatchInitial): void {

@@ -22,12 +22,12 @@ const fillerPath = "/quorate-testing/filler";
 /** The largest value allowed, so that few puts fill the space. */
 const FILLER_BYTES = 1_048_576;
 /** The size of a put that must succeed for the cluster to count as having free space. */
-const ROOM_BYTES = 65_536;
+const FREE_BYTES_MIN = 65_536;
 /**
  * Pause between two checks whether the servers have reached a state, in milliseconds, and the most checks.
  */
-const LOOK_AGAIN_MS = 20;
-const LOOKS_MAX = 250;
+const POLL_INTERVAL_MS = 20;
+const POLLS_MAX = 250;
 /** How long a request whose answer is to be lost may take, in milliseconds. */
 const LOST_ANSWERS_MS = 150;
 
@@ -161,10 +161,10 @@ export class TestCluster implements AsyncDisposable {
         // A new leader may not have heard from the others yet, and on a slow machine it may be unknown who
         // leads now.
         const passes = error instanceof MembershipRefused || error instanceof OutcomeUnknown;
-        if (this.endpoints.length === 1 || looks >= LOOKS_MAX || !passes) throw error;
+        if (this.endpoints.length === 1 || looks >= POLLS_MAX || !passes) throw error;
         if ((await this.#leader()) !== before) return;
       }
-      await sleep(LOOK_AGAIN_MS);
+      await sleep(POLL_INTERVAL_MS);
     }
   }
 
@@ -198,7 +198,9 @@ export class TestCluster implements AsyncDisposable {
     await this.#operator.delete(fillerPath, { recursive: true });
     // Deleted data takes room until the servers compact it. Before that they accept one put, to have a
     // revision up to which they can compact.
-    await this.#eventually(async () => (await this.#puts(ROOM_BYTES)) && (await this.#puts(ROOM_BYTES)));
+    await this.#eventually(
+      async () => (await this.#puts(FREE_BYTES_MIN)) && (await this.#puts(FREE_BYTES_MIN)),
+    );
     await this.#operator.delete(fillerPath, { recursive: true });
   }
 
@@ -213,9 +215,9 @@ export class TestCluster implements AsyncDisposable {
     }
   }
 
-  /** Resolves once the condition holds, or after `looksMax` checks. */
+  /** Resolves once the condition holds, or after `POLLS_MAX` checks. */
   async #eventually(isSo: () => Promise<boolean>): Promise<void> {
-    for (let looks = 1; looks <= LOOKS_MAX && !(await isSo()); looks += 1) await sleep(LOOK_AGAIN_MS);
+    for (let looks = 1; looks <= POLLS_MAX && !(await isSo()); looks += 1) await sleep(POLL_INTERVAL_MS);
   }
 
   /** Stops the cluster. Never rejects. */

@@ -114,7 +114,7 @@ const passing: ReadonlySet<string> = new Set([
 ]);
 
 /** Whether an error is transient, so that a retry may succeed. */
-export function isPassing(thrown: unknown): boolean {
+export function isTransient(thrown: unknown): boolean {
   return thrown instanceof ApiError && passing.has(thrown.code);
 }
 

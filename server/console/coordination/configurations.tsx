@@ -8,9 +8,9 @@ import { Table } from "../parts/table.js";
 import { Waiting } from "../parts/waiting.js";
 import { type FlagSwitch, SwitchFlag } from "./config-dialogs.js";
 import { ConfigVersions } from "./config-versions.js";
+import { EmptyState } from "./empty-state.js";
 import { flagsIn, parsed } from "./flags.js";
-import { NotAll } from "./not-all.js";
-import { NothingHere } from "./nothing-here.js";
+import { IncompleteNotice } from "./incomplete-notice.js";
 import { useFound } from "./use-found.js";
 
 interface Configuration {
@@ -28,9 +28,9 @@ export function Configurations({ me }: { readonly me: Me }) {
   if (value === undefined) return <Waiting of={configurations} />;
   if (value.found.length === 0) {
     return (
-      <NothingHere me={me} none="No configurations are published">
+      <EmptyState me={me} none="No configurations are published">
         Try <code>npx quorate config set /config/shop limits '{'{"requests": 100}'}'</code>
-      </NothingHere>
+      </EmptyState>
     );
   }
   return (
@@ -40,7 +40,7 @@ export function Configurations({ me }: { readonly me: Me }) {
           <ConfigurationCard key={each.path} configuration={each} changed={configurations.reload} />
         ))}
       </ul>
-      <NotAll isAll={value.isAll} />
+      <IncompleteNotice isAll={value.isAll} />
     </>
   );
 }

@@ -39,7 +39,7 @@ export function contendedIn(entries: readonly Entry[]): Contended[] {
   const requests = new Map(
     entries.flatMap((entry) => {
       const place = releaseRequestTarget(entry.path);
-      return place === undefined ? [] : [[place, { entry, why: told(entry) }] as const];
+      return place === undefined ? [] : [[place, { entry, why: valueText(entry) }] as const];
     }),
   );
   const found = new Map<string, { readonly entry: Entry; readonly kind: QueueKind }[]>();
@@ -65,7 +65,7 @@ export function contendedIn(entries: readonly Entry[]): Contended[] {
 
 /** etcd clients often name the instances of a service after their leases, too. */
 function isRegistration(entry: Entry): boolean {
-  const fields = parseObject(told(entry));
+  const fields = parseObject(valueText(entry));
   return "address" in fields || "Addr" in fields;
 }
 
@@ -79,7 +79,7 @@ function inOrder(
   const holds = holdersAmong(found.map(({ kind }) => kind));
   return found.map(({ entry, kind }, at) => {
     const isEtcd = kind === "etcd";
-    const [, who = told(entry), came] = since.exec(told(entry)) ?? [];
+    const [, who = valueText(entry), came] = since.exec(valueText(entry)) ?? [];
     return {
       entry,
       isHolding: holds[at] === true,
@@ -92,6 +92,6 @@ function inOrder(
   });
 }
 
-function told({ value }: Entry): string {
+function valueText({ value }: Entry): string {
   return textOf(bytesOf(value)) ?? "";
 }

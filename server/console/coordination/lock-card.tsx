@@ -29,7 +29,7 @@ export function LockCard({ lock, me, held, times, acquired, clientOf, changed }:
   const { key, contenders } = lock;
   const waiting = contenders.filter(({ isHolding }) => !isHolding);
   // A release request is attached to the holder's session, which other users may not use.
-  const mayAsk = ({ entry: { user }, isEtcd }: Contender): boolean =>
+  const mayRequestRelease = ({ entry: { user }, isEtcd }: Contender): boolean =>
     !isEtcd && (me.administrator === true || user === undefined || user === me.user);
   return (
     <li class="card lock">
@@ -61,7 +61,7 @@ export function LockCard({ lock, me, held, times, acquired, clientOf, changed }:
                 </span>
               )}
               <span class="actions">
-                {mayAsk(holder) && (
+                {mayRequestRelease(holder) && (
                   <ChangeButton onClick={() => setReleased({ holder, isForced: false })}>
                     Request release…
                   </ChangeButton>

@@ -3,12 +3,12 @@ import { NoMatch, useFilter } from "../parts/use-filter.js";
 import { useTimes } from "../parts/use-times.js";
 import { Waiting } from "../parts/waiting.js";
 import { contendedIn } from "./contenders.js";
+import { EmptyState } from "./empty-state.js";
 import { LockCard } from "./lock-card.js";
-import { NothingHere } from "./nothing-here.js";
 import { useAcquired } from "./use-acquired.js";
 import { useClients } from "./use-clients.js";
 import { useHoldings } from "./use-holdings.js";
-import { circlesIn, heldBy, type Wait } from "./waits.js";
+import { findDeadlocks, heldBy, type Wait } from "./waits.js";
 
 /** Lists locks, elections and semaphores with their holders and waiters. */
 export function Locks({ me }: { readonly me: Me }) {
@@ -36,15 +36,15 @@ export function Locks({ me }: { readonly me: Me }) {
   return (
     <>
       {field}
-      {circlesIn(locks).map((circle) => (
-        <Circle key={circle.map(({ lock }) => lock).join(" ")} circle={circle} />
+      {findDeadlocks(locks).map((circle) => (
+        <Deadlock key={circle.map(({ lock }) => lock).join(" ")} circle={circle} />
       ))}
       {(value === undefined || holdings.problem !== undefined) && <Waiting of={holdings} />}
       {value !== undefined && shown.length === 0 && sought !== "" && <NoMatch />}
       {value !== undefined && locks.length === 0 && sought === "" && (
-        <NothingHere me={me} none="No locks are held">
+        <EmptyState me={me} none="No locks are held">
           Try <code>npx quorate lock /locks/backup -- sleep 60</code> in two terminals.
-        </NothingHere>
+        </EmptyState>
       )}
       <ul class="cards">
         {shown.map((lock) => (
@@ -66,7 +66,7 @@ export function Locks({ me }: { readonly me: Me }) {
 }
 
 /** Shows a deadlock between sessions. */
-function Circle({ circle }: { readonly circle: readonly Wait[] }) {
+function Deadlock({ circle }: { readonly circle: readonly Wait[] }) {
   return (
     <div class="banner risky">
       <p>

@@ -3,8 +3,8 @@ import { addressOf } from "../frame/route.js";
 import { count } from "../parts/quantity.js";
 import { Table } from "../parts/table.js";
 import { Waiting } from "../parts/waiting.js";
-import { NotAll } from "./not-all.js";
-import { NothingHere } from "./nothing-here.js";
+import { EmptyState } from "./empty-state.js";
+import { IncompleteNotice } from "./incomplete-notice.js";
 import { useFound } from "./use-found.js";
 
 interface Queue {
@@ -25,9 +25,9 @@ export function Queues({ me }: { readonly me: Me }) {
   if (value === undefined) return <Waiting of={queues} />;
   if (value.found.length === 0) {
     return (
-      <NothingHere me={me} none="No queues have messages">
+      <EmptyState me={me} none="No queues have messages">
         Try <code>npx quorate queue send /queues/mail ann@example.com</code>
-      </NothingHere>
+      </EmptyState>
     );
   }
   return (
@@ -62,7 +62,7 @@ export function Queues({ me }: { readonly me: Me }) {
           <code>quorate queue redrive QUEUE</code> queues them again.
         </p>
       )}
-      <NotAll isAll={value.isAll} />
+      <IncompleteNotice isAll={value.isAll} />
     </>
   );
 }

@@ -5,8 +5,8 @@ import { KeyLink } from "../parts/key-link.js";
 import { NoMatch, useFilter } from "../parts/use-filter.js";
 import { useLoaded } from "../parts/use-loaded.js";
 import { Waiting } from "../parts/waiting.js";
-import { NotAll } from "./not-all.js";
-import { NothingHere } from "./nothing-here.js";
+import { EmptyState } from "./empty-state.js";
+import { IncompleteNotice } from "./incomplete-notice.js";
 import { useClients } from "./use-clients.js";
 import { useFound } from "./use-found.js";
 
@@ -92,12 +92,12 @@ export function Services({ me }: { readonly me: Me }) {
       {found.problem !== undefined && <Waiting of={found} />}
       {cards.length === 0 && filter.text !== "" && <NoMatch />}
       {cards.length === 0 && filter.text === "" && (
-        <NothingHere me={me} none="No instances are registered">
+        <EmptyState me={me} none="No instances are registered">
           Try <code>npx quorate service register /services/web 127.0.0.1:8080</code>
-        </NothingHere>
+        </EmptyState>
       )}
       <ul class="cards">{cards}</ul>
-      <NotAll isAll={found.value.isAll} />
+      <IncompleteNotice isAll={found.value.isAll} />
     </>
   );
 }

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { Contended } from "./contenders.js";
-import { circlesIn, heldBy } from "./waits.js";
+import { findDeadlocks, heldBy } from "./waits.js";
 
 /** A lock with the sessions in its queue, the holder first. */
 const lock = (key: string, ...leases: string[]): Contended => ({
@@ -14,11 +14,11 @@ const lock = (key: string, ...leases: string[]): Contended => ({
 
 it("reports exactly the sessions that form a deadlock cycle", () => {
   const locks = [lock("/a", "1", "2", "4"), lock("/b", "2", "3"), lock("/c", "3", "1"), lock("/d", "5", "1")];
-  const circles = circlesIn(locks).map((circle) => circle.map(({ lock: key }) => key).sort());
+  const circles = findDeadlocks(locks).map((circle) => circle.map(({ lock: key }) => key).sort());
   expect(circles).toEqual([["/a", "/b", "/c"]]);
-  expect(circlesIn(locks.slice(0, 2))).toEqual([]);
+  expect(findDeadlocks(locks.slice(0, 2))).toEqual([]);
   expect(heldBy(locks).get("2")).toEqual(["/b"]);
 });
 
 it("does not report a session that waits for its own lock as deadlocked", () =>
-  expect(circlesIn([lock("/a", "1", "1")])).toEqual([]));
+  expect(findDeadlocks([lock("/a", "1", "1")])).toEqual([]));

@@ -25,7 +25,7 @@ export interface Wait {
  * Finds deadlocks: cycles of sessions in which each waits for a lock that the next holds. A session that
  * waits for its own lock is not reported, since a program may run concurrent tasks.
  */
-export function circlesIn(locks: readonly Contended[]): readonly (readonly Wait[])[] {
+export function findDeadlocks(locks: readonly Contended[]): readonly (readonly Wait[])[] {
   const waits = new Map<string, Wait[]>();
   const holders = new Map<string, readonly string[]>();
   for (const { key, contenders } of locks) {

@@ -4,8 +4,8 @@ import { count, counted } from "../parts/quantity.js";
 import { Table } from "../parts/table.js";
 import { NoMatch, useFilter } from "../parts/use-filter.js";
 import { Waiting } from "../parts/waiting.js";
-import { NotAll } from "./not-all.js";
-import { NothingHere } from "./nothing-here.js";
+import { EmptyState } from "./empty-state.js";
+import { IncompleteNotice } from "./incomplete-notice.js";
 import { rangesOf } from "./ranges.js";
 import { type ClientOf, useClients } from "./use-clients.js";
 import { useFound } from "./use-found.js";
@@ -37,9 +37,9 @@ export function WorkGroups({ me }: { readonly me: Me }) {
   if (value === undefined) return <Waiting of={groups} />;
   if (value.found.length === 0) {
     return (
-      <NothingHere me={me} none="There are no worker groups">
+      <EmptyState me={me} none="There are no worker groups">
         An application joins a group with the SDK's <code>quorate.partitions</code>.
-      </NothingHere>
+      </EmptyState>
     );
   }
   const shown = value.found.filter(({ path, workers }) =>
@@ -54,7 +54,7 @@ export function WorkGroups({ me }: { readonly me: Me }) {
           <GroupCard key={group.path} group={group} clientOf={clientOf} />
         ))}
       </ul>
-      <NotAll isAll={value.isAll} />
+      <IncompleteNotice isAll={value.isAll} />
     </>
   );
 }

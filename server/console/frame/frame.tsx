@@ -8,9 +8,9 @@ import { KeysPage } from "../keys/keys-page.js";
 import { ReadOnly } from "../parts/change-button.js";
 import { Icon } from "../parts/icon.js";
 import { SecurityPage } from "../security/security-page.js";
-import { Pulse } from "./pulse.js";
 import { addressOf, type Page, pages, type Route, useRoute } from "./route.js";
 import { SignIn } from "./sign-in.js";
+import { StaleBanner } from "./stale-banner.js";
 import { themes, useTheme } from "./theme.js";
 
 const titles: Readonly<Record<Page, string>> = {
@@ -80,10 +80,10 @@ export function Frame() {
             </a>
           ))}
         </nav>
-        <Person me={me} signedOut={setMe} />
+        <UserMenu me={me} signedOut={setMe} />
       </header>
       <main id="content" tabIndex={-1}>
-        <Pulse me={me} />
+        <StaleBanner me={me} />
         {me.readOnly === true && (
           <p class="banner fine">
             This console is read-only. Make changes with the <code>quorate</code> command.
@@ -121,7 +121,7 @@ function Shown({ route, me }: { readonly route: Route; readonly me: Me }) {
 }
 
 /** The signed-in user, the theme selector and the sign-out button. */
-function Person({ me, signedOut }: { readonly me: Me; readonly signedOut: (me: Me) => void }) {
+function UserMenu({ me, signedOut }: { readonly me: Me; readonly signedOut: (me: Me) => void }) {
   const [theme, setTheme] = useTheme();
   const next = themes[(themes.indexOf(theme) + 1) % themes.length] ?? "auto";
   const leave = async (): Promise<void> => {

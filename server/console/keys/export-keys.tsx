@@ -19,13 +19,13 @@ interface List {
 }
 
 /**
- * All keys at and below these paths, as of one revision, 0 for now. `told` receives the number of keys read,
+ * All keys at and below these paths, as of one revision, 0 for now. `onProgress` receives the number of keys read,
  * and `pathOf` gives the path to export for each key below them.
  */
 export async function exported(
   paths: readonly string[],
   revision: number,
-  told: (keys: number) => void,
+  onProgress: (keys: number) => void,
   pathOf = (entry: Entry): string => entry.path,
 ): Promise<readonly string[]> {
   const lines: string[] = [];
@@ -55,7 +55,7 @@ export async function exported(
       for (const { entry } of list.nodes ?? []) add(entry && { ...entry, path: pathOf(entry) });
       after = list.nodes?.at(-1)?.path;
       more = list.more === true;
-      told(lines.length);
+      onProgress(lines.length);
     }
   }
   return lines;

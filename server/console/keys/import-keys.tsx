@@ -61,8 +61,8 @@ export function ImportKeys({ deletion, made, close }: ImportKeysProps) {
   useEffect(() => {
     if (deletion === undefined) return;
     const { path, revision } = deletion;
-    const told = (keys: number): void => setProgress(`${counted(keys, "key")} read…`);
-    void look(async () => (await exported([path], revision - 1, told, versionNumbering())).join(""));
+    const onProgress = (keys: number): void => setProgress(`${counted(keys, "key")} read…`);
+    void look(async () => (await exported([path], revision - 1, onProgress, versionNumbering())).join(""));
   }, []);
   const action = deletion === undefined ? "Import" : "Restore";
   const { due = [], same = 0, leased = 0 } = plan ?? {};

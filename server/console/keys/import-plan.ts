@@ -27,7 +27,7 @@ export interface DueKey {
  */
 export async function dueKeys(
   keys: readonly ExportedKey[],
-  told: (keys: number) => void,
+  onProgress: (keys: number) => void,
 ): Promise<readonly DueKey[]> {
   const due: DueKey[] = [];
   let compared = 0;
@@ -47,7 +47,7 @@ export async function dueKeys(
       due.push({ key, modRevision: entry?.modRevision ?? "0", configuration });
     }
     compared += batch.length;
-    told(compared);
+    onProgress(compared);
   }
   return due.sort(
     (a, b) => Number(a.configuration > b.configuration) - Number(a.configuration < b.configuration),
@@ -58,7 +58,7 @@ export async function dueKeys(
 export async function write(
   due: readonly DueKey[],
   note: string,
-  told: (keys: number) => void,
+  onProgress: (keys: number) => void,
 ): Promise<void> {
   let written = 0;
   const conflict = (): Error =>
@@ -77,7 +77,7 @@ export async function write(
     });
     if (succeeded !== true) throw conflict();
     written += batch.length;
-    told(written);
+    onProgress(written);
   }
   const documents = due.slice(plain.length);
   for (const directory of new Set(documents.map(({ configuration }) => configuration))) {
@@ -86,7 +86,7 @@ export async function write(
       .map(({ key: { path, value }, modRevision }) => ({ path, value, modRevision }));
     if (!(await publish(directory, edits, note))) throw conflict();
     written += edits.length;
-    told(written);
+    onProgress(written);
   }
 }
 

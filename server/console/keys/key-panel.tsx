@@ -75,7 +75,7 @@ export function KeyPanel({ path, revision, version, changed, tab, choose }: KeyP
   return (
     <article class="key" aria-label={path}>
       <header>
-        <Way path={path} />
+        <Breadcrumbs path={path} />
         <div class="actions">
           {mayWrite && entry !== undefined && !isEditing && textOf(content) !== undefined && (
             <button ref={editButton} key="edit" type="button" onClick={() => setEdited(entry)}>
@@ -232,7 +232,7 @@ function useLatest(path: string, revision: number, version: number) {
 }
 
 /** The breadcrumbs of a key. */
-function Way({ path }: { readonly path: string }) {
+function Breadcrumbs({ path }: { readonly path: string }) {
   const names = path.startsWith("/") ? path.split("/").slice(1) : [];
   return (
     <h2 class="way">

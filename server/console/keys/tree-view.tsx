@@ -17,7 +17,10 @@ interface TreeViewProps {
 export function TreeView({ tree, selected, seen }: TreeViewProps) {
   const { rows } = tree;
   const [active, setActive] = useState(selected);
-  const { scroller, first, last, look, bringIntoView, bringWhenThere } = useScrolledRows(tree, selected);
+  const { scroller, first, last, updateViewport, bringIntoView, scrollWhenLoaded } = useScrolledRows(
+    tree,
+    selected,
+  );
   const drawn = rows.slice(first, last);
   useEffect(() => setActive(selected), [selected]);
   useEffect(() => {
@@ -39,7 +42,7 @@ export function TreeView({ tree, selected, seen }: TreeViewProps) {
   };
   const activatePath = (path: string | undefined): void => {
     if (path === undefined) return;
-    bringWhenThere(path);
+    scrollWhenLoaded(path);
     setActive(path);
   };
   const fromStart = (path: string): void => void tree.fromStart(path).then(activatePath);
@@ -81,7 +84,7 @@ export function TreeView({ tree, selected, seen }: TreeViewProps) {
       aria-label="Keys"
       tabIndex={0}
       aria-activedescendant={isHere ? elementOf(active) : undefined}
-      onScroll={look}
+      onScroll={updateViewport}
       onKeyDown={press}
     >
       <div role="presentation" class="rows" style={{ height: `${rows.length * ROW_PX}px` }}>

@@ -6,7 +6,8 @@ export const ROW_PX = 30;
 const SPARE_ROWS = 12;
 
 /**
- * The range of rows to render, from `first` to `last` (exclusive). Call `look` whenever `scroller` scrolls.
+ * The range of rows to render, from `first` to `last` (exclusive). Call `updateViewport` whenever `scroller`
+ * scrolls.
  */
 export function useScrolledRows(tree: Tree, selected: string) {
   const { rows } = tree;
@@ -21,7 +22,7 @@ export function useScrolledRows(tree: Tree, selected: string) {
   );
   const first = Math.max(0, Math.floor(view.top / ROW_PX) - SPARE_ROWS);
   const last = Math.min(rows.length, Math.ceil((view.top + view.height) / ROW_PX) + SPARE_ROWS);
-  const look = (): void => {
+  const updateViewport = (): void => {
     const { scrollTop = 0, clientHeight: height = 600 } = scroller.current ?? {};
     setView({ top: scrollTop, height });
     const at = Math.ceil(scrollTop / ROW_PX);
@@ -38,8 +39,8 @@ export function useScrolledRows(tree: Tree, selected: string) {
     }
   };
   useLayoutEffect(() => {
-    addEventListener("resize", look);
-    return () => removeEventListener("resize", look);
+    addEventListener("resize", updateViewport);
+    return () => removeEventListener("resize", updateViewport);
   }, [tree]);
   // Keep the visible rows in place when rows are inserted or removed above them.
   useLayoutEffect(() => {
@@ -47,7 +48,7 @@ export function useScrolledRows(tree: Tree, selected: string) {
     const now = id === undefined ? -1 : rows.findIndex((row) => idOf(row) === id);
     if (now >= 0 && now !== at && scroller.current !== null)
       scroller.current.scrollTop = now * ROW_PX - belowPx;
-    look();
+    updateViewport();
   }, [rows]);
   /** A row to scroll into view once it is loaded. */
   const wanted = useRef<string | undefined>(undefined);
@@ -60,8 +61,8 @@ export function useScrolledRows(tree: Tree, selected: string) {
     wanted.current = undefined;
     bringIntoView(at);
   });
-  const bringWhenThere = (path: string): void => {
+  const scrollWhenLoaded = (path: string): void => {
     wanted.current = path;
   };
-  return { scroller, first, last, look, bringIntoView, bringWhenThere };
+  return { scroller, first, last, updateViewport, bringIntoView, scrollWhenLoaded };
 }

@@ -1,5 +1,5 @@
 import { useCallback, useEffect, useRef, useState } from "preact/hooks";
-import { isPassing, messageOf } from "../api/request.js";
+import { isTransient, messageOf } from "../api/request.js";
 
 /** The delay before retrying after a transient error, in milliseconds. */
 const RETRY_MS = 3_000;
@@ -41,7 +41,7 @@ export function useLoaded<Value>(
         const next = await latest.current().then(
           (value) => ({ value }),
           (thrown: unknown) => {
-            if (isPassing(thrown)) nextMs ??= RETRY_MS;
+            if (isTransient(thrown)) nextMs ??= RETRY_MS;
             return { problem: messageOf(thrown) };
           },
         );

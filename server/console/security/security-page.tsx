@@ -1,8 +1,8 @@
 import type { Me } from "../api/messages.js";
 import { Tabs } from "../parts/tabs.js";
 import { AuditLog } from "./audit-log.js";
-import { Can } from "./can.js";
 import { Certificates } from "./certificates.js";
+import { PermissionCheck } from "./permission-check.js";
 import { Roles } from "./roles.js";
 import { Tokens } from "./tokens.js";
 import { Users } from "./users.js";
@@ -36,7 +36,7 @@ export function SecurityPage({ tab, me }: { readonly tab: string; readonly me: M
           {current === "users" && <Users />}
           {current === "roles" && <Roles />}
           {current === "tokens" && <Tokens />}
-          {current === "can" && <Can />}
+          {current === "can" && <PermissionCheck />}
           {current === "audit" && <AuditLog />}
           {current === "certificates" && <Certificates />}
         </>

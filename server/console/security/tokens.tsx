@@ -6,7 +6,7 @@ import { CopyButton } from "../parts/copy-button.js";
 import { Confirm, Dialog } from "../parts/dialog.js";
 import { moment } from "../parts/quantity.js";
 import { useLoaded } from "../parts/use-loaded.js";
-import { POLL_MS } from "./look.js";
+import { POLL_MS } from "./concurrent-changes.js";
 
 const DAY_MS = 86_400_000;
 

@@ -3,7 +3,7 @@ import { call } from "../api/request.js";
 import { ChangeButton } from "../parts/change-button.js";
 import { Confirm } from "../parts/dialog.js";
 import { useLoaded } from "../parts/use-loaded.js";
-import { changedMeanwhile, POLL_MS } from "./look.js";
+import { changedMeanwhile, POLL_MS } from "./concurrent-changes.js";
 
 interface User {
   readonly name: string;

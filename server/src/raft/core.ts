@@ -1,8 +1,8 @@
 import type { RaftConfig } from "./config.js";
 import { EarlyCampaigns } from "./early-campaigns.js";
 import type { HardState, LogEntry, LogPosition } from "./entry.js";
-import { LeaderContact } from "./hearing.js";
 import { invariant } from "./invariant.js";
+import { LeaderContact } from "./leader-contact.js";
 import { RaftLog } from "./log.js";
 import type { LogStorage } from "./log-storage.js";
 import { encodeConfiguration } from "./members/configuration.js";
@@ -85,9 +85,9 @@ export class RaftCore {
    * node leads, since a TimeoutNow may arrive or take effect late: even an abandoned transfer may still
    * succeed.
    */
-  toldToStand = new Set<number>();
+  timeoutNowSentTo = new Set<number>();
   /** Follower: tracks whether the leader receives this node's messages. */
-  readonly hearing: LeaderContact;
+  readonly leaderContact: LeaderContact;
   /** Follower or candidate: schedules early campaigns after the leader's connections close. */
   readonly early: EarlyCampaigns;
   /** Follower: the tick before which it does not campaign, after it stepped down because of a stall. */
@@ -131,7 +131,7 @@ export class RaftCore {
     this.#membershipNow = new Membership(this.log.configurations.newest.configuration, config.id);
     this.early = new EarlyCampaigns(config);
     this.resetElectionTimer();
-    this.hearing = new LeaderContact(config);
+    this.leaderContact = new LeaderContact(config);
   }
 
   /** The newest configuration of the log, whether or not it is committed, as this node sees it. */
@@ -208,19 +208,19 @@ export class RaftCore {
   }
 
   /** Answers a heartbeat, or tells a deposed leader the current term. */
-  answerHeartbeat(to: number, readRound: number): void {
-    const tick = this.hearing.numberOf(this.ticks);
+  respondToHeartbeat(to: number, readRound: number): void {
+    const tick = this.leaderContact.numberOf(this.ticks);
     this.send(to, { kind: "heartbeatResult", term: this.term, readRound, tick });
   }
 
   /** Whether this node follows a leader that no longer receives its messages. */
   get isUnheard(): boolean {
-    return this.#follows && !this.hearing.isStalled && this.hearing.isLost(this.ticks);
+    return this.#follows && !this.leaderContact.isStalled && this.leaderContact.isLost(this.ticks);
   }
 
   /** Whether this node follows a leader whose entries do not reach it. */
   get isStalled(): boolean {
-    return this.#follows && this.hearing.isStalled;
+    return this.#follows && this.leaderContact.isStalled;
   }
 
   get #follows(): boolean {
@@ -244,7 +244,7 @@ export class RaftCore {
     this.#enterRole("follower", term);
     this.leader = leader;
     if (leader !== 0) this.standsBackUntilTick = 0;
-    this.hearing.follows(this.ticks);
+    this.leaderContact.follows(this.ticks);
   }
 
   /**
@@ -316,7 +316,7 @@ export class RaftCore {
     this.uncommittedBytes = 0;
     this.termStartIndex = 0;
     this.transfer = undefined;
-    this.toldToStand = new Set();
+    this.timeoutNowSentTo = new Set();
     // A snapshot is sent in the name of a term's leader, so a node that no longer leads must not send one.
     this.snapshotsTo = [];
     this.appendWaiting = false;

@@ -121,8 +121,8 @@ export function handleRequestVoteResult(raft: RaftCore, from: number, result: Re
   if (result.preVote !== expected) return;
   // Ignores answers to earlier requests. A granted pre-vote carries the requested term, any other answer the
   // voter's own.
-  const askedTerm = result.preVote && result.granted ? raft.term + 1 : raft.term;
-  if (result.term !== askedTerm) return;
+  const requestedTerm = result.preVote && result.granted ? raft.term + 1 : raft.term;
+  if (result.term !== requestedTerm) return;
   raft.votes.set(from, result.granted);
   countVotes(raft);
 }

@@ -42,9 +42,9 @@ function accept(raft: RaftCore, to: number, index: number): void {
 
 export function handleHeartbeat(raft: RaftCore, from: number, heartbeat: Heartbeat): void {
   raft.log.commitTo(Math.min(heartbeat.commitIndex, raft.log.lastIndex));
-  raft.hearing.echoed(heartbeat.heardTick, raft.ticks);
-  raft.hearing.isStalled = heartbeat.stalled === true;
-  raft.answerHeartbeat(from, heartbeat.readRound);
+  raft.leaderContact.echoed(heartbeat.heardTick, raft.ticks);
+  raft.leaderContact.isStalled = heartbeat.stalled === true;
+  raft.respondToHeartbeat(from, heartbeat.readRound);
 }
 
 /**

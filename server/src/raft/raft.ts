@@ -157,7 +157,7 @@ export class Raft {
    */
   get isHeard(): boolean {
     const core = this.#core;
-    return core.role === "leader" || (this.isLed && core.hearing.isConfirmed(core.ticks));
+    return core.role === "leader" || (this.isLed && core.leaderContact.isConfirmed(core.ticks));
   }
 
   /**

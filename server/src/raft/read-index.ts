@@ -22,9 +22,9 @@ export function requestRead(raft: RaftCore, from: number, context: number): void
  * when it sent the request. That says nothing about other reads, which may have begun since.
  */
 function confirmsItself(raft: RaftCore, from: number): boolean {
-  const asker = raft.progress.get(from);
-  if (asker === undefined) return false;
-  return majorityReached(raft, 1, (progress) => Number(progress === asker)) === 1;
+  const requester = raft.progress.get(from);
+  if (requester === undefined) return false;
+  return majorityReached(raft, 1, (progress) => Number(progress === requester)) === 1;
 }
 
 /** Registers a read that waits for the responses to the next round of heartbeats. */

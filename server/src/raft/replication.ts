@@ -1,7 +1,7 @@
 import type { RaftCore } from "./core.js";
 import { invariant } from "./invariant.js";
 import { idText } from "./members/member-id.js";
-import { releaseIfTold, stepDownIfRemoved } from "./members/membership-change.js";
+import { releaseIfNotified, stepDownIfRemoved } from "./members/membership-change.js";
 import type { AppendEntriesResult, HeartbeatResult } from "./message.js";
 import type { Progress } from "./progress.js";
 import { majorityReached } from "./quorum.js";
@@ -75,7 +75,7 @@ export function handleAppendEntriesResult(raft: RaftCore, from: number, result: 
   else if (progress.state === "snapshot" && logReaches(raft, progress)) progress.becomeProbe();
   const committed = advanced && maybeCommit(raft);
   if (!committed) sendEntries(raft, from, progress);
-  if (progress.standing === "leaving") tellRemoval(raft, from, progress);
+  if (progress.standing === "leaving") notifyRemoval(raft, from, progress);
   furtherTransfer(raft, from, progress);
 }
 
@@ -83,10 +83,10 @@ export function handleAppendEntriesResult(raft: RaftCore, from: number, result: 
  * If a member's removal is committed, sends it the commit index, and stops tracking it once it holds the
  * removal entry.
  */
-function tellRemoval(raft: RaftCore, from: number, progress: Progress): void {
+function notifyRemoval(raft: RaftCore, from: number, progress: Progress): void {
   if (!raft.progress.has(from) || raft.log.committed < progress.removalIndex) return;
   sendCommit(raft, from, progress);
-  releaseIfTold(raft, from, progress);
+  releaseIfNotified(raft, from, progress);
 }
 
 /** Whether the log still holds every entry that the follower lacks, so that it needs no snapshot. */
@@ -116,7 +116,7 @@ export function maybeCommit(raft: RaftCore): boolean {
     const last = progress.nextIndex;
     sendEntries(raft, to, progress);
     if (progress.nextIndex === last && progress.state === "replicate") sendCommit(raft, to, progress);
-    releaseIfTold(raft, to, progress);
+    releaseIfNotified(raft, to, progress);
   }
   stepDownIfRemoved(raft);
   return true;

@@ -22,13 +22,13 @@ export function step(core: RaftCore, from: number, message: Message): void {
     return;
   }
   if (message.kind === "requestVote" && disturbs(core, message)) return;
-  if (message.term > core.term && !isPreVoteTalk(message)) {
+  if (message.term > core.term && !hasProspectiveTerm(message)) {
     if (message.kind === "requestVote" && message.transfer) core.cause = "transfer";
     else if (core.leader !== 0) core.cause = core.early.isLeaderGone ? "disconnection" : "rival";
     core.becomeFollower(message.term, isFromLeader(message) ? from : 0);
   }
   if (message.term < core.term) {
-    answerStale(core, from, message);
+    respondToStale(core, from, message);
     return;
   }
   stepPresentTerm(core, from, message);
@@ -72,11 +72,11 @@ function stepPresentTerm(core: RaftCore, from: number, message: TermMessage): vo
  * Handles a message from an older term. A deposed leader or an outdated candidate is told the current term.
  * Other old messages are ignored, except snapshots: their content is committed and stays valid.
  */
-function answerStale(core: RaftCore, from: number, message: TermMessage): void {
+function respondToStale(core: RaftCore, from: number, message: TermMessage): void {
   switch (message.kind) {
     case "appendEntries":
     case "heartbeat":
-      core.answerHeartbeat(from, 0);
+      core.respondToHeartbeat(from, 0);
       return;
     case "installSnapshot":
       handleInstallSnapshot(core, from, message);
@@ -123,7 +123,7 @@ function isFromLeader(message: Message): boolean {
  * Whether this is a pre-vote request or a granted pre-vote. Its term has not started yet, so it must not
  * raise this node's term.
  */
-function isPreVoteTalk(message: Message): boolean {
+function hasProspectiveTerm(message: Message): boolean {
   if (message.kind === "requestVote") return message.preVote;
   return message.kind === "requestVoteResult" && message.preVote && message.granted;
 }

@@ -32,7 +32,7 @@ export function transferLeadership(raft: RaftCore, to: number): TransferResult {
  */
 export function furtherTransfer(raft: RaftCore, from: number, progress: Progress): void {
   if (raft.transfer?.to !== from || progress.matchIndex < raft.log.lastIndex) return;
-  raft.toldToStand.add(from);
+  raft.timeoutNowSentTo.add(from);
   raft.send(from, { kind: "timeoutNow", term: raft.term });
 }
 
@@ -41,7 +41,7 @@ export function furtherTransfer(raft: RaftCore, from: number, progress: Progress
  * term, and no transfer to it is in progress. Otherwise only a newer term shows how a transfer ended.
  */
 export function cannotTakeOver(raft: RaftCore, to: number): boolean {
-  return raft.role === "leader" && raft.transfer?.to !== to && !raft.toldToStand.has(to);
+  return raft.role === "leader" && raft.transfer?.to !== to && !raft.timeoutNowSentTo.has(to);
 }
 
 /** A transfer that takes longer than an election timeout is given up: the target may be down. */

@@ -10,7 +10,7 @@ export const clientCallMutations: readonly Mutation[] = [
     wrong: "an option in a place where it is not read is silently not obeyed, a fence for example",
     trips: ["FENCE"],
     court: "unit tests",
-    tests: ["sdk/src/client/nonsense.ci.test.ts"],
+    tests: ["sdk/src/client/invalid-arguments.ci.test.ts"],
     edits: [
       {
         file: "sdk/src/arguments/call.ts",
@@ -24,7 +24,7 @@ export const clientCallMutations: readonly Mutation[] = [
     wrong: "a process that stood still gives up before it has read what was answered meanwhile",
     trips: ["LIVE"],
     court: "unit tests",
-    tests: ["sdk/src/process/deadline.test.ts", "sdk/src/client/standstill.test.ts"],
+    tests: ["sdk/src/process/deadline.test.ts", "sdk/src/client/process-pause.test.ts"],
     edits: [
       {
         file: "sdk/src/process/deadline.ts",

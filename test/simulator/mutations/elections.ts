@@ -54,7 +54,7 @@ export const electionMutations: readonly Mutation[] = [
     case "timeoutNow":
       return;`,
       },
-      { file: election, find: "  if (result.term !== askedTerm) return;\n", replace: "" },
+      { file: election, find: "  if (result.term !== requestedTerm) return;\n", replace: "" },
     ],
   },
   {
@@ -152,9 +152,9 @@ export const electionMutations: readonly Mutation[] = [
     edits: [
       {
         file: step,
-        find: "if (message.term > core.term && !isPreVoteTalk(message)) {",
+        find: "if (message.term > core.term && !hasProspectiveTerm(message)) {",
         replace:
-          'if (core.role === "leader" && message.term > core.term && message.kind.endsWith("Result")) return;\n  if (message.term > core.term && !isPreVoteTalk(message)) {',
+          'if (core.role === "leader" && message.term > core.term && message.kind.endsWith("Result")) return;\n  if (message.term > core.term && !hasProspectiveTerm(message)) {',
       },
     ],
   },

@@ -1,6 +1,6 @@
 import type { Mutation } from "./mutation.js";
 
-const hearing = "server/src/raft/hearing.ts";
+const hearing = "server/src/raft/leader-contact.ts";
 const leaseTimers = "server/src/node/leases/lease-timers.ts";
 
 /** Bugs in detecting whether a node's messages reach its leader. */
@@ -14,8 +14,8 @@ export const hearingMutations: readonly Mutation[] = [
     edits: [
       {
         file: hearing,
-        find: "    return this.#echoes && nowTick - this.#heardTick > this.#patienceTicks;\n",
-        replace: "    return this.#echoes && nowTick - this.#heardTick > this.#patienceTicks * 1_000_000;\n",
+        find: "    return this.#echoes && nowTick - this.#heardTick > this.#timeoutTicks;\n",
+        replace: "    return this.#echoes && nowTick - this.#heardTick > this.#timeoutTicks * 1_000_000;\n",
       },
       { file: hearing, find: "    return this.#confirmed && ", replace: "    return " },
     ],
@@ -40,7 +40,7 @@ export const hearingMutations: readonly Mutation[] = [
     trips: ["WATCH"],
     court: "unit tests",
     // The watches still end, one election timeout later, unless stale heartbeats keep arriving.
-    tests: ["server/src/raft/hearing.test.ts"],
+    tests: ["server/src/raft/leader-contact.test.ts"],
     edits: [
       {
         file: hearing,

@@ -94,8 +94,8 @@ export const historyMutations: readonly Mutation[] = [
       },
       {
         file: "sdk/src/watch/watch-connection.ts",
-        find: "const strange = this.#pool.history.strange(historyId, watcher.named, this.#stream.endpoint);",
-        replace: 'const strange = this.#pool.history.strange("", watcher.named, this.#stream.endpoint);',
+        find: "const mismatch = this.#pool.history.mismatch(historyId, watcher.named, this.#stream.endpoint);",
+        replace: 'const mismatch = this.#pool.history.mismatch("", watcher.named, this.#stream.endpoint);',
       },
     ],
   },
@@ -113,7 +113,7 @@ export const historyMutations: readonly Mutation[] = [
       },
       {
         file: "sdk/src/lease/keep-alives.ts",
-        find: "      if (strange !== undefined) return strange;\n",
+        find: "      if (mismatch !== undefined) return mismatch;\n",
         replace: "",
       },
     ],

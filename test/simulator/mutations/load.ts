@@ -88,7 +88,7 @@ export const loadMutations: readonly Mutation[] = [
   }),
   tested("keepalives-dial-in-large-fleet", "each rejected keepalive of a large fleet dials", FLEET_TESTS, {
     file: "sdk/src/session/session-renewals.ts",
-    find: "patienceMs, stayMs }",
-    replace: "patienceMs, stayMs: 0 }",
+    find: "hedgeDelayMs, preferredOnlyMs }",
+    replace: "hedgeDelayMs, preferredOnlyMs: 0 }",
   }),
 ];

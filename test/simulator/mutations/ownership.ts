@@ -61,7 +61,7 @@ export const ownershipMutations: readonly Mutation[] = [
     edits: [
       {
         file: runs,
-        find: "if (wasTold || owned.isReleased || !errors.every(isOvercome)) throw error;",
+        find: "if (wasAborted || owned.isReleased || !errors.every(isRecoverable)) throw error;",
         replace: "throw error;",
       },
     ],
@@ -75,7 +75,7 @@ export const ownershipMutations: readonly Mutation[] = [
     edits: [
       {
         file: runs,
-        find: "lookingController(() => owned.signal.aborted)",
+        find: "lazyAbortController(() => owned.signal.aborted)",
         replace: "new AbortController()",
       },
     ],

@@ -83,9 +83,9 @@ export const readMutations: readonly Mutation[] = [
     edits: [
       {
         file: readIndex,
-        find: "  if (asker === undefined) return false;",
+        find: "  if (requester === undefined) return false;",
         replace:
-          "  if (asker === undefined) return false;\n  asker.readRound = raft.reads.newestRound;\n  confirmReads(raft);",
+          "  if (requester === undefined) return false;\n  requester.readRound = raft.reads.newestRound;\n  confirmReads(raft);",
       },
     ],
   },
@@ -95,7 +95,7 @@ export const readMutations: readonly Mutation[] = [
     trips: ["READ", "LIN"],
     court: "unit tests",
     tests: ["server/src/raft/read-index.test.ts"],
-    edits: [{ file: readIndex, find: "Number(progress === asker)) === 1;", replace: "1) === 1;" }],
+    edits: [{ file: readIndex, find: "Number(progress === requester)) === 1;", replace: "1) === 1;" }],
   },
   {
     name: "read-waits-for-last-attempt",

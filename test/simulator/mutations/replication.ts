@@ -237,8 +237,8 @@ export const replicationMutations: readonly Mutation[] = [
     edits: [
       {
         file: replication,
-        find: "  // One that holds",
-        replace: "  progress.heardAtMs = Date.now();\n  // One that holds",
+        find: "  // An up-to-date follower",
+        replace: "  progress.heardAtMs = Date.now();\n  // An up-to-date follower",
       },
       {
         file: readIndex,

@@ -42,12 +42,12 @@ export const sessionMutations: readonly Mutation[] = [
     edits: [
       {
         file: keepAlives,
-        find: "await this.#turn.wait(patienceMs);",
+        find: "await this.#turn.wait(hedgeDelayMs);",
         replace: "await this.#turn.wait(this.#deadline.leftMs);",
       },
       {
         file: keepAlives,
-        find: "this.#connections.silentMs(endpoint, nowMs) >= patienceMs / 2;",
+        find: "this.#connections.silentMs(endpoint, nowMs) >= hedgeDelayMs / 2;",
         replace: "this.#connections.silentMs(endpoint, nowMs) === -1;",
       },
     ],
@@ -67,7 +67,7 @@ export const sessionMutations: readonly Mutation[] = [
     wrong: "after a standstill, the first call goes to a session that the servers have ended",
     trips: ["LIVE"],
     court: "unit tests",
-    tests: ["sdk/src/client/standstill.test.ts"],
+    tests: ["sdk/src/client/process-pause.test.ts"],
     edits: [
       {
         file: "sdk/src/session/session-succession.ts",
@@ -85,8 +85,8 @@ export const sessionMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/lease/lease-keeper.ts",
-        find: "return Math.min(ttlMs / NODES_PER_TTL, bounds.keepAlivePatienceMaxMs);",
-        replace: "return Math.max(ttlMs / NODES_PER_TTL, bounds.keepAlivePatienceMaxMs);",
+        find: "return Math.min(ttlMs / NODES_PER_TTL, bounds.keepAliveHedgeDelayMaxMs);",
+        replace: "return Math.max(ttlMs / NODES_PER_TTL, bounds.keepAliveHedgeDelayMaxMs);",
       },
     ],
   },
@@ -99,8 +99,8 @@ export const sessionMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/recipes/ownership/next-session.ts",
-        find: "}), signal);",
-        replace: "}), AbortSignal.abort());",
+        find: "}),\n    signal,",
+        replace: "}),\n    AbortSignal.abort(),",
       },
     ],
   },

@@ -245,8 +245,8 @@ export const stateMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/lease/lease.ts",
-        find: "        this.end(\n          trouble instanceof HistoryChanged",
-        replace: "        this.#lost.abort(\n          trouble instanceof HistoryChanged",
+        find: "        this.end(\n          lastError instanceof HistoryChanged",
+        replace: "        this.#lost.abort(\n          lastError instanceof HistoryChanged",
       },
     ],
   },

@@ -5,7 +5,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { fieldLines } from "../../output/table.js";
 import { loadRepair } from "../../server-main.js";
-import { telling } from "../repair/refusal.js";
+import { translateErrors } from "../repair/server-errors.js";
 import { rightNames, ruleText } from "./rules.js";
 
 const single = { session: "none" } as const;
@@ -120,7 +120,7 @@ const regain = defineCommand({
   async run({ user, dataDir }, { output }) {
     if (dataDir === undefined) throw new CommandFailure(exitCode.usage, "auth regain: give --data-dir");
     const repair = await loadRepair();
-    const regained = await telling(async () => repair.regain(dataDir, user));
+    const regained = await translateErrors(async () => repair.regain(dataDir, user));
     output.document(
       regained,
       () =>

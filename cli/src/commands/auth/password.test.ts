@@ -8,8 +8,11 @@ it.each([
   ["open sesame \r\n", "open sesame ", true],
   ["open sesame\n\n", "open sesame\n", true],
   ["anna\nopen sesame\n", "anna\nopen sesame", true],
-])("reads %j as the password %j (warning about invisible characters: %j)", async (input, password, tells) => {
-  const terminal = memoryTerminal({}, input);
-  expect(await readPassword(terminal, undefined, "")).toBe(password);
-  expect(terminal.stderr().includes("which count as part of it")).toBe(tells);
-});
+])(
+  "reads %j as the password %j (warning about invisible characters: %j)",
+  async (input, password, isStderrTerminal) => {
+    const terminal = memoryTerminal({}, input);
+    expect(await readPassword(terminal, undefined, "")).toBe(password);
+    expect(terminal.stderr().includes("which count as part of it")).toBe(isStderrTerminal);
+  },
+);

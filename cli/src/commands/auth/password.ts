@@ -29,8 +29,8 @@ export async function readPassword(
   question: string,
 ): Promise<string> {
   const password =
-    file === undefined && terminal.asks
-      ? await terminal.askSecret(question)
+    file === undefined && terminal.canPrompt
+      ? await terminal.promptSecret(question)
       : textIn(
           file === undefined ? await terminal.readInput() : await wholeFile(file, "--password-file"),
           "the password",
@@ -49,7 +49,8 @@ export async function readPassword(
  * is no terminal.
  */
 export async function readCurrentPassword(terminal: Terminal, file: string | undefined): Promise<string> {
-  if (file !== undefined || terminal.asks) return await readPassword(terminal, file, "Your current password");
+  if (file !== undefined || terminal.canPrompt)
+    return await readPassword(terminal, file, "Your current password");
   throw new CommandFailure(exitCode.usage, "also pass the current password, with --current-password-file");
 }
 
@@ -64,8 +65,8 @@ export async function readNewPassword(
   const password = await readPassword(terminal, file, `New password for ${user}`);
   if (
     file !== undefined ||
-    !terminal.asks ||
-    (await terminal.askSecret("Repeat the password")) === password
+    !terminal.canPrompt ||
+    (await terminal.promptSecret("Repeat the password")) === password
   ) {
     return password;
   }

@@ -43,7 +43,7 @@ const set = defineCommand({
     const administrator = argv.administrator ?? false;
     const notes = await withClient(context, single, async (client) => {
       await client.auth.setRole(argv.name, { administrator, rules });
-      return await Promise.all(rules.map((rule) => patternWarning(rule) ?? noteOnReach(client, rule)));
+      return await Promise.all(rules.map((rule) => patternWarning(rule) ?? warnIfSingleKey(client, rule)));
     });
     for (const note of notes) if (note !== undefined) context.terminal.error(note);
     context.output.document({ name: argv.name, administrator, rules }, () => "");
@@ -53,7 +53,7 @@ const set = defineCommand({
 /**
  * Warns when a rule covers a single key but not the keys below it, which suggests a missing trailing slash.
  */
-async function noteOnReach(client: Quorate, rule: Required<RoleRule>): Promise<string | undefined> {
+async function warnIfSingleKey(client: Quorate, rule: Required<RoleRule>): Promise<string | undefined> {
   if (rule.recursive || isRange(rule.path) || rule.path.includes("$")) return undefined;
   // A user who may change roles does not necessarily have read permission.
   const below = await client.list(rule.path, { limit: 1 }).catch(() => undefined);

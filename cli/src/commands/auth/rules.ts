@@ -19,7 +19,7 @@ export const ruleSyntax =
  * Path patterns of other services. Quorate treats them literally, so a rule that uses one would not match the
  * intended keys.
  */
-const slips: readonly (readonly [pattern: RegExp, why: string])[] = [
+const foreignPatterns: readonly (readonly [pattern: RegExp, why: string])[] = [
   [
     /\*+\/?$|\/\*+\//,
     "* is not a wildcard. To cover a key and everything below it, end the path with a slash",
@@ -55,7 +55,7 @@ export function patternWarning(rule: Required<RoleRule>): string | undefined {
       ? `quorate: warning: "${ruleText(rule)}" is literal: \${user} stands for the user only in a path`
       : undefined;
   }
-  const [, why] = slips.find(([pattern]) => pattern.test(rule.path)) ?? [];
+  const [, why] = foreignPatterns.find(([pattern]) => pattern.test(rule.path)) ?? [];
   if (why === undefined) return undefined;
   return `quorate: warning: --${rule.deny ? "deny" : "allow"} "${ruleText(rule)}" matches only that literal path: ${why}`;
 }

@@ -106,10 +106,10 @@ async function saveAll(
     leases,
   };
   let keys = 0;
-  const told = keyProgress(terminal, "saved");
+  const onProgress = keyProgress(terminal, "saved");
   const onKey = (): void => {
     keys += 1;
-    told(keys);
+    onProgress(keys);
   };
   const lines = Readable.from(backupLines(head, auth, entries, onKey));
   const gzip = createGzip({ level: constants.Z_BEST_SPEED, chunkSize: PIECE_LENGTH });

@@ -83,7 +83,7 @@ export const backupRestore = defineCommand({
       // Restore users before keys, so that the keys are never readable without permission.
       return hasUsers ? await beginUsers(client, { ...backup, authRecords }) : undefined;
     });
-    const able = knownBy(users?.token?.secret, context);
+    const able = withToken(users?.token?.secret, context);
     const restored = await withClient(able, { session: "brief" }, async (client) => {
       await users?.finish(client);
       return write(client, backup, { leased, force }, context);
@@ -111,7 +111,7 @@ async function raiseRevision(client: Quorate, revision: number, terminal: Termin
   }
 }
 
-function knownBy(token: string | undefined, context: CommandContext): CommandContext {
+function withToken(token: string | undefined, context: CommandContext): CommandContext {
   return token === undefined ? context : { ...context, options: { ...context.options, token } };
 }
 
@@ -139,14 +139,14 @@ async function write(
   const onLeases: LeasedKey[] = [];
   let read = 0;
   let written = 0;
-  const told = keyProgress(terminal, "restored");
+  const onProgress = keyProgress(terminal, "restored");
   async function* lasting(): AsyncGenerator<ExportedKey> {
     for await (const { line: _, ...key } of keys) {
       read += 1;
       if (leaseIds.has(key.lease)) onLeases.push(key);
       else if (leased || !key.leased) {
         written += 1;
-        told(written);
+        onProgress(written);
         yield key;
       }
     }

@@ -2,7 +2,7 @@ import type { Config, ConfigVersion, Quorate, Schemas } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { isJsonPair, misreadJson, nonFinite } from "../../files/near-json.js";
-import { slipsIn } from "../../files/text.js";
+import { strayCharacterHint } from "../../files/text.js";
 import { listAll } from "../keys/listing.js";
 
 /** The command line accepts any JSON document. */
@@ -91,7 +91,7 @@ export async function parseDocument(
       Scalar(place, { value, source, type }) {
         // With a no-break space after the colon or dash, YAML parses the whole line as one string.
         if (type === "PLAIN" && /^(?:[\w.-]+:|-)\u00a0/.test(source ?? "")) {
-          const message = `${what}: "${source}" would be read as a string${slipsIn("\u00a0")}, or put it in quotes`;
+          const message = `${what}: "${source}" would be read as a string${strayCharacterHint("\u00a0")}, or put it in quotes`;
           throw new CommandFailure(exitCode.usage, message);
         }
         const isNumber = typeof value === "number" || typeof value === "bigint";
@@ -110,7 +110,7 @@ export async function parseDocument(
   } catch (error) {
     if (error instanceof CommandFailure) throw error;
     const [reason] = String(error instanceof Error ? error.message : error).split(/:?\n/);
-    const message = `${what} is neither JSON nor YAML: ${reason}${slipsIn(text)}`;
+    const message = `${what} is neither JSON nor YAML: ${reason}${strayCharacterHint(text)}`;
     throw new CommandFailure(exitCode.usage, message, { cause: error });
   }
 }

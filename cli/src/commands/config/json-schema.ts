@@ -3,7 +3,7 @@ import type { JsonSchema } from "@quorate/sdk";
 import type { Options } from "../../arguments/option.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { slipsIn, textIn } from "../../files/text.js";
+import { strayCharacterHint, textIn } from "../../files/text.js";
 import { wholeFile } from "../../files/whole-input.js";
 import type { Terminal } from "../../terminal.js";
 import { parseDocument } from "./documents.js";
@@ -41,7 +41,7 @@ export async function schemaIn(file: string, what: string, terminal: Terminal): 
   if (typeof schema === "object" && schema !== null) return Object.fromEntries(Object.entries(schema));
   throw new CommandFailure(
     exitCode.usage,
-    `${what}: ${file} is not a JSON Schema: it is not an object${slipsIn(text)}`,
+    `${what}: ${file} is not a JSON Schema: it is not an object${strayCharacterHint(text)}`,
   );
 }
 
@@ -59,7 +59,7 @@ export async function checkOf(schema: JsonSchema, what: string): Promise<SchemaV
 }
 
 /** @throws CommandFailure when the documents fail validation. */
-export function mustBeRight(
+export function assertValid(
   path: string,
   check: SchemaValidator,
   documents: Readonly<Record<string, unknown>>,

@@ -4,7 +4,7 @@ import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
 import type { CommandContext } from "../../command.js";
 import { openConfig } from "./documents.js";
-import { mustBeRight, readSchema } from "./json-schema.js";
+import { assertValid, readSchema } from "./json-schema.js";
 
 /** Options of commands that publish. */
 export const publishOptions = {
@@ -37,7 +37,7 @@ export async function publish(context: CommandContext, publication: Publication)
     const config = await openConfig(client, path, Object.keys(publication.change([])));
     const [present] = config.versions();
     const change = publication.change(Object.keys(present?.documents ?? {}));
-    mustBeRight(path, check, withoutDeleted({ ...present?.documents, ...change }));
+    assertValid(path, check, withoutDeleted({ ...present?.documents, ...change }));
     // Fall back to the revision of the invalid state, so that a document that is not JSON can be repaired.
     const ifRevision = given ?? config.problem?.revision;
     const published = await config.publish(change, { ifRevision, note, ...fenced });

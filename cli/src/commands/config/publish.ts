@@ -2,7 +2,7 @@ import { fenceOptions, readFence } from "../../arguments/fence-options.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { slipsIn, textIn } from "../../files/text.js";
+import { strayCharacterHint, textIn } from "../../files/text.js";
 import { wholeFile } from "../../files/whole-input.js";
 import { parseDocument } from "./documents.js";
 import { schemaOptions } from "./json-schema.js";
@@ -41,7 +41,7 @@ export const configPublish = defineCommand({
     if (typeof documents !== "object" || documents === null || Array.isArray(documents)) {
       throw new CommandFailure(
         exitCode.usage,
-        `${argv.file} is not an object that maps names to documents${slipsIn(text)}`,
+        `${argv.file} is not an object that maps names to documents${strayCharacterHint(text)}`,
       );
     }
     const given = Object.fromEntries(Object.entries(documents));

@@ -1,7 +1,7 @@
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { openConfig, presentStateOf } from "./documents.js";
-import { checkOf, mustBeRight, readSchema, schemaOptions } from "./json-schema.js";
+import { assertValid, checkOf, readSchema, schemaOptions } from "./json-schema.js";
 
 /** `quorate config validate PATH`: checks the documents. */
 export const configValidate = defineCommand({
@@ -31,8 +31,8 @@ export const configValidate = defineCommand({
       return { kept: config.schema, state: presentStateOf(config, path) };
     });
     const { revision, documents } = state;
-    mustBeRight(path, check, documents);
-    if (kept !== undefined) mustBeRight(path, await checkOf(kept, "the schema in the cluster"), documents);
+    assertValid(path, check, documents);
+    if (kept !== undefined) assertValid(path, await checkOf(kept, "the schema in the cluster"), documents);
     const names = Object.keys(documents);
     context.output.document(
       { path, revision, documents: names },

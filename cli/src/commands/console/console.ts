@@ -18,16 +18,16 @@ export const consoleCommand = defineCommand({
   ],
   async run({ url, print }, { options, output, terminal }) {
     const asked = url === undefined ? options.endpoints.map(consoleAddress) : [url];
-    const address = await firstThatAnswers(asked);
+    const address = await firstReachable(asked);
     output.document({ url: address }, () => `${address}\n`);
     if (print !== true && terminal.interactive) openBrowser(address);
   },
 });
 
 /** Milliseconds that a node may take to answer. */
-const ANSWER_MS = 3_000;
+const RESPONSE_TIMEOUT_MS = 3_000;
 
-async function firstThatAnswers(addresses: readonly string[]): Promise<string> {
+async function firstReachable(addresses: readonly string[]): Promise<string> {
   const problems: string[] = [];
   for (const address of addresses) {
     if (!/^https?:/.test(address) || !URL.canParse(address)) {
@@ -37,7 +37,7 @@ async function firstThatAnswers(addresses: readonly string[]): Promise<string> {
       );
     }
     try {
-      await fetch(new URL("/livez", address), { signal: AbortSignal.timeout(ANSWER_MS) });
+      await fetch(new URL("/livez", address), { signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS) });
       return new URL("/", address).href;
     } catch (error) {
       // Ignore certificate errors: the browser may trust a certificate that this process does not.

@@ -9,7 +9,7 @@ import { commandCall, optionCall } from "./command-call.js";
 import { ChangeLines, LiveTable } from "./display.js";
 import { checkPortsFree, freePort } from "./free-ports.js";
 import { checkDataDir, planCluster } from "./node-plan.js";
-import { lastWords, nodeEnvironment } from "./node-process.js";
+import { lastLogMessage, nodeEnvironment } from "./node-process.js";
 
 const line = (role: NodeLine["role"], revision: number): NodeLine => ({
   name: "n1",
@@ -102,11 +102,11 @@ describe("a local cluster", () => {
     const directory = mkdtempSync(join(tmpdir(), "quorate-log-"));
     const log = join(directory, "n1.log");
     try {
-      expect(lastWords(log)).toBe("");
+      expect(lastLogMessage(log)).toBe("");
       writeFileSync(log, '{"msg":"first"}\n{"level":60,"msg":"disk full"}\n');
-      expect(lastWords(log)).toBe("disk full");
+      expect(lastLogMessage(log)).toBe("disk full");
       writeFileSync(log, "port in use\n");
-      expect(lastWords(log)).toBe("port in use");
+      expect(lastLogMessage(log)).toBe("port in use");
     } finally {
       rmSync(directory, { recursive: true });
     }

@@ -1,4 +1,4 @@
-import { askAll } from "../../cluster/cluster-status.js";
+import { fetchStatuses } from "../../cluster/cluster-status.js";
 import { type NodeLine, unreachableLine, viewOf } from "../../cluster/cluster-view.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
@@ -64,7 +64,7 @@ export class LocalCluster {
     const client = await connect(endpoints, { session: false, followLeader: false });
     try {
       while (!this.#stopping.signal.aborted) {
-        const nodes = this.#lines(viewOf([], await askAll(client, endpoints)).nodes);
+        const nodes = this.#lines(viewOf([], await fetchStatuses(client, endpoints)).nodes);
         if (this.#refused !== undefined) throw this.#refused;
         if (this.#stopping.signal.aborted) break;
         this.#display.show(nodes);
@@ -103,7 +103,7 @@ export class LocalCluster {
       if (this.#stopping.signal.aborted) return;
       const how = exit.signal ?? `exit code ${exit.code}`;
       // A node killed from outside had no chance to log why.
-      const words = exit.lastWords === "" || exit.signal !== null ? "" : `: ${exit.lastWords}`;
+      const words = exit.lastLogMessage === "" || exit.signal !== null ? "" : `: ${exit.lastLogMessage}`;
       if (this.#plan.inMemory) {
         this.#refused = new CommandFailure(
           exitCode.failed,

@@ -7,13 +7,13 @@ export interface NodeExit {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
   /** The node's last log message, for display. */
-  readonly lastWords: string;
+  readonly lastLogMessage: string;
 }
 
 /** How long a node may take to stop after SIGTERM before SIGKILL, in milliseconds. */
 export const STOP_GRACE_MS = 5_000;
 /** How much of the end of a log to search for the last message, in characters. */
-const LAST_WORDS_WINDOW = 4_096;
+const LOG_TAIL_CHARACTERS = 4_096;
 
 /** One node of a local cluster: a server process whose output goes to its log. */
 export class NodeProcess {
@@ -41,7 +41,7 @@ export class NodeProcess {
     }
     this.ended = new Promise((resolve) => {
       const end = (code: number | null, signal: NodeJS.Signals | null, words?: string): void => {
-        this.#exit ??= { code, signal, lastWords: words ?? lastWords(plan.logPath) };
+        this.#exit ??= { code, signal, lastLogMessage: words ?? lastLogMessage(plan.logPath) };
         resolve(this.#exit);
       };
       this.#child.once("exit", end);
@@ -84,10 +84,10 @@ export function nodeEnvironment(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
 }
 
 /** The message in the last line of a log, be it JSON or plain text. */
-export function lastWords(logPath: string): string {
+export function lastLogMessage(logPath: string): string {
   let end: string;
   try {
-    end = readFileSync(logPath, "utf8").slice(-LAST_WORDS_WINDOW);
+    end = readFileSync(logPath, "utf8").slice(-LOG_TAIL_CHARACTERS);
   } catch {
     return "";
   }

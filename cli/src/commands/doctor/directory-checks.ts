@@ -1,7 +1,7 @@
 import type { Finding } from "@quorate/common/health/finding";
 import { bytes } from "../../output/quantity.js";
 import { loadRepair } from "../../server-main.js";
-import { telling } from "../repair/refusal.js";
+import { translateErrors } from "../repair/server-errors.js";
 
 /** The default of the server's --disk-space-min-bytes. */
 const DISK_FREE_BYTES_MIN = 268_435_456;
@@ -9,7 +9,7 @@ const DISK_FREE_BYTES_MIN = 268_435_456;
 /** Whether a node could start on a data directory, and has enough disk space there. */
 export async function directoryFindings(directory: string): Promise<Finding[]> {
   const { freeBytesOf, inspect } = await loadRepair();
-  const { identity, inUse, problems } = await telling(async () => inspect(directory));
+  const { identity, inUse, problems } = await translateErrors(async () => inspect(directory));
   const node = identity?.name ?? directory;
   const freeBytes = freeBytesOf(directory);
   const findings: Finding[] = inUse

@@ -60,7 +60,7 @@ export const doctor = defineCommand({
 
 async function clusterDiagnosis(options: GlobalOptions): Promise<Diagnosis> {
   await using surveyor = await Surveyor.open(options);
-  const survey = await surveyor.look();
+  const survey = await surveyor.poll();
   const serves = survey.leadership.state === "led";
   const work = serves ? await workFindings(surveyor.client) : [];
   return {

@@ -5,7 +5,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { hasCode } from "../../errors/has-code.js";
 import type { Accounts } from "./etcd-accounts.js";
 import type { EtcdAccess } from "./etcd-options.js";
-import { patiently } from "./patience.js";
+import { withRetry } from "./retry.js";
 
 /**
  * Copies etcd's roles and users, and keeps the copies up to date.
@@ -53,16 +53,16 @@ export class AccountCopy {
       .filter(({ name }) => !this.#own.users.has(name))
       .map((user) => ({ ...user, roles: user.roles.filter((role) => known.has(role)) }));
     for (const { name, ...role } of changed(before.roles, roles)) {
-      await naming(`the role ${name}`, () => auth.setRole(name, role));
+      await withErrorContext(`the role ${name}`, () => auth.setRole(name, role));
     }
     for (const user of changed(before.users, users)) {
-      await naming(`the user ${user.name}`, () => auth.setUser(user.name, user.roles));
+      await withErrorContext(`the user ${user.name}`, () => auth.setUser(user.name, user.roles));
     }
-    for (const name of removed(before.users, users)) await patiently(() => auth.deleteUser(name));
-    for (const name of removed(before.roles, roles)) await patiently(() => auth.deleteRole(name));
+    for (const name of removed(before.users, users)) await withRetry(() => auth.deleteUser(name));
+    for (const name of removed(before.roles, roles)) await withRetry(() => auth.deleteRole(name));
     const login = this.#login;
     if (login !== undefined && namesOf(users).has(login.name) && !namesOf(before.users).has(login.name)) {
-      this.#hasLoginPassword = await patiently(() => auth.setPassword(login.name, login.password)).then(
+      this.#hasLoginPassword = await withRetry(() => auth.setPassword(login.name, login.password)).then(
         () => true,
         // The password is shorter than this cluster allows.
         (error: unknown) => (hasCode(error, "INVALID_ARGUMENT") ? false : Promise.reject(error)),
@@ -98,7 +98,7 @@ interface Named {
 }
 
 async function accountsOf({ auth }: Quorate): Promise<Accounts> {
-  return { roles: await patiently(() => auth.listRoles()), users: await patiently(() => auth.listUsers()) };
+  return { roles: await withRetry(() => auth.listRoles()), users: await withRetry(() => auth.listUsers()) };
 }
 
 function namesOf(all: readonly Named[]): Set<string> {
@@ -116,8 +116,8 @@ function removed(before: readonly Named[], after: readonly Named[]): string[] {
   return [...namesOf(before)].filter((name) => !left.has(name));
 }
 
-async function naming(what: string, write: () => Promise<void>): Promise<void> {
-  await patiently(write).catch((cause: unknown) => {
+async function withErrorContext(what: string, write: () => Promise<void>): Promise<void> {
+  await withRetry(write).catch((cause: unknown) => {
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new CommandFailure(exitCodeOf(cause), `cannot copy ${what}: ${reason}`, { cause });
   });

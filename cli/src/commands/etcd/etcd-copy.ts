@@ -4,7 +4,7 @@ import { type EtcdChange, type EtcdChanges, EtcdWatch, putOf } from "./etcd-watc
 import type { KeyRange } from "./key-range.js";
 
 /** Milliseconds between two requests for progress. */
-const LOOK_MS = 500;
+const POLL_MS = 500;
 
 /** Keys of etcd that were read together. */
 interface ReadPart {
@@ -68,7 +68,7 @@ export class EtcdCopy implements Disposable {
     await this.#apply(this.#inbox?.take() ?? []);
     while (this.revision < until() && signal?.aborted !== true) {
       this.#inbox?.watch.requestProgress();
-      await this.#inbox?.any(LOOK_MS, signal);
+      await this.#inbox?.any(POLL_MS, signal);
       await this.#apply(this.#inbox?.take() ?? []);
     }
   }

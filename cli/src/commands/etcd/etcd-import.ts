@@ -15,8 +15,8 @@ import type { EtcdAccess } from "./etcd-options.js";
 import { compared, someOf } from "./final-comparison.js";
 import { rangeBelow } from "./key-range.js";
 import { LeaseCopies } from "./lease-copies.js";
-import { patiently } from "./patience.js";
 import { PreservingTarget } from "./preserving-target.js";
+import { withRetry } from "./retry.js";
 import { RewritingTarget } from "./rewriting-target.js";
 import { checkEmpty, checkOther, whyNotPreserved } from "./target-checks.js";
 
@@ -60,7 +60,7 @@ export async function runImport(plan: ImportPlan): Promise<ImportReport> {
   const { client, etcd, terminal, path, raisedBy } = plan;
   const range = rangeBelow(path);
   const raise = async (revision: number): Promise<void> => {
-    if (raisedBy > 0) await patiently(() => client.raiseRevision(revision + raisedBy));
+    if (raisedBy > 0) await withRetry(() => client.raiseRevision(revision + raisedBy));
   };
   const first = await etcd.revision(range);
   await checkOther(client, etcd);
@@ -96,7 +96,7 @@ export async function runImport(plan: ImportPlan): Promise<ImportReport> {
     check(await accounts.differences(), "account");
   }
   // Not below etcd's revision even with --raise-by 0, so that no fencing token repeats.
-  if (preserving !== undefined) await patiently(() => client.raiseRevision(revision + raisedBy));
+  if (preserving !== undefined) await withRetry(() => client.raiseRevision(revision + raisedBy));
   else await raise(revision);
   if (preserving !== undefined) {
     // Hand over the leases last, because their TTLs start counting down immediately.

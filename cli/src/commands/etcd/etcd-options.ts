@@ -1,4 +1,4 @@
-import { askForTls, parseEndpoints } from "../../arguments/endpoints.js";
+import { parseEndpoints, requiresTls } from "../../arguments/endpoints.js";
 import { readGlobalOptions } from "../../arguments/global-options.js";
 import type { Options } from "../../arguments/option.js";
 import type { CommandContext } from "../../command.js";
@@ -70,7 +70,7 @@ async function readEtcdAccess(
     cert: fileOf("ETCDCTL_CERT", env.ETCDCTL_CERT, "certificate"),
     key: fileOf("ETCDCTL_KEY", env.ETCDCTL_KEY, "private key"),
   };
-  const isSecure = askForTls(list) || Object.values(files).some((file) => file !== undefined);
+  const isSecure = requiresTls(list) || Object.values(files).some((file) => file !== undefined);
   const user = env.ETCDCTL_USER ?? "";
   return {
     endpoints: parseEndpoints([list], { name: "from", port: 2379 }),
@@ -86,7 +86,7 @@ async function userOf(
   terminal: CommandContext["terminal"],
 ): Promise<NonNullable<EtcdAccess["user"]>> {
   const [, name = given, password = terminal.env.ETCDCTL_PASSWORD] = /^([^:]*):([\s\S]*)$/.exec(given) ?? [];
-  const known = password || (await terminal.askSecret(`Password of ${name} in etcd: `));
+  const known = password || (await terminal.promptSecret(`Password of ${name} in etcd: `));
   if (known !== undefined) return { name, password: known };
   throw new CommandFailure(exitCode.usage, "ETCDCTL_USER: give NAME:PASSWORD, or set ETCDCTL_PASSWORD");
 }

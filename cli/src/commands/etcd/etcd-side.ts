@@ -5,7 +5,7 @@ import type { CopyLease } from "./copy-lease.js";
 import { type EtcdClient, wholeRange } from "./etcd-client.js";
 import { type EtcdChange, EtcdWatch, putOf } from "./etcd-watch.js";
 import { type KeyRange, single } from "./key-range.js";
-import { isLeased, LOOK_MS, type MirrorKeys, type MirrorSide, type Place } from "./mirror-side.js";
+import { type Checkpoint, isLeased, type MirrorKeys, type MirrorSide, POLL_MS } from "./mirror-side.js";
 
 /**
  * The etcd side of the mirror. Its watch delivers whole revisions, so a revision that writes the checkpoint
@@ -28,19 +28,19 @@ export class EtcdSide implements MirrorSide, Disposable {
   }
 
   take(): { readonly changes: readonly EtcdChange[]; readonly revision: number } {
-    const told = this.#inbox.take();
-    const changes = told.flatMap((each) => each.changes);
+    const received = this.#inbox.take();
+    const changes = received.flatMap((each) => each.changes);
     const own = new Set(
       changes.flatMap(({ key, value, revision }) =>
-        this.#keys.place.equals(key) && value !== undefined ? [revision] : [],
+        this.#keys.checkpoint.equals(key) && value !== undefined ? [revision] : [],
       ),
     );
-    this.#revision = told.at(-1)?.revision ?? this.#revision;
+    this.#revision = received.at(-1)?.revision ?? this.#revision;
     return { changes: changes.filter(({ revision }) => !own.has(revision)), revision: this.#revision };
   }
 
   async any(signal: AbortSignal): Promise<void> {
-    await this.#inbox.any(LOOK_MS, signal);
+    await this.#inbox.any(POLL_MS, signal);
   }
 
   async read(keys: readonly Uint8Array[]): Promise<readonly (EtcdChange | undefined)[]> {
@@ -55,10 +55,10 @@ export class EtcdSide implements MirrorSide, Disposable {
     return present;
   }
 
-  async write(changes: readonly EtcdChange[], place: Place): Promise<void> {
+  async write(changes: readonly EtcdChange[], checkpoint: Checkpoint): Promise<void> {
     await this.#lease.use(changes.some(isLeased), async (lease) => {
       await this.#txn([
-        put(this.#keys.place, Buffer.from(JSON.stringify(place)), 0n),
+        put(this.#keys.checkpoint, Buffer.from(JSON.stringify(checkpoint)), 0n),
         ...(lease === 0n ? [] : [put(this.#keys.marker, new Uint8Array(0), lease)]),
         ...changes.map((change) => operationOf(change, lease)),
       ]);

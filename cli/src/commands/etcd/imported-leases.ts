@@ -2,7 +2,7 @@ import type { ImportedLease, Quorate } from "@quorate/sdk";
 import { hasCode } from "../../errors/has-code.js";
 import { span } from "../../output/quantity.js";
 import { type EtcdClient, leaseIdOf } from "./etcd-client.js";
-import { patiently } from "./patience.js";
+import { withRetry } from "./retry.js";
 
 /** Milliseconds: the least TTL of a lease while the import runs, and the time between its renewals. */
 const HELD_MS = 3_600_000;
@@ -84,7 +84,7 @@ export class ImportedLeases {
 
   /** Reads the leases of this cluster back, and describes each that differs from what etcd reported. */
   async differences(): Promise<string[]> {
-    const saved = await patiently(() => this.#client.saveLeases());
+    const saved = await withRetry(() => this.#client.saveLeases());
     const here = new Map(saved.map((lease) => [lease.id, lease]));
     const nowMs = performance.now();
     return this.#handedOver.flatMap(({ id, ttlMs, remainingMs, sentMs }) => {
@@ -106,7 +106,7 @@ export class ImportedLeases {
         const lease = await this.#etcd.lease(id);
         if (lease !== undefined) return [{ id, ...lease }];
         this.#held.delete(id);
-        await patiently(() => this.#client.revokeLease(leaseIdOf(id))).catch((error: unknown) => {
+        await withRetry(() => this.#client.revokeLease(leaseIdOf(id))).catch((error: unknown) => {
           if (!hasCode(error, "LEASE_NOT_FOUND")) throw error;
         });
         return [];

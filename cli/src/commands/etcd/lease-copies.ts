@@ -6,7 +6,7 @@ import { span } from "../../output/quantity.js";
 import { hasFeature } from "../cluster/feature-level.js";
 import { type EtcdClient, leaseIdOf } from "./etcd-client.js";
 import type { EtcdChange } from "./etcd-watch.js";
-import { patiently } from "./patience.js";
+import { withRetry } from "./retry.js";
 import type { CopyLeases } from "./rewriting-target.js";
 
 /** Milliseconds: the longest TTL that Quorate's own API grants. */
@@ -81,14 +81,14 @@ export class LeaseCopies implements CopyLeases {
     const client = this.#client;
     const ttlMs = (await this.#etcd.lease(id))?.ttlMs;
     if (ttlMs === undefined) return undefined;
-    if (ttlMs <= TTL_MAX_MS) return await patiently(() => client.lease(ttlMs));
+    if (ttlMs <= TTL_MAX_MS) return await withRetry(() => client.lease(ttlMs));
     const tooLong = new CommandFailure(
       exitCode.failed,
       `cannot copy ${key}: its lease has a TTL of ${span(ttlMs)}, and one of more than a day requires an administrator and cluster version 13`,
     );
     if (!(await hasFeature(client, "restoredLeases"))) throw tooLong;
     const lease = { id: leaseIdOf(id), ttlMs, remainingMs: ttlMs, user: "" };
-    await patiently(() => client.restoreLease(lease)).catch((error: unknown) => {
+    await withRetry(() => client.restoreLease(lease)).catch((error: unknown) => {
       throw hasCode(error, "PERMISSION_DENIED") ? tooLong : error;
     });
     return { id: lease.id, revoke: () => client.revokeLease(lease.id) };

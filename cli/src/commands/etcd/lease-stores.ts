@@ -4,7 +4,7 @@ import { nameOfBytes } from "../keys/foreign-names.js";
 import { COPY_LEASE_TTL_MS, type LeaseStore } from "./copy-lease.js";
 import type { EtcdClient } from "./etcd-client.js";
 import { single } from "./key-range.js";
-import { patiently } from "./patience.js";
+import { withRetry } from "./retry.js";
 
 /** The leases of this cluster. */
 export function clusterLeases(client: Quorate, markerKey: Buffer): LeaseStore {
@@ -12,16 +12,16 @@ export function clusterLeases(client: Quorate, markerKey: Buffer): LeaseStore {
   return {
     isLeaseNotFound,
     async grant() {
-      const lease = await patiently(() => client.lease(COPY_LEASE_TTL_MS));
+      const lease = await withRetry(() => client.lease(COPY_LEASE_TTL_MS));
       // The SDK keeps it alive until it finds it revoked, or the client is closed.
       return { id: BigInt(lease.id), isLost: () => lease.signal.aborted, stop: () => undefined };
     },
     async revoke(id) {
-      await patiently(() => client.revokeLease(Number(id))).catch((error: unknown) => {
+      await withRetry(() => client.revokeLease(Number(id))).catch((error: unknown) => {
         if (!isLeaseNotFound(error)) throw error;
       });
     },
-    marked: async () => BigInt((await patiently(() => client.get(nameOfBytes(markerKey))))?.lease ?? 0),
+    marked: async () => BigInt((await withRetry(() => client.get(nameOfBytes(markerKey))))?.lease ?? 0),
   };
 }
 

@@ -2,7 +2,7 @@ import type { EtcdChange } from "./etcd-watch.js";
 import { rangeBelow } from "./key-range.js";
 
 /** The interval at which each side is polled regardless of watch events, in milliseconds. */
-export const LOOK_MS = 1_000;
+export const POLL_MS = 1_000;
 
 /** One of the two mirrored stores. */
 export interface MirrorSide {
@@ -20,11 +20,11 @@ export interface MirrorSide {
    * Applies the changes in one transaction, which also records a checkpoint of how far the other side has
    * been read. Leased keys are attached to the mirror's lease.
    */
-  write(changes: readonly EtcdChange[], place: Place): Promise<void>;
+  write(changes: readonly EtcdChange[], checkpoint: Checkpoint): Promise<void>;
 }
 
 /** A revision of a store. */
-export interface Place {
+export interface Checkpoint {
   /** Identifies the store. A cluster that has lost its data gets a new identity. */
   readonly of: string;
   readonly revision: number;
@@ -33,28 +33,28 @@ export interface Place {
 /**
  * The key of the mirror's checkpoint on each side. A write to it identifies the mirror's own transactions.
  */
-function placeKey(path: string | undefined): Buffer {
+function checkpointKey(path: string | undefined): Buffer {
   const name = Buffer.from("quorate-mirror");
   return path === undefined ? name : Buffer.concat([rangeBelow(path).key, name]);
 }
 
 /** The key that marks the mirror's lease on each side: see `CopyLease`. */
 function markerKey(path: string | undefined): Buffer {
-  return Buffer.concat([placeKey(path), Buffer.from("-lease")]);
+  return Buffer.concat([checkpointKey(path), Buffer.from("-lease")]);
 }
 
 /** The keys of the mirror itself. */
 export interface MirrorKeys {
-  readonly place: Buffer;
+  readonly checkpoint: Buffer;
   readonly marker: Buffer;
 }
 
 export function mirrorKeys(path: string | undefined): MirrorKeys {
-  return { place: placeKey(path), marker: markerKey(path) };
+  return { checkpoint: checkpointKey(path), marker: markerKey(path) };
 }
 
-export function isMirrorKey({ place, marker }: MirrorKeys, key: Uint8Array): boolean {
-  return place.equals(key) || marker.equals(key);
+export function isMirrorKey({ checkpoint, marker }: MirrorKeys, key: Uint8Array): boolean {
+  return checkpoint.equals(key) || marker.equals(key);
 }
 
 /** Whether a change puts a key on a lease. */
@@ -62,8 +62,8 @@ export function isLeased({ value, lease }: EtcdChange): boolean {
   return value !== undefined && lease !== 0n;
 }
 
-export function placeOf(value: Uint8Array | undefined): Place | undefined {
+export function placeOf(value: Uint8Array | undefined): Checkpoint | undefined {
   if (value === undefined) return undefined;
-  const { of, revision } = JSON.parse(Buffer.from(value).toString()) as Partial<Place>;
+  const { of, revision } = JSON.parse(Buffer.from(value).toString()) as Partial<Checkpoint>;
   return typeof of === "string" && typeof revision === "number" ? { of, revision } : undefined;
 }

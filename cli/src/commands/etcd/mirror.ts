@@ -16,7 +16,7 @@ import { directoryOf, rangeBelow, single } from "./key-range.js";
 import { clusterLeases, etcdLeases } from "./lease-stores.js";
 import { type MirrorKeys, mirrorKeys, placeOf } from "./mirror-side.js";
 import type { Direction } from "./mirroring.js";
-import { patiently } from "./patience.js";
+import { withRetry } from "./retry.js";
 import { type CopyLeases, RewritingTarget } from "./rewriting-target.js";
 import { checkEmpty, checkOther } from "./target-checks.js";
 
@@ -90,8 +90,8 @@ async function startOf(
   const first = await etcd.revision(rangeBelow(path));
   await checkOther(client, etcd);
   if (!force) {
-    const ofEtcd = placeOf((await client.get(nameOfBytes(keys.place)))?.value);
-    const ofStore = placeOf((await etcd.entryOf(single(keys.place)))?.value);
+    const ofEtcd = placeOf((await client.get(nameOfBytes(keys.checkpoint)))?.value);
+    const ofStore = placeOf((await etcd.entryOf(single(keys.checkpoint)))?.value);
     if (ofEtcd?.of === etcd.clusterId && ofStore !== undefined && ofStore.of === client.historyId) {
       terminal.error("quorate: resuming where the mirror stopped");
       return { etcdFrom: ofEtcd.revision + 1, storeFrom: ofStore.revision + 1 };
@@ -142,7 +142,7 @@ function onOneLease({ client, keys, lease }: Mirrored): CopyLeases {
     let id = 0;
     await lease.use(true, async (granted) => {
       id = Number(granted);
-      await patiently(() => client.put(nameOfBytes(keys.marker), "", { lease: id }));
+      await withRetry(() => client.put(nameOfBytes(keys.marker), "", { lease: id }));
     });
     return id;
   };
@@ -183,10 +183,15 @@ async function run(
       revision: storeFrom - 1,
       copied: 0,
     };
-    const told = keyProgress(terminal, "mirrored changes of");
+    const onProgress = keyProgress(terminal, "mirrored changes of");
     await untilInterrupted(terminal, (signal) => {
       terminal.error("quorate: mirroring both ways until you press Ctrl-C");
-      return mirrorBothWays([toStore, toEtcd], keys, () => told(toStore.copied + toEtcd.copied), signal);
+      return mirrorBothWays(
+        [toStore, toEtcd],
+        keys,
+        () => onProgress(toStore.copied + toEtcd.copied),
+        signal,
+      );
     });
     return [toStore.copied, toEtcd.copied];
   } catch (error) {

@@ -7,7 +7,7 @@ import { isMirrorKey, type MirrorKeys, type MirrorSide } from "./mirror-side.js"
  * The interval for writing a checkpoint when idle, in milliseconds, so that a restarted mirror does not
  * resume from a compacted revision.
  */
-const NOTE_MS = 30_000;
+const CHECKPOINT_INTERVAL_MS = 30_000;
 
 /** Operations that the mirror adds to each transaction: its checkpoint and its lease marker. */
 const OWN_PARTS = 2;
@@ -34,7 +34,7 @@ export interface Direction {
 export async function mirrorBothWays(
   directions: readonly [Direction, Direction],
   keys: MirrorKeys,
-  told: () => void,
+  onProgress: () => void,
   signal: AbortSignal,
 ): Promise<void> {
   const [one, other] = directions;
@@ -42,14 +42,14 @@ export async function mirrorBothWays(
   for (let isLast = false; !isLast; ) {
     // Run once more after the abort, to write the checkpoints.
     isLast = signal.aborted;
-    const isNoteDue = isLast || performance.now() - notedMs > NOTE_MS;
+    const isNoteDue = isLast || performance.now() - notedMs > CHECKPOINT_INTERVAL_MS;
     if (isNoteDue) notedMs = performance.now();
     await copy(one, other, keys, isNoteDue);
     await copy(other, one, keys, isNoteDue);
-    told();
+    onProgress();
     if (isLast) return;
     const either = new AbortController();
-    const wait = AbortSignal.any([signal, either.signal, AbortSignal.timeout(NOTE_MS)]);
+    const wait = AbortSignal.any([signal, either.signal, AbortSignal.timeout(CHECKPOINT_INTERVAL_MS)]);
     await Promise.race(directions.map(({ from }) => from.any(wait)));
     either.abort();
   }
@@ -96,10 +96,10 @@ async function newestOf(side: MirrorSide, changes: readonly EtcdChange[]): Promi
  * The revisions in which the mirror's lease ended. Unlike that, a delete of the whole range also removes the
  * checkpoint.
  */
-function leaseEnds(changes: readonly EtcdChange[], { place, marker }: MirrorKeys): ReadonlySet<number> {
+function leaseEnds(changes: readonly EtcdChange[], { checkpoint, marker }: MirrorKeys): ReadonlySet<number> {
   const deletesOf = (own: Buffer): number[] =>
     changes.flatMap(({ key, value, revision }) => (value === undefined && own.equals(key) ? [revision] : []));
-  const cleared = new Set(deletesOf(place));
+  const cleared = new Set(deletesOf(checkpoint));
   return new Set(deletesOf(marker).filter((revision) => !cleared.has(revision)));
 }
 

@@ -8,7 +8,7 @@ import { type EtcdClient, leaseIdOf } from "./etcd-client.js";
 import type { CopyTarget } from "./etcd-copy.js";
 import type { EtcdChange } from "./etcd-watch.js";
 import { ImportedLeases } from "./imported-leases.js";
-import { patiently } from "./patience.js";
+import { withRetry } from "./retry.js";
 
 /** Copies keys with their revisions, versions and lease ids, into a cluster that no client uses yet. */
 export class PreservingTarget implements CopyTarget {
@@ -25,7 +25,7 @@ export class PreservingTarget implements CopyTarget {
   async write(changes: readonly EtcdChange[]): Promise<void> {
     await this.leases.renewIfDue();
     const marksQueued =
-      changes.some(isResumedEntry) && (await patiently(() => hasFeature(this.#client, "stableLockQueue")));
+      changes.some(isResumedEntry) && (await withRetry(() => hasFeature(this.#client, "stableLockQueue")));
     for (const batch of changeBatches(changes)) {
       await this.leases.hold(batch.flatMap(({ lease }) => (lease === 0n ? [] : [lease])));
       await writeBatch(batch, (part) =>
@@ -35,7 +35,7 @@ export class PreservingTarget implements CopyTarget {
   }
 
   #import(batch: Omit<ImportBatch, "revision">): Promise<void> {
-    return patiently(() => this.#importer.import(batch));
+    return withRetry(() => this.#importer.import(batch));
   }
 }
 

@@ -4,7 +4,7 @@ import { writeBatch } from "./batch-writes.js";
 import { changeBatches } from "./change-batches.js";
 import type { CopyTarget } from "./etcd-copy.js";
 import type { EtcdChange } from "./etcd-watch.js";
-import { patiently } from "./patience.js";
+import { withRetry } from "./retry.js";
 
 /** Chooses the leases of the copies. */
 export interface CopyLeases {
@@ -30,7 +30,7 @@ export class RewritingTarget implements CopyTarget {
     for (const batch of changeBatches(changes)) {
       await writeBatch(batch, async (part) => {
         const then = await Promise.all(part.map((change) => this.#operation(change)));
-        await patiently(() => this.#client.txn({ then }));
+        await withRetry(() => this.#client.txn({ then }));
         await this.#leases.written(part);
       });
     }

@@ -3,8 +3,8 @@ import { bytesOfName, nameOfBytes, wholeStore } from "../keys/foreign-names.js";
 import { ChangeInbox } from "./change-inbox.js";
 import type { CopyLease } from "./copy-lease.js";
 import type { EtcdChange, EtcdChanges } from "./etcd-watch.js";
-import { isLeased, LOOK_MS, type MirrorKeys, type MirrorSide, type Place } from "./mirror-side.js";
-import { patiently } from "./patience.js";
+import { type Checkpoint, isLeased, type MirrorKeys, type MirrorSide, POLL_MS } from "./mirror-side.js";
+import { withRetry } from "./retry.js";
 
 /** The Quorate side of the mirror. The mirror's own transactions are those that wrote the checkpoint key. */
 export class StoreSide implements MirrorSide, AsyncDisposable {
@@ -38,34 +38,36 @@ export class StoreSide implements MirrorSide, AsyncDisposable {
   /** Watches the keys below a path, or all keys, starting at revision `from`. */
   static async open(client: Quorate, operations: typeof op, watched: Watched): Promise<StoreSide> {
     const own = new Set<number>();
-    const versions = client.history(nameOfBytes(watched.keys.place), { fromRevision: watched.from });
+    const versions = client.history(nameOfBytes(watched.keys.checkpoint), { fromRevision: watched.from });
     for await (const { kind, revision } of versions) if (kind === "put") own.add(revision);
     return new StoreSide(client, operations, watched, own);
   }
 
   take(): { readonly changes: readonly EtcdChange[]; readonly revision: number } {
-    const told = this.#inbox.take();
+    const received = this.#inbox.take();
     // By now the revisions of all transactions are known.
-    const changes = told.flatMap((each) => each.changes).filter(({ revision }) => !this.#own.has(revision));
-    this.#revision = told.at(-1)?.revision ?? this.#revision;
+    const changes = received
+      .flatMap((each) => each.changes)
+      .filter(({ revision }) => !this.#own.has(revision));
+    this.#revision = received.at(-1)?.revision ?? this.#revision;
     for (const revision of this.#own) if (revision <= this.#revision) this.#own.delete(revision);
     return { changes, revision: this.#revision };
   }
 
   async any(signal: AbortSignal): Promise<void> {
-    await this.#inbox.any(LOOK_MS, signal);
+    await this.#inbox.any(POLL_MS, signal);
   }
 
   async read(keys: readonly Uint8Array[]): Promise<readonly (EtcdChange | undefined)[]> {
     return await Promise.all(
       keys.map(async (key) => {
-        const entry = await patiently(() => this.#client.get(nameOfBytes(Buffer.from(key))));
+        const entry = await withRetry(() => this.#client.get(nameOfBytes(Buffer.from(key))));
         return entry && changeOf(key, entry.modRevision, entry);
       }),
     );
   }
 
-  async write(changes: readonly EtcdChange[], place: Place): Promise<void> {
+  async write(changes: readonly EtcdChange[], checkpoint: Checkpoint): Promise<void> {
     await this.#lease.use(changes.some(isLeased), async (id) => {
       const leased = { lease: Number(id) };
       const operations = changes.map(({ key, value, lease }) => {
@@ -75,11 +77,11 @@ export class StoreSide implements MirrorSide, AsyncDisposable {
           : this.#op.put(name, value, lease === 0n ? {} : leased);
       });
       const then = [
-        this.#op.put(nameOfBytes(this.#keys.place), JSON.stringify(place)),
+        this.#op.put(nameOfBytes(this.#keys.checkpoint), JSON.stringify(checkpoint)),
         ...(id === 0n ? [] : [this.#op.put(nameOfBytes(this.#keys.marker), "", leased)]),
         ...operations,
       ];
-      const { revision } = await patiently(() => this.#client.txn({ then }));
+      const { revision } = await withRetry(() => this.#client.txn({ then }));
       this.#own.add(revision);
     });
   }

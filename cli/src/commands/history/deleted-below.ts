@@ -24,7 +24,7 @@ export async function deletedBelow(client: Quorate, path: string): Promise<strin
   try {
     const deletion = await largestDeletion(client, path);
     if (deletion === undefined || (await client.get(deletion.first)) !== undefined) return undefined;
-    return wayBack(path, deletion);
+    return restoreAdvice(path, deletion);
   } catch {
     return undefined;
   }
@@ -72,7 +72,7 @@ async function largestSince(
   return largest;
 }
 
-function wayBack(path: string, { revision, keys }: Deletion): string {
+function restoreAdvice(path: string, { revision, keys }: Deletion): string {
   const before = `quorate export ${shellWord(path)} --revision ${revision - 1}`;
   return `${count(keys, "key")} below it ${keys === 1 ? "was" : "were"} deleted at revision ${revision}: \`${before} | quorate import\` restores them, see \`quorate runbook deleted-keys\``;
 }

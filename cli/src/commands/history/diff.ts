@@ -40,7 +40,7 @@ export const diff = defineCommand({
         after: { revision: last?.modRevision ?? newer, entry: last },
       };
     });
-    const { before, after } = await reading.catch(trouble);
+    const { before, after } = await reading.catch(rethrowReadError);
     const [old, now] = [before, after].map(({ entry }) => textOf(entry?.value));
     if (old === now) return;
     const { patchBetween } = await import("./patch.js");
@@ -58,7 +58,7 @@ export const diff = defineCommand({
 });
 
 /** As in diff(1), a failed read must not exit with the code that means a difference. */
-async function trouble(error: unknown): Promise<never> {
+async function rethrowReadError(error: unknown): Promise<never> {
   const { exitCodeOf } = await import("../../errors/cluster-error.js");
   if (exitCodeOf(error) !== exitCode.failed || !(error instanceof Error)) throw error;
   throw new CommandFailure(exitCode.usage, error.message, { cause: error });

@@ -104,7 +104,7 @@ async function* pathsAt(client: Quorate, key: string, recursive: boolean): Async
 
 /** Shows what would be deleted, and asks for confirmation on a terminal. Scripts are not asked. */
 async function confirmLoss(client: Quorate, key: string, terminal: Terminal): Promise<void> {
-  if (!terminal.asks) return;
+  if (!terminal.canPrompt) return;
   const { keys } = await client.stat(key);
   if (keys === 0) return;
   let shown = 0;

@@ -30,9 +30,9 @@ export const edit = defineCommand({
   ],
   async run({ key, fenceKey, fenceToken }, context) {
     const fenced = readFence(fenceKey, fenceToken);
-    const { env, asks } = context.terminal;
+    const { env, canPrompt } = context.terminal;
     const chosen = env.VISUAL || env.EDITOR;
-    if (!chosen && !asks) {
+    if (!chosen && !canPrompt) {
       throw new CommandFailure(
         exitCode.usage,
         "edit: stdin is not a terminal, which vi needs: set EDITOR to a command that edits a file, or use `quorate put`",

@@ -1,7 +1,7 @@
 import { parseExportRecord } from "@quorate/common/backup/exported-key";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { slipsIn } from "../../files/text.js";
+import { strayCharacterHint } from "../../files/text.js";
 
 /** A key as `quorate export` printed it. */
 export interface ExportedKey {
@@ -20,7 +20,7 @@ export function parsedLine(line: string, number: number): unknown {
   try {
     return JSON.parse(line);
   } catch {
-    throw refused(number, `is not valid JSON${slipsIn(line)}`);
+    throw refused(number, `is not valid JSON${strayCharacterHint(line)}`);
   }
 }
 

@@ -1,8 +1,8 @@
 import { misreadJson } from "../../files/near-json.js";
-import { slipsIn } from "../../files/text.js";
+import { strayCharacterHint } from "../../files/text.js";
 import { INPUT_BYTES_MAX, tooLong } from "../../files/whole-input.js";
 import { type ExportedKey, exportedRecord, parsedLine, refused } from "./exported-key.js";
-import { usualRecords } from "./foreign-records.js";
+import { normalizedRecords } from "./foreign-records.js";
 
 /** A key of an export, and the line where it, or its document, starts. */
 export interface PlacedKey {
@@ -47,7 +47,7 @@ export async function* exportedKeys(lines: AsyncIterable<string>): AsyncGenerato
 }
 
 function* keysIn(said: unknown, line: number): Generator<PlacedKey> {
-  for (const { record, flagged } of usualRecords(said, line)) {
+  for (const { record, flagged } of normalizedRecords(said, line)) {
     yield { exported: exportedRecord(record, line), line, flagged };
   }
 }
@@ -80,7 +80,7 @@ class Document {
     const said = /^\s*[[{]/.test(text) ? parsedJson(text) : undefined;
     const read = said ?? (await parsedYaml(text, line)) ?? [];
     // YAML parses JSON that follows a comment as one long string.
-    if (typeof read === "string") throw refused(line, `is not an object${slipsIn(text)}`);
+    if (typeof read === "string") throw refused(line, `is not an object${strayCharacterHint(text)}`);
     yield* keysIn(read, line);
   }
 }
@@ -107,7 +107,7 @@ async function parsedYaml(text: string, line: number): Promise<unknown> {
   const [reason] = problem.message.split(/:?\n/);
   throw refused(
     line,
-    `begins a document that is neither JSON Lines nor YAML: ${reason}${slipsIn(text)}`,
+    `begins a document that is neither JSON Lines nor YAML: ${reason}${strayCharacterHint(text)}`,
     problem,
   );
 }

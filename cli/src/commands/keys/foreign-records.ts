@@ -2,7 +2,7 @@ import { refused } from "./exported-key.js";
 import { nameOfBytes } from "./foreign-names.js";
 
 /** A record converted to the format of `quorate export`, but not yet validated. */
-export interface UsualRecord {
+export interface NormalizedRecord {
   readonly record: unknown;
   /** Whether the key had flags, which only Consul has, so that they are lost. */
   readonly flagged: boolean;
@@ -14,11 +14,11 @@ export interface UsualRecord {
  *
  * @throws CommandFailure (usage) that names the line.
  */
-export function usualRecords(said: unknown, line: number): readonly UsualRecord[] {
-  if (Array.isArray(said)) return said.flatMap((record) => usualRecords(record, line));
+export function normalizedRecords(said: unknown, line: number): readonly NormalizedRecord[] {
+  if (Array.isArray(said)) return said.flatMap((record) => normalizedRecords(record, line));
   const asItIs = [{ record: said, flagged: false }];
   if (typeof said !== "object" || said === null) return asItIs;
-  if ("header" in said) return "kvs" in said ? usualRecords(said.kvs, line) : [];
+  if ("header" in said) return "kvs" in said ? normalizedRecords(said.kvs, line) : [];
   const { key, value, flags, lease } = lowerCase(said);
   if (typeof key !== "string") return asItIs;
   if ("create_revision" in said)

@@ -51,7 +51,7 @@ export const importCommand = defineCommand({
     const input = file === "-" ? context.terminal.input() : await opened(file);
     const { op } = await import("@quorate/sdk");
     const check = ({ key, value }: ExportedKey): unknown => op.put(key, value);
-    const found = exportedKeys(linesIn(unlessPacked(input), "import"));
+    const found = exportedKeys(linesIn(rejectGzip(input), "import"));
     const keys = wanted(slash ? withSlashes(found) : found, leased, read, check);
     let different = { created: 0, overwritten: 0 };
     // Checking a file needs no cluster.
@@ -109,7 +109,7 @@ async function importKeys(
   context: CommandContext,
 ): Promise<{ created: number; overwritten: number }> {
   const { op } = await import("@quorate/sdk");
-  const told = keyProgress(context.terminal, changed ? "compared" : "imported");
+  const onProgress = keyProgress(context.terminal, changed ? "compared" : "imported");
   const counted = { created: 0, overwritten: 0 };
   let done = 0;
   let written = 0;
@@ -125,7 +125,7 @@ async function importKeys(
         written += due.length;
       }
       done += batch.length;
-      told(done);
+      onProgress(done);
     }
   }).catch((error: unknown) => {
     if (written > 0)
@@ -141,7 +141,7 @@ async function importKeys(
 const GZIP_MARK = [0x1f, 0x8b];
 
 /** Passes the input through. @throws CommandFailure (usage) when it is gzip-compressed, like a backup. */
-async function* unlessPacked(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* rejectGzip(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let isFirst = true;
   for await (const chunk of input) {
     if (isFirst && GZIP_MARK.every((byte, at) => chunk[at] === byte)) {

@@ -18,7 +18,7 @@ const ownGroup = place === "group";
 // watch the command.
 for (const signal of forwardedSignals) process.on(signal, () => {});
 
-function tell(message: GuardianMessage): Promise<void> {
+function sendToParent(message: GuardianMessage): Promise<void> {
   return new Promise((resolve) => {
     if (process.send === undefined || !process.connected) resolve();
     else process.send(message, () => resolve());
@@ -47,12 +47,14 @@ onOrphaned = () => {
 };
 
 child.once("error", (error: NodeJS.ErrnoException) => {
-  void tell({ kind: "failed", code: error.code ?? "", reason: error.message }).then(() => process.exit(0));
+  void sendToParent({ kind: "failed", code: error.code ?? "", reason: error.message }).then(() =>
+    process.exit(0),
+  );
 });
 // At once: `quorate` needs the pid to kill the command should this guardian be killed.
-if (child.pid !== undefined) void tell({ kind: "started", pid: child.pid });
+if (child.pid !== undefined) void sendToParent({ kind: "started", pid: child.pid });
 child.once("exit", (code, signal) => {
-  void tell({ kind: "ended", code, signal }).then(() => {
+  void sendToParent({ kind: "ended", code, signal }).then(() => {
     // An orphaned command may have left processes in its group, which must not go on without the lock either.
     if (!process.connected) signalCommand("SIGKILL");
     process.exit(0);

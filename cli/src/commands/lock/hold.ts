@@ -76,7 +76,7 @@ async function acquireAndRun(
   const interruption = listenForInterruption();
   try {
     const held = await acquire(client, request, interruption, context.options.timeoutMs);
-    tellOfRequest(held, request, context.terminal);
+    reportReleaseRequest(held, request, context.terminal);
     const isDone = (await request.isDone?.(client)) === true;
     const outcome = isDone ? exitCode.ok : await whileHeld(held, request, context, interruption);
     if (outcome === "lost") {
@@ -100,7 +100,11 @@ async function acquireAndRun(
  * Prints a notice when a release is requested. Only the user can decide whether the command may be stopped
  * early.
  */
-function tellOfRequest({ releaseRequested }: Held, { command }: HoldRequest, terminal: Terminal): void {
+function reportReleaseRequest(
+  { releaseRequested }: Held,
+  { command }: HoldRequest,
+  terminal: Terminal,
+): void {
   const tell = (): void => {
     const { reason } = releaseRequested;
     const until = command === undefined ? "Ctrl-C releases it" : "it is released when the command ends";
@@ -111,19 +115,19 @@ function tellOfRequest({ releaseRequested }: Held, { command }: HoldRequest, ter
   else releaseRequested.addEventListener("abort", tell, { once: true });
 }
 
-/** `answerMs` is the time allowed for acquiring a free lock, however short `--wait` is. */
+/** `responseTimeoutMs` is the time allowed for acquiring a free lock, however short `--wait` is. */
 export async function acquire(
   client: Quorate,
   request: Pick<TimedRequest, "acquire" | "noun" | "waitMs">,
   interruption: Interruption,
-  answerMs: number,
+  responseTimeoutMs: number,
 ): Promise<Held> {
   const { waitMs = Number.POSITIVE_INFINITY } = request;
   const waited = new AbortController();
   const since = performance.now();
   const giveUpAfter = (ms: number): NodeJS.Timeout | undefined =>
     ms === Number.POSITIVE_INFINITY ? undefined : setTimeout(() => waited.abort(), ms);
-  let timer = giveUpAfter(Math.max(waitMs, answerMs));
+  let timer = giveUpAfter(Math.max(waitMs, responseTimeoutMs));
   let isTaken = false;
   const onWait = (): void => {
     isTaken = true;

@@ -1,7 +1,7 @@
 import type { LogLevel, Member, Quorate } from "@quorate/sdk";
 import { withClient } from "../../client/client.js";
-import { askAll, NODE_STATUS_TIMEOUT_MS } from "../../cluster/cluster-status.js";
-import { type Answer, isStatus, whyUnreachable } from "../../cluster/cluster-view.js";
+import { fetchStatuses, NODE_STATUS_TIMEOUT_MS } from "../../cluster/cluster-status.js";
+import { isStatus, type StatusResult, whyUnreachable } from "../../cluster/cluster-view.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
@@ -28,11 +28,13 @@ export const logLevel = defineCommand({
       const members = (await client.members()).filter(({ name }) => node === undefined || name === node);
       if (members.length === 0) throw new CommandFailure(exitCode.failed, `there is no member "${node}"`);
       const advertised = members.map(({ clientEndpoint }) => clientEndpoint).filter((each) => each !== "");
-      const answers = await askAll(client, [...new Set([...advertised, ...context.options.endpoints])]);
+      const responses = await fetchStatuses(client, [
+        ...new Set([...advertised, ...context.options.endpoints]),
+      ]);
       return Promise.all(
         members.map(async (member) => ({
           name: member.name,
-          ...(await levelOf(client, member, answers, wanted)),
+          ...(await levelOf(client, member, responses, wanted)),
         })),
       );
     });
@@ -61,12 +63,12 @@ export const logLevel = defineCommand({
 async function levelOf(
   client: Quorate,
   { name, clientEndpoint }: Member,
-  answers: ReadonlyMap<string, Answer>,
+  responses: ReadonlyMap<string, StatusResult>,
   wanted: LogLevel | undefined,
 ): Promise<{ readonly level: LogLevel | null; readonly error?: unknown }> {
-  const endpoint = [...answers].find(([, answer]) => isStatus(answer) && answer.name === name)?.[0];
+  const endpoint = [...responses].find(([, response]) => isStatus(response) && response.name === name)?.[0];
   if (endpoint === undefined) {
-    const problem = whyUnreachable(answers.get(clientEndpoint));
+    const problem = whyUnreachable(responses.get(clientEndpoint));
     return { level: null, error: new CommandFailure(exitCode.unavailable, problem) };
   }
   try {

@@ -29,7 +29,7 @@ export const memberAdd = defineCommand({
       const command = startCommand(
         added.name,
         argv.peerAddress,
-        doors(await client.members(), argv.peerAddress),
+        joinEndpoints(await client.members(), argv.peerAddress),
       );
       return { member: added, start: argv.promote ? `${command} \\\n    --promotion automatic` : command };
     });
@@ -51,7 +51,7 @@ export const memberAdd = defineCommand({
 });
 
 /** The endpoints that the new node can contact to join the cluster. */
-export function doors(members: readonly Member[], peerAddress: string): string[] {
+export function joinEndpoints(members: readonly Member[], peerAddress: string): string[] {
   const isLocal = (address: string): boolean => /^(127\.|localhost:|\[::1\])/.test(address);
   return members
     .filter(({ clientEndpoint }) => clientEndpoint !== "")

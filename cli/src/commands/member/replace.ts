@@ -1,7 +1,7 @@
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { memberJson } from "../../output/member-table.js";
-import { doors, startCommand } from "./add.js";
+import { joinEndpoints, startCommand } from "./add.js";
 
 /** `quorate member replace`: replaces a member that has lost its data with a new learner. */
 export const memberReplace = defineCommand({
@@ -17,7 +17,7 @@ export const memberReplace = defineCommand({
       members: await client.members(),
     }));
     const { name, memberId, peerAddress } = member;
-    const start = `${startCommand(name, peerAddress, doors(members, peerAddress))} \\\n    --promotion automatic`;
+    const start = `${startCommand(name, peerAddress, joinEndpoints(members, peerAddress))} \\\n    --promotion automatic`;
     context.output.document(
       { member: memberJson(member), start },
       () =>

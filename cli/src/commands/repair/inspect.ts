@@ -2,7 +2,7 @@ import { defineCommand } from "../../command.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { loadRepair } from "../../server-main.js";
 import { inspectionText } from "./inspection-text.js";
-import { telling } from "./refusal.js";
+import { translateErrors } from "./server-errors.js";
 
 /** `quorate inspect DATA-DIR`: the contents of a node's files, and whether it could start on them. */
 export const inspect = defineCommand({
@@ -17,7 +17,7 @@ export const inspect = defineCommand({
   ],
   async run({ directory }, { output, terminal, exitWith }) {
     const { inspect: read } = await loadRepair();
-    const inspection = await telling(async () => read(directory));
+    const inspection = await translateErrors(async () => read(directory));
     output.document(inspection, () => inspectionText(inspection, terminal.columns));
     if (inspection.problems.length > 0) exitWith(exitCode.failed);
   },

@@ -5,7 +5,7 @@ import { exitCode } from "../../errors/exit-code.js";
 import { loadRepair } from "../../server-main.js";
 import type { Terminal } from "../../terminal.js";
 import { missingFlags, newClusterOptions, newClusterText } from "./new-cluster.js";
-import { telling } from "./refusal.js";
+import { translateErrors } from "./server-errors.js";
 
 /** `quorate recover`: makes a new cluster from the data of one survivor of an old one. */
 export const recover = defineCommand({
@@ -39,7 +39,7 @@ export const recover = defineCommand({
       throw missingFlags("recover", { from, to, name, "peer-address": peerAddress });
     }
     const repair = await loadRepair();
-    const made = await telling(() =>
+    const made = await translateErrors(() =>
       repair.recover({ from, to, name, peerAddress, force }, (survivor) => consent(survivor, yes, terminal)),
     );
     if (made === undefined) throw new CommandFailure(exitCode.failed, "nothing was created");

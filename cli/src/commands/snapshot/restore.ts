@@ -2,7 +2,7 @@ import { wholeNumber } from "../../arguments/whole-number.js";
 import { defineCommand } from "../../command.js";
 import { loadRepair } from "../../server-main.js";
 import { missingFlags, newClusterOptions, newClusterText } from "../repair/new-cluster.js";
-import { telling } from "../repair/refusal.js";
+import { translateErrors } from "../repair/server-errors.js";
 import { checking, piecesOf } from "./snapshot-input.js";
 
 /** `quorate snapshot restore FILE`: makes the data directory of a new cluster from a snapshot. */
@@ -36,7 +36,7 @@ export const snapshotRestore = defineCommand({
     const options = { from: file, to, name, peerAddress, raisedBy: wholeNumber("raise-by", raiseBy, 1) };
     const repair = await loadRepair();
     const made = await checking(file, () =>
-      telling(() => repair.restoreSnapshot(options, piecesOf(file, terminal))),
+      translateErrors(() => repair.restoreSnapshot(options, piecesOf(file, terminal))),
     );
     output.document(made, () => newClusterText(made, peerAddress));
   },

@@ -50,12 +50,12 @@ function download(
   return withClient(context, { session: "none" }, (client) =>
     checking("the download", async () => {
       const reader = new SnapshotReader();
-      const told = byteProgress(terminal, "saved");
-      if (terminal.tells) terminal.error("quorate: waiting for a node to copy its state …");
+      const onProgress = byteProgress(terminal, "saved");
+      if (terminal.isStderrTerminal) terminal.error("quorate: waiting for a node to copy its state …");
       for await (const { data, totalBytes } of client.saveSnapshot()) {
         reader.add(data);
         await write(data);
-        told(data.length, totalBytes);
+        onProgress(data.length, totalBytes);
       }
       return reader.end();
     }),

@@ -9,10 +9,10 @@ const PIECE_BYTES = 262_144;
 
 /** Reads a file, or stdin for -, and shows the progress. Each piece is valid until the next is requested. */
 export async function* piecesOf(file: string, terminal: Terminal): AsyncGenerator<Uint8Array> {
-  const told = byteProgress(terminal, "read");
+  const onProgress = byteProgress(terminal, "read");
   if (file === "-") {
     for await (const piece of terminal.input()) {
-      told(piece.length, 0);
+      onProgress(piece.length, 0);
       yield piece;
     }
     return;
@@ -23,7 +23,7 @@ export async function* piecesOf(file: string, terminal: Terminal): AsyncGenerato
     const { size } = fstatSync(opened);
     const buffer = Buffer.allocUnsafe(PIECE_BYTES);
     for (let length = readSync(opened, buffer); length > 0; length = readSync(opened, buffer)) {
-      told(length, size);
+      onProgress(length, size);
       yield buffer.subarray(0, length);
     }
   } catch (cause) {

@@ -1,7 +1,7 @@
 import { SnapshotReader, snapshotBytes } from "@quorate/common/backup/snapshot-file";
 import { defineCommand } from "../../command.js";
 import { ago, bytes } from "../../output/quantity.js";
-import { telling } from "../repair/refusal.js";
+import { translateErrors } from "../repair/server-errors.js";
 import { checking, piecesOf } from "./snapshot-input.js";
 import { tryRestore } from "./trial-restore.js";
 
@@ -25,7 +25,7 @@ export const snapshotVerify = defineCommand({
     const { header, obstacle } = await checking(file, async () => {
       const pieces = checkedPieces();
       try {
-        const obstacle = await telling(() => tryRestore(file, pieces));
+        const obstacle = await translateErrors(() => tryRestore(file, pieces));
         while (!(await pieces.next()).done);
         return { header: reader.end(), obstacle };
       } finally {

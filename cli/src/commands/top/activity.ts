@@ -64,9 +64,9 @@ export function activityBetween(before: Survey, now: Survey): Activity {
   const committed = Math.max(0, ...now.nodes.map(({ status }) => status?.commitIndex ?? 0));
   // Prefer the leader's report; without a leader, use the node that reports the most.
   const leader = now.nodes.find(({ role }) => role === "leader");
-  const teller = leader ?? now.nodes.find(({ report }) => report !== undefined) ?? now.nodes[0];
+  const reporter = leader ?? now.nodes.find(({ report }) => report !== undefined) ?? now.nodes[0];
   const revision = newest(now);
-  const [status, report] = [teller?.status, teller?.report];
+  const [status, report] = [reporter?.status, reporter?.report];
   return {
     time: now.time.toISOString(),
     leader: leader?.name ?? null,

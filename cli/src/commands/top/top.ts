@@ -41,9 +41,9 @@ export const top = defineCommand({
     await using surveyor = await Surveyor.open(options);
     const columns = (): number => terminal.columns ?? COLUMNS_USUAL;
     if (argv.once) {
-      const before = await surveyor.look();
+      const before = await surveyor.poll();
       await sleep(given ?? FIRST_MS);
-      const activity = activityBetween(before, await surveyor.look());
+      const activity = activityBetween(before, await surveyor.poll());
       output.document(
         activity,
         () => text(activityLines(activity, columns(), output.colors)),
@@ -58,11 +58,11 @@ export const top = defineCommand({
     try {
       await untilInterrupted(terminal, async (interrupted) => {
         const signal = AbortSignal.any([interrupted, enough.signal]);
-        let before = await surveyor.look();
+        let before = await surveyor.poll();
         for (let waitMs = Math.min(intervalMs, FIRST_MS); ; waitMs = intervalMs) {
           await sleep(waitMs, undefined, { signal }).catch(() => undefined);
           if (signal.aborted) return;
-          const now = await surveyor.look();
+          const now = await surveyor.poll();
           const activity = activityBetween(before, now);
           before = now;
           const lines = activityLines(activity, columns(), output.colors);

@@ -18,7 +18,7 @@ it("the lease thread sends its slow first keepalive early, regardless of its clo
   // As under Bun and Deno, the clocks of the application's thread have run for longer.
   const clockMs = (): number => performance.now() + 0.5 * ttlMs;
   lease.extend(clockMs() + 0.9 * ttlMs);
-  lease.lookAfter();
+  lease.markResponsive();
   const beforeMs = lease.validUntilMs;
   const workerData: LeaseThreadData = {
     memory: lease.memory,

@@ -5,14 +5,14 @@ import { EndpointPool } from "../../endpoints/endpoint-pool.js";
 import { HistoryBinding } from "../../endpoints/history-binding.js";
 import { resolveOptions } from "../../options/options.js";
 import { KeepAlives } from "../keep-alives.js";
-import { patienceMsOf } from "../lease-keeper.js";
-import type { ClockReading, LeaseThreadData, LeaseThreadMessage, LeaseThreadNews } from "./lease-thread.js";
+import { hedgeDelayMsOf } from "../lease-keeper.js";
+import type { ClockReading, LeaseThreadData, LeaseThreadMessage, LeaseThreadUpdate } from "./lease-thread.js";
 import { SharedLease } from "./shared-lease.js";
 
 // The worker entry point of `LeaseThread`.
 
 /** How often per TTL the thread checks the lease. */
-const LOOKS_PER_TTL = 12;
+const POLLS_PER_TTL = 12;
 /** Clock readings that the thread requests when it starts: any one of them may be delayed. */
 const CLOCK_READINGS = 4;
 
@@ -32,14 +32,14 @@ let renewing = false;
  */
 let isFirst = true;
 
-function look(): void {
+function poll(): void {
   const nowMs = performance.now();
   const isBusy = lease.validUntilMs - nowMs < ttlMs / 2;
-  if (!(isBusy || isFirst) || renewing || nowMs - lease.lookedAfterAtMs > busyForMs) return;
+  if (!(isBusy || isFirst) || renewing || nowMs - lease.responsiveAtMs > busyForMs) return;
   renewing = true;
   isFirst = false;
   keepAlives
-    .renew(leaseId, { timeoutMs: ttlMs, patienceMs: patienceMsOf(ttlMs) })
+    .renew(leaseId, { timeoutMs: ttlMs, hedgeDelayMs: hedgeDelayMsOf(ttlMs) })
     .then(
       (renewal) => {
         // A late answer must not hide that the lease may have expired in between.
@@ -59,7 +59,7 @@ function send(message: LeaseThreadMessage): void {
 }
 
 let readings = 0;
-parentPort?.on("message", (message: ClockReading | (ClockReading & LeaseThreadNews)) => {
+parentPort?.on("message", (message: ClockReading | (ClockReading & LeaseThreadUpdate)) => {
   lease.synchronize(message.clockMs);
   if ("endpoints" in message) {
     token = message.token ?? token;
@@ -67,9 +67,9 @@ parentPort?.on("message", (message: ClockReading | (ClockReading & LeaseThreadNe
   } else if (++readings < CLOCK_READINGS) {
     send("clock");
   } else {
-    look();
+    poll();
     send("ready");
   }
 });
-setInterval(look, ttlMs / LOOKS_PER_TTL);
+setInterval(poll, ttlMs / POLLS_PER_TTL);
 send("clock");

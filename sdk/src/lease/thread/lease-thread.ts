@@ -7,7 +7,7 @@ import type { BusyOptions } from "../../options/options.js";
 import { SharedLease } from "./shared-lease.js";
 
 /** Settings that may change while the thread runs, and are sent to it periodically. */
-export interface LeaseThreadNews {
+export interface LeaseThreadUpdate {
   /** The members' endpoints, as far as the client knows. */
   readonly endpoints: readonly string[];
   readonly token: string | undefined;
@@ -22,7 +22,7 @@ export interface ClockReading {
 export type LeaseThreadMessage = "clock" | "ready";
 
 /** What the thread is started with. */
-export interface LeaseThreadData extends LeaseThreadNews, ClockReading {
+export interface LeaseThreadData extends LeaseThreadUpdate, ClockReading {
   readonly memory: SharedArrayBuffer;
   /** The id of the session. */
   readonly leaseId: number;
@@ -60,7 +60,7 @@ export class LeaseThread {
   readonly #ttlMs: number;
   readonly #options: BusyOptions;
   #worker: Worker | undefined;
-  #telling: NodeJS.Timeout | undefined;
+  #updateTimer: NodeJS.Timeout | undefined;
   #closed = false;
 
   constructor(pool: EndpointPool, ttlMs: number, options: BusyOptions) {
@@ -112,9 +112,9 @@ export class LeaseThread {
       worker.on("error", (cause) => {
         reject(new Internal(`connect: options.busyForMs: the thread failed: ${cause.message}`, { cause }));
       });
-      clearInterval(this.#telling);
-      this.#telling = setInterval(() => void this.#tell(worker), this.#ttlMs / 3);
-      this.#telling.unref();
+      clearInterval(this.#updateTimer);
+      this.#updateTimer = setInterval(() => void this.#sendUpdate(worker), this.#ttlMs / 3);
+      this.#updateTimer.unref();
       if (this.#closed) this.close();
     });
   }
@@ -132,16 +132,16 @@ export class LeaseThread {
   }
 
   /** By the time the thread is needed, all members may have been replaced and the token may have expired. */
-  async #tell(worker: Worker): Promise<void> {
+  async #sendUpdate(worker: Worker): Promise<void> {
     // Without a new token, the thread goes on with the last one.
     const token = await this.#token().catch(() => undefined);
-    const news: LeaseThreadNews = { endpoints: this.#pool.endpoints, token };
+    const news: LeaseThreadUpdate = { endpoints: this.#pool.endpoints, token };
     worker.postMessage({ ...news, clockMs: performance.now() });
   }
 
   close(): void {
     this.#closed = true;
-    clearInterval(this.#telling);
+    clearInterval(this.#updateTimer);
     void this.#worker?.terminate();
   }
 }

@@ -20,9 +20,9 @@ it("instances that share memory see the same lease, with the latest deadline", (
   other.extend(6_000_000);
   expect(own.validUntilMs).toBeCloseTo(6_000_000, 0);
   const beforeMs = performance.now();
-  own.lookAfter();
-  expect(other.lookedAfterAtMs).toBeGreaterThan(beforeMs - 1);
-  expect(other.lookedAfterAtMs).toBeLessThan(performance.now() + 1);
+  own.markResponsive();
+  expect(other.responsiveAtMs).toBeGreaterThan(beforeMs - 1);
+  expect(other.responsiveAtMs).toBeLessThan(performance.now() + 1);
 });
 
 it("converts times of a thread whose clocks started later, and never to a later expiry", () => {

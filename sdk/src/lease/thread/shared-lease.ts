@@ -1,6 +1,6 @@
 /** Indexes into the shared memory. */
 const VALID_UNTIL = 0;
-const LOOKED_AFTER_AT = 1;
+const RESPONSIVE_AT = 1;
 
 /**
  * What the threads that keep a lease alive know about it, in shared memory. Times are in milliseconds of each
@@ -36,8 +36,8 @@ export class SharedLease {
   }
 
   /** When the application's thread last checked the lease. */
-  get lookedAfterAtMs(): number {
-    return this.#read(LOOKED_AFTER_AT);
+  get responsiveAtMs(): number {
+    return this.#read(RESPONSIVE_AT);
   }
 
   /** The lease is sure to live until then. A time earlier than the known one changes nothing. */
@@ -50,8 +50,8 @@ export class SharedLease {
   }
 
   /** Records that the application's thread is responsive. */
-  lookAfter(): void {
-    Atomics.store(this.#times, LOOKED_AFTER_AT, this.#micros(performance.now()));
+  markResponsive(): void {
+    Atomics.store(this.#times, RESPONSIVE_AT, this.#micros(performance.now()));
   }
 
   #read(place: number): number {

@@ -4,7 +4,7 @@ import type { Entry } from "../../kv/entry.js";
 import { op } from "../../kv/op.js";
 import { onAbort } from "../../process/abort-listeners.js";
 import { Handle } from "../../process/handle.js";
-import { lookingController } from "../../process/looking-controller.js";
+import { lazyAbortController } from "../../process/lazy-abort-controller.js";
 import { DISTURBED_PAUSE_MS, pause } from "../../process/retry.js";
 import { within } from "../../process/timeout.js";
 import { Cache } from "../cache/cache.js";
@@ -41,7 +41,7 @@ export class Barrier extends Handle implements AsyncDisposable {
   readonly #cache: Cache;
   readonly #entry: QueueEntry;
   /** Looks at the session's clock, so that a process that was paused notices even before its timers run. */
-  readonly #over = lookingController(() => this.#client.lapsed);
+  readonly #over = lazyAbortController(() => this.#client.lapsed);
   readonly #unsubscribe: () => void;
   #departure: Promise<void> | undefined;
   /** Whether everybody has left. */

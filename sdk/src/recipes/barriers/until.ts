@@ -5,7 +5,7 @@ import type { Entry } from "../../kv/entry.js";
 import type { ReadOptions } from "../../kv/options.js";
 import type { GetOutcome } from "../../kv/outcome.js";
 import { onAbort } from "../../process/abort-listeners.js";
-import { patiently } from "../../process/retry.js";
+import { retryTemporary } from "../../process/retry.js";
 import { untilDeadline } from "../../process/timeout.js";
 import type { Watch, WatchOptions } from "../../watch/watch-event.js";
 import type { AcquireOptions } from "../ownership/options.js";
@@ -56,12 +56,12 @@ async function follow(
   signal: AbortSignal,
 ): Promise<Entry | undefined> {
   for (;;) {
-    const { entry, revision } = await patiently(() => client.read(path, { signal }), signal);
-    if (says(path, holds, entry)) return entry;
+    const { entry, revision } = await retryTemporary(() => client.read(path, { signal }), signal);
+    if (evaluate(path, holds, entry)) return entry;
     try {
       const after = { fromRevision: revision + 1, unservedTimeoutMs: Number.POSITIVE_INFINITY, signal };
       for await (const event of client.watch(path, after)) {
-        if (says(path, holds, event.entry)) return event.entry;
+        if (evaluate(path, holds, event.entry)) return event.entry;
       }
     } catch (error) {
       if (!(error instanceof Compacted)) throw error;
@@ -73,7 +73,7 @@ async function follow(
  * Refuses a promise, which would count as true: not every function that returns one can be recognised
  * beforehand.
  */
-function says(path: string, holds: Condition, entry: Entry | undefined): boolean {
+function evaluate(path: string, holds: Condition, entry: Entry | undefined): boolean {
   const answer: unknown = holds(entry);
   if (answer instanceof Promise) {
     answer.catch(() => undefined);

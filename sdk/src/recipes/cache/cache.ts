@@ -6,7 +6,7 @@ import type { Entry } from "../../kv/entry.js";
 import { onAbort } from "../../process/abort-listeners.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { Handle } from "../../process/handle.js";
-import { tellAll } from "../../process/tell-all.js";
+import { notifyAll } from "../../process/notify-all.js";
 import { untilDeadline } from "../../process/timeout.js";
 import { cacheCalls } from "./arguments.js";
 import { CacheIndex, type KeysOf } from "./cache-index.js";
@@ -134,9 +134,9 @@ export class Cache extends Handle implements AsyncDisposable {
    * cache.
    */
   onChange(...given: [listener: (update: CacheUpdate) => void]): () => void {
-    const [told] = cacheCalls.onChange(...given);
-    this.#listeners.add(told);
-    return () => this.#listeners.delete(told);
+    const [callback] = cacheCalls.onChange(...given);
+    this.#listeners.add(callback);
+    return () => this.#listeners.delete(callback);
   }
 
   /**
@@ -221,7 +221,7 @@ export class Cache extends Handle implements AsyncDisposable {
     for (const index of this.#indexes) index.take(changes);
     this.#wake(isOther ? before : undefined);
     // A listener may end the cache: then the others are not called, since they could read nothing.
-    if (changes.length > 0) tellAll(this.#listeners, { changes, revision, history });
+    if (changes.length > 0) notifyAll(this.#listeners, { changes, revision, history });
   }
 
   /** Applies the step to the entries, and returns the difference. */

@@ -24,7 +24,7 @@ import type { TxnSpec } from "../../kv/txn.js";
 import { onAbort } from "../../process/abort-listeners.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { Handle } from "../../process/handle.js";
-import { tellAll } from "../../process/tell-all.js";
+import { notifyAll } from "../../process/notify-all.js";
 import { timeLeft } from "../../process/time-left.js";
 import { within } from "../../process/timeout.js";
 import { Cache } from "../cache/cache.js";
@@ -149,16 +149,16 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
 
   /** Calls `listener` with every new valid state; the returned function unsubscribes it. */
   onChange(...given: [listener: (state: ConfigState<Of>) => void]): () => void {
-    const [told] = configCalls.onChange(...given);
-    this.#changeListeners.add(told);
-    return () => this.#changeListeners.delete(told);
+    const [callback] = configCalls.onChange(...given);
+    this.#changeListeners.add(callback);
+    return () => this.#changeListeners.delete(callback);
   }
 
   /** Calls `listener` with every new `problem`; the returned function unsubscribes it. */
   onProblem(...given: [listener: (problem: InvalidDocument) => void]): () => void {
-    const [told] = configCalls.onProblem(...given);
-    this.#problemListeners.add(told);
-    return () => this.#problemListeners.delete(told);
+    const [callback] = configCalls.onProblem(...given);
+    this.#problemListeners.add(callback);
+    return () => this.#problemListeners.delete(callback);
   }
 
   /**
@@ -376,7 +376,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     }
     const message = `config ${this.#path}: the version at revision ${revision} is not valid: ${issuesShown(issues)}`;
     this.#problem = new InvalidDocument(message, issues, revision);
-    tellAll(this.#problemListeners, this.#problem);
+    notifyAll(this.#problemListeners, this.#problem);
     // A client that starts now has no last valid state of its own: show the newest valid one that was
     // published.
     for (const version of this.#shown === undefined ? versions : []) {
@@ -394,7 +394,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     const revision =
       before?.history === state.history ? Math.max(before?.revision ?? 0, state.revision) : state.revision;
     this.#shown = { ...state, revision };
-    tellAll(this.#changeListeners, this.#shown);
+    notifyAll(this.#changeListeners, this.#shown);
   }
 }
 

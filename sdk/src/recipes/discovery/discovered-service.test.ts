@@ -67,13 +67,13 @@ describe("a discovered service", () => {
     // Freeze the clock for the synchronous checks below.
     const now = vi.spyOn(performance, "now").mockReturnValue(performance.now() + 1_000_000);
     orders.reportFailure({ ...one, address: "where it was:80" });
-    const atFirst = picked();
+    const atMostOnce = picked();
     orders.reportFailure(one);
     const withoutOne = picked();
     orders.reportFailure(two);
     const withoutAny = picked();
     now.mockRestore();
-    expect([atFirst, withoutOne, withoutAny]).toEqual([
+    expect([atMostOnce, withoutOne, withoutAny]).toEqual([
       new Set(["1", "2"]),
       new Set(["2"]),
       new Set(["1", "2"]),

@@ -119,8 +119,8 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
    * from `listener` becomes an uncaught exception and does not affect discovery.
    */
   onChange(...given: [listener: (instances: readonly ServiceInstance[]) => void]): () => void {
-    const [told] = discoveredServiceCalls.onChange(...given);
-    return this.#cache.onChange(() => told(this.#current.all));
+    const [callback] = discoveredServiceCalls.onChange(...given);
+    return this.#cache.onChange(() => callback(this.#current.all));
   }
 
   /** Stops following the service. Never rejects. */

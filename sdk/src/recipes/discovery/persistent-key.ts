@@ -1,4 +1,4 @@
-import { isFinal, isPassing } from "../../errors/classification.js";
+import { isFinal, isTemporary } from "../../errors/classification.js";
 import { duration } from "../../errors/duration.js";
 import {
   Closed,
@@ -111,8 +111,8 @@ export class PersistentKey {
    * The timeout error, which describes why the key could not be written. It is always DeadlineExceeded, by
    * which applications that start during an outage know that they can retry.
    */
-  get trouble(): QuorateError | undefined {
-    const cause = this.#sessions.trouble;
+  get lastError(): QuorateError | undefined {
+    const cause = this.#sessions.lastError;
     return cause === undefined ? undefined : new DeadlineExceeded(cause.message, { cause });
   }
 
@@ -248,7 +248,7 @@ export class PersistentKey {
       // If an earlier value was accepted, only this value is refused, not the key.
       const isRefused = error instanceof InvalidArgument || error instanceof TooLarge;
       if (isFinal(error) && !(isRefused && this.#modRevision !== undefined)) throw error;
-      if (!isPassing(error)) this.#settle(version, ({ reject }) => reject(error));
+      if (!isTemporary(error)) this.#settle(version, ({ reject }) => reject(error));
       await pause(DISTURBED_PAUSE_MS);
     }
   }

@@ -42,7 +42,7 @@ export class Registration extends Handle implements AsyncDisposable {
     this.#accepted = details;
     this.#health = health;
     this.#drainMs = drainMs;
-    health?.repeat((result) => this.#tell(result));
+    health?.repeat((result) => this.#publish(result));
     onceAborted(key.signal, () => health?.stop());
   }
 
@@ -72,7 +72,13 @@ export class Registration extends Handle implements AsyncDisposable {
     const details = { address, metadata, weight, load, ...result };
     const key = new PersistentKey(sessions, "register", `${service}/${id}`, instanceValue(details));
     try {
-      await within(key.written(), `register ${key.path}: not written`, left(), timeoutMs, () => key.trouble);
+      await within(
+        key.written(),
+        `register ${key.path}: not written`,
+        left(),
+        timeoutMs,
+        () => key.lastError,
+      );
     } catch (error) {
       // Undo whatever is still under way.
       key.leave().catch(() => undefined);
@@ -109,16 +115,16 @@ export class Registration extends Handle implements AsyncDisposable {
    */
   async update(...given: [update: InstanceUpdate]): Promise<void> {
     const [update] = registrationCalls.update(...given);
-    this.#tell(update);
-    const told = this.#details;
+    this.#publish(update);
+    const published = this.#details;
     try {
       await this.#key.written();
-      this.#accepted = told;
+      this.#accepted = published;
     } catch (error) {
       // Revert a refused update, so that later ones do not include it. One made meanwhile does, and is
       // refused as well.
       const { metadata, weight, load } = this.#accepted;
-      if (isAlike(told, this.#details)) this.#tell({ metadata, weight, load });
+      if (isAlike(published, this.#details)) this.#publish({ metadata, weight, load });
       throw error;
     }
   }
@@ -143,7 +149,7 @@ export class Registration extends Handle implements AsyncDisposable {
   async #drain(ms: number): Promise<void> {
     this.#health?.stop();
     if (ms === 0 || this.signal.aborted) return;
-    this.#tell({ status: "draining" });
+    this.#publish({ status: "draining" });
     const pause = new InterruptiblePause();
     const forget = onAbort(this.signal, () => pause.wake());
     await pause.wait(ms);
@@ -151,7 +157,7 @@ export class Registration extends Handle implements AsyncDisposable {
   }
 
   /** Applies a change, and writes it if anything differs. */
-  #tell(change: InstanceUpdate & Partial<Pick<InstanceDetails, "status" | "reason">>): void {
+  #publish(change: InstanceUpdate & Partial<Pick<InstanceDetails, "status" | "reason">>): void {
     const { address, ...before } = this.#details;
     const { metadata = before.metadata, weight = before.weight } = change;
     const { load = before.load, status = before.status } = change;

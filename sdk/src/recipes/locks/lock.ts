@@ -29,7 +29,7 @@ export class Lock extends Held {
     // Check first: an entry that is added and removed again could make another `tryLock` fail on a lock that
     // is free by then.
     if ((await ownerOf(client, key, options)) !== undefined) return undefined;
-    const turn = { ...exclusiveTurn, patient: false };
+    const turn = { ...exclusiveTurn, blocking: false };
     try {
       return new Lock(await Contender.acquire(client, key, options.value ?? "", options, turn));
     } catch (error) {

@@ -1,10 +1,10 @@
 import type { Ownership } from "../../kv/options.js";
 import { abortWith, onceAborted } from "../../process/abort-listeners.js";
 import { Handle } from "../../process/handle.js";
-import { lookingController } from "../../process/looking-controller.js";
+import { lazyAbortController } from "../../process/lazy-abort-controller.js";
 import type { LockOptions } from "../ownership/options.js";
 import type { QueueClient } from "../ownership/queue-client.js";
-import { atFirst, whileWaiting } from "../ownership/waiting.js";
+import { atMostOnce, whileWaiting } from "../ownership/waiting.js";
 import { Lock } from "./lock.js";
 
 /**
@@ -20,7 +20,7 @@ export class MultiLock extends Handle implements AsyncDisposable {
   /** The locks, in key order. Pass the one that protects a write as its `fence`. */
   readonly locks: readonly Lock[];
   /** Reading the locks' signals checks the session's clock. */
-  readonly #lost = lookingController(() => this.locks.some(({ signal }) => signal.aborted));
+  readonly #lost = lazyAbortController(() => this.locks.some(({ signal }) => signal.aborted));
 
   private constructor(locks: readonly Lock[]) {
     super();
@@ -31,7 +31,7 @@ export class MultiLock extends Handle implements AsyncDisposable {
   /** Acquires all of the locks; see `Quorate.lockAll`. */
   static acquire(client: QueueClient, keys: readonly string[], options: LockOptions): Promise<MultiLock> {
     const { value } = options;
-    const onWait = atFirst(options.onWait);
+    const onWait = atMostOnce(options.onWait);
     const what = keys.join(", ");
     return whileWaiting(client, what, options, async ({ signal }) => {
       for (;;) {

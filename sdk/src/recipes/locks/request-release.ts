@@ -14,14 +14,14 @@ import type { ReleaseRequestOptions } from "../ownership/options.js";
 import { isQueued, ownerOf, queuePages } from "../ownership/queue.js";
 import type { QueueClient } from "../ownership/queue-client.js";
 
-type AskingClient = Pick<QueueClient, "list" | "txn">;
+type ReleaseRequestClient = Pick<QueueClient, "list" | "txn">;
 
 /**
  * Asks all owners of a key to release it; see `Quorate.requestRelease`. Invariant: the request reaches only
  * those owners, never their successors.
  */
 export async function requestRelease(
-  client: AskingClient,
+  client: ReleaseRequestClient,
   key: string,
   { note = "", ...options }: ReleaseRequestOptions,
 ): Promise<boolean> {
@@ -39,7 +39,7 @@ export async function requestRelease(
 }
 
 /** The entries of all owners: of a mutex or leadership, a read-write lock, or permits of a semaphore. */
-async function ownersOf(client: AskingClient, key: string, options: CallOptions): Promise<Entry[]> {
+async function ownersOf(client: ReleaseRequestClient, key: string, options: CallOptions): Promise<Entry[]> {
   const [owner, etcd, firstWriter, readers, holders] = await Promise.all([
     ownerOf(client, key, options),
     etcdContenders(client, key, { ...options, keysOnly: true }),
@@ -55,7 +55,7 @@ async function ownersOf(client: AskingClient, key: string, options: CallOptions)
   return [owner, writing, ...reading, ...holders].filter((entry) => entry !== undefined);
 }
 
-async function queueOf(client: AskingClient, key: string, options: CallOptions): Promise<Entry[]> {
+async function queueOf(client: ReleaseRequestClient, key: string, options: CallOptions): Promise<Entry[]> {
   const queue: Entry[] = [];
   for await (const { nodes } of queuePages(client, key, options)) {
     queue.push(...nodes.map(({ entry }) => entry).filter((entry) => isQueued(key, entry)));

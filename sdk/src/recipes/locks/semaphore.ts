@@ -1,14 +1,14 @@
 import { holdersOf, waitersOf } from "#common/recipes/lock-queues";
 import { SessionExpired } from "../../errors/quorate-error.js";
 import { abortWith } from "../../process/abort-listeners.js";
-import { patiently } from "../../process/retry.js";
+import { retryTemporary } from "../../process/retry.js";
 import { Contender } from "../ownership/contender.js";
 import { Held } from "../ownership/held.js";
 import type { LockOptions } from "../ownership/options.js";
 import { isQueued, queuePages } from "../ownership/queue.js";
 import type { QueueClient } from "../ownership/queue-client.js";
 import { exclusiveTurn, type Turn, waitForDelete } from "../ownership/turn.js";
-import { atFirst, whileWaiting } from "../ownership/waiting.js";
+import { atMostOnce, whileWaiting } from "../ownership/waiting.js";
 
 /**
  * A semaphore permit that this client holds. Permits are granted in FIFO order. Pass it as `fence` with every
@@ -30,7 +30,7 @@ export class Permit extends Held {
     options: LockOptions,
   ): Promise<Permit> {
     const value = options.value ?? "";
-    const onWait = atFirst(options.onWait);
+    const onWait = atMostOnce(options.onWait);
     const semaphore = { client, holders: holdersOf(key), permits, value, onWait };
     return whileWaiting(client, key, options, async (stop) => {
       for (;;) {
@@ -76,7 +76,7 @@ async function takePermit(
   const attempt = new AbortController();
   const forget = abortWith(attempt, [stop.signal, turn.signal]);
   try {
-    await waitForRoom(semaphore, attempt.signal);
+    await waitForFreePermit(semaphore, attempt.signal);
     const taking: Turn = { shared: true, others: [], fence: turn };
     return await Contender.contend(client, holders, value, attempt, taking);
   } catch (error) {
@@ -92,14 +92,14 @@ async function takePermit(
 }
 
 /** Resolves once a permit was seen free. Only the caller, whose turn it is, can take it. */
-async function waitForRoom(semaphore: Semaphore, signal: AbortSignal): Promise<void> {
+async function waitForFreePermit(semaphore: Semaphore, signal: AbortSignal): Promise<void> {
   const { client, holders, permits, onWait } = semaphore;
   for (;;) {
-    const { taken, revision } = await patiently(() => permitsOut(semaphore, signal), signal);
+    const { taken, revision } = await retryTemporary(() => permitsOut(semaphore, signal), signal);
     if (taken < permits) return;
     onWait?.();
     const below = { recursive: true, events: ["delete"] as const, fromRevision: revision + 1, signal };
-    await patiently(() => waitForDelete(client, holders, below), signal);
+    await retryTemporary(() => waitForDelete(client, holders, below), signal);
   }
 }
 

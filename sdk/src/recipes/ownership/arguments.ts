@@ -12,8 +12,8 @@ import type {
 
 export const acquireOptions = optionsOf<AcquireOptions>(callOptions.readers);
 const onWait: Reader<() => void> = (value) => {
-  const told = listener<undefined>(value);
-  return () => told(undefined);
+  const callback = listener<undefined>(value);
+  return () => callback(undefined);
 };
 const waiting = { ...callOptions.readers, onWait };
 export const campaignOptions = optionsOf<AcquireOptions & WaitListener>(waiting);

@@ -6,7 +6,7 @@ import {
   SessionExpired,
 } from "../../errors/quorate-error.js";
 import type { Ownership } from "../../kv/options.js";
-import { lookingController } from "../../process/looking-controller.js";
+import { lazyAbortController } from "../../process/lazy-abort-controller.js";
 import { untilDeadline } from "../../process/timeout.js";
 import { leaveQueue, untilLeft } from "./departure.js";
 import type { AcquireOptions, WaitListener } from "./options.js";
@@ -15,7 +15,7 @@ import { noteOwned } from "./owned-keys.js";
 import type { QueueEntry } from "./queue.js";
 import type { QueueClient } from "./queue-client.js";
 import { awaitsNotification, enterQueue, exclusiveTurn, type Turn, waitForTurn } from "./turn.js";
-import { atFirst, whileWaiting } from "./waiting.js";
+import { atMostOnce, whileWaiting } from "./waiting.js";
 
 /**
  * A queue entry that owns its key. Every contender puts a sequential entry, attached to its session. The
@@ -37,7 +37,7 @@ export class Contender implements Ownership {
   /**
    * Looks at the session's clock, so that a process that was paused sees a loss even before its timers run.
    */
-  readonly #lost = lookingController(() => this.#client.lapsed);
+  readonly #lost = lazyAbortController(() => this.#client.lapsed);
   readonly #own: OwnEntry;
   readonly #unsubscribe: () => void;
   readonly #disown: () => void;
@@ -72,7 +72,7 @@ export class Contender implements Ownership {
     options: AcquireOptions & WaitListener,
     turn: Turn = exclusiveTurn,
   ): Promise<Contender> {
-    const onWait = atFirst(options.onWait);
+    const onWait = atMostOnce(options.onWait);
     const contend = (stop: AbortController): Promise<Contender> =>
       Contender.contend(client, key, value, stop, { ...turn, onWait });
     return whileWaiting(client, key, options, contend, [key, ...turn.others]);

@@ -30,7 +30,7 @@ export function untilLeft(client: QueueClient, key: string, departure: Promise<v
   const { requestTimeoutMs } = client;
   return client.departures.wait(departure, () => {
     const message = `release ${key}: no response within ${duration(requestTimeoutMs)}; the release continues in the background`;
-    return new OutcomeUnknown(message, { cause: client.trouble(message) });
+    return new OutcomeUnknown(message, { cause: client.lastError(message) });
   });
 }
 

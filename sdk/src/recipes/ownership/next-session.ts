@@ -1,4 +1,4 @@
-import { patiently } from "../../process/retry.js";
+import { retryTemporary } from "../../process/retry.js";
 import type { SessionClient, SessionSource } from "./queue-client.js";
 
 /**
@@ -10,5 +10,8 @@ export function nextSession(
   action: string,
   signal: AbortSignal,
 ): Promise<SessionClient> {
-  return patiently(() => sessions.onSession(action, { signal, timeoutMs: Number.POSITIVE_INFINITY }), signal);
+  return retryTemporary(
+    () => sessions.onSession(action, { signal, timeoutMs: Number.POSITIVE_INFINITY }),
+    signal,
+  );
 }

@@ -9,12 +9,13 @@ import type { SessionClient } from "./queue-client.js";
  * another run can succeed. The work's own timeout, or a stale fence, would fail every run of a healthy
  * cluster.
  */
-export async function comesOfOutage(
+export async function isCausedByOutage(
   error: QuorateError,
   client: SessionClient,
   owned: Held,
 ): Promise<boolean> {
-  if (isWaitTimeout(error) || error instanceof FutureRevision) return client.trouble(owned.key) !== undefined;
+  if (isWaitTimeout(error) || error instanceof FutureRevision)
+    return client.lastError(owned.key) !== undefined;
   if (!(error instanceof OwnershipLost)) return true;
   // The cluster may reject a write under this ownership before the client learns of the loss.
   return await client.txn({ compares: [compare.exists(owned.path)] }).then(

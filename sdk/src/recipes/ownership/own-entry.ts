@@ -2,7 +2,7 @@ import { releaseRequestPath } from "#common/recipes/lock-queues";
 import { bounds } from "../../bounds.js";
 import { Fenced, Internal, QuorateError, SessionExpired } from "../../errors/quorate-error.js";
 import type { Entry } from "../../kv/entry.js";
-import { patiently } from "../../process/retry.js";
+import { retryTemporary } from "../../process/retry.js";
 import { placeInQueue, type QueueEntry } from "./queue.js";
 import type { QueueClient } from "./queue-client.js";
 
@@ -101,23 +101,23 @@ export class OwnEntry {
           return this.#end(this.#unwatched(error));
       }
       // The missed events were compacted: read the entry, then watch from that revision.
-      const revision = await this.#look();
+      const revision = await this.#readEntry();
       if (revision === undefined) return;
       fromRevision = revision + 1;
     }
   }
 
   /** Resolves with the revision at which the entry was seen, or undefined once watching has ended. */
-  async #look(): Promise<number | undefined> {
+  async #readEntry(): Promise<number | undefined> {
     this.#reading = new AbortController();
     const { signal } = this.#reading;
     try {
-      const { present, revision } = await patiently(
+      const { present, revision } = await retryTemporary(
         () => placeInQueue(this.#client, this.#entry, signal),
         signal,
       );
       if (present) {
-        const { nodes } = await patiently(() => this.#client.list(this.#entry.path, { signal }), signal);
+        const { nodes } = await retryTemporary(() => this.#client.list(this.#entry.path, { signal }), signal);
         for (const { entry } of nodes) this.#heed(entry);
         return revision;
       }

@@ -28,7 +28,7 @@ export interface QueueClient {
    * Why the session cannot be relied on now, as an error for `action`; undefined when nothing is known to be
    * wrong.
    */
-  trouble(action: string): QuorateError | undefined;
+  lastError(action: string): QuorateError | undefined;
 }
 
 /**
@@ -47,7 +47,7 @@ export interface SessionSource {
   readonly requestTimeoutMs: number;
   readonly departures: Departures;
   /** Why the session is not working or the next one cannot be opened; undefined if no error is known. */
-  readonly trouble: QuorateError | undefined;
+  readonly lastError: QuorateError | undefined;
   /**
    * The client on the current session; while a new one is being opened, resolves once it is up. Rejects with
    * SessionExpired, HistoryChanged or Closed if no other session will follow, with InvalidArgument if the

@@ -122,11 +122,11 @@ export async function placeInQueue(
   const options = { ...readSince(since), signal };
   // Recursive as in `frontOfQueue`, so that no children are counted.
   const first = { ...options, limit: FRONT_NODES, recursive: true };
-  const front = await lookAt(client, entry, entryPath(entry.key, 0), first, known);
+  const front = await scanQueue(client, entry, entryPath(entry.key, 0), first, known);
   if (front.complete) return front;
   for (let revisions = FRONT_NODES; ; revisions *= LOOK_BACK_GROWTH) {
     const from = Math.max(0, entry.token - revisions);
-    const place = await lookAt(client, entry, entryPath(entry.key, from), options);
+    const place = await scanQueue(client, entry, entryPath(entry.key, from), options);
     // All entries that were ahead of it may have been deleted since.
     if (place.predecessor !== undefined || from === 0) return place;
   }
@@ -137,19 +137,19 @@ export function readSince(since: number | undefined): ListOptions {
   return since === undefined ? {} : { consistency: "serializable", minRevision: since };
 }
 
-interface Look extends QueuePlace {
+interface ScanResult extends QueuePlace {
   /** Whether the entry's own place was reached. */
   readonly complete: boolean;
 }
 
 /** Reads the queue after the path `after` up to an entry; with a limit, at most that many nodes. */
-async function lookAt(
+async function scanQueue(
   client: QueueReader,
   { key, path, token }: QueueEntry,
   after: string,
   options: ListOptions,
   known?: Listing,
-): Promise<Look> {
+): Promise<ScanResult> {
   const { limit } = options;
   let predecessor: string | undefined;
   for (let page = known, from = after; ; page = undefined) {

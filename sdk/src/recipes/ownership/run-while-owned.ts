@@ -1,13 +1,13 @@
-import { isFinal, isOvercome, lacksRight } from "../../errors/classification.js";
+import { isAuthError, isFinal, isRecoverable } from "../../errors/classification.js";
 import { Fenced, QuorateError, SessionExpired } from "../../errors/quorate-error.js";
 import { errorsIn } from "../../errors/suppressed.js";
 import { abortWith } from "../../process/abort-listeners.js";
-import { lookingController } from "../../process/looking-controller.js";
+import { lazyAbortController } from "../../process/lazy-abort-controller.js";
 import { DISTURBED_PAUSE_MS, pause, RestartPause } from "../../process/retry.js";
 import type { Held } from "./held.js";
 import { nextSession } from "./next-session.js";
 import type { AcquireOptions, RunFailure, RunOptions } from "./options.js";
-import { comesOfOutage } from "./outage.js";
+import { isCausedByOutage } from "./outage.js";
 import type { SessionClient, SessionSource } from "./queue-client.js";
 
 /**
@@ -26,7 +26,7 @@ const FAILURES_TO_WARN = 3;
 /** Options of {@link runWhileOwned}. */
 interface RunWhileOwnedOptions extends RunOptions {
   /** Whether the application has already stored data there. Default false. */
-  readonly hasRoom?: boolean;
+  readonly hasStoredData?: boolean;
 }
 
 /**
@@ -45,14 +45,18 @@ export async function runWhileOwned<Owned extends Held, Result>(
   work: OwnedWork<Owned, Result>,
   options: RunWhileOwnedOptions = {},
 ): Promise<Result | undefined> {
-  const { signal = new AbortController().signal, hasRoom = false, onFailure = warnOf(action) } = options;
+  const {
+    signal = new AbortController().signal,
+    hasStoredData = false,
+    onFailure = warnOf(action),
+  } = options;
   const restart = new RestartPause();
   for (let hasOwned = false; !signal.aborted; hasOwned = true) {
-    const begun = { hasOwned, hasRoom: hasRoom || hasOwned };
-    const acquired = await acquireInTheEnd(sessions, action, acquire, signal, begun);
+    const begun = { hasOwned, hasStoredData: hasStoredData || hasOwned };
+    const acquired = await acquireWithRetry(sessions, action, acquire, signal, begun);
     if (acquired === undefined) break;
     const { owned, client } = acquired;
-    const stop = lookingController(() => owned.signal.aborted);
+    const stop = lazyAbortController(() => owned.signal.aborted);
     const forget = abortWith(stop, [owned.signal, signal]);
     const begunAtMs = performance.now();
     let failure: QuorateError | undefined;
@@ -62,13 +66,13 @@ export async function runWhileOwned<Owned extends Held, Result>(
       const result = await work(stop.signal, owned);
       if (signal.aborted || !isLost(owned)) return result;
     } catch (error) {
-      const wasTold = signal.aborted || isLost(owned);
-      if (wasTold && comesOfStopping(error, stop.signal)) continue;
+      const wasAborted = signal.aborted || isLost(owned);
+      if (wasAborted && isCausedByAbort(error, stop.signal)) continue;
       const errors = errorsIn(error);
       // Work that released the lock itself intended to stop, so it is not restarted.
-      if (wasTold || owned.isReleased || !errors.every(isOvercome)) throw error;
+      if (wasAborted || owned.isReleased || !errors.every(isRecoverable)) throw error;
       [failure] = errors;
-      if (failure !== undefined && !(await comesOfOutage(failure, client, owned))) throw error;
+      if (failure !== undefined && !(await isCausedByOutage(failure, client, owned))) throw error;
     } finally {
       forget();
       // If this takes too long, it goes on in the background until the entry is gone.
@@ -104,21 +108,21 @@ function warnOf(action: string): (failure: RunFailure) => void {
  * Acquires the ownership, however long that takes and however often it fails, except for an initial refusal.
  * Undefined once aborted.
  */
-async function acquireInTheEnd<Owned>(
+async function acquireWithRetry<Owned>(
   sessions: SessionSource,
   action: string,
   acquire: Acquire<Owned>,
   signal: AbortSignal,
-  { hasOwned, hasRoom }: { readonly hasOwned: boolean; readonly hasRoom: boolean },
+  { hasOwned, hasStoredData }: { readonly hasOwned: boolean; readonly hasStoredData: boolean },
 ): Promise<{ readonly owned: Owned; readonly client: SessionClient } | undefined> {
-  let wasQueued = hasRoom;
+  let wasQueued = hasStoredData;
   while (!signal.aborted) {
     try {
       const client = await nextSession(sessions, action, signal);
       try {
         return { owned: await acquire(client, { signal }), client };
       } catch (error) {
-        if (isFinal(error, !wasQueued) || (!hasOwned && lacksRight(error))) throw error;
+        if (isFinal(error, !wasQueued) || (!hasOwned && isAuthError(error))) throw error;
         // The contender has been queued before, so a later rejection is not a setup error.
         wasQueued ||= error instanceof SessionExpired || error instanceof Fenced;
       }
@@ -134,7 +138,7 @@ async function acquireInTheEnd<Owned>(
  * Whether the work failed because it was stopped: one of its calls was cancelled, or threw the signal's
  * reason.
  */
-export function comesOfStopping(thrown: unknown, { reason }: AbortSignal): boolean {
+export function isCausedByAbort(thrown: unknown, { reason }: AbortSignal): boolean {
   return errorsIn(thrown).every(
     (error) =>
       error === reason ||

@@ -10,7 +10,7 @@ import {
 import { op } from "../../kv/op.js";
 import type { Ownership } from "../../kv/options.js";
 import type { Listing } from "../../kv/outcome.js";
-import { patiently, pause } from "../../process/retry.js";
+import { pause, retryTemporary } from "../../process/retry.js";
 import { untilDeadline, within } from "../../process/timeout.js";
 import type { WatchOptions } from "../../watch/watch-event.js";
 import { leaveQueue } from "./departure.js";
@@ -39,7 +39,7 @@ export interface Turn {
   /** The read-write lock that its queue belongs to: etcd clients that queue for that key count as writers. */
   readonly lock?: string;
   /** false to give up with {@link Taken} instead of waiting for anybody. Default true. */
-  readonly patient?: boolean;
+  readonly blocking?: boolean;
   /** Called when another contender is found to be ahead. */
   readonly onWait?: (() => void) | undefined;
   /** The ownership that must be held for the entry to be queued. */
@@ -74,7 +74,7 @@ export async function enterQueue(
   key: string,
   value: string | Uint8Array,
   signal: AbortSignal,
-  { fence, patient = true, shared = false }: Partial<Turn> = {},
+  { fence, blocking = true, shared = false }: Partial<Turn> = {},
 ): Promise<Entered> {
   signal.throwIfAborted();
   // Without a deadline of its own, the put is repeated until its outcome is known or the session over: giving
@@ -98,10 +98,10 @@ export async function enterQueue(
     throw error;
   });
   try {
-    const timeoutMs = patient ? Number.POSITIVE_INFINITY : client.requestTimeoutMs;
+    const timeoutMs = blocking ? Number.POSITIVE_INFINITY : client.requestTimeoutMs;
     const refusal = (): QuorateError => {
       const message = `${key}: not queued within ${duration(timeoutMs)}`;
-      return client.trouble(message) ?? new DeadlineExceeded(message);
+      return client.lastError(message) ?? new DeadlineExceeded(message);
     };
     return await untilDeadline(entered, timeoutMs, refusal, signal);
   } catch (error) {
@@ -116,9 +116,9 @@ export async function enterQueue(
 /** Whether the contender waits for a single queue, in which the server can report its turn. */
 export function awaitsNotification(
   { entry, front }: Entered,
-  { shared, others, patient = true }: Turn,
+  { shared, others, blocking = true }: Turn,
 ): boolean {
-  return patient && !shared && others.length === 0 && isBehindContender(entry, front);
+  return blocking && !shared && others.length === 0 && isBehindContender(entry, front);
 }
 
 /**
@@ -129,12 +129,12 @@ export async function waitForTurn(
   client: QueueClient,
   entered: Entered,
   signal: AbortSignal,
-  { shared, others, lock, patient, onWait }: Turn,
+  { shared, others, lock, blocking, onWait }: Turn,
   notification: Promise<number | undefined> | undefined,
 ): Promise<void> {
   const { entry } = entered;
   const { token } = entry;
-  const isPatient = patient ?? true;
+  const isBlocking = blocking ?? true;
   // Outdated by the time the other queues are clear.
   let front = others.length === 0 ? entered.front : undefined;
   // The newest revision known: the queue is never read as of an older one. Undefined if none is known.
@@ -151,19 +151,19 @@ export async function waitForTurn(
     front = undefined;
     since = heldAt ?? since;
   }
-  const look = async (at: QueueEntry): Promise<QueuePlace> => {
-    const place = await patiently(() => placeInQueue(client, at, signal, since, front), signal);
+  const readPosition = async (at: QueueEntry): Promise<QueuePlace> => {
+    const place = await retryTemporary(() => placeInQueue(client, at, signal, since, front), signal);
     front = undefined;
     since = place.revision;
     return place;
   };
   const waitFor = async (predecessor: string, revision: number): Promise<void> => {
-    if (!isPatient) throw new Taken();
+    if (!isBlocking) throw new Taken();
     onWait?.();
     since = await goneAfter(client, predecessor, revision, signal);
   };
   const step = async (at: QueueEntry): Promise<QueuePlace> => {
-    const place = await look(at);
+    const place = await readPosition(at);
     if (place.predecessor !== undefined) await waitFor(place.predecessor, place.revision);
     return place;
   };
@@ -184,7 +184,7 @@ export async function waitForTurn(
     while ((await step(place)).predecessor !== undefined);
   }
   for (;;) {
-    const place = shared ? await look(entry) : await step(entry);
+    const place = shared ? await readPosition(entry) : await step(entry);
     if (!place.present) throw goneError(client, entry);
     if (!shared && place.predecessor !== undefined) continue;
     // After the sequential entries, so that only the first of those watches an etcd client.
@@ -205,7 +205,7 @@ export async function waitForTurn(
 async function latest<T>(read: () => Promise<T>, signal: AbortSignal): Promise<T> {
   for (;;) {
     try {
-      return await patiently(read, signal);
+      return await retryTemporary(read, signal);
     } catch (error) {
       if (!(error instanceof Compacted)) throw error;
     }
@@ -224,7 +224,7 @@ function goneAfter(
   signal: AbortSignal,
 ): Promise<number | undefined> {
   const behind = { fromRevision: revision + 1, signal };
-  return patiently(() => waitForDelete(client, path, behind), signal);
+  return retryTemporary(() => waitForDelete(client, path, behind), signal);
 }
 
 /**

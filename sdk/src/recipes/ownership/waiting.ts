@@ -9,7 +9,7 @@ import { ownsAny } from "./owned-keys.js";
 import type { QueueClient } from "./queue-client.js";
 
 /** Wraps a listener so that it is called at most once. */
-export function atFirst(listener: (() => void) | undefined): (() => void) | undefined {
+export function atMostOnce(listener: (() => void) | undefined): (() => void) | undefined {
   let wasCalled = false;
   return (
     listener &&
@@ -46,7 +46,7 @@ export async function whileWaiting<T>(
     const message = `${key}: not acquired within ${duration(timeoutMs)}`;
     const own = "; this client already holds it, and locks are not reentrant";
     const late = waitTimeout(ownsAny(client, awaited) ? message + own : message);
-    stop.abort(client.trouble(message) ?? late);
+    stop.abort(client.lastError(message) ?? late);
   });
   try {
     return await work(stop);

@@ -10,21 +10,21 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-const trouble = (): QuorateError => new NoQuorum("no leader");
+const lastError = (): QuorateError => new NoQuorum("no leader");
 
 it("repeatedly reports a worker that owns no partitions, with the reason", () => {
   const told: string[] = [];
   const idle = new IdleWatch("/work", ({ message }) => told.push(message));
-  idle.look(true, trouble);
+  idle.update(true, lastError);
   vi.advanceTimersByTime(IDLE_MAX_MS - 1);
-  idle.look(true, trouble);
+  idle.update(true, lastError);
   expect(told).toEqual([]);
   vi.advanceTimersByTime(1 + IDLE_MAX_MS);
   const since = "partitions /work: this worker should own partitions, but has owned none for";
   expect(told).toEqual([`${since} 30 s; last: no leader`, `${since} 60 s; last: no leader`]);
-  idle.look(false, trouble);
+  idle.update(false, lastError);
   vi.advanceTimersByTime(10 * IDLE_MAX_MS);
-  idle.look(true, () => undefined);
+  idle.update(true, () => undefined);
   vi.advanceTimersByTime(IDLE_MAX_MS);
   expect(told.slice(2)).toEqual([`${since} 30 s`]);
   idle.stop();
@@ -34,7 +34,7 @@ it("repeatedly reports a worker that owns no partitions, with the reason", () =>
 it("warns once about an idle worker when there is no onIdle listener", () => {
   const warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
   const idle = new IdleWatch("/work", undefined);
-  idle.look(true, trouble);
+  idle.update(true, lastError);
   vi.advanceTimersByTime(5 * IDLE_MAX_MS);
   expect(warnings).toHaveBeenCalledTimes(1);
   expect(warnings).toHaveBeenCalledWith(expect.stringContaining("/work"), {

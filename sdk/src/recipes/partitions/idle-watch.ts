@@ -10,7 +10,7 @@ export const IDLE_MAX_MS = 30_000;
 /** Reports a worker that should own partitions but has owned none for a long time. */
 export class IdleWatch {
   readonly #root: string;
-  readonly #tell: (reason: QuorateError) => void;
+  readonly #notify: (reason: QuorateError) => void;
   #timer: NodeJS.Timeout | undefined;
   #times = 0;
 
@@ -20,23 +20,23 @@ export class IdleWatch {
    */
   constructor(root: string, onIdle: ((reason: QuorateError) => void) | undefined) {
     this.#root = root;
-    this.#tell = onIdle ?? ((reason) => this.#warn(reason));
+    this.#notify = onIdle ?? ((reason) => this.#warn(reason));
   }
 
   /**
    * Updates whether the worker is idle, meaning that it should own partitions but owns none. The callback
    * returns the cause, if known.
    */
-  look(isIdle: boolean, trouble: () => QuorateError | undefined): void {
+  update(isIdle: boolean, lastError: () => QuorateError | undefined): void {
     if (!isIdle) this.stop();
     if (!isIdle || this.#timer !== undefined) return;
     this.#timer = setInterval(() => {
       this.#times += 1;
-      const cause = trouble();
+      const cause = lastError();
       const since = duration(this.#times * IDLE_MAX_MS);
       const why = cause === undefined ? "" : `; last: ${cause.message}`;
       const message = `partitions ${this.#root}: this worker should own partitions, but has owned none for ${since}${why}`;
-      this.#tell(new DeadlineExceeded(message, { cause }));
+      this.#notify(new DeadlineExceeded(message, { cause }));
     }, IDLE_MAX_MS);
     this.#timer.unref();
   }

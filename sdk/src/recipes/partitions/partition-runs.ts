@@ -92,7 +92,7 @@ export class PartitionRuns {
         },
         (signal, owned) => this.#work(signal, owned),
         // The worker's own key is stored there already.
-        { signal: stop.signal, hasRoom: true, onFailure },
+        { signal: stop.signal, hasStoredData: true, onFailure },
       );
     } catch (error) {
       onOver(error);

@@ -73,9 +73,9 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
     this.#idle = new IdleWatch(paths.root, listeners.onIdle);
     this.#group = readGroup(paths, cache.entries());
     this.#planner = new Planner({ sessions, path: paths.workers, id, settleMs, group: () => this.#group });
-    cache.onChange(() => this.#look());
+    cache.onChange(() => this.#update());
     for (const signal of [key.signal, cache.signal]) onceAborted(signal, () => this.#end(signal.reason));
-    this.#look();
+    this.#update();
   }
 
   /** See `Quorate.partitions`. */
@@ -102,7 +102,13 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
     const opening = Cache.open(client, paths.workers, { unservedTimeoutMs, signal: ending.signal });
     try {
       const joined = Promise.all([opening, key.written()]);
-      const [cache] = await within(joined, notJoined, options, sessions.requestTimeoutMs, () => key.trouble);
+      const [cache] = await within(
+        joined,
+        notJoined,
+        options,
+        sessions.requestTimeoutMs,
+        () => key.lastError,
+      );
       const listeners = { onFailure, onIdle };
       const parts = { sessions, paths, id, key, cache, partitions, drainMs, settleMs, listeners };
       return new PartitionWorker(parts, work);
@@ -191,11 +197,11 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
     });
   }
 
-  #look(): void {
+  #update(): void {
     if (this.signal.aborted) return;
     this.#group = readGroup(this.#parts.paths, this.#parts.cache.entries());
     this.#runs.follow(this.#group);
-    this.#planner.look();
+    this.#planner.update();
     this.#changed();
   }
 
@@ -205,9 +211,9 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
     // An assignment that cannot be written leaves partitions to nobody.
     const isIdle = this.#runs.isIdle || (this.#group.next !== undefined && this.owned.length === 0);
     const { sessions, key } = this.#parts;
-    this.#idle.look(
+    this.#idle.update(
       isIdle && !this.signal.aborted,
-      () => sessions.trouble ?? key.refusal ?? this.#runs.refusal ?? this.#planner.refusal,
+      () => sessions.lastError ?? key.refusal ?? this.#runs.refusal ?? this.#planner.refusal,
     );
   }
 

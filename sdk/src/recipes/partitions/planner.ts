@@ -53,7 +53,7 @@ export class Planner {
   }
 
   /** Called when the group may have changed. */
-  look(): void {
+  update(): void {
     const { group, id, settleMs } = this.#options;
     const { next, cause, workers } = group();
     const turn = workers.findIndex((worker) => worker.id === id);

@@ -1,7 +1,7 @@
 import { messageOfClaim, QueuePaths } from "#common/recipes/message-queues";
 import { bounds } from "../../bounds.js";
 import type { ClusterClock } from "../../cluster/cluster-clock.js";
-import { isFinal, isPassing } from "../../errors/classification.js";
+import { isFinal, isTemporary } from "../../errors/classification.js";
 import { OutcomeUnknown, type QuorateError, QuotaExceeded } from "../../errors/quorate-error.js";
 import { compare } from "../../kv/compare.js";
 import { op } from "../../kv/op.js";
@@ -13,15 +13,15 @@ import type { CallOptions } from "../../process/call-options.js";
 import { Deadline } from "../../process/deadline.js";
 import type { Departures } from "../../process/departures.js";
 import { Handle } from "../../process/handle.js";
-import { lookingController } from "../../process/looking-controller.js";
+import { lazyAbortController } from "../../process/lazy-abort-controller.js";
 import { RefusalWarning } from "../../process/refusal-warning.js";
-import { DISTURBED_PAUSE_MS, patiently, pause } from "../../process/retry.js";
+import { DISTURBED_PAUSE_MS, pause, retryTemporary } from "../../process/retry.js";
 import { timeLeft } from "../../process/time-left.js";
 import { within } from "../../process/timeout.js";
 import type { SubtreeStat } from "../../space/space.js";
 import type { AcquireOptions } from "../ownership/options.js";
 import type { QueueClient, SessionSource } from "../ownership/queue-client.js";
-import { comesOfStopping, type OwnedWork } from "../ownership/run-while-owned.js";
+import { isCausedByAbort, type OwnedWork } from "../ownership/run-while-owned.js";
 import { whileWaiting } from "../ownership/waiting.js";
 import { queueCalls } from "./arguments.js";
 import { giveBack, Message } from "./message.js";
@@ -66,7 +66,7 @@ export class MessageQueue extends Handle {
   /** Pending while the length is measured. */
   #measuring: Promise<void> | undefined;
   /** Why the last measurement failed. */
-  #trouble: QuorateError | undefined;
+  #lastError: QuorateError | undefined;
 
   constructor(
     client: MessageClient,
@@ -258,7 +258,7 @@ export class MessageQueue extends Handle {
       try {
         const message = await consuming.refusals.of(this.#receive("queue.consume", { signal: stopped }));
         consuming.hasBegun = true;
-        isDone = await deal(message, consuming);
+        isDone = await processMessage(message, consuming);
       } catch (error) {
         if (stopped.aborted) return;
         if (isFinal(error, !consuming.hasBegun)) throw error;
@@ -281,14 +281,14 @@ export class MessageQueue extends Handle {
         try {
           await this.#measuring;
         } catch (error) {
-          if (!isPassing(error)) throw error;
+          if (!isTemporary(error)) throw error;
         }
         if (waiting.signal.aborted) return;
       }
       this.#credit -= 1;
     };
     try {
-      await within(admit(), "queue.send", { signal, timeoutMs }, timeoutMs, () => this.#trouble);
+      await within(admit(), "queue.send", { signal, timeoutMs }, timeoutMs, () => this.#lastError);
     } finally {
       waiting.abort();
     }
@@ -300,13 +300,13 @@ export class MessageQueue extends Handle {
     // Half the default timeout, so that a sender with the default timeout still gets the underlying error.
     const timeoutMs = Math.max(1, this.#sessions.requestTimeoutMs / 2);
     const { keys } = await this.#client.stat(this.#paths.messages, { timeoutMs }).catch(async (error) => {
-      this.#trouble = error;
+      this.#lastError = error;
       // Pause here, while others share this measurement, so that later senders stay behind those that wait
       // already.
-      if (isPassing(error)) await pause(DISTURBED_PAUSE_MS);
+      if (isTemporary(error)) await pause(DISTURBED_PAUSE_MS);
       throw error;
     });
-    this.#trouble = undefined;
+    this.#lastError = undefined;
     const room = this.#lengthMax - keys;
     if (room <= 0) {
       const message = `queue ${this.#paths.root} is full: it has ${keys} keys (lengthMax is ${this.#lengthMax})`;
@@ -331,12 +331,12 @@ interface Consuming {
 }
 
 /** Works on a message, and reports its outcome. Resolves with whether the message is done. */
-async function deal(message: Message, consuming: Consuming): Promise<boolean> {
+async function processMessage(message: Message, consuming: Consuming): Promise<boolean> {
   const { work, stopped, failing } = consuming;
   const { retryDelayMs = 1_000, onFailure } = failing;
   // No time limit: a message whose outcome is not reported would be worked on again.
   const timeoutMs = Number.POSITIVE_INFINITY;
-  const stop = lookingController(() => message.signal.aborted);
+  const stop = lazyAbortController(() => message.signal.aborted);
   const forget = abortWith(stop, [message.signal, stopped]);
   let report: Promise<void> | undefined;
   try {
@@ -346,17 +346,17 @@ async function deal(message: Message, consuming: Consuming): Promise<boolean> {
       await work(stop.signal, message);
     } catch (error) {
       // Stopped, not failed: somebody else gets the message at once.
-      if (stop.signal.aborted && comesOfStopping(error, stop.signal)) return false;
+      if (stop.signal.aborted && isCausedByAbort(error, stop.signal)) return false;
       const { path, value, attempt } = message;
       onFailure?.({ error, path, value, attempt });
       const delayMs = Math.min(RETRY_DELAY_MAX_MS, retryDelayMs * 2 ** (attempt - 1));
-      report = patiently(
+      report = retryTemporary(
         () => message.retry({ delayMs, reason: reasonOf(error), timeoutMs }),
         message.signal,
       );
       return false;
     }
-    report = patiently(() => message.done({ timeoutMs }), message.signal);
+    report = retryTemporary(() => message.done({ timeoutMs }), message.signal);
     return true;
   } finally {
     forget();

@@ -7,7 +7,7 @@ import type { Ownership } from "../../kv/options.js";
 import type { TxnOp } from "../../kv/txn.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { Handle } from "../../process/handle.js";
-import { lookingController } from "../../process/looking-controller.js";
+import { lazyAbortController } from "../../process/lazy-abort-controller.js";
 import { leaveQueue } from "../ownership/departure.js";
 import { entryPath } from "../ownership/queue.js";
 import type { QueueClient } from "../ownership/queue-client.js";
@@ -41,7 +41,7 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
   /**
    * Looks at the session's clock, so that a process that was paused sees a loss even before its timers run.
    */
-  readonly #lost = lookingController(() => this.#client.lapsed);
+  readonly #lost = lazyAbortController(() => this.#client.lapsed);
   readonly #unsubscribe: () => void;
   /**
    * Resolves once the last retry has obtained the cluster time and been sent. Any other release of the claim

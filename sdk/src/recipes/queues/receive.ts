@@ -11,7 +11,7 @@ import { SessionExpired } from "../../errors/quorate-error.js";
 import { compare } from "../../kv/compare.js";
 import { op } from "../../kv/op.js";
 import { onAbort, onceAborted } from "../../process/abort-listeners.js";
-import { patiently } from "../../process/retry.js";
+import { retryTemporary } from "../../process/retry.js";
 import { untilDeadline } from "../../process/timeout.js";
 import type { WatchEvent } from "../../watch/watch-event.js";
 import type { QueueClient } from "../ownership/queue-client.js";
@@ -32,7 +32,7 @@ const PAGE_NODES_MAX = 4_096;
 const MISSES_MAX = 8;
 
 /** The messages that can be delivered. */
-interface Look {
+interface ScanResult {
   /** In the order of delivery. */
   readonly free: readonly MessageLocation[];
   /** Changes after this revision may have been missed. */
@@ -42,7 +42,7 @@ interface Look {
 }
 
 /** The inputs of a queue scan. */
-interface Looking {
+interface ScanContext {
   readonly client: QueueClient;
   readonly paths: QueuePaths;
   readonly clock: ClusterClock;
@@ -120,14 +120,14 @@ export class Claimant {
   async #round(signal: AbortSignal): Promise<void> {
     const [client, paths, clock] = [this.#client, this.#paths, this.#clock];
     const reach = (receivers: number): number => receivers * (1 + 2 * this.#misses);
-    const { free, revision, dueMs } = await patiently(
-      () => look({ client, paths, clock, signal }, reach(this.#waiting.size)),
+    const { free, revision, dueMs } = await retryTemporary(
+      () => findUnclaimed({ client, paths, clock, signal }, reach(this.#waiting.size)),
       signal,
     );
     signal.throwIfAborted();
     if (free.length === 0) {
       this.#misses = 0;
-      await untilNews({ client, paths, clock, signal }, revision + 1, dueMs);
+      await waitForMessage({ client, paths, clock, signal }, revision + 1, dueMs);
       return;
     }
     const receivers = [...this.#waiting].slice(0, free.length);
@@ -148,7 +148,7 @@ export class Claimant {
   async #claim(receiver: Receiver, place: MessageLocation): Promise<boolean> {
     const { signal } = receiver;
     try {
-      const claim = await patiently(() => claimOrGiveBack(this.#client, place, signal), signal);
+      const claim = await retryTemporary(() => claimOrGiveBack(this.#client, place, signal), signal);
       if (claim === undefined) return false;
       if (!receiver.take(claim)) void giveBack(this.#client, claim, true);
     } catch (error) {
@@ -159,7 +159,7 @@ export class Claimant {
 }
 
 /** Finds the first `wanted` unclaimed messages, or as many as exist. */
-async function look(queue: Looking, wanted: number): Promise<Look> {
+async function findUnclaimed(queue: ScanContext, wanted: number): Promise<ScanResult> {
   const count = Math.min(FREE_MAX, Math.max(FREE_MIN, wanted));
   const [later, ready] = await Promise.all([
     scan(queue, undefined, count),
@@ -174,10 +174,10 @@ async function look(queue: Looking, wanted: number): Promise<Look> {
  * those delayed or retried.
  */
 async function scan(
-  { client, paths, clock, signal }: Looking,
+  { client, paths, clock, signal }: ScanContext,
   from: string | undefined,
   count: number,
-): Promise<Look> {
+): Promise<ScanResult> {
   const free: MessageLocation[] = [];
   const options = { recursive: true, keysOnly: true, signal } as const;
   let behind = from;
@@ -249,15 +249,15 @@ async function claimPlace(client: QueueClient, place: MessageLocation): Promise<
 }
 
 /** Resolves when a message may have become available, or the clock needs to be checked again. */
-async function untilNews(
-  { client, paths, clock, signal }: Looking,
+async function waitForMessage(
+  { client, paths, clock, signal }: ScanContext,
   fromRevision: number,
   dueMs: number,
 ): Promise<void> {
   const wake = new AbortController();
   const forget = onAbort(signal, () => wake.abort());
   // Rounded up, since a timer that fires too early costs another scan.
-  const leftMs = Math.min(bounds.clockLookMs, Math.max(0, Math.ceil(dueMs - clock.nowMs)));
+  const leftMs = Math.min(bounds.clockPollMs, Math.max(0, Math.ceil(dueMs - clock.nowMs)));
   const timer = dueMs === Number.POSITIVE_INFINITY ? undefined : setTimeout(() => wake.abort(), leftMs);
   const unservedTimeoutMs = Number.POSITIVE_INFINITY;
   const options = { recursive: true, fromRevision, signal: wake.signal, unservedTimeoutMs } as const;
@@ -265,7 +265,7 @@ async function untilNews(
     let gone = "";
     for await (const event of client.watch(paths.messages, options)) {
       if (event.kind === "delete" && paths.place(event.path) !== undefined) gone = event.path;
-      else if (isNews(event, paths, gone)) return;
+      else if (freesMessage(event, paths, gone)) return;
     }
   } catch (error) {
     signal.throwIfAborted();
@@ -278,7 +278,7 @@ async function untilNews(
 }
 
 /** Whether a message was added, or a claim ended without its message, whose delete would come first. */
-function isNews({ kind, path }: WatchEvent, paths: QueuePaths, gone: string): boolean {
+function freesMessage({ kind, path }: WatchEvent, paths: QueuePaths, gone: string): boolean {
   if (kind === "put") return paths.place(path) !== undefined;
   const message = messageOfClaim(path);
   return message !== undefined && message !== gone;

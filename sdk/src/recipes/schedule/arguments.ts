@@ -7,15 +7,15 @@ import type { CronOptions } from "./options.js";
 
 /** A cron pattern: five fields, or six with seconds first. */
 export function cronPattern(value: unknown): string {
-  return understood(nonEmptyText(value), (pattern) => new CronSchedule(pattern, "UTC"));
+  return validated(nonEmptyText(value), (pattern) => new CronSchedule(pattern, "UTC"));
 }
 
 /** The name of a time zone that this machine knows. */
 function timezone(value: unknown): string {
-  return understood(nonEmptyText(value), (name) => new Intl.DateTimeFormat("en", { timeZone: name }));
+  return validated(nonEmptyText(value), (name) => new Intl.DateTimeFormat("en", { timeZone: name }));
 }
 
-function understood(text: string, read: (text: string) => unknown): string {
+function validated(text: string, read: (text: string) => unknown): string {
   try {
     read(text);
     return text;

@@ -7,7 +7,7 @@ import type { PutOutcome } from "../../kv/outcome.js";
 import { abortOf } from "../../process/abort-listeners.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { RefusalWarning } from "../../process/refusal-warning.js";
-import { DISTURBED_PAUSE_MS, patiently, pause, pauseUnlessAborted } from "../../process/retry.js";
+import { DISTURBED_PAUSE_MS, pause, pauseUnlessAborted, retryTemporary } from "../../process/retry.js";
 import { Lock } from "../locks/lock.js";
 import type { AcquireOptions, RunOptions } from "../ownership/options.js";
 import type { SessionClient, SessionSource } from "../ownership/queue-client.js";
@@ -74,7 +74,7 @@ export async function everyCron(
       if (at === undefined) return;
       if (at > now) {
         // Recheck the wall clock periodically, since it may be adjusted.
-        await pauseUnlessAborted(Math.min(bounds.clockLookMs, at.getTime() - Date.now()), stop);
+        await pauseUnlessAborted(Math.min(bounds.clockPollMs, at.getTime() - Date.now()), stop);
         continue;
       }
       await begin(at);
@@ -88,7 +88,7 @@ export async function everyCron(
 }
 
 async function lastOf(record: RunRecord, key: string, signal: AbortSignal): Promise<Date | undefined> {
-  const entry = await patiently(() => record.get(key, { signal }), signal);
+  const entry = await retryTemporary(() => record.get(key, { signal }), signal);
   const last = new Date(entry?.text() ?? Number.NaN);
   return Number.isNaN(last.getTime()) ? undefined : last;
 }

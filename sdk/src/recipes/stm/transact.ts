@@ -10,10 +10,10 @@ import type { CallOptions } from "../../process/call-options.js";
 import { pause } from "../../process/retry.js";
 import { untilDeadline } from "../../process/timeout.js";
 import { holdingTurn, isInsideTurn } from "./nesting.js";
-import { Patience } from "./patience.js";
-import { Place } from "./place.js";
+import { QueuePosition } from "./queue-position.js";
 import { lastRead, type Snapshot, snapshotOf } from "./snapshot.js";
 import { changedKey, Transaction, type TransactionClient } from "./transaction.js";
+import { TransactionDeadline } from "./transaction-deadline.js";
 import { Turns } from "./turns.js";
 
 /**
@@ -26,7 +26,7 @@ export type TransactionWork<Result> = (tx: Transaction) => Result | Promise<Resu
  * Extra time for the function, in milliseconds, so that a pending read can fail first with a more specific
  * error.
  */
-const LAST_WORDS_MS = 100;
+const READ_GRACE_MS = 100;
 
 /**
  * The maximum backoff between attempts, in milliseconds. The first backoff is no longer than the last commit
@@ -47,12 +47,12 @@ export async function transact<Result>(
   work: TransactionWork<Result>,
   { fence, signal, timeoutMs }: MutationOptions,
 ): Promise<Result> {
-  const patience = new Patience(timeoutMs, client.requestTimeoutMs);
-  const within = `within ${duration(patience.timeoutMs)}`;
+  const txnDeadline = new TransactionDeadline(timeoutMs, client.requestTimeoutMs);
+  const within = `within ${duration(txnDeadline.timeoutMs)}`;
   const late = (): DeadlineExceeded => waitTimeout(`transact: the function did not finish ${within}`);
   const { stop, forget } = stopOf(client, signal);
-  const place = new Place(isInsideTurn() ? new Turns() : client.turns, patience, stop);
-  const left = (): CallOptions => ({ timeoutMs: patience.leftMs, signal });
+  const place = new QueuePosition(isInsideTurn() ? new Turns() : client.turns, txnDeadline, stop);
+  const left = (): CallOptions => ({ timeoutMs: txnDeadline.leftMs, signal });
   const fenced = fence === undefined ? {} : { fence };
   let snapshot: Snapshot | undefined;
   let losses = 0;
@@ -64,14 +64,14 @@ export async function transact<Result>(
       try {
         stop.throwIfAborted();
         const running = place.hasTurn ? holdingTurn(() => resultOf(work, tx)) : resultOf(work, tx);
-        const result = await untilDeadline(running, patience.leftMs + LAST_WORDS_MS, late, stop);
+        const result = await untilDeadline(running, txnDeadline.leftMs + READ_GRACE_MS, late, stop);
         tx.end();
         const spec = await tx.spec();
         if (spec === undefined) return result;
         // Nothing has been written yet, so it is safe to abort.
         stop.throwIfAborted();
-        if (patience.passed) throw late();
-        if (await place.letOthersPass(spec)) {
+        if (txnDeadline.passed) throw late();
+        if (await place.joinExistingQueue(spec)) {
           snapshot = place.left;
           continue;
         }
@@ -83,7 +83,7 @@ export async function transact<Result>(
           { ...fenced, ...left() },
         );
         const tookMs = performance.now() - sentAtMs;
-        place.answered();
+        place.recordResponse();
         if (outcome.succeeded) {
           if (wanted !== undefined) place.leave({ snapshot: lastRead(outcome, wanted), sentAtMs });
           return result;
@@ -102,13 +102,13 @@ export async function transact<Result>(
       await pause(pauseMs);
       const tried = `transact: the keys that the function read changed before the commit, ${tries} times in a row`;
       if (signal?.aborted) throw new Cancelled(`${tried}: aborted`, { cause: signal.reason });
-      if (patience.passed) throw new DeadlineExceeded(`${tried} ${within}`);
+      if (txnDeadline.passed) throw new DeadlineExceeded(`${tried} ${within}`);
       if (tries >= bounds.transactTriesMax) throw new CompareFailed(tried, undefined);
       tries += 1;
     }
   } finally {
     place.leave();
-    patience.end();
+    txnDeadline.end();
     forget();
   }
 }

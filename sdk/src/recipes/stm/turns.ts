@@ -39,7 +39,7 @@ export interface Turn {
 export class Turns {
   /** For each key, the callbacks that start the queued transactions. The first one is running. */
   readonly #lines = new Map<string, Set<(previous?: PreviousTxnState) => void>>();
-  #answeredAtMs = Number.NEGATIVE_INFINITY;
+  #lastResponseAtMs = Number.NEGATIVE_INFINITY;
 
   /** Whether any transaction is queued for the key. */
   isTaken(key: string): boolean {
@@ -49,13 +49,13 @@ export class Turns {
   /**
    * When a transaction of this client last got a response, which shows that the queues are making progress.
    */
-  get answeredAtMs(): number {
-    return this.#answeredAtMs;
+  get lastResponseAtMs(): number {
+    return this.#lastResponseAtMs;
   }
 
   /** A transaction of this client was answered. */
-  answered(): void {
-    this.#answeredAtMs = performance.now();
+  recordResponse(): void {
+    this.#lastResponseAtMs = performance.now();
   }
 
   /** Joins the line for a key. */

@@ -72,7 +72,7 @@ export function hasCaughtUp(raft: RaftCore, progress: Progress | undefined): boo
  * Stops tracking a removed member once it holds the entry of its removal and that entry is committed. Until
  * then it is sent entries, so that it stops by itself instead of standing for elections that it cannot win.
  */
-export function releaseIfTold(raft: RaftCore, id: number, progress: Progress): void {
+export function releaseIfNotified(raft: RaftCore, id: number, progress: Progress): void {
   if (progress.standing !== "leaving") return;
   if (progress.matchIndex >= progress.removalIndex && raft.log.committed >= progress.removalIndex) {
     raft.progress.delete(id);
@@ -95,14 +95,14 @@ export function releaseSilent(raft: RaftCore): void {
 export function stepDownIfRemoved(raft: RaftCore): void {
   if (raft.membership.isVoter || raft.log.committed < raft.configurationIndex) return;
   invariant(raft.role === "leader", "only a leader steps down");
-  let heir: number | undefined;
+  let successor: number | undefined;
   let highest = raft.configurationIndex - 1;
   for (const [id, progress] of raft.progress) {
     if (progress.standing === "voter" && progress.matchIndex > highest && raft.isActive(progress)) {
-      heir = id;
+      successor = id;
       highest = progress.matchIndex;
     }
   }
-  if (heir !== undefined) raft.send(heir, { kind: "timeoutNow", term: raft.term });
+  if (successor !== undefined) raft.send(successor, { kind: "timeoutNow", term: raft.term });
   raft.becomeFollower(raft.term, 0);
 }

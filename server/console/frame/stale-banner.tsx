@@ -9,7 +9,7 @@ const POLL_MS = 3_000;
 const MEMBERS_MS = 15_000;
 
 /** A banner that warns of stale data when the node does not respond or there is no leader. */
-export function Pulse({ me }: { readonly me: Me }) {
+export function StaleBanner({ me }: { readonly me: Me }) {
   const { value, problem } = useLoaded(() => call<Status>("Cluster/status"), [], POLL_MS);
   // Keep the last known list when the node becomes unreachable.
   const others = useLoaded(

@@ -5,7 +5,7 @@ import { hasCode } from "../../errors/has-code.js";
  * How long a request is retried while the cluster is unavailable, such as after a leader failure, in
  * milliseconds.
  */
-const PATIENCE_MS = 60_000;
+const RETRY_TIMEOUT_MS = 60_000;
 const PAUSE_MS = 250;
 
 const passing: readonly QuorateErrorCode[] = [
@@ -13,13 +13,13 @@ const passing: readonly QuorateErrorCode[] = [
 ];
 
 /** Retries an idempotent request while the cluster is unavailable. */
-export async function patiently<Answer>(ask: () => Promise<Answer>): Promise<Answer> {
+export async function withRetry<Result>(request: () => Promise<Result>): Promise<Result> {
   for (const sinceMs = performance.now(); ; ) {
     try {
-      return await ask();
+      return await request();
     } catch (error) {
       const isPassing = passing.some((code) => hasCode(error, code));
-      if (!isPassing || performance.now() - sinceMs > PATIENCE_MS) throw error;
+      if (!isPassing || performance.now() - sinceMs > RETRY_TIMEOUT_MS) throw error;
       await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
     }
   }

@@ -6,35 +6,35 @@ import { DeadlineExceeded, type QuorateError } from "../errors/quorate-error.js"
  * The last error of each endpoint that was tried. An informative error is not overwritten by a later attempt
  * that merely ran out of time.
  */
-export class EndpointTroubles {
-  readonly #troubles = new Map<string, QuorateError>();
-  #telling: QuorateError | undefined;
+export class EndpointErrors {
+  readonly #endpointErrors = new Map<string, QuorateError>();
+  #mostInformative: QuorateError | undefined;
 
   /** `wasCutShort`: the attempt was ended by the call's deadline. */
   add(endpoint: string, error: QuorateError, wasCutShort = false): void {
     // The attempt found out nothing: the earlier reason says more.
-    if (wasCutShort && error.code === "UNAVAILABLE" && this.#troubles.has(endpoint)) return;
-    this.#troubles.set(endpoint, mostInformativeError(this.#troubles.get(endpoint), error));
-    this.#telling = mostInformativeError(this.#telling, error);
+    if (wasCutShort && error.code === "UNAVAILABLE" && this.#endpointErrors.has(endpoint)) return;
+    this.#endpointErrors.set(endpoint, mostInformativeError(this.#endpointErrors.get(endpoint), error));
+    this.#mostInformative = mostInformativeError(this.#mostInformative, error);
   }
 
   /** The most informative error; undefined when there is none. */
-  get telling(): QuorateError | undefined {
-    return this.#telling;
+  get mostInformative(): QuorateError | undefined {
+    return this.#mostInformative;
   }
 
   /** The error for giving up: `message`, followed by every endpoint with its reason. */
   gaveUp(message: string): QuorateError {
-    if (this.#telling === undefined) return new DeadlineExceeded(message);
+    if (this.#mostInformative === undefined) return new DeadlineExceeded(message);
     const endpoints = new Map<string, string[]>();
-    for (const [endpoint, trouble] of this.#troubles) {
+    for (const [endpoint, lastError] of this.#endpointErrors) {
       const prefix = `${endpoint}: `;
-      const reason = trouble.message.startsWith(prefix)
-        ? trouble.message.slice(prefix.length)
-        : trouble.message;
+      const reason = lastError.message.startsWith(prefix)
+        ? lastError.message.slice(prefix.length)
+        : lastError.message;
       endpoints.set(reason, [...(endpoints.get(reason) ?? []), endpoint]);
     }
     const reasons = [...endpoints].map(([reason, those]) => `${those.join(", ")}: ${reason}`);
-    return gaveUp(message, this.#telling, reasons.join("; "));
+    return gaveUp(message, this.#mostInformative, reasons.join("; "));
   }
 }

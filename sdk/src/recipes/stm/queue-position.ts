@@ -2,8 +2,8 @@ import { duration } from "../../errors/duration.js";
 import { DeadlineExceeded } from "../../errors/quorate-error.js";
 import type { TxnSpec } from "../../kv/txn.js";
 import { untilDeadline } from "../../process/timeout.js";
-import type { Patience } from "./patience.js";
 import type { Snapshot } from "./snapshot.js";
+import type { TransactionDeadline } from "./transaction-deadline.js";
 import type { PreviousTxnState, Turn, Turns } from "./turns.js";
 
 /**
@@ -16,17 +16,17 @@ const SHARING_OPS_MAX = 100;
  * A transaction's position among its client's transactions on the same keys. It is in at most one key's queue
  * at a time.
  */
-export class Place {
+export class QueuePosition {
   readonly #turns: Turns;
-  readonly #patience: Patience;
+  readonly #txnDeadline: TransactionDeadline;
   readonly #stop: AbortSignal;
   #turn: Turn | undefined;
   #left: Snapshot | undefined;
 
   /** `stop` ends its waiting. */
-  constructor(turns: Turns, patience: Patience, stop: AbortSignal) {
+  constructor(turns: Turns, txnDeadline: TransactionDeadline, stop: AbortSignal) {
     this.#turns = turns;
-    this.#patience = patience;
+    this.#txnDeadline = txnDeadline;
     this.#stop = stop;
   }
 
@@ -34,7 +34,7 @@ export class Place {
    * Before its first conflict, a transaction joins an existing queue for a key that it has read. Resolves
    * with whether it did.
    */
-  async letOthersPass({ compares = [] }: TxnSpec): Promise<boolean> {
+  async joinExistingQueue({ compares = [] }: TxnSpec): Promise<boolean> {
     if (this.#turn !== undefined) return false;
     return this.queueFor(compares.find(({ path }) => this.#turns.isTaken(path))?.path);
   }
@@ -68,9 +68,9 @@ export class Place {
     return compares.find(({ path }) => path === turn.key)?.path;
   }
 
-  answered(): void {
-    this.#turns.answered();
-    this.#patience.answered();
+  recordResponse(): void {
+    this.#turns.recordResponse();
+    this.#txnDeadline.recordResponse();
   }
 
   /** Lets the next transaction start, and passes it this one's resulting state. */
@@ -83,20 +83,20 @@ export class Place {
    * responses.
    */
   async #begun({ key, begun }: Turn): Promise<Snapshot | undefined> {
-    const patience = this.#patience;
+    const txnDeadline = this.#txnDeadline;
     const late = (): DeadlineExceeded =>
       new DeadlineExceeded(
-        `transact: other transactions on ${key} did not finish within ${duration(patience.timeoutMs)}`,
+        `transact: other transactions on ${key} did not finish within ${duration(txnDeadline.timeoutMs)}`,
       );
     for (;;) {
       const sinceMs = performance.now();
       try {
-        const left = await untilDeadline(begun, patience.leftMs, late, this.#stop);
-        patience.answered();
+        const left = await untilDeadline(begun, txnDeadline.leftMs, late, this.#stop);
+        txnDeadline.recordResponse();
         return left;
       } catch (error) {
-        if (this.#stop.aborted || patience.isGiven || this.#turns.answeredAtMs < sinceMs) throw error;
-        patience.answered();
+        if (this.#stop.aborted || txnDeadline.isGiven || this.#turns.lastResponseAtMs < sinceMs) throw error;
+        txnDeadline.recordResponse();
       }
     }
   }

@@ -2,7 +2,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 
 /** The names of server errors whose messages can be shown without a stack trace. */
-const told = new Map([
+const exitCodesByName = new Map([
   ["ConfigurationError", exitCode.usage],
   ["UnusableDataDirectory", exitCode.usage],
   ["SqliteMissing", exitCode.usage],
@@ -11,11 +11,11 @@ const told = new Map([
 ]);
 
 /** Runs the server's code, and translates its errors, whose classes the command line does not know. */
-export async function telling<Result>(work: () => Promise<Result>): Promise<Result> {
+export async function translateErrors<Result>(work: () => Promise<Result>): Promise<Result> {
   try {
     return await work();
   } catch (cause) {
-    const code = cause instanceof Error ? told.get(cause.name) : undefined;
+    const code = cause instanceof Error ? exitCodesByName.get(cause.name) : undefined;
     if (code === undefined || !(cause instanceof Error)) throw cause;
     throw new CommandFailure(code, cause.message, { cause });
   }

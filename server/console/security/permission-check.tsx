@@ -9,7 +9,7 @@ interface Answer {
 }
 
 /** Shows whether a user has a permission, and which rule decides it. */
-export function Can() {
+export function PermissionCheck() {
   const [answer, setAnswer] = useState<Answer | undefined>();
   const [problem, setProblem] = useState<string | undefined>();
   const look = async (event: SubmitEvent): Promise<void> => {

@@ -1,10 +1,10 @@
 import { beforeEach, describe, expect, test } from "vitest";
-import { LeaderContact } from "./hearing.js";
 import type { Message } from "./index.js";
+import { LeaderContact } from "./leader-contact.js";
 import { Network } from "./network.test-support.js";
 
 /** More ticks than an election timeout and two heartbeats. */
-const PATIENCE = 15;
+const TIMEOUT_TICKS = 15;
 
 describe("a follower whose responses do not reach its leader", () => {
   let network: Network;
@@ -34,7 +34,7 @@ describe("a follower whose responses do not reach its leader", () => {
   test("a follower detects lost responses within an election timeout, and does not campaign", () => {
     const { term } = network.node(1).raft;
     cut(2, 1);
-    network.tick([1, 2, 3], PATIENCE);
+    network.tick([1, 2, 3], TIMEOUT_TICKS);
     expect(network.node(2).raft).toMatchObject({ leader: 1, isLed: false, isUnheard: true });
     network.tick([1, 2, 3], 200);
     expect(network.node(2).raft.status()).toMatchObject({ role: "follower", term, leader: 1, unheard: true });
@@ -44,7 +44,7 @@ describe("a follower whose responses do not reach its leader", () => {
 
   test("a read fails at once on a follower whose responses are lost, and succeeds on a healthy one", () => {
     cut(2, 1);
-    network.tick([1, 2, 3], PATIENCE);
+    network.tick([1, 2, 3], TIMEOUT_TICKS);
     expect(readAt(2)).toBeUndefined();
     expect(readAt(3)).toBeGreaterThan(0);
   });
@@ -74,7 +74,7 @@ describe("a follower whose responses do not reach its leader", () => {
     };
     network.tick([1, 2, 3], 4);
     cut(2, 1);
-    network.tick([1, 2, 3], PATIENCE);
+    network.tick([1, 2, 3], TIMEOUT_TICKS);
     expect(before.length).toBeGreaterThan(0);
     for (const message of before) network.node(2).raft.step(1, message);
     expect(network.node(2).raft.isUnheard).toBe(true);
@@ -137,11 +137,11 @@ test("a leader steps down when only its outgoing messages are lost", () => {
 });
 
 describe("the tick that a leader echoes", () => {
-  const hearing = (random: number): LeaderContact =>
+  const leaderContact = (random: number): LeaderContact =>
     new LeaderContact({ electionTicks: 10, heartbeatTicks: 2, random: () => random });
 
   test("accepts an echoed tick from this run of the process, but not from an earlier run", () => {
-    const [earlier, now] = [hearing(0.9), hearing(0.1)];
+    const [earlier, now] = [leaderContact(0.9), leaderContact(0.1)];
     now.follows(0);
     now.echoed(0, 1);
     expect(now.isLost(14)).toBe(false);

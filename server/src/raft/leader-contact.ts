@@ -11,7 +11,7 @@ const ECHO_HEARTBEATS = 2;
  */
 const ORIGINS = 2 ** 32;
 
-type HearingConfig = Pick<RaftConfig, "electionTicks" | "heartbeatTicks" | "random">;
+type LeaderContactConfig = Pick<RaftConfig, "electionTicks" | "heartbeatTicks" | "random">;
 
 /**
  * Tracks whether the leader that a follower hears also receives the follower's messages. Each direction
@@ -25,7 +25,7 @@ type HearingConfig = Pick<RaftConfig, "electionTicks" | "heartbeatTicks" | "rand
  * that this node could not win would only disturb it.
  */
 export class LeaderContact {
-  readonly #patienceTicks: number;
+  readonly #timeoutTicks: number;
   /** The offset added to the ticks that are sent. Never 0, which means that the leader received nothing. */
   readonly #origin: number;
   /**
@@ -40,8 +40,8 @@ export class LeaderContact {
   /** Whether the last heartbeat reported that the entries of the leader do not reach this node. */
   isStalled = false;
 
-  constructor({ electionTicks, heartbeatTicks, random }: HearingConfig) {
-    this.#patienceTicks = electionTicks + ECHO_HEARTBEATS * heartbeatTicks;
+  constructor({ electionTicks, heartbeatTicks, random }: LeaderContactConfig) {
+    this.#timeoutTicks = electionTicks + ECHO_HEARTBEATS * heartbeatTicks;
     this.#origin = 1 + Math.floor(random() * ORIGINS);
   }
 
@@ -79,6 +79,6 @@ export class LeaderContact {
 
   /** Whether the leader has heard nothing from this node for too long. */
   isLost(nowTick: number): boolean {
-    return this.#echoes && nowTick - this.#heardTick > this.#patienceTicks;
+    return this.#echoes && nowTick - this.#heardTick > this.#timeoutTicks;
   }
 }

@@ -4,7 +4,7 @@ import { span } from "../output/quantity.js";
 import type { Terminal } from "../terminal.js";
 
 /** The delay before the warning, in milliseconds. A healthy cluster responds much sooner. */
-const PATIENCE_MS = 500;
+const WARNING_DELAY_MS = 500;
 /** How long an endpoint may take to refuse a connection, in milliseconds: one round trip. */
 const PROBE_TIMEOUT_MS = 1_000;
 
@@ -14,7 +14,7 @@ const PROBE_TIMEOUT_MS = 1_000;
  *
  * @returns a controller to abort once the command has received a response.
  */
-export function tellRefusal({ endpoints, timeoutMs }: GlobalOptions, terminal: Terminal): AbortController {
+export function warnIfRefused({ endpoints, timeoutMs }: GlobalOptions, terminal: Terminal): AbortController {
   const answered = new AbortController();
   const timer = setTimeout(async () => {
     const refusals = await Promise.all(endpoints.map(refuses));
@@ -22,7 +22,7 @@ export function tellRefusal({ endpoints, timeoutMs }: GlobalOptions, terminal: T
     terminal.error(
       `quorate: nothing is listening at ${endpoints.join(", ")}; trying for ${span(timeoutMs)} (Ctrl-C to stop)`,
     );
-  }, PATIENCE_MS);
+  }, WARNING_DELAY_MS);
   answered.signal.addEventListener("abort", () => clearTimeout(timer), { once: true });
   return answered;
 }

@@ -1,27 +1,27 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { compare } from "../../kv/compare.js";
 import { op } from "../../kv/op.js";
-import { Patience } from "./patience.js";
-import { Place } from "./place.js";
+import { QueuePosition } from "./queue-position.js";
+import { TransactionDeadline } from "./transaction-deadline.js";
 import { Turns } from "./turns.js";
 
 const { signal: stop } = new AbortController();
 let turns: Turns;
-const patiences: Patience[] = [];
+const patiences: TransactionDeadline[] = [];
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
   turns = new Turns();
 });
 afterEach(() => {
-  for (const patience of patiences.splice(0)) patience.end();
+  for (const txnDeadline of patiences.splice(0)) txnDeadline.end();
   vi.useRealTimers();
 });
 
-function place(timeoutMs?: number): Place {
-  const patience = new Patience(timeoutMs, 5_000);
-  patiences.push(patience);
-  return new Place(turns, patience, stop);
+function place(timeoutMs?: number): QueuePosition {
+  const txnDeadline = new TransactionDeadline(timeoutMs, 5_000);
+  patiences.push(txnDeadline);
+  return new QueuePosition(turns, txnDeadline, stop);
 }
 
 /** Advances the fake clock and runs the timers that become due. */
@@ -52,12 +52,12 @@ it("serializes a client's transactions on the same key", async () => {
 it("a new transaction waits for those queued on any of its keys", async () => {
   const [first, newcomer] = [place(), place()];
   const read = { compares: ["/b", "/a"].map((path) => compare.modRevision(path).equals(1)) };
-  expect(await newcomer.letOthersPass(read)).toBe(false);
+  expect(await newcomer.joinExistingQueue(read)).toBe(false);
   await first.queueFor("/a");
-  const waiting = newcomer.letOthersPass(read);
+  const waiting = newcomer.joinExistingQueue(read);
   first.leave();
   expect(await waiting).toBe(true);
-  expect(await newcomer.letOthersPass(read)).toBe(false);
+  expect(await newcomer.joinExistingQueue(read)).toBe(false);
   newcomer.leave();
 });
 
@@ -81,7 +81,7 @@ it("a queued transaction without a timeout waits as long as others get responses
     message: "transact: other transactions on /a did not finish within 5 s",
   });
   for (let second = 0; second < 12; second += 1) {
-    turns.answered();
+    turns.recordResponse();
     await pass(1_000);
   }
   expect(await waiting).toBe(true);

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { lookingController } from "./looking-controller.js";
+import { lazyAbortController } from "./lazy-abort-controller.js";
 
 it("a lazily checked signal is up to date through every accessor before any timer fires", () => {
   const reason = new Error("lost");
@@ -10,7 +10,7 @@ it("a lazily checked signal is up to date through every accessor before any time
   ];
   for (const ask of asks) {
     let isLost = false;
-    const controller = lookingController(() => {
+    const controller = lazyAbortController(() => {
       if (isLost) controller.abort(reason);
     });
     const { signal } = controller;
@@ -27,7 +27,7 @@ it("a lazily checked signal is up to date through every accessor before any time
 });
 
 it("a lazily checked signal works wherever an AbortSignal is accepted", async () => {
-  const controller = lookingController(() => undefined);
+  const controller = lazyAbortController(() => undefined);
   const waits = new Promise((resolve) =>
     AbortSignal.any([controller.signal]).addEventListener("abort", resolve),
   );

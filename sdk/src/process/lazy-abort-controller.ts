@@ -4,14 +4,14 @@
  * first would continue without its lock. `check` must abort the controller synchronously if needed; its
  * result is ignored.
  */
-export function lookingController(look: () => unknown): AbortController {
+export function lazyAbortController(check: () => unknown): AbortController {
   const controller = new AbortController();
   const { signal } = controller;
   const plain: AbortSignal = Object.getPrototypeOf(signal);
-  const ask = (name: "aborted" | "reason"): PropertyDescriptor => ({
+  const checkedGetter = (name: "aborted" | "reason"): PropertyDescriptor => ({
     configurable: true,
     get: () => {
-      look();
+      check();
       return Reflect.get(plain, name, signal);
     },
   });
@@ -19,8 +19,8 @@ export function lookingController(look: () => unknown): AbortController {
     if (signal.aborted) throw signal.reason;
   };
   Object.defineProperties(signal, {
-    aborted: ask("aborted"),
-    reason: ask("reason"),
+    aborted: checkedGetter("aborted"),
+    reason: checkedGetter("reason"),
     throwIfAborted: { configurable: true, value: throwIfAborted },
   });
   return controller;

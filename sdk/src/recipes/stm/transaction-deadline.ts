@@ -5,7 +5,7 @@ import { Deadline } from "../../process/deadline.js";
  * timeout restarts with each response, so that a transaction does not fail merely because it queues behind
  * others.
  */
-export class Patience {
+export class TransactionDeadline {
   readonly timeoutMs: number;
   readonly isGiven: boolean;
   #deadline: Deadline;
@@ -25,7 +25,7 @@ export class Patience {
   }
 
   /** Records a response from the cluster. */
-  answered(): void {
+  recordResponse(): void {
     if (this.isGiven) return;
     this.#deadline.cancel();
     this.#deadline = new Deadline(this.timeoutMs);
