@@ -23,10 +23,10 @@ const values = {
   txnKeysFree: 100,
   /** Milliseconds that a node spends on lists in one turn of its event loop before other work gets a turn. */
   readsTurnMs: 10,
-  /** Nodes in one answer to a list, unless the call asks for fewer. */
+  /** Nodes in one response to a list, unless the call asks for fewer. */
   listNodesMax: 10_000,
   /**
-   * Bytes of keys and values in one answer: a few of the largest values, far below the limit of a message.
+   * Bytes of keys and values in one response: a few of the largest values, far below the limit of a message.
    */
   responseBytesMax: 4_194_304,
   /**
@@ -51,9 +51,9 @@ const values = {
    * again.
    */
   listCacheBytesMax: 33_554_432,
-  /** Entries in one answer, which a transaction with many lists could exceed: some 20 ms to write. */
+  /** Entries in one response, which a transaction with many lists could exceed: some 20 ms to write. */
   responseItemsMax: 16_384,
-  /** Leases in one answer: some milliseconds to write. */
+  /** Leases in one response: some milliseconds to write. */
   listLeasesMax: 10_000,
   /** Leases scanned for a caller's own before yielding to the event loop: a few milliseconds. */
   searchedLeasesMax: 4_096,
@@ -131,12 +131,12 @@ const values = {
    * that the session never reaches.
    */
   outcomeAheadMax: 2 ** 32,
-  /** Operations of one session stream that wait for an answer. */
+  /** Operations of one session stream that wait for a response. */
   sessionInFlightMax: 65_536,
   /** Bytes of queued writes at which a session stream is paused: more than the SDK's window of small puts. */
   sessionQueuedBytesMax: 16_777_216,
   /**
-   * Bytes of answers in one message of a session stream before another is begun; a single answer may be
+   * Bytes of responses in one message of a session stream before another is begun; a single response may be
    * larger.
    */
   sessionReplyBytesMax: 1_048_576,
@@ -228,7 +228,7 @@ const values = {
   /**
    * Milliseconds that a change unknown to older versions waits for members that have not announced their
    * version, and between two checks: the members of a new cluster do so as soon as it has a leader. Less than
-   * clients wait for an answer by default.
+   * clients wait for a response by default.
    */
   formatsWaitMs: 3_000,
   formatsPollMs: 50,
@@ -480,7 +480,7 @@ const values = {
    */
   spaceTightRatio: 0.75,
   spaceFullRatio: 0.9375,
-  /** Bytes of results a session keeps for retries: four of the largest answers. */
+  /** Bytes of results a session keeps for retries: four of the largest responses. */
   sessionResultBytesMax: 16_777_216,
 
   /**
@@ -490,7 +490,7 @@ const values = {
   historyForgottenMax: 20_000,
   /** Versions that one log entry of an automatic compaction removes. Reads wait while it is applied. */
   compactionEntryVersions: 25_000,
-  /** Versions of a key in one answer of its history. */
+  /** Versions of a key in one response of its history. */
   historyVersionsMax: 1_000,
   /**
    * Milliseconds for which a revision is kept for a client that has read one page of a list at that revision,
@@ -517,7 +517,7 @@ const values = {
    * load.
    */
   stateHashesKept: 4_096,
-  /** State comparisons that wait for answers, or for their index to be applied. */
+  /** State comparisons that wait for responses, or for their index to be applied. */
   stateSamplesKept: 64,
 
   /** Locks whose next holder a node notifies: about 100 MB. Contenders for others read the queue instead. */

@@ -227,7 +227,7 @@ describe("command codec", () => {
     expect(() => roundTrip(del("", { end: "\0" }))).toThrow(RangeError);
   });
 
-  it("refuses a format it does not know", () => {
+  it("rejects a command batch in an unknown format", () => {
     const newer = toBinary(CommandBatchSchema, create(CommandBatchSchema, { format: NEWEST_LEVEL + 1 }));
     expect(() => decodeBatch(newer)).toThrow(UnknownFormat);
     expect(() => decodeBatch(newer)).toThrow(`command format ${NEWEST_LEVEL + 1}`);

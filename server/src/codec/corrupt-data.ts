@@ -1,4 +1,4 @@
-/** What is on disk is not what was written: the node must not go on with it. */
+/** Data on disk differs from what was written. The node must stop. */
 export class CorruptData extends Error {
   override readonly name = "CorruptData";
 }

@@ -69,10 +69,7 @@ export interface NodeSetting {
   readonly directory: DataDirectory;
   readonly storage: NodeStorage;
   readonly logger: Logger;
-  /**
-   * Called once with an error after which the node must not go on: a failed disk, a broken invariant, or
-   * MemberRemoved.
-   */
+  /** Called once with a fatal error: a failed disk, a broken invariant, or MemberRemoved. */
   readonly onFatal: (error: unknown) => void;
   /** Undefined when tracing is off. */
   readonly tracer?: Tracer | undefined;

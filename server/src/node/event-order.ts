@@ -131,8 +131,7 @@ export function orderOf(parts: Parts): PartEvents {
     disk,
     memory,
     diskStall,
-    // Before the preference: a leader that is low on space hands over at once, to a node that has room; a
-    // preferred leader can wait.
+    // Before the preference: a transfer for low space is urgent, and one to a preferred leader can wait.
     lowSpaceHandOver,
     preference,
     autopilot,

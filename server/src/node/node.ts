@@ -157,7 +157,7 @@ export class Node {
     this.#parts.outbox.flush();
   }
 
-  /** Answers the keepalives that need not wait for entries to be applied. */
+  /** Completes the keepalives that need not wait for entries to be applied. */
   #renewAhead(): void {
     if (this.#parts.leases.renewAhead()) this.#turns.schedule();
   }
@@ -238,7 +238,7 @@ export class Node {
       done = during("apply", () => entry.step());
     }
     if (done.hasImported === true) watches.installed();
-    // Before the proposals: a change is already on its way to the watches when its writer gets the answer.
+    // Before the proposals: a change is already on its way to the watches when its writer gets the response.
     const telling = watches.changed(done.changes);
     while (during("watches", () => telling.next()).done !== true) {
       applyBarrier.begin();
@@ -305,7 +305,7 @@ export class Node {
     });
   }
 
-  /** Stops taking part, answers all callers that still wait, and writes the state to disk. */
+  /** Stops participating in Raft, fails pending requests, and writes the state to disk. */
   async stop(): Promise<void> {
     if (!this.#turns.end()) return;
     this.#parts.order.stop();
@@ -470,7 +470,7 @@ export class Node {
     const { state } = this.#parts.readiness;
     const { disk, memory } = this;
     const warning = disk.warning ?? memory.warning;
-    // Still ready: taking the node out of service, or restarting it, would not free any room.
+    // Still ready: taking the node out of service, or restarting it, would free no space.
     return warning === undefined || !state.ready ? state : { ready: true, reason: warning };
   }
 

@@ -29,7 +29,7 @@ export interface PartEvents {
   leaderUnreachable(): void;
   /** A tick of Raft's clock has passed. `nowMs` is monotonic. */
   tick(nowMs: number): void;
-  /** The node stops: this is the last chance to answer waiting callers. */
+  /** The node is stopping. Pending requests must be completed now. */
   stop(): void;
 }
 

@@ -9,7 +9,7 @@ const COUNTED_MS = 10_000;
 interface Exchange {
   /** Heartbeats that were sent and not answered yet. */
   open: number;
-  /** When the timed heartbeat was sent. No other was open then, so the next answer belongs to it. */
+  /** When the timed heartbeat was sent. No other was open then, so the next response belongs to it. */
   timedMs: number | undefined;
   /** When counting began. */
   sinceMs: number;

@@ -28,7 +28,7 @@ export interface ReadinessParts {
 export class Readiness implements Part {
   readonly #parts: ReadinessParts;
   #caughtUp = false;
-  /** Identifies the unanswered request; answers to requests from before a change of leader are ignored. */
+  /** Identifies the unanswered request; responses to requests from before a change of leader are ignored. */
   #asked: object | undefined;
   #tickedAtMs = 0;
 

@@ -11,7 +11,7 @@ interface Ending {
 /** Dependencies of {@link Turns}. */
 export interface TurnsParts {
   readonly decommission: Ending;
-  /** Called once, with the error after which the node must not go on. */
+  /** Called once, with the fatal error. */
   readonly onFatal: (error: unknown) => void;
 }
 

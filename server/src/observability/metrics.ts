@@ -12,7 +12,7 @@ interface OperationCounts {
   /** By the code of the error. */
   readonly failures: ReadonlyMap<WireErrorCode, number>;
   /**
-   * Counted as each answer is given. "Arrived minus failed" would fall whenever a call under way fails, and
+   * Counted as each response is given. "Arrived minus failed" would fall whenever a call under way fails, and
    * Prometheus takes a counter that falls for a restart.
    */
   readonly succeeded: number;

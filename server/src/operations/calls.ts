@@ -14,8 +14,8 @@ export interface Call {
   readonly method: string;
   readonly policy: Policy;
   /**
-   * Whether it changes anything, or gives somebody a secret. The audit log has all such calls, and of others
-   * those that were refused for lack of a right.
+   * Whether the call changes state or returns a secret. Such calls are always audited; others only when
+   * permission is denied.
    */
   readonly changes: boolean;
   /**
@@ -35,7 +35,7 @@ export type Row = Omit<Call, "method">;
 
 /** A call that changes nothing. One for every user counts against the user's limits. */
 export const reads = (policy: Policy): Row => ({ policy, changes: false, isLimited: policy === "user" });
-/** A call that changes something, or gives somebody a secret. */
+/** A call that changes state or returns a secret. */
 export const changes = (policy: Policy): Row => ({ policy, changes: true, isLimited: policy === "user" });
 /** A stream whose requests count against limits, if at all, and not the stream itself. */
 export const stream: Row = { policy: "user", changes: false, isLimited: false };

@@ -19,7 +19,7 @@ export interface Observers {
   readonly requestLog: RequestLog | undefined;
 }
 
-/** Called once with an operation's answer; and once more, with a problem, if it throws. */
+/** Called once with an operation's outcome. If it throws, it is called again with the error. */
 export type Done<Answer extends Outcome> = (outcome: Answer | Problem) => void;
 
 /** An operation from the moment when it was admitted until it is answered. */
@@ -52,7 +52,7 @@ export class InFlightOperation<Answer extends Outcome> implements RequestInfo {
     this.#beganMs = this.#isMeasured || requestLog !== undefined ? performance.now() : undefined;
   }
 
-  /** Records the outcome and answers with it. */
+  /** Records the outcome and passes it to the caller. */
   end(outcome: Answer | Problem): void {
     const { call, origin, trace } = this;
     const observers = this.#observers;
@@ -67,7 +67,7 @@ export class InFlightOperation<Answer extends Outcome> implements RequestInfo {
     }
     trace.step("answer");
     this.#answer(outcome);
-    // A session's answers are sent together, in a tick that was scheduled before this one.
+    // A session's responses are sent together, in a tick that was scheduled before this one.
     process.nextTick(() => trace.end(code));
   }
 

@@ -134,8 +134,8 @@ export class Mutations {
   }
 
   /**
-   * Submits a mutation that goes over so many keys. If a client uses one sequence number for two mutations,
-   * the second gets the result of the first. A result of the wrong kind is then an error of that call, not of
+   * Submits a mutation, given the number of keys that it scans. If a client uses one sequence number for two
+   * mutations, the second gets the result of the first. A result of the wrong kind then fails that call, not
    * the node.
    */
   #submit(operation: InFlightOperation<Result>, mutation: CheckedMutation, keys: number): void {

@@ -110,7 +110,7 @@ it("a read for a client that is gone is not made", () => {
   expect(outcomes).toMatchObject([{ code: "CANCELLED" }]);
 });
 
-it("a range that is too large for one answer is refused, and frees its user's limits", () => {
+it("a range that is too large for one response is refused, and frees its user's limits", () => {
   state.run(put("/a", new Uint8Array(bounds.unpagedResponseBytesMax)));
   const { revision } = state.machine;
   // Only a value that was overwritten since takes memory in a response.

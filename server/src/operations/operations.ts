@@ -130,8 +130,8 @@ export class Operations {
   }
 
   /**
-   * Reads one key, if `range` has no end; else a list, which is cut to what fits in one answer. `range.limit`
-   * is then the most entries that it may have, from 1 on.
+   * Reads one key, if `range` has no end; else a list, which is cut to what fits in one response.
+   * `range.limit` is then the most entries that it may have, from 1 on.
    */
   read(origin: Origin, range: Range, done: Done<RangeResult>, freshness: Freshness = "linearizable"): void {
     const isList = range.end !== undefined;
@@ -161,7 +161,7 @@ export class Operations {
     );
   }
 
-  /** The changes of one key that are still known: at most `limit`, 0 for as many as fit in one answer. */
+  /** The changes of one key that are still known: at most `limit`, 0 for as many as fit in one response. */
   history(origin: Origin, range: HistoryRange, limit: number, done: Done<HistoryPage>): void {
     const { client } = origin;
     this.#afterReadIndex(

@@ -18,11 +18,11 @@ export interface Client {
   /** host:port of the client. */
   readonly address: string;
   readonly limiter: Limiter;
-  /** Whether nobody waits for an answer any more. A read that has yet to be made is then left out. */
+  /** Whether the client has stopped waiting. Reads that have not started are then skipped. */
   readonly isGone: boolean;
   /**
-   * Calls `read` as soon as there is room for its answer, or the client is gone. If `read` answers, it must
-   * do so before it returns.
+   * Calls `read` once its response can be buffered, or the client is gone. If `read` responds, it must do so
+   * synchronously.
    */
   whenWritable(read: () => void): void;
   /** On a session stream: the lowest pending sequence that the client reported last. */

@@ -47,7 +47,7 @@ it.each(ways)("a compare %s decides equality by length, without loading a value"
   expect(load.mock.calls.length).toBe(0);
 });
 
-it.each(ways)("compares %s read at most 256 MiB", (_, run) => {
+it.each(ways)("value compares executed %s read at most 256 MiB", (_, run) => {
   expect(run(txn(compares(3, "less"), []))).toMatchObject({ succeeded: true });
   const load = vi.spyOn(t.disk, "change");
   expect(run(txn([], [txn(compares(100, "less"), [])]))).toMatchObject({ code: "TOO_LARGE" });

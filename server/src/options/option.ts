@@ -19,7 +19,7 @@ interface Description {
    * What to know when choosing it, and why its default and bounds are what they are. For the documentation.
    */
   readonly advice?: string;
-  /** Its value unless given; undefined when it must be given. */
+  /** The default value; undefined if the option is required. */
   readonly default: string | DerivedDefault | undefined;
 }
 

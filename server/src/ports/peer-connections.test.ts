@@ -156,7 +156,7 @@ it("a framed call stays open only while its pings are acknowledged", async () =>
     vi.advanceTimersByTime(bounds.peerPingMs);
   }
   expect(socket.destroyed).toBe(false);
-  // The last answer has had no time to come.
+  // The last response has had no time to come.
   vi.advanceTimersByTime(bounds.peerPingMs);
   expect(socket.destroyed).toBe(true);
   await once(socket, "close");

@@ -19,8 +19,8 @@ import type { Inspection, Recovered, RecoveryOptions, RecoveryRecord } from "./r
 import { copyDatabase, readState } from "./state-inspection.js";
 
 /**
- * How far above the survivor's revision the new cluster goes on: more changes than the lost members may have
- * made that the survivor lacks. `quorate backup restore` goes as far by default.
+ * Revisions that the new cluster skips after the survivor's: more than the survivor can have missed. `quorate
+ * backup restore` skips as many by default.
  */
 export const RAISED_BY = 1_000_000_000;
 

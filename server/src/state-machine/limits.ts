@@ -5,8 +5,8 @@
 export const SESSION_RESULTS_MAX = 65_536;
 
 /**
- * Maximum bytes of one result that a session keeps: as many as fit in one answer. Larger results are cut as
- * the answer is, so a session exceeds its byte limit by at most this much.
+ * Maximum bytes of one result that a session keeps: as many as fit in one response. Larger results are cut as
+ * the response is, so a session exceeds its byte limit by at most this much.
  */
 export const RESULT_BYTES_MAX = 4 * 1024 * 1024;
 

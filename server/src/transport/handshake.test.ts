@@ -129,7 +129,7 @@ it("rejects a removed member with the dedicated removal status", () => {
   // The rejection applies only to that member of that cluster.
   expect(isRemoval(error, { clusterId: 9, from: 2 })).toBe(false);
   expect(isRemoval(error, { clusterId: 8, from: 4 })).toBe(false);
-  // A proxy's answer to HTTP 403 has the same code, and says nothing of a removal.
+  // A proxy's HTTP 403 maps to the same status, but does not mean removal.
   const forbidden = Object.assign(new Error("Forbidden"), {
     code: status.PERMISSION_DENIED,
     metadata: new Metadata(),

@@ -18,7 +18,7 @@ const JOIN_MAX_MS = 5_000;
 /** The outcome of asking one endpoint. */
 export type JoinOutcome =
   | { readonly kind: "answered"; readonly response: JoinResponse }
-  /** The cluster answered, and its answer is final. */
+  /** The cluster rejected the join. A retry would not help. */
   | { readonly kind: "refused"; readonly reason: string }
   /** No node was reached, or none that could decide. A retry may succeed. */
   | { readonly kind: "failed"; readonly reason: string };

@@ -44,7 +44,7 @@ it("keeps a link to an unknown peer while its incoming stream is open", () => {
   peers.update([member(2)], "h:1");
   peers.greeted(5, nowhere(5));
   expect(addresses(5)).toEqual([nowhere(5)]);
-  // It called again before its old call ended.
+  // The peer opens a new stream before its old one ends.
   peers.greeted(5, nowhere(55));
   peers.left(5);
   expect(addresses(5)).toEqual([nowhere(55)]);
@@ -170,7 +170,7 @@ it("reports a peer as disconnected only when both connections have ended", () =>
   const ended = vi.spyOn(PeerLink.prototype, "hasEnded", "get").mockReturnValue(false);
   peers.update([member(2)], "h:1");
   peers.greeted(2, nowhere(2));
-  // It called again before its old call ended.
+  // The peer opens a new stream before its old one ends.
   peers.greeted(2, nowhere(2));
   peers.left(2);
   peers.left(2);

@@ -34,7 +34,7 @@ export class DamagedSnapshot extends Error {
 /** The gRPC status that tells a sender to make a new copy. */
 export const DAMAGED_SNAPSHOT_STATUS = status.DATA_LOSS;
 
-/** Answers PeerService.SendSnapshot. `admit` returns the caller, or why it is refused. */
+/** Handles PeerService.SendSnapshot. `admit` returns the caller, or a rejection. */
 export function sendSnapshotHandler(
   receiver: SnapshotPieces,
   admit: (call: IncomingCall) => { readonly id: number } | Refusal,

@@ -18,7 +18,7 @@ export interface Sorted {
  */
 export class UrgentMessages {
   readonly #stayMs: number;
-  /** When a heartbeat, or its answer, last took the urgent stream. */
+  /** When a heartbeat, or its response, last took the urgent stream. */
   #urgentHeartbeatMs = Number.NEGATIVE_INFINITY;
 
   /** `heartbeatMs` is the interval of periodic heartbeats. With 0, none stays with entries. */

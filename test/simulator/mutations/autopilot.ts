@@ -11,7 +11,11 @@ export const autopilotMutations: readonly Mutation[] = [
     trips: ["CALM"],
     court: "simulator",
     edits: [
-      { file: preference, find: "if (successor === undefined) return;", replace: "if (heir !== 0) return;" },
+      {
+        file: preference,
+        find: "if (successor === undefined) return;",
+        replace: "if (successor !== 0) return;",
+      },
     ],
   },
   {

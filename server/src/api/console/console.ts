@@ -152,7 +152,7 @@ export class Console {
     this.#guard = { ...settings, isSecured: () => operations.state.auth.isOn };
   }
 
-  /** Answers a request, whatever its path. */
+  /** Handles a request for any console path. */
   async serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const path = request.url?.split("?", 1)[0] ?? "";
     try {

@@ -20,7 +20,7 @@ const ANONYMOUS_BYTES_MAX = 16_384;
 const ANONYMOUS_TIMEOUT_MS = 5_000;
 /**
  * Bytes up to which a request that is too large is read to its end: a connection that closes while its client
- * still sends is reset, and the client never sees the answer.
+ * still sends is reset, and the client never sees the response.
  */
 const DROPPED_BYTES_MAX = 16_777_216;
 

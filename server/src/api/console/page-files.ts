@@ -37,7 +37,7 @@ interface PageFile {
 export class PageFiles {
   #files: Promise<ReadonlyMap<string, PageFile>> | undefined;
 
-  /** Answers with the file of that name; "" is the page itself. Resolves to false if there is none. */
+  /** Serves the named file; "" is the page itself. Resolves to false if there is no such file. */
   async serve(name: string, request: IncomingMessage, response: ServerResponse): Promise<boolean> {
     this.#files ??= readFiles();
     const file = (await this.#files).get(name || "index.html");

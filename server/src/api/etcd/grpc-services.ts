@@ -29,7 +29,7 @@ import { type Serving, toEtcdError } from "./serving.js";
 
 type Duplex = ServerDuplexStream<Message, ResponseBatch<Ready>>;
 
-/** Adds the calls of etcd's services to a gRPC server whose streams take batches of answers. */
+/** Adds the calls of etcd's services to a gRPC server whose streams take batches of responses. */
 export function addEtcdServices(
   server: Pick<Server, "addService">,
   methods: readonly (UnaryMethod | StreamMethod)[],

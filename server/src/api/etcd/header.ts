@@ -3,7 +3,7 @@ import type { ResponseHeader } from "@quorate/proto/etcd";
 import type { NodeInfo } from "../../operations/node-info.js";
 import type { StateReader } from "../../operations/state-reader.js";
 
-/** Makes the header that every answer of etcd's API has. */
+/** Makes the header that every response of etcd's API has. */
 export class Headers {
   readonly #node: Pick<NodeInfo, "status">;
   readonly #state: Pick<StateReader, "revision">;

@@ -44,13 +44,13 @@ export class Serving {
     return await inTurns(writing(answer, form), this.#pace, client);
   }
 
-  /** The length of a long answer in bytes. */
+  /** The length of a long response in bytes. */
   async measured(answer: LongResponse, form: Form, client: Client): Promise<number> {
     return await inTurns(measuring(answer, form), this.#pace, client);
   }
 
   /**
-   * Writes a long answer to `output`. Each slice is encoded when the one before has been sent.
+   * Writes a long response to `output`. Each slice is encoded when the one before has been sent.
    * @throws RequestError when the node stops, or the client is gone, before the end.
    */
   async send(answer: LongResponse, form: Form, client: Client, output: Writable): Promise<void> {

@@ -97,7 +97,7 @@ export function guardedServer(server: ServiceServer, guard: Guard, protocol: Gua
   };
 }
 
-/** A serialized answer. */
+/** A serialized response. */
 interface EncodedResponse {
   readonly bytes: Buffer;
   /** Called when the response is queued for the client; never if the client has disconnected. */
@@ -105,7 +105,7 @@ interface EncodedResponse {
 }
 
 /**
- * gRPC serializes an answer only while there is a client, and reports the end of the call only after that.
+ * gRPC serializes a response only while there is a client, and reports the end of the call only after that.
  */
 function handOver({ bytes, held }: EncodedResponse): Buffer {
   held();
@@ -253,7 +253,7 @@ class GuardedCalls {
     }
     const held = (): void => {
       limiter.hold(length);
-      // gRPC emits "cancelled" at the end of every call, a successful one too: when the whole answer was
+      // gRPC emits "cancelled" at the end of every call, a successful one too: when the whole response was
       // read.
       call.once("cancelled", () => limiter.taken(length));
     };

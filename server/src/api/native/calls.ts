@@ -67,7 +67,7 @@ const cluster: Calls<typeof ClusterService> = {
   transferLeadership: changes("administrator"),
   raiseRevision: changes("administrator"),
   import: changes("administrator"),
-  // It contains hashes of secrets, so it is audited like a change.
+  // A snapshot contains hashes of secrets, so it is audited like a change.
   saveSnapshot: changes("administrator"),
   // The report reveals paths.
   report: reads("administrator"),
@@ -96,8 +96,8 @@ const auth: Calls<typeof AuthService> = {
   login: changes("open"),
   // The call itself checks who may change which password.
   setPassword: changes("user"),
-  // It contains hashes of secrets: even while authentication is off, the call itself requires an
-  // administrator.
+  // The response contains hashes of secrets, so the call requires an administrator even while authentication
+  // is off.
   save: changes("administrator"),
   restore: changes("administrator"),
 };

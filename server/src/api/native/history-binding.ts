@@ -5,7 +5,7 @@ import type { StateReader } from "../../operations/state-reader.js";
 import { toGrpcError } from "./errors.js";
 
 /**
- * Metadata of unary calls: in a request, the history that it continues from; in an answer, that of the node.
+ * Metadata of unary calls: in a request, the history that it continues from; in a response, that of the node.
  */
 export const HISTORY_HEADER = metadataNames.history;
 
@@ -34,7 +34,7 @@ export function problemOfHistory({ historyId }: History, expected: string): Requ
   );
 }
 
-/** Wraps a call: it is refused if it names another history, and its answer names the node's. */
+/** Wraps a call: it is refused if it names another history, and its response names the node's. */
 export function boundToHistory<Request, Response>(
   state: History,
   handler: handleUnaryCall<Request, Response>,

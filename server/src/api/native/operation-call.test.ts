@@ -112,7 +112,7 @@ describe("a user who has used half of a cluster-wide limit", () => {
   const ofAll = { countMax: 6, resultBytesMax: 4_000 };
   const rule = { deny: false, rights: ["read", "write"], key: "", recursive: true } as const;
 
-  /** The answers to operations of users without the administrator's role. */
+  /** The responses to operations of users without the administrator's role. */
   function asked() {
     const t = new TestMachine(ofAll).turnOn("root");
     t.by("root", put(authKey("role", "some"), authValue<"role">({ administrator: false, rules: [rule] })));

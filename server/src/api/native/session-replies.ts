@@ -11,18 +11,18 @@ import type { Answer } from "./responses/responses.js";
 export type Reply = Written<SessionReply>;
 
 /**
- * Sends the replies of a session stream. Answers that become ready in one turn of the event loop are sent
+ * Sends the replies of a session stream. Responses that become ready in one turn of the event loop are sent
  * together.
  */
 export class SessionReplies {
   readonly #state: History;
   readonly #outflow: Outflow<Reply>;
-  /** Called after the answers of a turn were sent. */
+  /** Called after the responses of a turn were sent. */
   readonly #sent: () => void;
   #results: Written<OperationResult>[] = [];
   /** Bytes of each of the results. */
   #resultBytes: number[] = [];
-  /** Reads that run once the client has read more of its answers. */
+  /** Reads that run once the client has read more of its responses. */
   readonly #waitingReads: (() => void)[] = [];
   #isReadingOn = false;
   #isFlushScheduled = false;

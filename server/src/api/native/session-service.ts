@@ -71,7 +71,7 @@ class SessionCall implements Client {
   lowestPending = 0;
   readonly #unsubscribe: () => void;
   #sessionId = 0;
-  /** `draining`: the client sends no more, and waits for the remaining answers. */
+  /** `draining`: the client sends no more, and waits for the remaining responses. */
   #state: "new" | "opening" | "open" | "draining" | "closed" = "new";
   #inFlight = 0;
   #isClosing = false;
@@ -288,8 +288,8 @@ class SessionCall implements Client {
     // A close is never shed, so repeated ones could fill the queue.
     if (this.#isClosing) return;
     this.#isClosing = true;
-    // This reply counts as in flight, like any answer: the client may half-close the stream right after this
-    // request.
+    // This reply counts as in flight, like any response: the client may half-close the stream right after
+    // this request.
     this.#inFlight++;
     this.#operations.closeSession(this, this.#sessionId, (outcome) => {
       this.#inFlight--;

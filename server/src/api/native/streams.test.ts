@@ -404,8 +404,8 @@ describe("a watch stream", () => {
     call.on("data", (reply: WatchReply) => replies.push(reply));
     call.write(creation(1n, "/d", true));
     await until(() => node.waiting?.length === 1);
-    // Between the answer that it was created and the first page: revision 0 must not be read as the current
-    // one.
+    // The write lands between the creation response and the first page, where revision 0 must not mean
+    // "current".
     for (const fresh of node.waiting) fresh();
     node.state.run(put("/d/a"));
     finish(node.watches.changed(node.state.applied.changes));

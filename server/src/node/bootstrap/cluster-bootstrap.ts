@@ -16,7 +16,7 @@ const PROGRESS_INTERVAL_MS = 5_000;
 /** The status of a member that has not been contacted yet. */
 const NOT_CONTACTED = "not contacted yet";
 
-/** What forming a cluster needs. */
+/** Dependencies of {@link ClusterBootstrap}. */
 export interface ClusterBootstrapParts {
   /** The other initial members. */
   readonly others: readonly PeerAddress[];

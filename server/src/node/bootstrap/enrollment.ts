@@ -32,7 +32,7 @@ const CALLER_KEPT_MS = 10_000;
 /** Milliseconds after which an unchanged reason for waiting is logged again. */
 const LOG_EVERY_MS = 30_000;
 
-/** What enrolling needs. */
+/** Dependencies of {@link Enrollment}. */
 export interface EnrollmentParts {
   readonly options: ServerOptions;
   readonly directory: DataDirectory;

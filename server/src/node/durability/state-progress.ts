@@ -6,7 +6,7 @@ import { IndexTimes } from "./index-times.js";
 /** Election timeouts for which a committed entry may wait: one less than its client does. */
 const STALL_TIMEOUTS = 3;
 
-/** What measuring the progress of the state needs. */
+/** Dependencies of {@link StateProgress}. */
 export interface StateProgressParts {
   readonly raft: { status(): Pick<RaftStatus, "commitIndex" | "appliedIndex"> };
   readonly state: { readonly flusher: { readonly isBehind: boolean; readonly durableIndex: number } };

@@ -9,7 +9,7 @@ export class ForwardedKeepAlives {
   #nextContext: number;
 
   /**
-   * Contexts count from `firstContext`, a random number: an answer to an earlier run of the process matches
+   * Contexts count from `firstContext`, a random number: a response to an earlier run of the process matches
    * none.
    */
   constructor(firstContext: number) {
@@ -28,7 +28,7 @@ export class ForwardedKeepAlives {
     waiting?.done(outcome);
   }
 
-  /** A keepalive without an answer for `giveUpMs` fails; the client sends another. */
+  /** A keepalive without a response for `giveUpMs` fails; the client sends another. */
   expire(nowMs: number, giveUpMs: number): void {
     for (const [context, { startedAtMs }] of [...this.#waiting]) {
       if (nowMs - startedAtMs >= giveUpMs) this.answered(context, noQuorum);

@@ -432,8 +432,8 @@ class DueBatch implements DueLeases {
   #keys = 0;
 
   /**
-   * Adds a lease if there is room. The first one always fits, however many keys it has: they are all deleted
-   * together.
+   * Adds a lease unless the batch is full. The first always fits, however many keys it has, since they must
+   * be deleted together.
    */
   expire({ id, keyCount }: TimedLease): boolean {
     const full =

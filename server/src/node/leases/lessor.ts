@@ -34,7 +34,7 @@ export interface LessorParts {
   readonly stallMs: number;
   /** Milliseconds after which an unconfirmed renewal has failed, and no longer delays an expiry. */
   readonly timeoutMs: number;
-  /** For forwarded keepalives: random, so that an answer to an earlier run of the process matches none. */
+  /** For forwarded keepalives: random, so that a response to an earlier run of the process matches none. */
   readonly firstContext: number;
 }
 

@@ -9,7 +9,7 @@ import type { Part } from "../part.js";
  */
 const RECOVERY_SHARE = 0.25;
 
-/** What watching the disk needs. */
+/** Dependencies of {@link DiskSpace}. */
 export interface DiskSpaceParts {
   /** The data directory. */
   readonly directory: string;

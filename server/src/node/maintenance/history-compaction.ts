@@ -16,9 +16,9 @@ export interface HistoryState {
   readonly spaceBytesMax: number;
   /** The revision at which a put was last refused because history took the space; 0 for none known. */
   readonly curableRefusalRevision: number;
-  /** Whether memory is low: history takes room there, too. */
+  /** Whether memory is low. History uses memory as well as disk space. */
   readonly isMemoryLow: boolean;
-  /** The oldest revision that is being read, and is kept while there is room; Infinity for none. */
+  /** The oldest revision being read, which is retained unless space is low; Infinity for none. */
   readonly heldRevision: number;
 }
 

@@ -29,9 +29,7 @@ export interface MaintenanceParts {
   readonly sender: Pick<SnapshotSender, "heldIndex" | "logStartsAt" | "tick">;
   readonly memory: Pick<MemorySpace, "isLow">;
   readonly heldHistory: Pick<HeldHistory, "oldest">;
-  /**
-   * Whether puts must be refused because the voters lack room; `already` says whether they are refused now.
-   */
+  /** Whether puts must be rejected because the voters are low on space. `already` is the current decision. */
   readonly stopsGrowth: (already: boolean) => boolean;
   /** Whether every member understands commands of this format. */
   readonly understood: (format: number) => boolean;
@@ -163,7 +161,7 @@ export class Maintenance implements Part {
     if (this.#compactionProposed) return;
     const { machine } = this.#parts.state;
     const { revision, compactedRevision, spaceBytes, historyBytes, curableRefusalRevision } = machine;
-    // The limit that stops growth is no reason to compact: that would not free room on the disk.
+    // Ignore the limit that stops growth: compacting would not free disk space.
     const { spaceBytesMax } = this.#growthStopped ? this.#parts.options : machine.limits;
     const due = this.#compaction.due(nowMs, {
       revision,

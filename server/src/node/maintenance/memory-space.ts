@@ -14,7 +14,7 @@ const AMPLE_SHARE = 0.7;
 /** By what share the state must shrink before a garbage collection is worthwhile. */
 const SHRUNK_SHARE = 0.1;
 
-/** What watching the memory needs. */
+/** Dependencies of {@link MemorySpace}. */
 export interface MemorySpaceParts {
   /** Undefined when memory is not watched. */
   readonly heap: WatchedHeap | undefined;

@@ -73,7 +73,7 @@ export class Administration implements Part {
       findMember(memberList.applied.configuration, change.value.member)?.id === self;
     const asked: PendingChange = { removesSelf, done: answer };
     this.#asked.add(asked);
-    // Called once, whatever comes first: a node that is removed answers before its leader does.
+    // Completes only once: a removed node may respond before the leader's decision arrives.
     const done: AdministeredDone = (outcome) => {
       if (this.#asked.delete(asked)) answer(outcome);
     };
@@ -200,8 +200,7 @@ export class Administration implements Part {
   }
 
   /**
-   * The cluster removed this node, which may learn of it before it applies the entry. Answers the callers who
-   * requested that here.
+   * Completes pending requests to remove this node. It may learn of its removal before it applies the entry.
    */
   removed(): void {
     const { self } = this.#parts;
@@ -232,8 +231,7 @@ export class Administration implements Part {
   }
 
   stop(): void {
-    // Includes changes that are still at the leader: if it decides them later, nobody here would apply them
-    // and answer.
+    // Includes changes still pending at the leader, since this node will not apply their results.
     const unanswered = [...this.#waits.splice(0), ...this.#asked];
     this.#asked.clear();
     for (const { done } of unanswered) done({ ...stopping, code: "OUTCOME_UNKNOWN" });

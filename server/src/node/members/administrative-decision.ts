@@ -70,7 +70,7 @@ export function decide(
 function add(raft: DecidingRaft, name: string, address: string): Decision | Missing | Failure {
   const { members } = raft.configuration;
   const namesake = members.find((member) => member.name === name);
-  // The same request again: its answer may have been lost. The member has not been promoted since.
+  // The same request again: its response may have been lost. The member has not been promoted since.
   if (namesake?.address === address && namesake.role === "learner") {
     return { kind: "decided", memberId: namesake.id, index: raft.configurationIndex };
   }
@@ -233,8 +233,8 @@ function missing(named: string): Missing {
 }
 
 /**
- * Only for a member that the committed configuration lacks: an operator who gets this answer to a removal may
- * shut the machine down.
+ * Only for a member that the committed configuration lacks: an operator who gets this response to a removal
+ * may shut the machine down.
  */
 export function unknown(named: string): Failure {
   return membershipRefused(`there is no member "${named}"; \`quorate member list\` lists all members`);

@@ -6,7 +6,7 @@ import type { PeerRoundTrips } from "../peer-round-trips.js";
 import type { Decommission } from "./decommission.js";
 import type { MemberList } from "./member-list.js";
 
-/** What following the configuration needs. */
+/** Dependencies of {@link ConfigurationFollower}. */
 export interface ConfigurationFollowerParts {
   readonly raft: Raft;
   readonly memberList: MemberList;

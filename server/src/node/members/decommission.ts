@@ -7,14 +7,14 @@ import type { Part } from "../part.js";
 import { disownedAdvice, memberLabel } from "./member-advice.js";
 import { MemberRemoved } from "./member-removed.js";
 
-/** What decommissioning needs. */
+/** Dependencies of {@link Decommission}. */
 export interface DecommissionParts {
   readonly identity: Identity;
   readonly directory: DataDirectory;
   readonly logger: Logger;
   /**
-   * Milliseconds from noticing the removal to calling `ended`, so that pending messages and answers can still
-   * be sent.
+   * Milliseconds from noticing the removal to calling `ended`, so that pending messages and responses can
+   * still be sent.
    */
   readonly delayMs: number;
   readonly ended: (error: MemberRemoved) => void;

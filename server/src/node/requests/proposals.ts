@@ -217,7 +217,7 @@ export class Proposals implements Part {
     this.#settledBatch = undefined;
   }
 
-  /** A batch failed, or its outcome is unknown: answers its callers. */
+  /** Reports a failure or an unknown outcome to a batch's callers. */
   fail(batchId: number, failure: Failure): void {
     for (const done of this.#take(batchId, undefined)) done(failure);
     this.#settledBatch = undefined;
@@ -243,7 +243,7 @@ export class Proposals implements Part {
     this.#failAll(leaderLost);
   }
 
-  /** An answer that is so late may have been lost: the outcome of the batch is unknown. */
+  /** Fails timed-out batches with an unknown outcome. */
   tick(nowMs: number): void {
     for (const [id, { sentAtMs }] of this.#waiting) {
       // Batches are ordered by send time, so the rest have not timed out either.

@@ -23,7 +23,7 @@ interface ReadBatch {
 /** What linearizable reads need. */
 export interface ReadsParts {
   readonly raft: Pick<Raft, "readIndex" | "isDetached" | "isLed">;
-  /** Contexts count from it: random, so that an answer to an earlier run of the process matches none. */
+  /** Contexts count from it: random, so that a response to an earlier run of the process matches none. */
   readonly firstContext: number;
   /** Milliseconds after which an unanswered attempt is repeated. */
   readonly retryMs: number;
@@ -97,7 +97,7 @@ export class Reads implements Part {
     this.#parts.raft.readIndex(context);
   }
 
-  /** Passes Raft's answers to the reads that have a `Confirmed`. It serves none: `answered` must follow. */
+  /** Passes Raft's responses to the reads that have a `Confirmed`. It serves none: `answered` must follow. */
   announce(states: readonly ReadState[]): void {
     for (const { context, index } of states) {
       if (index === undefined) continue;
@@ -105,7 +105,7 @@ export class Reads implements Part {
     }
   }
 
-  /** Takes Raft's answers, and serves the reads that `appliedIndex` allows. */
+  /** Takes Raft's responses, and serves the reads that `appliedIndex` allows. */
   answered(states: readonly ReadState[], appliedIndex: number): void {
     for (const { context, index } of states) {
       const batch = this.#attempts.get(context);

@@ -10,7 +10,7 @@ interface Wait {
   readonly giveUpAtMs: number;
 }
 
-/** What waiting for a revision needs. */
+/** Dependencies of {@link RevisionWaits}. */
 export interface RevisionWaitsParts {
   readonly state: Pick<StateKeeper, "revision">;
 }

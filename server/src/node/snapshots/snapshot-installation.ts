@@ -9,7 +9,7 @@ import type { StateKeeper } from "../state/state-keeper.js";
 import type { Turns } from "../turns.js";
 import type { ReceivedSnapshot, SnapshotReceiver } from "./snapshot-receiver.js";
 
-/** What installing a snapshot needs. */
+/** Dependencies of {@link SnapshotInstallation}. */
 export interface SnapshotInstallationParts {
   readonly receiver: SnapshotReceiver;
   readonly raft: Raft;

@@ -37,7 +37,7 @@ export type SnapshotLimits = Readonly<
   >
 >;
 
-/** What sending snapshots needs. */
+/** Dependencies of {@link SnapshotSender}. */
 export interface SnapshotSenderParts {
   readonly state: StateKeeper;
   /** The path for the copy to send. */

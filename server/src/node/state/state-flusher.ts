@@ -9,7 +9,7 @@ export function isDeltaFull({ deltaSize, deltaBytes }: StateMachine): boolean {
   return deltaSize >= bounds.unwrittenChangesMax || deltaBytes >= bounds.unwrittenBytesMax;
 }
 
-/** What flushing needs. */
+/** Dependencies of {@link StateFlusher}. */
 export interface StateFlusherParts {
   readonly store: StateStorage;
   /** The state in `store`, and what was applied to it since. */

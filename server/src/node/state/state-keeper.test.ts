@@ -67,7 +67,7 @@ it("reports a write that has failed, and counts nothing of it as durable", async
   expect(state.flusher.durableIndex).toBe(0);
 });
 
-it("refuses a file that holds no state", async () => {
+it("rejects a snapshot file that contains no state", async () => {
   await expect(state.verify(directory.incomingFile)).rejects.toThrow("holds no state");
 });
 

@@ -59,7 +59,7 @@ export class AuthAdministration {
     let token = "";
     await this.#changing(async () => {
       if (this.#store.isOn) {
-        // The same call may come again when its first answer was lost.
+        // The same call may come again when its first response was lost.
         if (tokenHash && this.#store.find("token", tokenHash)?.record.user === name) return true;
         throw alreadyOn;
       }

@@ -49,7 +49,7 @@ export class AuthTransfer {
 
   /**
    * Returns the records from `next` on, as of a revision (0 for the current one): as many as fit in one
-   * answer.
+   * response.
    */
   async save({ user }: Caller, asOf: number, next: string): Promise<SavedPage> {
     await this.#store.fresh();

@@ -6,7 +6,7 @@ import type { Caller } from "./callers.js";
 export type Loss =
   /** The user has only these roles afterwards; none if it is deleted. */
   | { readonly user: string; readonly roles: readonly string[] }
-  /** The role makes nobody an administrator any more. */
+  /** The role no longer grants administrator rights. */
   | { readonly role: string }
   /** The token of this hash is deleted. */
   | { readonly tokenHash: string }

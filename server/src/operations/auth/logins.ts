@@ -17,11 +17,11 @@ export interface LoginClient {
   /** host:port. */
   readonly peer: string;
   /**
-   * The user whose token the client presented, "" for none: then the failures of strangers at its address do
+   * The user whose token the client presented; "" for none. With a token, other failures from its address do
    * not count.
    */
   readonly user: string;
-  /** Whether the client no longer waits for the answer. */
+  /** Whether the client no longer waits for the response. */
   readonly isGivenUp: () => boolean;
 }
 

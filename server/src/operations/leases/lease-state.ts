@@ -14,13 +14,13 @@ export interface LeaseState {
   /** Milliseconds until it expires; 0 if there is no such lease. */
   readonly remainingMs: number;
   readonly lease: LeaseInfo | undefined;
-  /** The keys that were asked for, as many as fit in one answer. */
+  /** The keys that were asked for, as many as fit in one response. */
   readonly keys: readonly Key[];
   /** Whether there are more of them. */
   readonly more: boolean;
 }
 
-/** Answers a request about a lease with this remaining time; or says why its user may not ask. */
+/** The state of a lease with this remaining time, or an error if the user may not see it. */
 export function leaseState(
   machine: StateMachine,
   user: string,

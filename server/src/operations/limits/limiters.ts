@@ -8,13 +8,13 @@ import { type Reservation, ResponseMemory } from "./response-memory.js";
 export interface LimiterBounds {
   /** Requests per second. After an idle second, as many may come at once. */
   readonly userRequestsPerSecondMax: number;
-  /** Requests that wait for an answer, or whose answer is unread. */
+  /** Requests that wait for a response, or whose response is unread. */
   readonly userRequestsInFlightMax: number;
 }
 
 export type LimitedBy = "rate" | "in flight" | "answers";
 
-/** Bytes of answers that clients have yet to read. */
+/** Bytes of responses that clients have yet to read. */
 interface UnreadResponses {
   bytes: number;
   /** Large responses are counted here instead. */
@@ -85,7 +85,7 @@ export function addressOf(peer: string): string {
 
 /**
  * The requests of one user: a token bucket, a limit of requests in flight, and backpressure by unread
- * answers.
+ * responses.
  */
 export class Limiter {
   readonly #name: string;
@@ -95,7 +95,9 @@ export class Limiter {
   /** Shared by all limiters. */
   readonly #unread: UnreadResponses;
   #unreadBytes = 0;
-  /** Reads that run once the client has read more answers: while any read waits, there are unread answers. */
+  /**
+   * Reads that run once the client has read more responses: while any read waits, there are unread responses.
+   */
   readonly #waiting: (() => void)[] = [];
   #isWaking = false;
   #inFlight = 0;
@@ -163,14 +165,14 @@ export class Limiter {
     return this.#unread.large.reserve(this, bytes, granted);
   }
 
-  /** An answer of this many bytes waits for its client. It counts as in flight until it is read. */
+  /** A response of this many bytes waits for its client. It counts as in flight until it is read. */
   hold(bytes: number): void {
     this.#inFlight += 1;
     this.#unreadBytes += bytes;
     this.#unread.bytes += bytes;
   }
 
-  /** The client has read such an answer, or is gone. */
+  /** The client has read such a response, or is gone. */
   taken(bytes: number): void {
     this.#inFlight -= 1;
     this.#unreadBytes -= bytes;
@@ -179,15 +181,15 @@ export class Limiter {
   }
 
   /**
-   * Calls `read` as soon as there is room for an answer of any size. So a client that reads its answers is
-   * never refused one, however many it asks for at once. If `read` answers, it must do so before it returns.
+   * Calls `read` once a response of any size fits the user's memory share. So a client that keeps reading is
+   * never rejected, however many requests it sends at once. If `read` responds, it must do so synchronously.
    */
   whenWritable(read: () => void): void {
     if (this.#hasRoom) read();
     else this.#waiting.push(read);
   }
 
-  /** Runs waiting reads while there is room, for some milliseconds in each turn of the event loop. */
+  /** Runs waiting reads while memory is available, for a few milliseconds per event-loop iteration. */
   #wake(): void {
     if (this.#isWaking || this.#waiting.length === 0 || !this.#hasRoom) return;
     this.#isWaking = true;

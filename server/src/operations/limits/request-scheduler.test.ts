@@ -81,7 +81,7 @@ it("drops the reads of a client that has disconnected, but not its writes", asyn
 it.each([
   ["until no connection arrives", 3, 4],
   ["but not for as long as a flood of connections lasts", 1_000, 10],
-])("pauses requests %s", async (_, connections, expectedTurns) => {
+])("new connections pause queued requests %s", async (_, connections, expectedTurns) => {
   scheduler.connectionAccepted();
   for (let i = 0; i < 10 * bounds.requestsPerConnection; i++) offer("read", "a");
   let turns = 0;

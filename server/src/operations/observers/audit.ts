@@ -22,7 +22,7 @@ export interface AuditRecord {
   readonly address: string;
   /** An operation such as `put`, or the path of a gRPC method. */
   readonly call: string;
-  /** Of a mutation in a session, with its sequence number, which retries keep. */
+  /** The session and sequence number of a mutation. Retries have the same values. */
   readonly session?: number;
   readonly sequence?: number;
   /**
@@ -34,16 +34,16 @@ export interface AuditRecord {
   readonly outcome: string;
   /** The store's revision after the call. */
   readonly revision?: number;
-  /** Of a delete: whether it was for the whole subtree, or the end of its range, "" for none. */
+  /** For a delete: whether it was recursive, or the end of its range ("" if unbounded). */
   readonly recursive?: true;
   readonly end?: string;
-  /** Of a delete: how many keys it took. */
+  /** For a delete: the number of deleted keys. */
   readonly deleted?: number;
-  /** Of a transaction: whether its compares held. `subjects` has the keys of both branches. */
+  /** For a transaction: whether its compares succeeded. `subjects` has the keys of both branches. */
   readonly succeeded?: boolean;
-  /** Of a user that was set: the roles that it has now. */
+  /** For a user update: the user's new roles. */
   readonly roles?: readonly string[];
-  /** Of a role that was set: whether it makes administrators. */
+  /** For a role update: whether the role grants administrator rights. */
   readonly administrator?: boolean;
   /** How many calls without a known user were left out since the last recorded one. */
   readonly leftOut?: number;

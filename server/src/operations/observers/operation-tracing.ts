@@ -14,7 +14,7 @@ export function traceOf(
   // Every client sends these all the time, independently of any call.
   if (call === operationCalls.keepAlive && parent === undefined) return undefined;
   const path = pathIn(request);
-  // The path may be invalid: one that is too long could take the room of thousands of spans.
+  // The path is not validated yet, and an overlong one could be as large as thousands of spans.
   const shown = path === "" || (path ?? "").length > bounds.pathBytesMax ? undefined : path;
   const span = tracer.serve(call.method, shown, parent);
   return span === undefined ? undefined : new OperationTrace(span);

@@ -12,8 +12,8 @@ export interface HistoryPage {
 }
 
 /**
- * As many changes as fit in one answer, at most `limit` (0 for no such limit), but at least one. Old versions
- * are read from disk one by one.
+ * As many changes as fit in one response, at most `limit` (0 for no such limit), but at least one. Old
+ * versions are read from disk one by one.
  */
 export function historyPage(
   machine: Pick<StateMachine, "history" | "revision">,

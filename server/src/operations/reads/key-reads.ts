@@ -18,7 +18,7 @@ import { readingWhole, type Selection } from "./whole-read.js";
  */
 export type Freshness = "linearizable" | number;
 
-/** What reading keys needs. */
+/** Dependencies of {@link KeyReads}. */
 export interface KeyReadsParts {
   readonly node: Pick<Node, "machine" | "read" | "readAt" | "afterApply" | "heldHistory">;
   readonly pace: ReadPace;

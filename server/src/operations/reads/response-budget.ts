@@ -3,14 +3,14 @@ import { bounds } from "../../bounds.js";
 /** Bytes that an entry takes in a message besides its key and value, for numbers, tags and lengths. */
 export const ENTRY_OVERHEAD_BYTES = 64;
 
-/** The room left in an answer. The results of a transaction share one. */
+/** The remaining size budget of a response. The results of a transaction share one. */
 export class ResponseBudget {
   #leftBytes: number = bounds.responseBytesMax;
   #leftItems: number = bounds.responseItemsMax;
 
   /**
-   * Takes room for an entry, node or path of this many bytes, and returns whether there was enough. An
-   * estimate will do. The first item always fits: with a raised limit, one value can exceed the whole room.
+   * Charges the estimated size of an entry, node or path, and returns whether it fits. The first item always
+   * fits: with a raised limit, one value can exceed the whole budget.
    */
   take(bytes: number): boolean {
     const isFirst = this.#leftItems === bounds.responseItemsMax;

@@ -19,9 +19,8 @@ export class LostRevisions {
   }
 
   /**
-   * Why a client that has seen revision `seen` of the same history cannot go on; undefined if it can. To be
-   * asked of a state that is at least as new as the request: one that merely lags would seem to have lost
-   * something.
+   * Returns an error if a client has seen a revision of this history that the cluster lacks. The state must
+   * be at least as new as the request, or lag would look like data loss.
    */
   problemOf(
     { revision, historyId }: Pick<StateMachine, "revision" | "historyId">,

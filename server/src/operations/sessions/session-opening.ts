@@ -15,7 +15,7 @@ const CONNECT_PATH = "/quorate.v1.SessionService/Connect";
 /** The parts of a node that opening a session needs. */
 export type OpeningNode = Pick<Node, "machine" | "read" | "renewLeases" | "submit">;
 
-/** What opening a session needs. */
+/** Dependencies of {@link SessionOpening}. */
 export interface SessionOpeningParts {
   readonly client: Pick<Client, "user" | "address" | "limiter">;
   readonly secret: PresentedSecret;

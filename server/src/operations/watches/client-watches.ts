@@ -54,7 +54,7 @@ export interface WatchStream {
   readonly outlivesLeader?: boolean;
   /** The most watches that it may have; `bounds.watchesPerStreamMax` if absent. */
   readonly watchesMax?: number;
-  /** No watch can go on. The stream is to be ended, and `close` called. */
+  /** Fails the whole stream. The implementation must end it and call `close`. */
   fail(problem: Problem): void;
 }
 

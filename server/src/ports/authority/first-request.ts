@@ -55,7 +55,7 @@ class Begin {
   hasSettings = false;
   /** The client's SETTINGS acknowledgement. */
   accepted: Frame | undefined;
-  /** The first frame that calls for an answer. */
+  /** The first frame that calls for a response. */
   request: Frame | "nonsense" | undefined;
   #at = PREFACE.length;
 

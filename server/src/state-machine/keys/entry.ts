@@ -13,7 +13,7 @@ export interface Entry {
   readonly lease: LeaseId;
   /** Name of the user who made this version. Undefined if none was recorded, and in keys-only reads. */
   readonly user?: string;
-  /** The value was left out of a result that had no room for it. Never set in the store. */
+  /** The value was omitted because the result exceeded its size limit. Never set in the store. */
   readonly valueOmitted?: true;
   /** It has a queue marker (`queue-markers.ts`). Set by reads outside the log, and never in the store. */
   readonly queued?: true;

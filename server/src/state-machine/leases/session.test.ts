@@ -144,7 +144,7 @@ describe("exactly-once", () => {
     expect(t.machine.revision).toBe(0);
   });
 
-  it("refuses a sequence below 1", () => {
+  it("rejects a session sequence number below 1", () => {
     const t = new TestMachine();
     expect(t.on(t.session(), 0, put("/a"))).toMatchObject({ code: "INVALID_ARGUMENT" });
   });

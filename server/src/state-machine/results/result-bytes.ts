@@ -29,7 +29,7 @@ export function resultBytes(result: Result): number {
 }
 
 /**
- * The result itself or, if it is too large for one answer, the part that fits: the truncation that the API
+ * The result itself or, if it is too large for one response, the part that fits: the truncation that the API
  * describes, made here already, so that a session does not keep what can never be returned.
  */
 export function boundedResult(result: Result, bytesMax: number = RESULT_BYTES_MAX): Result {

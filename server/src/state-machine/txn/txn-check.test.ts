@@ -14,7 +14,7 @@ describe("check of a transaction", () => {
     expect(defect(del("/a"), del("/a"), del("/", { end: "" }))).toBeUndefined();
   });
 
-  it("refuses two puts of one key", () => {
+  it("rejects a transaction with two puts of one key", () => {
     expect(checkTxn(txn([], [put("/a"), put("/b"), put("/a")]))).toEqual({ kind: "duplicateKey", key: "/a" });
   });
 

@@ -494,7 +494,7 @@ describe("state store", () => {
     });
   });
 
-  it("refuses a format it does not know", () => {
+  it("rejects a state file in an unknown format", () => {
     store.close();
     const db = openDatabase(file);
     db.pragma("user_version = 3");

@@ -51,7 +51,7 @@ it.each([
   for (const check of checks) expect(check).toThrow(CorruptData);
 });
 
-it("accepts an intact state", () => {
+it("verification accepts an intact state file", () => {
   for (const check of filled().checks) expect(check).not.toThrow();
 });
 

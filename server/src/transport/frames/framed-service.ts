@@ -39,7 +39,7 @@ export class FramedService {
     const answer = (): void => {
       answeredMs = performance.now();
       silence.refresh();
-      // A caller that reads nothing must not make answers pile up.
+      // A caller that reads nothing must not make responses pile up.
       if (socket.writableLength === 0) socket.write(ANSWER);
     };
     /** Undefined when more must arrive first, or the connection was ended for what it sent. */

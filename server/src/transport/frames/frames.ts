@@ -9,7 +9,7 @@
 /** No HTTP/2 or TLS connection begins with its first byte. */
 export const PREFACE = Buffer.from("QUORATE FRAMES 1\n");
 
-/** The only byte that a called node sends. No answer of HTTP begins with it. */
+/** The only byte that a called node sends. No HTTP response begins with it. */
 export const HEARD = 1;
 
 /** The response metadata key by which a node announces that it also accepts frames. */

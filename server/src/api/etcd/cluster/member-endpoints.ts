@@ -38,7 +38,7 @@ export class MemberEndpoints {
       clearTimeout(timer);
     });
     const attempt = async (): Promise<void> => {
-      // It fails while there is no leader, for example.
+      // Publishing can fail, for example while there is no leader.
       const isKnown = await this.#publishOnce().catch(() => false);
       if (isKnown) forget();
       else if (!isStopped) timer = setTimeout(attempt, bounds.claimRetryMs).unref();

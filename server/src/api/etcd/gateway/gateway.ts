@@ -23,7 +23,7 @@ import { Routes } from "./routes.js";
 const HEAD_MAX_MS = 10_000;
 
 /**
- * Milliseconds without any byte of a request's body, or of an answer, after which the connection is closed.
+ * Milliseconds without any byte of a request's body, or of a response, after which the connection is closed.
  */
 const STALLED_MS = 30_000;
 
@@ -113,7 +113,7 @@ async function bodyOf(request: IncomingMessage, bytesMax: number): Promise<strin
   request.setTimeout(STALLED_MS, () => request.destroy());
   const parts: Buffer[] = [];
   let bytes = 0;
-  // A body that is too large is read to its end: clients look for the answer only then.
+  // A body that is too large is read to its end: clients look for the response only then.
   for await (const part of request as AsyncIterable<Buffer>) {
     bytes += part.length;
     if (bytes <= bytesMax) parts.push(part);
@@ -125,7 +125,7 @@ async function bodyOf(request: IncomingMessage, bytesMax: number): Promise<strin
   return Buffer.concat(parts).toString();
 }
 
-/** Streams: each answer is one line in a chunk of its own, since clients read a chunk as one document. */
+/** Streams: each response is one line in a chunk of its own, since clients read a chunk as one document. */
 function serveStream(
   method: StreamMethod,
   authorizer: GatewayAuthorizer,

@@ -21,7 +21,7 @@ function codecFor(desc: DescMessage): Codec<Message> {
   return codec;
 }
 
-/** An answer in protobuf's JSON, with the names of the fields as etcd's gateway has them. */
+/** A response in protobuf's JSON, with the names of the fields as etcd's gateway has them. */
 export function responseJson(desc: DescMessage, answer: Written<Message>): JsonValue {
   return toJson(desc, fromBinary(desc, codecFor(desc).lend(answer)), { useProtoFieldName: true });
 }

@@ -56,7 +56,7 @@ export class Reports {
   }
 }
 
-/** The answer to a probe, of all its checks or `only` one; undefined if it has none of that name. */
+/** The response to a probe, for all its checks or `only` one; undefined if there is no such check. */
 function probed(checks: Checks, only: string | undefined, query: URLSearchParams): Report | undefined {
   const named = Object.entries(checks).filter(([name]) => only === undefined || name === only);
   if (named.length === 0) return undefined;

@@ -17,15 +17,15 @@ export function toKeyValue(entry: Entry, keysOnly = false): Written<KeyValue> {
   };
 }
 
-/** Bytes that an entry takes in an answer besides its key and value. */
+/** Bytes that an entry takes in a response besides its key and value. */
 const ENTRY_BYTES = 32;
 
-/** About how many bytes an entry takes in an answer. */
+/** About how many bytes an entry takes in a response. */
 export function bytesOfEntry({ key, value }: Entry): number {
   return key.length + value.length + ENTRY_BYTES;
 }
 
-/** Entries as a list in an answer. */
+/** Entries as a list in a response. */
 export function listOf(items: readonly Entry[], keysOnly = false): ListOf<Entry> {
   return {
     items,

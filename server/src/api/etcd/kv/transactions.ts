@@ -89,7 +89,7 @@ export function* buildingTxnResponse(
   });
 }
 
-/** The answer to an operation, with its field in the answer to the transaction. */
+/** The response to an operation, with its field in the response to the transaction. */
 interface Answered {
   readonly field: Exclude<ResponseOp["response"]["case"], undefined>;
   readonly answer: Written<Message> | LongResponse;
@@ -118,7 +118,7 @@ function within({ field, answer }: Answered): Written<ResponseOp> | NestedRespon
   return { $typeName: "etcdserverpb.ResponseOp", response };
 }
 
-/** About how many bytes a result takes in an answer. */
+/** About how many bytes a result takes in a response. */
 function bytesIn(result: Result | undefined): number {
   switch (result?.kind) {
     case "range":

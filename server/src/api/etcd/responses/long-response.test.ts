@@ -44,7 +44,7 @@ const range = (count: number, value?: string) => ({
   count,
 });
 
-/** The answer to a transaction with these results: two ranges, and a transaction with one. */
+/** The response to a transaction with these results: two ranges, and a transaction with one. */
 function answerTo(first: TxnResult["results"][number], second = range(2)): Written<Message> | LongResponse {
   const asked = create(RequestOpSchema, { request: { case: "requestRange", value: {} } });
   const inner = create(RequestOpSchema, { request: { case: "requestTxn", value: { success: [asked] } } });

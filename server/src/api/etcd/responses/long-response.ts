@@ -11,7 +11,7 @@ const SLICE_BYTES = 1_048_576;
 /** A response whose lists are built in slices while it is encoded. */
 export class LongResponse {
   readonly desc: DescMessage;
-  /** The answer without its list. */
+  /** The response without its list. */
   readonly head: Written<Message>;
   /** The local name of the list. */
   readonly list: string;
@@ -32,10 +32,10 @@ export class StreamedResponse extends LongResponse {
   }
 }
 
-/** Some items of a list, or one that has a long answer within it. */
+/** Some items of a list, or one that has a long response within it. */
 export type Slice = readonly unknown[] | NestedResponse;
 
-/** A message with a long answer in one of its fields, and nothing else. */
+/** A message with a long response in one of its fields, and nothing else. */
 export interface NestedResponse {
   readonly desc: DescMessage;
   /** The local name of the field. */

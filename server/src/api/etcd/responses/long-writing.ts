@@ -34,7 +34,7 @@ function* collecting(response: LongResponse, form: Form): Steps<Buffer[]> {
   return pieces;
 }
 
-/** The length of an answer in bytes, without keeping them. */
+/** The length of a response in bytes, without keeping them. */
 export function* measuring(response: LongResponse, form: Form): Steps<number> {
   let length = 0;
   yield* form(response, (piece) => {
@@ -43,7 +43,7 @@ export function* measuring(response: LongResponse, form: Form): Steps<number> {
   return length;
 }
 
-/** A nested answer follows its length. It is measured once, so that its bytes need not be kept. */
+/** A nested response follows its length. It is measured once, so that its bytes need not be kept. */
 const innerLengths = new WeakMap<LongResponse, number>();
 
 /** The protobuf encoding. It relies on concatenated messages merging their repeated fields. */

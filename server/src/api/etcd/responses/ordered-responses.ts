@@ -5,7 +5,7 @@ import { LongResponse } from "./long-response.js";
 /** A response that is ready to send. A long response is already encoded. */
 export type Ready = Written<Message> | Buffer;
 
-/** What a stream sends, in order: an answer, or its end. */
+/** What a stream sends, in order: a response, or its end. */
 interface Sending {
   readonly response: Written<Message> | LongResponse | undefined;
   readonly send: (ready: Ready | undefined) => void;
@@ -18,7 +18,7 @@ export class OrderedResponses {
   /** The first one is being written. */
   #waiting: Sending[] = [];
 
-  /** `failed` is called if an answer could not be written; then nothing more is sent. */
+  /** `failed` is called if a response could not be written; then nothing more is sent. */
   constructor(written: (response: LongResponse) => Promise<Buffer>, failed: (thrown: unknown) => void) {
     this.#written = written;
     this.#failed = failed;
@@ -29,7 +29,7 @@ export class OrderedResponses {
     this.#add({ response, send: (ready) => ready !== undefined && send(ready) });
   }
 
-  /** Calls `end` when all answers were sent. */
+  /** Calls `end` when all responses were sent. */
   end(end: () => void): void {
     this.#add({ response: undefined, send: end });
   }

@@ -4,7 +4,7 @@ import { ServerInterceptingCall, type ServerInterceptor } from "@grpc/grpc-js";
 // and one system call each. A change that matches a thousand watches of a stream produces a thousand
 // messages, so queued messages are written together.
 
-/** Answers that are serialized and sent at once: about a millisecond of work. */
+/** Responses that are serialized and sent at once: about a millisecond of work. */
 const BATCH_RESPONSES_MAX = 256;
 
 /** Responses that are written as one message, and that the client receives as several. */
@@ -20,7 +20,7 @@ interface BatchStream<Answer> {
   write(batch: ResponseBatch<Answer>, sent: () => void): unknown;
 }
 
-/** Writes the answers of a stream, in order, to a server with {@link sendingBatches}. */
+/** Writes the responses of a stream, in order, to a server with {@link sendingBatches}. */
 export class ResponseBatches<Answer> {
   readonly #stream: BatchStream<Answer>;
   #last: ResponseBatch<Answer> | undefined;

@@ -76,7 +76,7 @@ function toDeleted(key: Change["key"], modRevision: number): Written<NonNullable
   };
 }
 
-/** About how many bytes a change takes in an answer. */
+/** About how many bytes a change takes in a response. */
 export function bytesOfChange({ key, entry, previous }: Change, withPrevious: boolean): number {
   return (
     2 * key.length + (entry?.value.length ?? 0) + (withPrevious ? (previous?.value.length ?? 0) : 0) + 64

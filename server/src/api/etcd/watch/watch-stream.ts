@@ -28,7 +28,7 @@ import {
 } from "./watch-responses.js";
 import { toSpec } from "./watch-specs.js";
 
-/** Bytes that an answer takes besides its events. */
+/** Bytes that a response takes besides its events. */
 const RESPONSE_BYTES = 64;
 /** Milliseconds between checks of whether all watches have caught up, while a progress request waits. */
 const PROGRESS_POLL_MS = 50;

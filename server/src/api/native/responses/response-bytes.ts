@@ -10,10 +10,10 @@ import { ENTRY_OVERHEAD_BYTES } from "../../../operations/reads/response-budget.
 import { keptBytes } from "./list-response.js";
 import type { Answer } from "./responses.js";
 
-/** Bytes that every answer or reply takes for its numbers, tags and lengths. */
+/** The fixed overhead of each result or reply, in bytes: its numbers, tags and lengths. */
 export const REPLY_OVERHEAD_BYTES = 64;
 
-/** Approximate size of an answer in a message, in bytes. */
+/** Approximate size of a response in a message, in bytes. */
 export function responseBytes(answer: Answer): number {
   switch (answer.case) {
     case "put":

@@ -42,15 +42,15 @@ import {
 
 /**
  * Converts results to responses. Messages are written as literals: `create` would double the cost of the hot
- * path. Large results are cut to fit in one answer, as proto/quorate/v1/kv.proto says: by then the operation
- * has been applied, so it cannot be refused.
+ * path. Large results are cut to fit in one response, as proto/quorate/v1/kv.proto says: by then the
+ * operation has been applied, so it cannot be refused.
  */
 
 export function toEntry(entry: Entry): Written<WireEntry> {
   return toWireEntry(entry, entry.value, entry.valueOmitted === true);
 }
 
-/** The entry without its value when there is no room for it. */
+/** Converts an entry, omitting its value if that exceeds the budget. */
 function toEntryWithin(budget: ResponseBudget, entry: Entry): Written<WireEntry> {
   if (budget.take(entryBytes(entry))) return toEntry(entry);
   return toWireEntry(entry, "", entry.valueOmitted === true || entry.value.length > 0);
@@ -253,5 +253,5 @@ function isGet(operation: TxnOperation | undefined): boolean {
   return operation?.kind === "range" && operation.end === undefined;
 }
 
-/** The answer to an operation of a session stream, or to a unary call. */
+/** The response to an operation of a session stream, or to a unary call. */
 export type Answer = Written<OperationResult["result"]>;

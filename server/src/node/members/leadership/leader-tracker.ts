@@ -3,7 +3,7 @@ import type { ElectionCause, Raft } from "../../../raft/index.js";
 import type { Part } from "../../part.js";
 import type { MemberList } from "../member-list.js";
 
-/** What tracking the leader needs. */
+/** Dependencies of {@link LeaderTracker}. */
 export interface LeaderTrackerParts {
   /** Id of this node's member. */
   readonly self: number;
