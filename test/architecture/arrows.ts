@@ -32,7 +32,7 @@ const serverRepair = "@quorate/server/repair";
 /** etcd's protocol, which the command line needs to import from etcd. The SDK does not expose it. */
 const etcdProtocol = "@quorate/proto/etcd";
 /** Entry points besides the main one, as listed in the packages' `exports`. */
-const sideDoors: ReadonlySet<string> = new Set([
+const extraEntryPoints: ReadonlySet<string> = new Set([
   etcdProtocol,
   "@quorate/sdk/grpc-resolver",
   "@quorate/sdk/openfeature",
@@ -224,7 +224,7 @@ function packageProblem(
   if (target === "common" && workspace === "sdk")
     return `imports "${specifier}", which is not published: import the SDK's own copy, "#common${inside ?? ""}"`;
   // Every module of `common` is an entry point, so that a bundle contains only those that it uses.
-  if (inside !== undefined && target !== "common" && !sideDoors.has(specifier))
+  if (inside !== undefined && target !== "common" && !extraEntryPoints.has(specifier))
     return `imports "${specifier}" past its door: import "@quorate/${target}", and export there what you need`;
   // A test may import its own package by name, as users do.
   if (target === workspace && isTestFile(path)) return undefined;

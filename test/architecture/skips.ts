@@ -4,7 +4,7 @@ import type { SourceFile, Violation } from "./source-file.js";
 
 const LIST = "test/ci/optional-tools.ts";
 /** The ways in which a test file skips tests. */
-const skipping = /^\s*(?:(?:it|test|describe)\.(?:runIf|skipIf)|leaveOutUnless)\(|\(\{ skip \}\)/m;
+const skipping = /^\s*(?:(?:it|test|describe)\.(?:runIf|skipIf)|skipUnless)\(|\(\{ skip \}\)/m;
 
 /**
  * Where the list of optional tools and the tests disagree. `.ci/run` would notice that only on a machine that

@@ -17,7 +17,7 @@ export interface Violation {
 }
 
 /** Folders that hold none of our source. */
-const passedOver = new Set([
+const ignoredFolders = new Set([
   "node_modules",
   "dist",
   "bundle",
@@ -40,7 +40,7 @@ export function readSources(root: string): SourceFile[] {
 function filesBelow(folder: string): string[] {
   return readdirSync(folder, { withFileTypes: true }).flatMap((item) => {
     const path = join(folder, item.name);
-    if (item.isDirectory()) return passedOver.has(item.name) ? [] : filesBelow(path);
+    if (item.isDirectory()) return ignoredFolders.has(item.name) ? [] : filesBelow(path);
     return item.isFile() && sourceEnding.test(item.name) ? [path] : [];
   });
 }

@@ -39,7 +39,7 @@ function putBack(soundDir: string, dataDir: string): void {
 }
 
 /** Checks that the cluster keeps serving without the corrupted node. */
-async function expectOthersToGoOn(cluster: LocalCluster): Promise<void> {
+async function expectOthersToServe(cluster: LocalCluster): Promise<void> {
   // With a session, the write is retried if the stopped node was the leader.
   await using client = await cluster.connect({ requestTimeoutMs: 15_000 });
   await client.put("/damage/after", "1");
@@ -69,7 +69,7 @@ describe("starting a node with corrupt data", () => {
   });
 
   afterEach(async () => {
-    await expectOthersToGoOn(cluster);
+    await expectOthersToServe(cluster);
   });
 
   afterAll(async () => {
@@ -227,7 +227,7 @@ it("a node rebuilds a deleted state file from its complete log", async () => {
   for (const suffix of ["", "-wal", "-shm"]) rmSync(join(dataDir, `state.db${suffix}`), { force: true });
   cluster.launch(2);
   await cluster.waitForAgreement();
-  await expectOthersToGoOn(cluster);
+  await expectOthersToServe(cluster);
 });
 
 it("a member cannot restart on an empty directory, but its replacement receives all data", async () => {
@@ -251,7 +251,7 @@ it("a member cannot restart on an empty directory, but its replacement receives 
   }, "the new member to be promoted");
   await cluster.kill(0);
   expect((await client.get("/damage/0"))?.text()).toBe("value 0 of some length");
-  await expectOthersToGoOn(cluster);
+  await expectOthersToServe(cluster);
 });
 
 function stateFormatIn(dataDir: string): number {

@@ -10,7 +10,7 @@ const PREFACE = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
 /** Connections opened at once: more than any client of ours would. */
 const CONNECTIONS = 200;
 /** Milliseconds a sender waits for the other side to hang up before it does so itself. */
-const PATIENCE_MS = 300;
+const WAIT_TIMEOUT_MS = 300;
 
 let cluster: LocalCluster;
 
@@ -80,7 +80,7 @@ async function send(port: number, bytes: Buffer): Promise<void> {
   const closed = new Promise((resolve) => socket.once("close", resolve));
   socket.write(bytes);
   socket.resume();
-  const patience = setTimeout(() => socket.destroy(), PATIENCE_MS);
+  const patience = setTimeout(() => socket.destroy(), WAIT_TIMEOUT_MS);
   await closed;
   clearTimeout(patience);
 }

@@ -23,7 +23,7 @@ async function fill(client: Quorate): Promise<string[]> {
 }
 
 /** A backup that blocks after its first pages, until its stdout is read. */
-class StandingBackup implements Disposable {
+class BlockedBackup implements Disposable {
   readonly #child: ChildProcessByStdio<null, Readable, Readable>;
   readonly #end: Promise<unknown>;
 
@@ -62,7 +62,7 @@ async function disturb(further: number): Promise<void> {
   const { revision } = await client.list("/", { limit: 1 });
   await cluster.waitForAgreement();
   const leader = await cluster.waitForLeader();
-  using backup = new StandingBackup(cluster.endpoints[(leader + further) % 3]);
+  using backup = new BlockedBackup(cluster.endpoints[(leader + further) % 3]);
   await backup.begun();
 
   const overwrite = (): Promise<unknown> =>
@@ -103,7 +103,7 @@ it("a backup fails with advice when its revision is compacted to free space", as
   await using client = await cluster.connect();
   await fill(client);
   const { revision } = await client.list("/", { limit: 1 });
-  using backup = new StandingBackup(cluster.endpoints[0]);
+  using backup = new BlockedBackup(cluster.endpoints[0]);
   await backup.begun();
   await eventually(async () => {
     // A rejected put triggers a compaction that frees space for the next.

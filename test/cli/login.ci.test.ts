@@ -8,7 +8,7 @@ import { hasTmux, Screen } from "./screen.js";
 
 const secret = "correct horse";
 /** On a busy machine, hashing a password takes seconds. */
-const patient = { QUORATE_TIMEOUT: "60s" };
+const longTimeout = { QUORATE_TIMEOUT: "60s" };
 let cluster: LocalCluster;
 let token: string;
 
@@ -26,7 +26,7 @@ afterAll(async () => {
 
 it("login reads a password from stdin, and returns a token that identifies the user", async () => {
   const { endpoints } = cluster;
-  const env = { QUORATE_TOKEN: token, ...patient };
+  const env = { QUORATE_TOKEN: token, ...longTimeout };
   expect(await cli(["user", "passwd", "anna"], { endpoints, env })).toMatchObject({
     code: 2,
     stderr: expect.stringContaining("no password was given"),
@@ -35,7 +35,7 @@ it("login reads a password from stdin, and returns a token that identifies the u
     code: 0,
   });
   const login = (input: string) =>
-    cli(["login", "anna"], { endpoints, input, env: { QUORATE_TOKEN: "old", ...patient } });
+    cli(["login", "anna"], { endpoints, input, env: { QUORATE_TOKEN: "old", ...longTimeout } });
   expect(await login("wrong")).toMatchObject({
     code: 8,
     stdout: "",
@@ -77,7 +77,11 @@ it("a non-administrator changes their own password by supplying the old one", as
     await root.auth.setPassword("bert", secret);
     const env = { QUORATE_TOKEN: (await root.auth.login("bert", secret)).token };
     const passwd = (...args: string[]) =>
-      cli(["user", "passwd", ...args], { endpoints, env: { ...env, ...patient }, input: "another horse" });
+      cli(["user", "passwd", ...args], {
+        endpoints,
+        env: { ...env, ...longTimeout },
+        input: "another horse",
+      });
     expect(await passwd("bert")).toMatchObject({
       code: 2,
       stderr: expect.stringContaining("--current-password-file"),

@@ -37,9 +37,9 @@ it("permissions apply on every node, including to locks and watches, until they 
   await lock.release();
 
   // The state hash depends on all values, so a user who knew all but one could brute-force it.
-  const hashTold = async (client: Quorate): Promise<string> =>
+  const visibleHash = async (client: Quorate): Promise<string> =>
     (await client.status(cluster.endpoints[0] ?? "")).stateHash;
-  expect(await Promise.all([anybody, shop, root].map(hashTold))).toEqual([
+  expect(await Promise.all([anybody, shop, root].map(visibleHash))).toEqual([
     "",
     "",
     expect.stringMatching(/^\w{16}$/),

@@ -5,12 +5,12 @@ import Database from "better-sqlite3";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { cli } from "../cli/cli-run.js";
 import { EtcdClient } from "../etcd/etcd-client.js";
-import { eventually, PATIENCE_MS, sleep } from "./eventually.js";
+import { eventually, sleep, WAIT_TIMEOUT_MS } from "./eventually.js";
 import { FaultyDisk } from "./faulty-disk.js";
 import { LocalCluster } from "./local-cluster.js";
 
 const LARGE = new Uint8Array(2 ** 20);
-const CLIENT = { session: false, requestTimeoutMs: PATIENCE_MS } as const;
+const CLIENT = { session: false, requestTimeoutMs: WAIT_TIMEOUT_MS } as const;
 
 describe.runIf(process.platform === "linux")("with faults in its real files", () => {
   let folder: string;
@@ -63,7 +63,11 @@ describe.runIf(process.platform === "linux")("with faults in its real files", ()
   it("a leader whose state is not written hands over, is reported to operators, and recovers", async () => {
     await using cluster = await LocalCluster.start({ env });
     const leader = await cluster.waitForLeader();
-    await using client = await cluster.connect({ ...CLIENT, session: true, sessionTtlMs: 2 * PATIENCE_MS });
+    await using client = await cluster.connect({
+      ...CLIENT,
+      session: true,
+      sessionTtlMs: 2 * WAIT_TIMEOUT_MS,
+    });
     const page = async (path: string) =>
       (await fetch(`http://127.0.0.1:${cluster.node(leader).httpPort}${path}`)).text();
     const resume = new FaultyDisk(cluster.node(leader)).inject("sync-hangs", "state.db", "state.db-wal");

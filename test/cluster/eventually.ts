@@ -1,5 +1,5 @@
 /** The default timeout of a test's waits, in milliseconds. */
-export const PATIENCE_MS = 60_000;
+export const WAIT_TIMEOUT_MS = 60_000;
 /** Bounds of the polling interval, which grows during a wait because polls load the nodes. */
 const POLL_MS_MIN = 50;
 const POLL_MS_MAX = 250;
@@ -8,7 +8,7 @@ const POLL_MS_MAX = 250;
 export async function eventually(
   holds: () => Promise<boolean> | boolean,
   what: string,
-  timeoutMs = PATIENCE_MS,
+  timeoutMs = WAIT_TIMEOUT_MS,
 ): Promise<void> {
   const beganMs = performance.now();
   while (!(await holds())) {

@@ -3,7 +3,7 @@ import { connect as connectTo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect, type NodeStatus, type Quorate, type TlsOptions } from "@quorate/sdk";
-import { eventually, PATIENCE_MS, sleep } from "./eventually.js";
+import { eventually, sleep, WAIT_TIMEOUT_MS } from "./eventually.js";
 import { freePorts } from "./free-ports.js";
 import { LocalNode } from "./local-node.js";
 import { PeerProxy } from "./peer-proxy.js";
@@ -265,7 +265,7 @@ export class LocalCluster implements AsyncDisposable {
   }
 
   /** Waits for a leader other than `not` and returns its index. */
-  async waitForLeader(not = -1, timeoutMs = PATIENCE_MS): Promise<number> {
+  async waitForLeader(not = -1, timeoutMs = WAIT_TIMEOUT_MS): Promise<number> {
     let leader = -1;
     try {
       await eventually(
@@ -308,7 +308,7 @@ export class LocalCluster implements AsyncDisposable {
    * Waits until all running nodes have the same applied index and state hash. Returns the hash. Throws when a
    * node has ended unexpectedly.
    */
-  async waitForAgreement(timeoutMs = PATIENCE_MS): Promise<string> {
+  async waitForAgreement(timeoutMs = WAIT_TIMEOUT_MS): Promise<string> {
     let hash = "";
     await eventually(
       async () => {

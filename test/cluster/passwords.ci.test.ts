@@ -7,13 +7,13 @@ import { LocalCluster } from "./local-cluster.js";
 
 const secret = "correct horse battery";
 /** Logins are CPU-intensive, and the test machine may be busy. */
-const patient = { requestTimeoutMs: 30_000, connectTimeoutMs: 30_000 } as const;
-const single = { ...patient, session: false, followLeader: false } as const;
+const longTimeout = { requestTimeoutMs: 30_000, connectTimeoutMs: 30_000 } as const;
+const single = { ...longTimeout, session: false, followLeader: false } as const;
 
 /** An administrator of a cluster in which the user "anna" may do everything too, and has a password. */
 async function withAnna(cluster: LocalCluster): Promise<Quorate> {
   await using anybody = await cluster.connect(single);
-  const root = await cluster.connect({ ...patient, token: (await anybody.auth.enable()).token });
+  const root = await cluster.connect({ ...longTimeout, token: (await anybody.auth.enable()).token });
   await root.auth.setUser("anna", ["administrator"]);
   await root.auth.setPassword("anna", secret);
   return root;
@@ -29,7 +29,7 @@ it("a password works on every node until it is changed, and is never stored in p
   await using cluster = await LocalCluster.start({ flags: ["--audit-log", "-", "--log-level", "trace"] });
   await using root = await withAnna(cluster);
   let current = secret;
-  await using anna = await cluster.connect({ ...patient, user: "anna", password: () => current });
+  await using anna = await cluster.connect({ ...longTimeout, user: "anna", password: () => current });
   expect(await anna.auth.whoAmI()).toMatchObject({ user: "anna", administrator: true });
   await anna.put("/held", "", { lease: "session" });
   const { revision } = await anna.put("/x", "1");
@@ -48,7 +48,7 @@ it("a password works on every node until it is changed, and is never stored in p
   await root.auth.setPassword("anna", current);
   await using late = await cluster.connect({ ...single, token });
   await expect(late.get("/x")).rejects.toThrow("invalid token");
-  await expect(cluster.connect({ ...patient, user: "anna", password: secret })).rejects.toThrow(
+  await expect(cluster.connect({ ...longTimeout, user: "anna", password: secret })).rejects.toThrow(
     Unauthenticated,
   );
   // A client with the new password keeps its session and watches.
@@ -85,13 +85,13 @@ it("logins are throttled after ten failures, including for nonexistent users", a
   // Other users are not locked out.
   await root.auth.setUser("bert", []);
   await root.auth.setPassword("bert", secret);
-  await using bert = await cluster.connect({ ...patient, user: "bert", password: secret });
+  await using bert = await cluster.connect({ ...longTimeout, user: "bert", password: secret });
   expect(await bert.auth.whoAmI()).toMatchObject({ user: "bert" });
 });
 
 it("any password connects while authentication is off, and the correct one keeps working once it is on", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });
-  await using client = await cluster.connect({ ...patient, user: "anna", password: secret });
+  await using client = await cluster.connect({ ...longTimeout, user: "anna", password: secret });
   await client.put("/x", "1");
   expect(await client.auth.login("anna", "any")).toEqual({ token: "", expiresAt: undefined });
   await client.auth.setRole("all", { rules: [{ rights: ["read", "write"], path: "/", recursive: true }] });

@@ -1,7 +1,7 @@
 import { ErrorCode } from "@quorate/proto";
 import { expect, it } from "vitest";
 import { BareWatch } from "./bare-watch.js";
-import { eventually, PATIENCE_MS } from "./eventually.js";
+import { eventually, WAIT_TIMEOUT_MS } from "./eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 /** More than heartbeats take, even those that pile up on a busy machine. */
@@ -38,8 +38,8 @@ it("a follower that gets heartbeats but no entries stops serving, and a leader w
   );
 
   cluster.proxy(leader, other).narrow(CHUNK_BYTES_MAX);
-  await using atOther = await cluster.connectTo(other, { sessionTtlMs: 2 * PATIENCE_MS });
-  await atOther.put("/w", `${LARGE}!`, { timeoutMs: PATIENCE_MS });
+  await using atOther = await cluster.connectTo(other, { sessionTtlMs: 2 * WAIT_TIMEOUT_MS });
+  await atOther.put("/w", `${LARGE}!`, { timeoutMs: WAIT_TIMEOUT_MS });
   expect(await cluster.waitForLeader()).not.toBe(leader);
   await eventually(async () => (await page(cluster, one, "/readyz")).startsWith("200"), "the follower");
 }, 180_000);

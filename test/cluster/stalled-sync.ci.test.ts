@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
-import { eventually, PATIENCE_MS } from "./eventually.js";
+import { eventually, WAIT_TIMEOUT_MS } from "./eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 /** Loaded into each server: SIGURG holds back its background syncs, and the next one releases them. */
@@ -21,7 +21,7 @@ it("a leader whose sync stalls hands over, is reported to operators, and recover
   await using cluster = await LocalCluster.start({
     env: { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(STALLING)}` },
   });
-  await using client = await cluster.connect({ sessionTtlMs: 2 * PATIENCE_MS });
+  await using client = await cluster.connect({ sessionTtlMs: 2 * WAIT_TIMEOUT_MS });
   const stalled = await cluster.waitForLeader();
   const page = (path: string) => fetch(`http://127.0.0.1:${cluster.node(stalled).httpPort}${path}`);
   const pendingSeconds = async (): Promise<number> =>
@@ -29,7 +29,7 @@ it("a leader whose sync stalls hands over, is reported to operators, and recover
 
   cluster.signal(stalled, "SIGURG");
   await eventually(async () => {
-    await client.put("/a", "1", { timeoutMs: PATIENCE_MS });
+    await client.put("/a", "1", { timeoutMs: WAIT_TIMEOUT_MS });
     return (await pendingSeconds()) > 3;
   }, "the metric");
   await eventually(async () => (await (await page("/readyz")).text()).includes("has stalled"), "/readyz");

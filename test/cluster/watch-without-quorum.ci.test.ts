@@ -21,14 +21,17 @@ it("a watch on a node without a quorum gets an error, and a retrying watch resum
     await direct.get("/watched");
   }
   using bare = new BareWatch(endpoint, "/watched");
-  await using patient = new Observer(await pinned(), "/watched", { fromRevision: revision });
+  await using longTimeout = new Observer(await pinned(), "/watched", { fromRevision: revision });
   await using impatient = new Observer(await pinned(), "/watched", {
     fromRevision: revision,
     unservedTimeoutMs: 2_000,
   });
   await eventually(() => bare.replies.length > 0, "the watch on the wire");
   expect(bare.replies[0]?.case).toBe("created");
-  await eventually(() => patient.revision === revision && impatient.revision === revision, "the first event");
+  await eventually(
+    () => longTimeout.revision === revision && impatient.revision === revision,
+    "the first event",
+  );
 
   const killedAtMs = performance.now();
   await Promise.all(others.map((i) => cluster.kill(i)));
@@ -44,12 +47,12 @@ it("a watch on a node without a quorum gets an error, and a retrying watch resum
   const gaveUpAfterMs = performance.now() - killedAtMs;
   expect(impatient.error).toBeInstanceOf(NoQuorum);
   expect(impatient.error?.message).toMatch(/no quorum/);
-  expect(patient.error).toBeUndefined();
+  expect(longTimeout.error).toBeUndefined();
 
   for (const i of others) cluster.launch(i);
   const after = await quorate.put("/watched", "after");
-  await eventually(() => patient.revision >= after.revision, "the patient watch to go on");
-  expect(patient.events.map((event) => event.revision)).toEqual([revision, after.revision]);
+  await eventually(() => longTimeout.revision >= after.revision, "the patient watch to go on");
+  expect(longTimeout.events.map((event) => event.revision)).toEqual([revision, after.revision]);
   console.info(
     `ended by the server ${Math.round(endedAfterMs)} ms, given up by the client ${Math.round(gaveUpAfterMs)} ms after the loss of the quorum`,
   );

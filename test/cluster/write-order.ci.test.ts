@@ -2,7 +2,7 @@ import type { Quorate } from "@quorate/sdk";
 import { expect, it, vi } from "vitest";
 import { LocalCluster } from "./local-cluster.js";
 
-const patient = { requestTimeoutMs: 120_000 };
+const longTimeout = { requestTimeoutMs: 120_000 };
 
 /** Issues puts without awaiting them, some of them invalid, and checks the revisions of the valid ones. */
 async function expectOrdered(
@@ -30,13 +30,13 @@ it("pipelined writes keep their order under a rate limit", async () => {
     nodes: 1,
     flags: ["--user-requests-per-second-max", "300"],
   });
-  await using client = await cluster.connect(patient);
+  await using client = await cluster.connect(longTimeout);
   await expectOrdered(client, 800);
 });
 
 it("pipelined writes keep their order when the leader is killed", async () => {
   await using cluster = await LocalCluster.start();
-  await using client = await cluster.connect(patient);
+  await using client = await cluster.connect(longTimeout);
   const leader = await cluster.leader();
   await expectOrdered(client, 20_000, () => cluster.kill(leader));
 });

@@ -2,17 +2,17 @@ import { expect, it } from "vitest";
 import { Day } from "./day.js";
 
 /** Recovery timeout in milliseconds, long enough that only a permanently broken recipe fails. */
-const PATIENCE_MS = 90_000;
+const WAIT_TIMEOUT_MS = 90_000;
 
 it("every recipe works again after its leader was killed, and after a restored backup", async () => {
   const said: string[] = [];
   await using day = await Day.begin({
     ttlMs: 3_000,
-    patienceMs: PATIENCE_MS,
+    timeoutMs: WAIT_TIMEOUT_MS,
     say: (line) => void said.push(line),
   });
-  await day.suffer("leader killed", 1_000);
-  await day.suffer("all frozen", 4_000);
+  await day.injectFault("leader killed", 1_000);
+  await day.injectFault("all frozen", 4_000);
   await day.restore();
   await day.end();
   expect(day.findings, said.join("\n")).toEqual([]);

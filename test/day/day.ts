@@ -11,7 +11,7 @@ export interface DayOptions {
   /** TTL of the programs' sessions, in milliseconds. */
   readonly ttlMs: number;
   /** How long to wait until all recipes work again, in milliseconds. */
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
   /** Receives progress messages. */
   readonly say: (line: string) => void;
 }
@@ -23,7 +23,7 @@ export interface Recovery {
 }
 
 /** Milliseconds between checks whether all recipes have recovered. */
-const LOOK_MS = 50;
+const POLL_MS = 50;
 
 /** A soak test: sample applications that run against a cluster under faults. */
 export class Day implements AsyncDisposable {
@@ -68,7 +68,7 @@ export class Day implements AsyncDisposable {
   }
 
   /** Whether every recipe works, and nothing is wrong. */
-  get isWell(): boolean {
+  get isHealthy(): boolean {
     return this.findings.length === 0 && this.missing.length === 0;
   }
 
@@ -87,7 +87,7 @@ export class Day implements AsyncDisposable {
   }
 
   /** Injects one fault for `forMs`, and waits until every recipe works again. */
-  async suffer(fault: FaultName, forMs: number): Promise<void> {
+  async injectFault(fault: FaultName, forMs: number): Promise<void> {
     this.#options.say(`${fault}, for ${(forMs / 1_000).toFixed(1)} s`);
     const happen: Fault = faults[fault];
     await happen(this.#cluster, forMs);
@@ -113,10 +113,10 @@ export class Day implements AsyncDisposable {
 
   async #recover(fault: string): Promise<void> {
     this.#journal.faultEnded();
-    const untilMs = performance.now() + this.#options.patienceMs;
-    while (!this.isWell && this.findings.length === 0 && performance.now() < untilMs) {
+    const untilMs = performance.now() + this.#options.timeoutMs;
+    while (!this.isHealthy && this.findings.length === 0 && performance.now() < untilMs) {
       this.#cluster.throwIfCrashed();
-      await pause(LOOK_MS);
+      await pause(POLL_MS);
     }
     const { missing, times } = this.#journal;
     this.recoveries.push({ fault, times });
@@ -136,7 +136,7 @@ export class Day implements AsyncDisposable {
   }
 
   async #programsEnd(when: string): Promise<void> {
-    const late = pause(this.#options.patienceMs, true, { ref: false });
+    const late = pause(this.#options.timeoutMs, true, { ref: false });
     const ends = this.#programs.map(async ({ name, ended }) => {
       const isLate = await Promise.race([ended.then(() => false), late]);
       if (isLate) this.#journal.findings.push(`${name} does not end ${when}`);

@@ -1,7 +1,7 @@
-import type { Deed } from "./shift.js";
+import type { Success } from "./recipe-context.js";
 
 /** A report that a recipe succeeded. */
-export type Report = Deed & { readonly recipe: string; readonly part: string };
+export type Report = Success & { readonly recipe: string; readonly part: string };
 
 /** Records when each recipe succeeded, and checks its effects. */
 export class Journal {

@@ -13,7 +13,7 @@ const FAULT_TTLS = { min: 0.2, max: 1.8 };
 /** Within how many TTLs after a fault every recipe has to work again. */
 const RECOVERY_TTLS = 2;
 /** How many TTLs to keep waiting for a late recipe, in order to report its delay. */
-const PATIENCE_TTLS = 6;
+const TIMEOUT_TTLS = 6;
 
 const given = await yargs(hideBin(process.argv))
   .scriptName("npm run day --")
@@ -48,18 +48,18 @@ async function run(): Promise<number> {
   const say = (line: string): void => {
     process.stderr.write(`${((performance.now() - startedMs) / 1_000).toFixed(1).padStart(7)} s  ${line}\n`);
   };
-  await using day = await Day.begin({ ttlMs, patienceMs: PATIENCE_TTLS * ttlMs, say });
+  await using day = await Day.begin({ ttlMs, timeoutMs: TIMEOUT_TTLS * ttlMs, say });
   // The restore runs once: after every other fault has occurred, or when time is up.
   let isRestored = false;
-  while (day.isWell && (performance.now() < untilMs || !isRestored)) {
+  while (day.isHealthy && (performance.now() < untilMs || !isRestored)) {
     for (const fault of random.shuffled(Object.keys(faults) as FaultName[])) {
-      if (!day.isWell || performance.now() >= untilMs) break;
-      await day.suffer(fault, random.between(FAULT_TTLS.min, FAULT_TTLS.max) * ttlMs);
+      if (!day.isHealthy || performance.now() >= untilMs) break;
+      await day.injectFault(fault, random.between(FAULT_TTLS.min, FAULT_TTLS.max) * ttlMs);
     }
-    if (day.isWell && !isRestored) await day.restore();
+    if (day.isHealthy && !isRestored) await day.restore();
     isRestored = true;
   }
-  if (day.isWell) await day.end();
+  if (day.isHealthy) await day.end();
   return report(day, RECOVERY_TTLS * ttlMs);
 }
 

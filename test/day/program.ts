@@ -1,8 +1,8 @@
 // A sample application that uses every recipe: node program.js ENDPOINTS NAME TTL_MS. Exits on SIGTERM.
 import { setTimeout as pause } from "node:timers/promises";
 import { connect, type Quorate, QuorateError, type QuorateErrorCode } from "@quorate/sdk";
+import { PACE_MS, type Recipe, type RecipeContext, type Success } from "./recipe-context.js";
 import { followers, requests, services } from "./recipes.js";
-import { type Deed, PACE_MS, type Recipe, type Shift } from "./shift.js";
 
 /** Connection timeout in milliseconds, allowing for a busy machine. */
 const CONNECT_MAX_MS = 60_000;
@@ -36,8 +36,8 @@ function isOutage(error: unknown): boolean {
 }
 
 /** Runs a service that must survive every fault. */
-async function serve(shift: Shift, recipe: Recipe): Promise<void> {
-  await recipe(shift);
+async function serve(context: RecipeContext, recipe: Recipe): Promise<void> {
+  await recipe(context);
   if (!end.signal.aborted) throw new Error("it ended by itself");
 }
 
@@ -45,14 +45,14 @@ async function serve(shift: Shift, recipe: Recipe): Promise<void> {
  * Runs a service that cannot start during an outage, and retries the start as a supervisor would. Once
  * started, it must survive every fault.
  */
-async function open(shift: Shift, recipe: Recipe): Promise<void> {
+async function open(context: RecipeContext, recipe: Recipe): Promise<void> {
   for (let hasWorked = false; !end.signal.aborted; ) {
-    const worked = (deed?: Deed): void => {
+    const worked = (success?: Success): void => {
       hasWorked = true;
-      shift.worked(deed);
+      context.worked(success);
     };
     try {
-      await serve({ ...shift, worked }, recipe);
+      await serve({ ...context, worked }, recipe);
     } catch (error) {
       if (hasWorked || !isOutage(error)) throw error;
     }
@@ -60,10 +60,10 @@ async function open(shift: Shift, recipe: Recipe): Promise<void> {
 }
 
 /** Runs a per-request recipe in a loop. */
-async function answer(shift: Shift, recipe: Recipe): Promise<void> {
+async function answer(context: RecipeContext, recipe: Recipe): Promise<void> {
   while (!end.signal.aborted) {
     try {
-      await recipe(shift);
+      await recipe(context);
     } catch (error) {
       if (!isOutage(error)) throw error;
     }
@@ -77,7 +77,7 @@ async function run(
   recipes: Readonly<Record<string, Recipe>>,
 ): Promise<void> {
   const running = Object.entries(recipes).map(async ([recipe, work]) => {
-    const worked = (deed: Deed = {}): unknown => process.send?.({ recipe, part: name, ...deed });
+    const worked = (success: Success = {}): unknown => process.send?.({ recipe, part: name, ...success });
     try {
       await how({ quorate, name, signal: end.signal, worked }, work);
     } catch (error) {

@@ -1,3 +1,4 @@
+import { PARTITIONS, PROGRAMS, type Recipe } from "./recipe-context.js";
 import { barrier } from "./recipes/barrier.js";
 import { cache } from "./recipes/cache.js";
 import { configuration, publish } from "./recipes/configuration.js";
@@ -13,7 +14,6 @@ import { partitions } from "./recipes/partitions.js";
 import { consume, send } from "./recipes/queue.js";
 import { semaphore } from "./recipes/semaphore.js";
 import { watch } from "./recipes/watch.js";
-import { PARTITIONS, PROGRAMS, type Recipe } from "./shift.js";
 
 /** Recipes that run until the program exits, through every outage. */
 export const services: Readonly<Record<string, Recipe>> = {

@@ -9,7 +9,7 @@ const PROGRAM = fileURLToPath(
 );
 
 /** Maximum number of characters kept of a program's stderr. */
-const SAID_MAX = 10_000;
+const STDERR_MAX = 10_000;
 
 /** How a program ended. */
 export interface ProgramEnd {
@@ -33,7 +33,7 @@ export class UserProgram {
     this.#process.on("message", (report: Report) => told(report));
     let said = "";
     this.#process.stderr?.on("data", (data) => {
-      said = `${said}${data}`.slice(-SAID_MAX);
+      said = `${said}${data}`.slice(-STDERR_MAX);
     });
     this.ended = once(this.#process, "close").then(([code, signal]) => ({ code: code ?? signal, said }));
   }

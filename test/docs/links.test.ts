@@ -5,13 +5,13 @@ import { expect, it } from "vitest";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 /** Folders that hold nothing of ours. */
-const passedOver = new Set(["node_modules", "dist", "bundle", ".git", ".quorate", "jepsen-runs"]);
+const ignoredFolders = new Set(["node_modules", "dist", "bundle", ".git", ".quorate", "jepsen-runs"]);
 
 /** The files below a folder, from the root of the repository. */
 function filesBelow(folder: string): string[] {
   return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((item) => {
     const path = join(folder, item.name);
-    if (item.isDirectory()) return passedOver.has(item.name) ? [] : filesBelow(path);
+    if (item.isDirectory()) return ignoredFolders.has(item.name) ? [] : filesBelow(path);
     return [path];
   });
 }

@@ -13,7 +13,7 @@ import {
 } from "./large-fields.js";
 
 /** Milliseconds after which a request counts as lost. */
-const ANSWER_TIMEOUT_MS = 30_000;
+const RESPONSE_TIMEOUT_MS = 30_000;
 /** Milliseconds after which a stream that only reports changes is closed: it need not respond. */
 const OBSERVED_MS = 200;
 
@@ -42,7 +42,7 @@ function methodsIn(exported: object): DescMethod[] {
 function send(client: Client, method: DescMethod, request: Buffer, [first]: FieldPath): Promise<string> {
   const same = (bytes: Buffer): Buffer => bytes;
   const path = `/${method.parent.typeName}/${method.name}`;
-  const call = client.makeBidiStreamRequest(path, same, same, { deadline: Date.now() + ANSWER_TIMEOUT_MS });
+  const call = client.makeBidiStreamRequest(path, same, same, { deadline: Date.now() + RESPONSE_TIMEOUT_MS });
   return new Promise<string>((resolve) => {
     call.on("data", (reply: Buffer) => {
       if (first === native.SessionRequestSchema.field.operations) {

@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import type { LocalCluster } from "../cluster/local-cluster.js";
-import { type Answer, Stranger } from "./stranger.js";
+import { type Answer, FuzzClient } from "./fuzz-client.js";
 import type { Input, Surface } from "./surfaces.js";
 
 /** Maximum inputs in flight. */
-const UNDER_WAY_MAX = 32;
+const IN_FLIGHT_MAX = 32;
 
 /** Inputs generated at a time. */
 const BATCH = 500;
@@ -55,7 +55,7 @@ export async function fuzz(
   const node = cluster.node(index);
   const own = token === undefined ? {} : { authorization: `Bearer ${token}` };
   const port = { client: node.clientPort, peer: node.peerPort, http: node.httpPort }[surface.port];
-  using stranger = new Stranger(`127.0.0.1:${port}`);
+  using fuzzClient = new FuzzClient(`127.0.0.1:${port}`);
   const answers = new Map<string, number>();
   const found: Finding[] = [];
   for (let done = 0; done < inputs && found.length === 0; done += BATCH) {
@@ -67,8 +67,8 @@ export async function fuzz(
       for (let input = batch.pop(); input !== undefined; input = batch.pop()) {
         const answer =
           surface.port === "http"
-            ? await stranger.send(Buffer.concat(input.messages))
-            : await stranger.call(
+            ? await fuzzClient.send(Buffer.concat(input.messages))
+            : await fuzzClient.call(
                 { ...input, headers: { ...own, ...input.headers } },
                 surface.isStream === true,
               );
@@ -76,7 +76,7 @@ export async function fuzz(
         if (isFinding(answer, surface)) found.push({ input, answer });
       }
     };
-    await Promise.all(Array.from({ length: UNDER_WAY_MAX }, say));
+    await Promise.all(Array.from({ length: IN_FLIGHT_MAX }, say));
   }
   return { answers, findings: found };
 }

@@ -5,7 +5,7 @@ import * as native from "@quorate/proto";
 import * as etcd from "@quorate/proto/etcd";
 import { op, type Quorate } from "@quorate/sdk";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { PATIENCE_MS, sleep } from "../cluster/eventually.js";
+import { sleep, WAIT_TIMEOUT_MS } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { EtcdClient } from "../etcd/etcd-client.js";
 import { sweepFields } from "./field-sweep.js";
@@ -91,7 +91,7 @@ describe.runIf(process.platform === "linux")(
         env: { NODE_OPTIONS: `--max-old-space-size=256 --import=data:text/javascript,${LIMITED}` },
       });
       sampler = setInterval(sampleMemory, 20);
-      other = await cluster.connect({ requestTimeoutMs: PATIENCE_MS, sessionTtlMs: 600_000 });
+      other = await cluster.connect({ requestTimeoutMs: WAIT_TIMEOUT_MS, sessionTtlMs: 600_000 });
       client = new EtcdClient(cluster.etcdEndpoint(1));
       for (let at = 0; at < VALUES; at += 1) await other.put(pathOf(at), new Uint8Array(MIB));
     });
@@ -151,7 +151,7 @@ describe.runIf(process.platform === "linux")(
 
     it("sessions whose writes return nearly all values get their results or a typed error", async () => {
       const sessions = await Promise.all(
-        times(160, () => cluster.connect({ requestTimeoutMs: PATIENCE_MS, sessionTtlMs: 600_000 })),
+        times(160, () => cluster.connect({ requestTimeoutMs: WAIT_TIMEOUT_MS, sessionTtlMs: 600_000 })),
       );
       try {
         const writes = sessions.map((session, at) =>

@@ -95,7 +95,7 @@ const hex = fc.constantFrom(..."0123456789abcdef");
 const headerText = fc.string({ maxLength: 40, unit: fc.constantFrom(..."abcxyz0129-_.:/=, ") });
 
 /** Tokens with a structure of their own, almost valid: from a login by password, and from an issuer (JWT). */
-const tellingTokens = fc.oneof(
+const structuredTokens = fc.oneof(
   fc
     .tuple(
       fc.constantFrom("fuzzer", "nobody", ""),
@@ -127,7 +127,7 @@ const claims = fc.record(
       headerText.map((text) => `Bearer ${text}`),
       headerText.map((text) => `Bearer quorate_${text}`),
       headerText.map((text) => `Basic ${text}`),
-      tellingTokens.map((text) => `Bearer ${text}`),
+      structuredTokens.map((text) => `Bearer ${text}`),
     ),
     "quorate-session": headerText,
   },

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { expect, test, vi } from "vitest";
-import { leaveOutUnless } from "../runbooks/needed-tool.js";
+import { skipUnless } from "../runbooks/needed-tool.js";
 import { findEngine, IMAGE } from "./engine.js";
 import { JepsenRun } from "./jepsen-run.js";
 
@@ -33,7 +33,7 @@ class ContainerRun extends JepsenRun {
 }
 
 test("a run kills, pauses and disconnects containers, checks the history, and removes them", async (context) => {
-  leaveOutUnless(found !== undefined, context, missing);
+  skipUnless(found !== undefined, context, missing);
   const faults = ["--nemesis", "kill,pause,partition"];
   await using run = new ContainerRun(...faults, "--time-limit", "20", "--rate", "50", "--seed", "11");
   const { code, output } = await run.end();
@@ -43,7 +43,7 @@ test("a run kills, pauses and disconnects containers, checks the history, and re
 });
 
 test("a run detects stale reads from a disconnected container, through clients pinned to it", async (context) => {
-  leaveOutUnless(found !== undefined, context, missing);
+  skipUnless(found !== undefined, context, missing);
   const faults = ["--nemesis", "partition-leader", "--unsafe-test", "skip-read-index"];
   await using run = new ContainerRun(...faults, "--time-limit", "15", "--rate", "200", "--seed", "11");
   const { code, output } = await run.end();
@@ -52,7 +52,7 @@ test("a run detects stale reads from a disconnected container, through clients p
 });
 
 test("an interrupted run removes its containers", async (context) => {
-  leaveOutUnless(found !== undefined, context, missing);
+  skipUnless(found !== undefined, context, missing);
   await using run = new ContainerRun("--nemesis", "none");
   await run.begun(START_TIMEOUT_MS);
   expect(run.containers).toHaveLength(3);

@@ -2,13 +2,13 @@ import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { Machines } from "./machines.js";
-import { FAKETIME, leaveOutUnless } from "./needed-tool.js";
+import { FAKETIME, skipUnless } from "./needed-tool.js";
 import { Page } from "./page.js";
 
 const NINETY_DAYS_MS = 90 * 24 * 60 * 60 * 1_000;
 
 it("a clock that jumps: the node refuses tokens until the clock is set", async (context) => {
-  leaveOutUnless(existsSync(FAKETIME), context, "faketime, which sets a clock, is not installed");
+  skipUnless(existsSync(FAKETIME), context, "faketime, which sets a clock, is not installed");
   await using machines = await Machines.start();
   const machine = machines.machine("n3");
   const clock = join(machine.root, "clock");
@@ -28,14 +28,14 @@ it("a clock that jumps: the node refuses tokens until the clock is set", async (
     await using root = await machines.connect();
     machines.token = (await root.auth.createToken("root", { ttlMs: NINETY_DAYS_MS })).secret;
   }
-  await machines.expectWell();
+  await machines.expectHealthy();
   writeFileSync(clock, "+400d");
   const page = new Page("clock-jump");
   await machines.expectSymptoms(page, "quorate get /kept --endpoints 10.0.0.3:7400");
   const checked = await machines.follow(page, "Check");
   expect(yearOf(checked[3])).toBeGreaterThan(yearOf(checked[2]));
   await machines.follow(page, "Fix");
-  await machines.expectWell();
+  await machines.expectHealthy();
 });
 
 /** The year in the output of `date`. */

@@ -19,5 +19,5 @@ it("a damaged data directory: the node is replaced by a member that gets everyth
   await machines.expectStop(page, "Fix", { "quorate member remove": "false" });
   await machines.type("n3", "test -e /var/lib/quorate/identity.json");
   await machines.follow(page, "Fix");
-  await machines.expectWell();
+  await machines.expectHealthy();
 });

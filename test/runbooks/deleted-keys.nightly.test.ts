@@ -27,5 +27,5 @@ it("a deleted subtree comes back from the history, and nothing else changes", as
   await machines.follow(page, "From a backup");
   await machines.follow(page, "Fix");
   await expectBack();
-  await machines.expectWell();
+  await machines.expectHealthy();
 });

@@ -50,7 +50,7 @@ it("an expired certificate: the node is refused until it has a new one, and is n
   const [shown] = await machines.follow(page, "Check");
   expect(shown).toMatch(/n3-peer\.crt until .*expired/);
   await machines.follow(page, "Fix");
-  await machines.expectWell();
+  await machines.expectHealthy();
   expect(machine.pid).toBe(pid);
 }, 240_000);
 
@@ -67,7 +67,7 @@ it("expired CAs: nobody connects until there are new ones, and no node is restar
   expect(shown).toMatch(/\/ca\.crt until .*expired/);
   await machines.follow(page, "New CAs");
   await machines.follow(page, "Fix");
-  await machines.expectWell();
+  await machines.expectHealthy();
   expect(all.map(({ pid }) => pid)).toEqual(pids);
   for (const { name, root } of all) {
     const keys = readdirSync(join(root, "etc/quorate")).filter((file) => file.endsWith(".key"));

@@ -4,13 +4,13 @@ import { it } from "vitest";
 import { eventually } from "../cluster/eventually.js";
 import { SmallDisk } from "../cluster/small-disk.js";
 import { Machines } from "./machines.js";
-import { leaveOutUnless } from "./needed-tool.js";
+import { skipUnless } from "./needed-tool.js";
 import { Page } from "./page.js";
 
 const MIB = 1_048_576;
 
 it("a full disk: the node exits, and recovers once space is freed", async (context) => {
-  leaveOutUnless(SmallDisk.isPossible, context, "only root may mount a small disk");
+  skipUnless(SmallDisk.isPossible, context, "only root may mount a small disk");
   await using machines = await Machines.start({ "disk-space-min-bytes": String(8 * MIB) });
   const machine = machines.machine("n3");
   await machine.end("SIGTERM");
@@ -32,5 +32,5 @@ it("a full disk: the node exits, and recovers once space is freed", async (conte
   );
   await machines.follow(page, "Check");
   await machines.follow(page, "Fix", { "/var/lib/quorate/core": "/var/lib/quorate/somebody-elses-file" });
-  await machines.expectWell();
+  await machines.expectHealthy();
 });

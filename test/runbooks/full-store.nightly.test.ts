@@ -17,5 +17,5 @@ it("a full store: puts are refused until keys are deleted", async () => {
   await machines.type("n1", "test $(cat logs-*.jsonl | wc --lines) = 2");
   await machines.type("n1", "! quorate ls /logs");
   await machines.type("n1", `${fill} /app/new -`);
-  await machines.expectWell();
+  await machines.expectHealthy();
 });

@@ -27,5 +27,5 @@ it("a node with more clients than the others is found, and restarted without har
   })) {
     expect(readFileSync(join(machine.root, file), "utf8")).toContain(says);
   }
-  await machines.expectWell();
+  await machines.expectHealthy();
 });

@@ -21,5 +21,5 @@ it("a hung leader: the node is killed, and restarts with all its data", async ()
   await machines.expectSymptoms(page);
   await machines.follow(page, "Check");
   await machines.follow(page, "Fix");
-  await machines.expectWell();
+  await machines.expectHealthy();
 });

@@ -22,7 +22,7 @@ it("a lost administrator token: an operator with machine access creates a new on
   const token = copied["quorate_…"];
   machines.token = token;
   await machines.follow(page, "Afterwards", copied);
-  await machines.expectWell();
+  await machines.expectHealthy();
   await using root = await machines.connect();
   expect(await root.auth.whoAmI()).toMatchObject({ enabled: true, user: "root", administrator: true });
   expect((await root.auth.listUsers()).map(({ name }) => name)).toEqual(["anna", "root"]);

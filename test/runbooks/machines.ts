@@ -348,7 +348,7 @@ export class Machines implements AsyncDisposable {
   }
 
   /** Checks that the cluster is healthy: every node serves, and still has its data. */
-  async expectWell(names: readonly string[] = ["n1", "n2", "n3"]): Promise<void> {
+  async expectHealthy(names: readonly string[] = ["n1", "n2", "n3"]): Promise<void> {
     await using client = await this.connect({ session: true, requestTimeoutMs: 20_000 });
     await client.put("/after", "value");
     expect((await client.members()).map(({ name, learner }) => [name, learner]).sort()).toEqual(

@@ -4,7 +4,7 @@ import type { TestContext } from "vitest";
 export const FAKETIME = `/usr/lib/${process.arch === "arm64" ? "aarch64" : "x86_64"}-linux-gnu/faketime/libfaketimeMT.so.1`;
 
 /** Skips a rehearsal where the machine lacks the tool that causes its fault, and says so in every report. */
-export function leaveOutUnless(isThere: boolean, { task, skip }: TestContext, missing: string): void {
+export function skipUnless(isThere: boolean, { task, skip }: TestContext, missing: string): void {
   if (isThere) return;
   console.log(`not rehearsed, since ${missing}: ${task.name}`);
   skip(missing);

@@ -13,5 +13,5 @@ it("a permanently lost quorum: one machine's data becomes a new cluster", async 
   await machines.expectSymptoms(page);
   await machines.follow(page, "Check");
   await machines.follow(page, "Fix");
-  await machines.expectWell(["n1", "n2"]);
+  await machines.expectHealthy(["n1", "n2"]);
 });

@@ -14,5 +14,5 @@ it("total data loss: a new cluster is restored from the backup", async () => {
   await machines.expectSymptoms(page);
   await machines.follow(page, "Check");
   await machines.follow(page, "Fix");
-  await machines.expectWell();
+  await machines.expectHealthy();
 });

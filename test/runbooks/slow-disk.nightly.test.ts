@@ -4,7 +4,7 @@ import { readdirSync } from "node:fs";
 import { expect, it } from "vitest";
 import { eventually, sleep } from "../cluster/eventually.js";
 import { Machines } from "./machines.js";
-import { leaveOutUnless } from "./needed-tool.js";
+import { skipUnless } from "./needed-tool.js";
 import { Page } from "./page.js";
 
 const hasStrace = spawnSync("strace", ["--version"], { stdio: "ignore" }).status === 0;
@@ -26,7 +26,7 @@ function milliseconds(time = ""): number {
 }
 
 it("a slow disk: write latency identifies it, and the node moves to another disk", async (context) => {
-  leaveOutUnless(hasStrace, context, "strace, which makes a disk slow, is not installed");
+  skipUnless(hasStrace, context, "strace, which makes a disk slow, is not installed");
   await using machines = await Machines.start();
   const calls = "fsync,fdatasync";
   const inject = ["-e", `trace=${calls}`, "-e", `inject=${calls}:delay_exit=400000`];
@@ -61,7 +61,7 @@ it("a slow disk: write latency identifies it, and the node moves to another disk
   await traced;
   await machines.follow(page, "Afterwards");
   expect(readdirSync(machines.machine("n3").dataDir)).toEqual([]);
-  await machines.expectWell();
+  await machines.expectHealthy();
 }, 240_000);
 
 it("a node is not stopped for a move that is unsafe, and a directory in use is not emptied", async () => {

@@ -115,9 +115,9 @@ export interface Observer {
   /** A node serves a read that was requested when `committedIndex` had this value. */
   readServed(node: NodeView, committedIndex: number, trueMs: number): void;
   /** A node processed a response, or a message from its leader, that contains `term`. */
-  termTold(node: NodeView, term: number, trueMs: number): void;
+  termReceived(node: NodeView, term: number, trueMs: number): void;
   /** The node's removal was acknowledged to an administrator. */
-  removalTold(nodeId: number, trueMs: number): void;
+  removalAcknowledged(nodeId: number, trueMs: number): void;
   /** Something happened at a client. */
   clientEvent(event: ClientEvent): void;
 }

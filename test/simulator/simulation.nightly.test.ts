@@ -13,7 +13,7 @@ it(
   `${SEEDS} more seeds violate no invariant and reach the coverage floors`,
   async () => {
     const judgement = await simulated((pool) => judgeSeeds(pool, FIRST, SEEDS));
-    expect(judgement).toMatchObject({ violations: [], tooLittle: [], runs: SEEDS });
+    expect(judgement).toMatchObject({ violations: [], missedFloors: [], runs: SEEDS });
   },
   TIMEOUT_MS,
 );

@@ -4,11 +4,11 @@ import type { AddressInfo } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { fromBinary } from "@bufbuild/protobuf";
 import { ExportTraceServiceRequestSchema, type KeyValue } from "./otlp/src/gen/trace_pb.js";
-import type { ToldSpan } from "./trace-text.js";
+import type { ExportedSpan } from "./trace-text.js";
 
 /** Takes traces as an OpenTelemetry collector does, by OTLP over HTTP, and keeps their spans. */
 export class OtlpReceiver implements AsyncDisposable {
-  readonly spans: ToldSpan[] = [];
+  readonly spans: ExportedSpan[] = [];
   readonly #server: Server;
 
   private constructor() {

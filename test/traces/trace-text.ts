@@ -1,5 +1,5 @@
 /** An exported span. */
-export interface ToldSpan {
+export interface ExportedSpan {
   /** The exporter of the span: a node, or the client. */
   readonly by: string;
   readonly name: string;
@@ -14,9 +14,9 @@ export interface ToldSpan {
  * Formats a trace as a tree of spans with their exporters, in an order that does not depend on timing. A span
  * whose parent is missing appears as a root.
  */
-export function traceText(spans: readonly ToldSpan[]): string {
+export function traceText(spans: readonly ExportedSpan[]): string {
   const ids = new Set(spans.map(({ spanId }) => spanId));
-  const lineOf = ({ name, by }: ToldSpan): string => `${name} (${by})`;
+  const lineOf = ({ name, by }: ExportedSpan): string => `${name} (${by})`;
   const sorted = spans.toSorted((a, b) => (lineOf(a) < lineOf(b) ? -1 : 1));
   const below = (parent: string, indent: string): string[] =>
     sorted

@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { OtlpReceiver } from "./otlp-receiver.js";
-import { type ToldSpan, traceText } from "./trace-text.js";
+import { type ExportedSpan, traceText } from "./trace-text.js";
 
 const told = new InMemorySpanExporter();
 let receiver: OtlpReceiver;
@@ -33,19 +33,19 @@ afterAll(async () => {
 });
 
 /** The client's span of its last call. */
-function clientSpan(): ToldSpan {
+function clientSpan(): ExportedSpan {
   const span = told.getFinishedSpans().at(-1);
   if (span === undefined) throw new Error("the client told of no span");
   return { by: "client", name: span.name, ...span.spanContext(), parentId: "", attributes: {} };
 }
 
 /** Makes a put at node `asked`, and returns its trace with the nodes named by role. */
-async function tracedPut(asked: number, session: boolean): Promise<ToldSpan[]> {
+async function tracedPut(asked: number, session: boolean): Promise<ExportedSpan[]> {
   const leader = await cluster.waitForLeader();
   await using quorate = instrument(await cluster.connectTo(asked, { session }));
   await quorate.put("/traced", "secret");
   const client = clientSpan();
-  const nodes = (): ToldSpan[] => receiver.spans.filter(({ traceId }) => traceId === client.traceId);
+  const nodes = (): ExportedSpan[] => receiver.spans.filter(({ traceId }) => traceId === client.traceId);
   const has = (name: string): number => nodes().filter((span) => span.name === name).length;
   await eventually(
     () => has("log write") === 3 && has("append") === 2 && has("quorate.v1.KVService/Put") === 1,

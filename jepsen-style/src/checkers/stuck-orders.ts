@@ -2,7 +2,7 @@ import { ILLEGAL, type Model, type Operation } from "../models/model.js";
 import { checkLinearizability } from "./linearizability.js";
 
 /** Maximum number of orders to try. A minimised history has few. */
-const ORDERS_LOOKED_AT_MAX = 20_000;
+const ORDERS_TRIED_MAX = 20_000;
 
 /**
  * With more operations, only one order is searched for: each step takes memory for all operations left to
@@ -14,7 +14,7 @@ const OPERATIONS_MAX = 100;
 const STEPS_MAX = 5_000_000;
 
 /** The most orders to return. */
-const ORDERS_TOLD_MAX = 6;
+const ORDERS_REPORTED_MAX = 6;
 
 /** An order of some operations that no remaining operation can follow. */
 export interface StuckOrder<Call> {
@@ -44,7 +44,7 @@ export function stuckOrders<Call>(
   const place = (state: number, left: readonly number[]): void => {
     const configuration = `${state} ${left.join(" ")}`;
     lookedAt += 1;
-    if (seen.has(configuration) || lookedAt > ORDERS_LOOKED_AT_MAX) return;
+    if (seen.has(configuration) || lookedAt > ORDERS_TRIED_MAX) return;
     seen.add(configuration);
     const end = Math.min(...left.map((op) => operations[op]?.completedAt ?? Number.POSITIVE_INFINITY));
     const window = left.filter((op) => (operations[op]?.invokedAt ?? 0) < end);
@@ -76,7 +76,7 @@ export function stuckOrders<Call>(
     machine.initial,
     operations.map((_, op) => op),
   );
-  return found.sort((a, b) => b.order.length - a.order.length).slice(0, ORDERS_TOLD_MAX);
+  return found.sort((a, b) => b.order.length - a.order.length).slice(0, ORDERS_REPORTED_MAX);
 }
 
 function longestOrder<Call>(model: Model<Call>, operations: readonly Operation<Call>[]): StuckOrder<Call>[] {

@@ -112,11 +112,11 @@ const OPERATIONS_DRAWN_MAX = 30;
 const COLUMNS_MAX = 80;
 
 /** The most operations shown of an order: the end is what matters. */
-const ORDER_TOLD_MAX = 12;
+const ORDER_SHOWN_MAX = 12;
 
 /** Formats operation indexes as one-based numbers. */
 export function numbersOf(places: readonly number[]): string {
-  const told = places.slice(-ORDER_TOLD_MAX).map((at) => `${at + 1}`);
+  const told = places.slice(-ORDER_SHOWN_MAX).map((at) => `${at + 1}`);
   return `${told.length < places.length ? `${places.length - told.length} others, ` : ""}${told.join(", ")}`;
 }
 

@@ -21,7 +21,7 @@ const FIRST_HOST = 10;
  * How often to look for containers when this process exits: a command in progress may still create or change
  * one.
  */
-const LOOKS = 3;
+const CLEANUP_PASSES = 3;
 /** The most attempts to find an unused subnet. */
 const ATTEMPTS_MAX = 5;
 
@@ -168,7 +168,7 @@ export class ContainerFactory {
   /** Synchronous cleanup for when this process exits early, as after a second signal. */
   #removeAtOnce(): void {
     const { engine } = this.#options;
-    for (let look = 0; look < LOOKS; look++) {
+    for (let look = 0; look < CLEANUP_PASSES; look++) {
       const containers = engine.runAtOnce(...this.#listCommand).stdout.trim();
       if (containers !== "") engine.runAtOnce("rm", "--force", "--volumes", ...containers.split("\n"));
     }

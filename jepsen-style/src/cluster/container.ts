@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { ContainerEngine } from "./container-engine.js";
 
 /** How long to retry a command, in milliseconds: a container that is starting accepts none. */
-const PATIENCE_MS = 20_000;
+const WAIT_TIMEOUT_MS = 20_000;
 
 /** Pause between two tries, in milliseconds. */
 const RETRY_PAUSE_MS = 100;
@@ -92,7 +92,7 @@ export class Container {
 
   /** Runs a command on the container, with retries. Resolves to false if the container has ended. */
   async #tell(waiting: ChildProcess, ...command: readonly string[]): Promise<boolean> {
-    const deadline = performance.now() + PATIENCE_MS;
+    const deadline = performance.now() + WAIT_TIMEOUT_MS;
     for (;;) {
       if (waiting.exitCode !== null || waiting.signalCode !== null) return false;
       try {

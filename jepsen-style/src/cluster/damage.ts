@@ -39,7 +39,7 @@ function writtenBytes(path: string): number {
 }
 
 /** Flips one bit of a file. */
-function turnBit(path: string, random: Random): Damage {
+function flipBit(path: string, random: Random): Damage {
   const at = random.below(writtenBytes(path));
   const sound = bytesAt(path, at, 1);
   const turned = Buffer.from([(sound[0] ?? 0) ^ (1 << random.below(8))]);
@@ -74,5 +74,5 @@ export function damageLog(dataDirectory: string, random: Random): Damage | undef
     .filter((path) => writtenBytes(path) > 0);
   if (written.length === 0) return undefined;
   const path = random.pick(written);
-  return random.chance(0.7) ? turnBit(path, random) : cutOff(path, random);
+  return random.chance(0.7) ? flipBit(path, random) : cutOff(path, random);
 }

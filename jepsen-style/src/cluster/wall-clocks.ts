@@ -7,7 +7,7 @@ const LIBRARIES = ["x86_64", "aarch64"]
   .concat("/usr/lib64/faketime/libfaketimeMT.so.1");
 
 /** How often a server reloads its clock setting, in seconds. */
-const LOOK_AGAIN_S = 1;
+const RELOAD_INTERVAL_S = 1;
 
 /** The wall clocks of servers, each set by a file. Monotonic clocks are unaffected, as on any machine. */
 export class WallClocks {
@@ -38,7 +38,7 @@ export class WallClocks {
     return {
       LD_PRELOAD: library,
       FAKETIME_TIMESTAMP_FILE: this.#fileOf(name),
-      FAKETIME_CACHE_DURATION: String(LOOK_AGAIN_S),
+      FAKETIME_CACHE_DURATION: String(RELOAD_INTERVAL_S),
       FAKETIME_DONT_FAKE_MONOTONIC: "1",
     };
   }

@@ -8,7 +8,7 @@ import { WORKLOADS } from "../workloads/workloads.js";
 import { directoryOf, drawSeed, execute } from "./execution.js";
 import {
   clientsOf,
-  type Hurt,
+  type FaultTarget,
   importWorkloads,
   type LoadArguments,
   namesOf,
@@ -46,7 +46,7 @@ export const matrixCommand: CommandModule<object, MatrixArguments> = {
         describe: "Use the fewest runs that cover each workload and each nemesis, instead of every pair",
       })
       .check((args) => {
-        parseNemeses(args.nemesis, hurtOf(args));
+        parseNemeses(args.nemesis, faultTargetOf(args));
         ownClusterOf(args);
         directoryOf(args.out);
         return true;
@@ -68,7 +68,7 @@ export const matrixCommand: CommandModule<object, MatrixArguments> = {
       "native",
       await importWorkloads(args.workload),
     );
-    const nemeses = parseNemeses(args.nemesis, hurtOf(args));
+    const nemeses = parseNemeses(args.nemesis, faultTargetOf(args));
     const cluster = ownClusterOf(args);
     const pairs = args.once ? coveringPairs(workloads, nemeses, seed) : allPairs(workloads, nemeses);
     const experiments = pairs.map(([workload, nemesis]) => ({
@@ -86,7 +86,7 @@ export const matrixCommand: CommandModule<object, MatrixArguments> = {
   },
 };
 
-function hurtOf({ secure, with: kind }: MatrixArguments): Hurt {
+function faultTargetOf({ secure, with: kind }: MatrixArguments): FaultTarget {
   return { isOwn: true, secure, inContainers: kind === "containers" };
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type Hurt, ownClusterOf, parseNemeses, parseWorkloads } from "./run-arguments.js";
+import { type FaultTarget, ownClusterOf, parseNemeses, parseWorkloads } from "./run-arguments.js";
 
 const own = { isOwn: true, secure: false };
 
@@ -38,7 +38,7 @@ describe("workload and nemesis lists", () => {
   });
 
   test("selects only nemeses that apply to the cluster, and explains the others", () => {
-    const namesFor = (hurt: Hurt) => parseNemeses("all", hurt).map(({ name }) => name);
+    const namesFor = (hurt: FaultTarget) => parseNemeses("all", hurt).map(({ name }) => name);
     expect(namesFor(own)).not.toContain("corruption");
     expect(namesFor({ isOwn: true, secure: true })).toContain("corruption");
     expect(namesFor({ isOwn: false, secure: true })).toEqual(["client-kill", "client-pause"]);

@@ -181,7 +181,7 @@ export function importWorkloads(value: string): Promise<Workload[]> {
 }
 
 /** The target of the nemeses. */
-export interface Hurt {
+export interface FaultTarget {
   /** Whether the run starts the servers. Otherwise only its own clients can be attacked. */
   readonly isOwn: boolean;
   /** Whether the cluster uses mutual TLS. */
@@ -194,14 +194,14 @@ export interface Hurt {
  * The nemeses in a list; `all` means every one that is possible there on this machine, `none` none. Throws
  * {@link InputError} for an unknown name, and for a nemesis that is not possible.
  */
-export function parseNemeses(value: string, { isOwn, secure, inContainers = false }: Hurt): Nemesis[] {
+export function parseNemeses(value: string, { isOwn, secure, inContainers = false }: FaultTarget): Nemesis[] {
   if (value.trim() === "none") return [];
   const chosen = select("nemesis", value, NEMESES);
   // The list may be empty because of an unset shell variable.
   if (chosen.length === 0)
     throw new InputError(`--nemesis: expected one or more of ${namesOf(NEMESES)}; all or none`);
-  const missingOf = ({ name, hurtsClients, secureOnly, missing }: Nemesis): string | undefined => {
-    if (!isOwn && hurtsClients !== true)
+  const missingOf = ({ name, targetsClients, secureOnly, missing }: Nemesis): string | undefined => {
+    if (!isOwn && targetsClients !== true)
       return "faults can be injected only into servers that the run starts";
     if (inContainers && !CONTAINER_NEMESES.some((other) => other.name === name)) {
       return `containers support only ${namesOf(CONTAINER_NEMESES)}`;

@@ -12,7 +12,7 @@ function clientNemesis(
 ): Nemesis<Subject> {
   return {
     name,
-    hurtsClients: true,
+    targetsClients: true,
     strike: async ({ clientProcesses }, random) => {
       // A separate random source, so that the number of processes does not affect later faults.
       const choice = seededRandom(random.below(2 ** 32));

@@ -16,7 +16,7 @@ export const corruption: Nemesis = {
   strike: async (cluster, random) => {
     const targets = await chooseTargets(cluster, random);
     // A separate random source, so that the amount of traffic does not affect later faults.
-    const alter = turnBits(seededRandom(random.below(2 ** 32)));
+    const alter = flipBits(seededRandom(random.below(2 ** 32)));
     const end = cluster.network.disturb(targets, { alter }, true);
     return {
       description: `flipped bits in the traffic of ${targets.join(", ")}`,
@@ -25,7 +25,7 @@ export const corruption: Nemesis = {
   },
 };
 
-function turnBits(random: Random): (bytes: Buffer) => Buffer {
+function flipBits(random: Random): (bytes: Buffer) => Buffer {
   return (bytes) => {
     if (!random.chance(1 / PIECES_PER_CHANGE)) return bytes;
     const changed = Buffer.from(bytes);

@@ -19,7 +19,7 @@ export interface Nemesis<in Target extends Subject = Cluster> {
   /** Whether it works only on a cluster with mutual TLS. */
   readonly secureOnly?: boolean;
   /** Whether it attacks clients, which then run in separate processes. */
-  readonly hurtsClients?: boolean;
+  readonly targetsClients?: boolean;
   /** Why this machine cannot do it; if absent or undefined, it can. */
   missing?(): string | undefined;
   /** Causes a fault chosen by the random source; undefined if none was possible. */

@@ -6,10 +6,10 @@ export const transfer: Nemesis<StartedCluster> = {
   name: "transfer",
   strike: async (cluster, random) => {
     const leader = await cluster.leader();
-    const heir = random.pick(cluster.names.filter((name) => name !== leader));
-    if (!(await cluster.transferLeadership(heir))) return undefined;
+    const successor = random.pick(cluster.names.filter((name) => name !== leader));
+    if (!(await cluster.transferLeadership(successor))) return undefined;
     return {
-      description: `transferred leadership from ${leader ?? "an unknown leader"} to ${heir}`,
+      description: `transferred leadership from ${leader ?? "an unknown leader"} to ${successor}`,
       heal: async () => undefined,
     };
   },

@@ -7,7 +7,7 @@ import type { Subject } from "../cluster/subject.js";
 import { seededRandom } from "../random/seeded-random.js";
 import { registerWorkload } from "../workloads/register.js";
 import { OVERTIME_MAX } from "./bounds.js";
-import { loadAndHurt } from "./load.js";
+import { runLoadAndFaults } from "./load.js";
 import { Recording } from "./recording.js";
 
 const TIME_LIMIT_S = 0.2;
@@ -36,14 +36,14 @@ const nobody: Subject = {
 async function lastedFor(isEnough: () => boolean): Promise<number> {
   const recording = new Recording(registerWorkload, directory);
   const startedAtMs = performance.now();
-  await loadAndHurt({ timeLimitS: TIME_LIMIT_S, rate: 1, concurrency: 0 }, nobody, {
+  await runLoadAndFaults({ timeLimitS: TIME_LIMIT_S, rate: 1, concurrency: 0 }, nobody, {
     random: seededRandom(1),
     recordings: [recording],
     faults: {},
     keys: [],
     isEnough,
     nemesisLog: join(directory, "nemesis.jsonl"),
-    hurt: async () => undefined,
+    injectFaults: async () => undefined,
     report: () => undefined,
     signal: new AbortController().signal,
   });

@@ -36,7 +36,11 @@ export interface Experiment {
   /** Log file of the nemeses, with times on the clock of the first history. */
   readonly nemesisLog: string;
   /** Attacks the cluster until the signal. */
-  readonly hurt: (random: Random, log: (event: NemesisEvent) => void, signal: AbortSignal) => Promise<void>;
+  readonly injectFaults: (
+    random: Random,
+    log: (event: NemesisEvent) => void,
+    signal: AbortSignal,
+  ) => Promise<void>;
   /** Whether the activity so far is enough to prove anything. */
   readonly isEnough: () => boolean;
   readonly report: (line: string) => void;
@@ -64,7 +68,7 @@ function apiOf(worker: number, workloads: number, choice: ApiChoice): Api {
 }
 
 /** Loads and attacks the cluster until the time limit has passed and enough was done, within bounds. */
-export async function loadAndHurt(
+export async function runLoadAndFaults(
   {
     timeLimitS,
     rate,
@@ -74,7 +78,7 @@ export async function loadAndHurt(
     clientProcesses = false,
   }: LoadOptions,
   subject: Subject,
-  { random, recordings, faults, keys, nemesisLog, hurt, isEnough, report, signal }: Experiment,
+  { random, recordings, faults, keys, nemesisLog, injectFaults, isEnough, report, signal }: Experiment,
 ): Promise<void> {
   // Not AbortSignal.timeout: Node.js 20 may garbage-collect such a signal if only AbortSignal.any refers to
   // it.
@@ -131,7 +135,11 @@ export async function loadAndHurt(
       report(`${elapsedS} of ${timeLimitS} s: ${counts.join(", ")}; faults: ${struck.join(", ") || "none"}`);
     }
   };
-  const parts = [hurt(nemesisRandom, log, over), progress(), ...workers.map((worker) => worker.run(over))];
+  const parts = [
+    injectFaults(nemesisRandom, log, over),
+    progress(),
+    ...workers.map((worker) => worker.run(over)),
+  ];
   try {
     await Promise.all(parts);
   } finally {

@@ -24,7 +24,7 @@ import { awaitConvergence, type Convergence } from "./convergence.js";
 import { finalReads } from "./final-reads.js";
 import { makeFolder } from "./folder.js";
 import { type Activity, judge, vacuities, type WorkloadEvidence } from "./judgement.js";
-import { type Experiment, type LoadOptions, loadAndHurt } from "./load.js";
+import { type Experiment, type LoadOptions, runLoadAndFaults } from "./load.js";
 import { Recording } from "./recording.js";
 import type { RunResults } from "./results.js";
 import { writeReport } from "./run-report.js";
@@ -85,7 +85,7 @@ export async function run(
     ...others.map((workload) => new Recording(workload, directory)),
   ];
   const own = options.nemesisCommand === undefined ? [] : [commandNemesis(options.nemesisCommand)];
-  const { subject, hurt } = await subjectOf(options, own);
+  const { subject, injectFaults } = await subjectOf(options, own);
   const names = [...nemeses, ...own].map(({ name }) => name);
   const faults: Record<string, number> = Object.fromEntries(names.map((name) => [name, 0]));
   const keys = Array.from({ length: keyCount }, (_, key) => `${keyPrefix(options)}${key}`);
@@ -113,14 +113,14 @@ export async function run(
     report(`${subject.names.length} nodes ready, seed ${seed}`);
     const nemesisLog = join(directory, "nemesis.jsonl");
     const random = seededRandom(seed);
-    const clientProcesses = nemeses.some(({ hurtsClients }) => hurtsClients);
-    await loadAndHurt({ ...options, clientProcesses }, subject, {
+    const clientProcesses = nemeses.some(({ targetsClients }) => targetsClients);
+    await runLoadAndFaults({ ...options, clientProcesses }, subject, {
       random,
       recordings,
       faults,
       keys,
       nemesisLog,
-      hurt,
+      injectFaults,
       // A problem with a server is reported anyway, so continuing would gain nothing.
       isEnough: () => subject.problems.length > 0 || vacuities(activity).length === 0,
       report,
@@ -211,11 +211,14 @@ async function checkHistory({ model }: Workload, file: string): Promise<CheckRep
 async function subjectOf(
   options: RunOptions,
   own: readonly Nemesis<Subject>[],
-): Promise<{ readonly subject: Subject; readonly hurt: Experiment["hurt"] }> {
+): Promise<{ readonly subject: Subject; readonly injectFaults: Experiment["injectFaults"] }> {
   if ("endpoints" in options.cluster) {
     const subject = await ExistingCluster.open(options.cluster.endpoints, options.cluster.credentials);
     const faults = [...own, ...clientFaults.filter((each) => options.nemeses.includes(each))];
-    return { subject, hurt: (random, log, signal) => runNemeses(faults, subject, random, log, signal) };
+    return {
+      subject,
+      injectFaults: (random, log, signal) => runNemeses(faults, subject, random, log, signal),
+    };
   }
   const { nodes, secure, containers } = options.cluster;
   const common = {
@@ -230,7 +233,10 @@ async function subjectOf(
     const faults = options.nemeses.flatMap(({ name }) =>
       CONTAINER_NEMESES.filter((each) => each.name === name),
     );
-    return { subject, hurt: (random, log, signal) => runNemeses(faults, subject, random, log, signal) };
+    return {
+      subject,
+      injectFaults: (random, log, signal) => runNemeses(faults, subject, random, log, signal),
+    };
   }
   const cluster = await Cluster.start({
     ...common,
@@ -242,7 +248,7 @@ async function subjectOf(
   });
   return {
     subject: cluster,
-    hurt: (random, log, signal) => runNemeses(options.nemeses, cluster, random, log, signal),
+    injectFaults: (random, log, signal) => runNemeses(options.nemeses, cluster, random, log, signal),
   };
 }
 

@@ -15,7 +15,7 @@ export interface Shape {
 }
 
 /** Probability that a client gives up each time it finds that it has to keep waiting. */
-const PATIENCE_ENDS = 0.3;
+const GIVE_UP_CHANCE = 0.3;
 
 interface Pending<Call> {
   call: Call;
@@ -68,7 +68,7 @@ export function generateHistory<Call>(
     const givesUp = random.chance(shape.indeterminate);
     const happened = (!givesUp || random.chance(0.5)) && takeEffect(one);
     // A waiting operation sometimes gives up, since what it waits for may never happen.
-    if (givesUp || (!happened && random.chance(PATIENCE_ENDS))) {
+    if (givesUp || (!happened && random.chance(GIVE_UP_CHANCE))) {
       complete(one, reference.forget?.(one.call) ?? one.call, undefined);
     }
   }

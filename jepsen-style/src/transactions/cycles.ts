@@ -8,7 +8,7 @@ export interface CycleEdge {
 }
 
 /** The most edges to follow in the search for a short cycle: then it settles for the shortest so far. */
-const EDGES_LOOKED_AT_MAX = 20_000_000;
+const EDGES_VISITED_MAX = 20_000_000;
 
 const NONE = -1;
 
@@ -63,7 +63,7 @@ export class CycleSearch {
   readonly #graph: FinishedGraph;
   readonly #component: readonly number[];
   readonly #members: Set<number>;
-  #edgesLeft = EDGES_LOOKED_AT_MAX;
+  #edgesLeft = EDGES_VISITED_MAX;
 
   constructor(graph: FinishedGraph, component: readonly number[]) {
     this.#graph = graph;

@@ -55,7 +55,7 @@ export class ListLogs {
     if (invoke.f !== "txn") throw unknownFunction(invocation, "txn");
     const type = completion?.event.type ?? "info";
     const outcome = type === "ok" ? "ok" : type === "fail" ? "failed" : "unknown";
-    const told = outcome === "ok" ? toldBy(invocation) : invoke.value;
+    const told = outcome === "ok" ? stepsOf(invocation) : invoke.value;
     const toldAt = outcome === "ok" ? (completion?.line ?? line) : line;
     const steps: (Append | Read)[] = [];
     const transaction: Transaction = { outcome, line, steps };
@@ -156,7 +156,7 @@ export class ListLogs {
 }
 
 /** The steps of a transaction: if it happened, from its completion, since only that contains what it read. */
-function toldBy(invocation: Invocation): unknown {
+function stepsOf(invocation: Invocation): unknown {
   const { invoke, completion } = invocation;
   const isRead = (step: unknown): boolean => Array.isArray(step) && (step[0] === "r" || step[0] === ":r");
   if (Array.isArray(invoke.value) && !invoke.value.some(isRead))

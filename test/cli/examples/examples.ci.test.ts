@@ -9,7 +9,7 @@ import { cli, root } from "../cli-run.js";
 import { hasShell } from "../screen.js";
 import { exampleLines, plainArguments } from "./example-lines.js";
 import { type ExampleRun, exampleRuns } from "./example-runs.js";
-import { type LineEnd, Workshop } from "./workshop.js";
+import { type LineEnd, Sandbox } from "./sandbox.js";
 
 const examples = exampleLines(readFileSync(join(root, "docs/cli.md"), "utf8"));
 const commands = [...new Set(examples.map(({ command }) => command))];
@@ -20,7 +20,7 @@ let stopped: LocalCluster;
 let etcd: LocalCluster;
 let moved: LocalCluster;
 let client: Quorate;
-let workshop: Workshop;
+let sandbox: Sandbox;
 let furnished = 0;
 /** Stands in for lease 42 of the examples: generated ids are random. */
 let lease = 0;
@@ -38,8 +38,8 @@ beforeAll(async () => {
   await stopped.shutDown(0);
   client = await cluster.connect();
   await client.auth.setUser("anna", []);
-  workshop = new Workshop(cluster.endpoints);
-  process.chdir(workshop.dir);
+  sandbox = new Sandbox(cluster.endpoints);
+  process.chdir(sandbox.dir);
   await numberedAsPrinted();
   const [freePort = 0] = await freePorts(1);
   const history = (await cluster.status(0))?.historyId ?? "";
@@ -61,7 +61,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   process.chdir(startedIn);
-  await workshop[Symbol.asyncDispose]();
+  await sandbox[Symbol.asyncDispose]();
   await client.close();
   await Promise.all([cluster, newCluster, stopped, etcd, moved].map((each) => each[Symbol.asyncDispose]()));
 });
@@ -71,14 +71,14 @@ async function numberedAsPrinted(): Promise<void> {
   lease = (await client.grantLease(600_000)).id;
   for (let revision = 0; revision < 121; ) {
     const isVersion = revision === 41 || revision === 50;
-    if (isVersion) await workshop.run(`quorate config set /config/shop limits '{requests: ${revision}}'`);
+    if (isVersion) await sandbox.run(`quorate config set /config/shop limits '{requests: ${revision}}'`);
     const key = revision % 2 === 0 ? "/app/db" : "/app/config";
     revision = isVersion ? revision + 1 : (await client.put(key, `${revision}`)).revision;
   }
 }
 
 /** Creates the data that the examples expect. */
-async function furnish(): Promise<void> {
+async function createSampleData(): Promise<void> {
   for (const key of ["db", "logo", "nginx.conf", "blue/a"]) await client.put(`/app/${key}`, "{}");
   await client.put("/app/url", "postgres://db");
   await client.put("/app/config", JSON.stringify({ furnished: ++furnished }));
@@ -105,8 +105,8 @@ async function shown(line: string, run: ExampleRun): Promise<void> {
     console.log(`not tried, without ${shell}: ${line}`);
     return;
   }
-  await furnish();
-  const others = beside.map((other) => workshop.start(other));
+  await createSampleData();
+  const others = beside.map((other) => sandbox.start(other));
   await eventually(() => others.every(({ output }) => besidePrinted.test(output)), `${beside} to print`);
   const here = instead
     .reduce((text, [printed, replacement]) => text.replace(printed, replacement), line)
@@ -116,7 +116,7 @@ async function shown(line: string, run: ExampleRun): Promise<void> {
     const end =
       shell === undefined && until === undefined
         ? await ran(here)
-        : await workshop.run(here, { until, shell });
+        : await sandbox.run(here, { until, shell });
     expect(end, here).toEqual({ code, output: expect.stringMatching(prints) });
   } finally {
     clearInterval(changing);
@@ -126,8 +126,8 @@ async function shown(line: string, run: ExampleRun): Promise<void> {
 /** Runs a line to completion: in-process, unless it needs a shell or may spawn a program. */
 async function ran(line: string): Promise<LineEnd> {
   const args = plainArguments(line);
-  if (args === undefined || args.includes("--")) return await workshop.run(line);
-  const { code, stdout, stderr } = await cli(args, { env: workshop.env });
+  if (args === undefined || args.includes("--")) return await sandbox.run(line);
+  const { code, stdout, stderr } = await cli(args, { env: sandbox.env });
   return { code, output: stdout + stderr };
 }
 

@@ -1,6 +1,6 @@
-import { PROGRAMS, type Shift } from "../shift.js";
+import { PROGRAMS, type RecipeContext } from "../recipe-context.js";
 
-export async function barrier({ quorate, name, signal, worked }: Shift): Promise<void> {
+export async function barrier({ quorate, name, signal, worked }: RecipeContext): Promise<void> {
   await using round = await quorate.barrier("/barriers/migration", PROGRAMS, { signal });
   worked({ once: `round ${round.round} of ${name}` });
   await round.leave();

@@ -1,8 +1,8 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { PACE_MS, type Shift } from "../shift.js";
+import { PACE_MS, type RecipeContext } from "../recipe-context.js";
 
 /** Reads what `keys` writes. */
-export async function cache({ quorate, name, signal, worked }: Shift): Promise<void> {
+export async function cache({ quorate, name, signal, worked }: RecipeContext): Promise<void> {
   await using apps = await quorate.cache("/app");
   let before = apps.get(`/app/${name}`)?.version ?? 0;
   while (!signal.aborted) {

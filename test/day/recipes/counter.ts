@@ -1,6 +1,6 @@
-import type { Shift } from "../shift.js";
+import type { RecipeContext } from "../recipe-context.js";
 
-export async function counter({ quorate, worked }: Shift): Promise<void> {
+export async function counter({ quorate, worked }: RecipeContext): Promise<void> {
   const visit = await quorate.transact(async (tx) => {
     const next = Number((await tx.get("/visits"))?.text() ?? 0) + 1;
     tx.put("/visits", String(next));

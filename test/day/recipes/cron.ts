@@ -1,6 +1,6 @@
-import type { Shift } from "../shift.js";
+import type { RecipeContext } from "../recipe-context.js";
 
-export async function cron({ quorate, signal, worked }: Shift): Promise<void> {
+export async function cron({ quorate, signal, worked }: RecipeContext): Promise<void> {
   await quorate.everyCron(
     "/jobs/report",
     "* * * * * *",

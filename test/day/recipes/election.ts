@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { PACE_MS, type Shift } from "../shift.js";
+import { PACE_MS, type RecipeContext } from "../recipe-context.js";
 
-export async function election({ quorate, name, signal, worked }: Shift): Promise<void> {
+export async function election({ quorate, name, signal, worked }: RecipeContext): Promise<void> {
   await quorate.runWhileLeading(
     "/leader/report",
     name,

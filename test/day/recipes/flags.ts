@@ -1,11 +1,11 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { OpenFeature } from "@openfeature/server-sdk";
 import { flagSchemas, QuorateProvider } from "@quorate/sdk/openfeature";
-import { PACE_MS, type Shift } from "../shift.js";
+import { PACE_MS, type RecipeContext } from "../recipe-context.js";
 
 const variants = { old: "/cart", new: "/checkout" };
 
-export async function turnFlag({ quorate, worked }: Shift): Promise<void> {
+export async function turnFlag({ quorate, worked }: RecipeContext): Promise<void> {
   await using config = await quorate.config("/flags/shop", flagSchemas);
   const before = config.documents.flags.flags.checkout?.defaultVariant;
   const checkout = { state: "ENABLED", variants, defaultVariant: before === "old" ? "new" : "old" } as const;
@@ -13,7 +13,7 @@ export async function turnFlag({ quorate, worked }: Shift): Promise<void> {
   worked();
 }
 
-export async function flags({ quorate, signal, worked }: Shift): Promise<void> {
+export async function flags({ quorate, signal, worked }: RecipeContext): Promise<void> {
   await OpenFeature.setProviderAndWait(new QuorateProvider(quorate, "/flags/shop"));
   const client = OpenFeature.getClient();
   let before = "";

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { PACE_MS, type Shift } from "../shift.js";
+import { PACE_MS, type RecipeContext } from "../recipe-context.js";
 
-export async function ids({ quorate, worked }: Shift): Promise<void> {
+export async function ids({ quorate, worked }: RecipeContext): Promise<void> {
   const orders = quorate.ids("/ids/orders", { block: 5 });
   for (let i = 0; i < 5; i += 1) {
     worked({ once: `id ${await orders.next()}` });

@@ -1,6 +1,6 @@
-import type { Shift } from "../shift.js";
+import type { RecipeContext } from "../recipe-context.js";
 
-export async function keys({ quorate, name, worked }: Shift): Promise<void> {
+export async function keys({ quorate, name, worked }: RecipeContext): Promise<void> {
   const written = new Date().toISOString();
   await quorate.put(`/app/${name}`, written);
   const read = (await quorate.get(`/app/${name}`))?.text();

@@ -1,8 +1,8 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { onceAborted } from "../aborted.js";
-import { PACE_MS, PARTITIONS, type Shift } from "../shift.js";
+import { PACE_MS, PARTITIONS, type RecipeContext } from "../recipe-context.js";
 
-export async function partitions({ quorate, signal, worked }: Shift): Promise<void> {
+export async function partitions({ quorate, signal, worked }: RecipeContext): Promise<void> {
   await using worker = await quorate.partitions("/work/orders", PARTITIONS, async (signal, partition) => {
     const key = `/work/done/${partition.id}`;
     while (!signal.aborted) {

@@ -1,12 +1,12 @@
-import type { Shift } from "../shift.js";
+import type { RecipeContext } from "../recipe-context.js";
 
-export async function send({ quorate, name, worked }: Shift): Promise<void> {
+export async function send({ quorate, name, worked }: RecipeContext): Promise<void> {
   const mail = `to ${name} at ${performance.now()}`;
   await quorate.queue("/queues/mail").send(mail);
   worked({ promised: mail });
 }
 
-export async function consume({ quorate, signal, worked }: Shift): Promise<void> {
+export async function consume({ quorate, signal, worked }: RecipeContext): Promise<void> {
   await quorate.queue("/queues/mail").consume(
     async (_, message) => {
       await quorate.put("/mail/last", message.text(), { fence: message });

@@ -1,6 +1,6 @@
-import type { Shift } from "../shift.js";
+import type { RecipeContext } from "../recipe-context.js";
 
-export async function semaphore({ quorate, name, worked }: Shift): Promise<void> {
+export async function semaphore({ quorate, name, worked }: RecipeContext): Promise<void> {
   await using permit = await quorate.semaphore("/semaphores/db", 1);
   const user = Number((await quorate.get("/db/users"))?.text() ?? 0) + 1;
   await quorate.put("/db/users", String(user), { fence: permit });

@@ -1,7 +1,7 @@
-import type { Shift } from "../shift.js";
+import type { RecipeContext } from "../recipe-context.js";
 
 /** Sees what `keys` writes, each version of each key once. */
-export async function watch({ quorate, name, signal, worked }: Shift): Promise<void> {
+export async function watch({ quorate, name, signal, worked }: RecipeContext): Promise<void> {
   const versions = new Map<string, number>();
   const lasting = { signal, unservedTimeoutMs: Number.POSITIVE_INFINITY };
   for await (const { path, entry } of quorate.watch("/app", { recursive: true, initial: true, ...lasting })) {

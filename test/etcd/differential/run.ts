@@ -71,7 +71,7 @@ async function contend(client: EtcdClient, { holder, waiter, revokes }: Contenti
 }
 
 /** Milliseconds between progress requests. etcd responds only when no watch lags. */
-const ASK_MS = 20;
+const PROGRESS_REQUEST_MS = 20;
 
 /** Milliseconds after which a stream that reports no progress is cancelled. */
 const SYNCED_WITHIN_MS = 20_000;
@@ -125,7 +125,7 @@ class Watches {
       this.#call.send({ case: "progressRequest", value: {} as never });
     };
     ask();
-    const timer = setInterval(ask, ASK_MS);
+    const timer = setInterval(ask, PROGRESS_REQUEST_MS);
     const late = setTimeout(() => this.#call.end(), SYNCED_WITHIN_MS);
     try {
       await this.#call.until((answers) =>

@@ -15,7 +15,7 @@ import { authKey, authOnKey, authValue, type Value } from "../../../server/src/s
 import { Process } from "../world/process.js";
 import { Random } from "../world/random.js";
 import { AccessCheck } from "./access-check.js";
-import { RightsBook } from "./rights-book.js";
+import { PermissionHistory } from "./permission-history.js";
 
 const SESSION = "/quorate.v1.SessionService/Connect";
 const WATCH = "/quorate.v1.WatchService/Watch";
@@ -25,7 +25,7 @@ const GET = "/quorate.v1.KVService/Get";
 class Server {
   readonly process = new Process("n1", new Random(1), 0, () => undefined);
   revision = 0;
-  readonly book = new RightsBook();
+  readonly book = new PermissionHistory();
   readonly check = new AccessCheck(this.book, () => this.revision);
   readonly call = {};
   nowMs = 10_000;
@@ -36,7 +36,7 @@ class Server {
     this.change(authKey("token", hash("secret")), authValue<"token">(token));
     this.allow("read", "watch");
     this.change(authOnKey, "1");
-    this.check.looked(this.nowMs);
+    this.check.poll(this.nowMs);
   }
 
   /** The next revision writes a key, or deletes it. */
@@ -57,7 +57,7 @@ class Server {
   pass(ms: number): void {
     for (let left = ms; left > 0; left -= 250) {
       this.nowMs += 250;
-      this.check.looked(this.nowMs);
+      this.check.poll(this.nowMs);
     }
   }
 

@@ -13,7 +13,7 @@ import { violated } from "../invariants/violation.js";
 import type { Process } from "../world/process.js";
 import { type Asked, hasChanged, mayDo, type Need, needsOf } from "./needs.js";
 import { NodeRights } from "./node-rights.js";
-import type { RightsBook, RightsState } from "./rights-book.js";
+import type { PermissionHistory, RightsState } from "./permission-history.js";
 
 const SESSION = "/quorate.v1.SessionService/Connect";
 const WATCH = "/quorate.v1.WatchService/Watch";
@@ -63,20 +63,20 @@ interface OpenCall {
  *   watches within a second, and sends them no later change.
  */
 export class AccessCheck {
-  readonly #book: RightsBook;
+  readonly #book: PermissionHistory;
   readonly #nodes: NodeRights;
   readonly #calls = new Map<object, OpenCall>();
   /**
    * When each server process was last seen blocked. A call that it ends right after resuming does not count
    * as late.
    */
-  readonly #stoodStillMs = new WeakMap<Process, number>();
+  readonly #lastBlockedMs = new WeakMap<Process, number>();
   /** Counts of allowed operations, denied operations, and watches cancelled for lack of permission. */
   allowed = 0;
   denied = 0;
   revoked = 0;
 
-  constructor(book: RightsBook, revisionAt: (process: Process) => number | undefined) {
+  constructor(book: PermissionHistory, revisionAt: (process: Process) => number | undefined) {
     this.#book = book;
     this.#nodes = new NodeRights(book, revisionAt);
   }
@@ -152,11 +152,11 @@ export class AccessCheck {
   }
 
   /** Checks all open calls and watches. */
-  looked(nowMs: number): void {
+  poll(nowMs: number): void {
     for (const [call, open] of this.#calls) {
       const { process, watches, openedMs } = open;
       this.#nodes.now(process, nowMs);
-      if (process.blockedUntilMs > nowMs) this.#stoodStillMs.set(process, nowMs);
+      if (process.blockedUntilMs > nowMs) this.#lastBlockedMs.set(process, nowMs);
       if (!process.alive) this.#calls.delete(call);
       // A unary call is authenticated only when it starts, however long its response takes.
       else if (!open.pending.has(0n) && this.#isDue(process, openedMs, nowMs)) {
@@ -218,8 +218,8 @@ export class AccessCheck {
    * than that.
    */
   #isDue(process: Process, sinceMs: number, nowMs: number): boolean {
-    const stoodStillMs = this.#stoodStillMs.get(process) ?? Number.NEGATIVE_INFINITY;
-    return process.blockedUntilMs <= nowMs && nowMs - Math.max(stoodStillMs, sinceMs) > ENDS_MS;
+    const lastBlockedMs = this.#lastBlockedMs.get(process) ?? Number.NEGATIVE_INFINITY;
+    return process.blockedUntilMs <= nowMs && nowMs - Math.max(lastBlockedMs, sinceMs) > ENDS_MS;
   }
 
   #result(open: OpenCall, sequence: bigint, result: OperationResult["result"], nowMs: number): void {

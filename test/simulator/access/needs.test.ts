@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { UserPermissions } from "../../../server/src/state-machine/auth/user-permissions.js";
 import { mayDo } from "./needs.js";
-import type { RightsState } from "./rights-book.js";
+import type { RightsState } from "./permission-history.js";
 
 const rights = ["list", "read", "watch", "write", "delete"] as const;
 const path = fc

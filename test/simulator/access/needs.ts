@@ -1,5 +1,5 @@
 import type { Compare, Fence, TxnOperation, TxnOperationResult, TxnRequest } from "@quorate/proto";
-import type { RightsState, RuleSeen } from "./rights-book.js";
+import type { RightsState, RuleSeen } from "./permission-history.js";
 
 /** A required permission on a path or, with `recursive`, on a whole subtree. */
 export interface Need {

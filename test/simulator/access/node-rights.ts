@@ -1,5 +1,5 @@
 import type { Process } from "../world/process.js";
-import type { RightsBook, RightsState } from "./rights-book.js";
+import type { PermissionHistory, RightsState } from "./permission-history.js";
 
 /** The permissions that a server process has applied, and since when, in true milliseconds. */
 interface Known {
@@ -9,12 +9,12 @@ interface Known {
 
 /** The permissions in each server's applied state. A lagging server is checked against its own state. */
 export class NodeRights {
-  readonly #book: RightsBook;
+  readonly #book: PermissionHistory;
   readonly #revisionAt: (process: Process) => number | undefined;
   readonly #known = new WeakMap<Process, Known[]>();
 
   /** `revisionAt` returns the revision of a server's state; undefined before its state was first seen. */
-  constructor(book: RightsBook, revisionAt: (process: Process) => number | undefined) {
+  constructor(book: PermissionHistory, revisionAt: (process: Process) => number | undefined) {
     this.#book = book;
     this.#revisionAt = revisionAt;
   }

@@ -2,22 +2,22 @@ import type { Command } from "../../../server/src/state-machine/index.js";
 import type { CommandEffect } from "../invariants/command-effect.js";
 import { userOf } from "../invariants/same.js";
 import { violated } from "../invariants/violation.js";
-import type { RightsBook } from "./rights-book.js";
+import type { PermissionHistory } from "./permission-history.js";
 
 /**
  * AUTH, checked on the log: a session can only be used by its owner, and each change names its user if
  * authentication was on and every member stores names.
  */
 export class SessionRights {
-  readonly #book: RightsBook;
+  readonly #book: PermissionHistory;
   readonly #owners = new Map<number, string>();
 
-  constructor(book: RightsBook) {
+  constructor(book: PermissionHistory) {
     this.#book = book;
   }
 
   /** Whether the session of a command about to be applied belongs to another user. */
-  isOfStranger({ sessionId, user = "" }: Command): boolean {
+  belongsToOtherUser({ sessionId, user = "" }: Command): boolean {
     const { on, users, roles } = this.#book.latest;
     const owner = this.#owners.get(sessionId) ?? "";
     if (!on || owner === "" || owner === user) return false;

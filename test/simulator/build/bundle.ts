@@ -31,7 +31,7 @@ const replacedModules: ReadonlyMap<string, string> = new Map([
 const version = [join(root, "server/src/version.ts"), inSimulator("platform/version.ts")] as const;
 const replacedFiles: ReadonlyMap<string, string> = new Map([
   [join(root, "server/src/ports/ports.ts"), inSimulator("network/ports.ts")],
-  [join(root, "server/src/api/console/console.ts"), inSimulator("network/closed-doors.ts")],
+  [join(root, "server/src/api/console/console.ts"), inSimulator("network/console-stub.ts")],
   [join(root, "sdk/src/endpoints/name-resolver.ts"), inSimulator("network/client-names.ts")],
   version,
 ]);

@@ -1,4 +1,4 @@
-import type { RightsBook } from "../access/rights-book.js";
+import type { PermissionHistory } from "../access/permission-history.js";
 import type { AppliedChecks } from "../invariants/applied-checks.js";
 import { EtcdHolders } from "../invariants/etcd-holders.js";
 import { HeldOwnerships } from "../invariants/held-ownerships.js";
@@ -18,7 +18,7 @@ import type { ClientEvent } from "../observation.js";
 import { Copies } from "./copies.js";
 import { checkCode } from "./error-codes.js";
 import { checkLinearizability, type LinearizabilitySummary } from "./linearizability.js";
-import { OperationBook } from "./operation-book.js";
+import { OperationLog } from "./operation-log.js";
 import { RevisionOrder } from "./revision-order.js";
 import { WatchCheck } from "./watch-check.js";
 import { checkWrittenValues } from "./written-values.js";
@@ -74,7 +74,7 @@ export interface ClientBounds {
 export class ClientChecks {
   readonly #history: ReferenceHistory;
   readonly #leases: LeaseTimes;
-  readonly #operations = new OperationBook();
+  readonly #operations = new OperationLog();
   readonly #revisionOrder: RevisionOrder;
   readonly #watches = new Map<number, WatchCheck>();
   readonly #mutualExclusion: MutualExclusion;
@@ -87,7 +87,7 @@ export class ClientChecks {
   readonly #jobs: Jobs;
   readonly #held: HeldOwnerships;
   readonly #transactions: Transactions;
-  readonly #rights: RightsBook;
+  readonly #rights: PermissionHistory;
   readonly #rounds: Rounds;
   readonly #sessions = new SessionStates();
   readonly #copies: Copies;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { HandMadeRun, tripped } from "../invariants/hand-made-run.test-support.js";
+import { HandMadeRun, violationOf } from "../invariants/hand-made-run.test-support.js";
 import type { Answer, Call } from "../observation.js";
 
 const get = (path: string): Call => ({ f: "get", path, serializable: undefined, revision: 0 });
@@ -68,14 +68,14 @@ describe("LIN by revisions", () => {
     const stale = found(run, "/r");
     run.put("/r", "b");
     expect(revision).toBe(1);
-    expect(tripped(() => run.client(returned(run.invoke(get("/r")), stale)))).toBe("LIN");
+    expect(violationOf(() => run.client(returned(run.invoke(get("/r")), stale)))).toBe("LIN");
   });
 
   it("reports a read that misses an existing key", () => {
     const run = new HandMadeRun();
     run.put("/r", "a");
     const nothing: Answer = { f: "get", entry: undefined, revision: undefined };
-    expect(tripped(() => run.client(returned(run.invoke(get("/r")), nothing)))).toBe("LIN");
+    expect(violationOf(() => run.client(returned(run.invoke(get("/r")), nothing)))).toBe("LIN");
   });
 
   it("reports a read of a value that was never written", () => {
@@ -84,7 +84,7 @@ describe("LIN by revisions", () => {
     const entry = run.see("/r");
     if (entry === undefined) throw new Error("not there");
     const other: Answer = { f: "get", entry: { ...entry, value: new Uint8Array(3) }, revision: undefined };
-    expect(tripped(() => run.client(returned(run.invoke(get("/r")), other)))).toBe("LIN");
+    expect(violationOf(() => run.client(returned(run.invoke(get("/r")), other)))).toBe("LIN");
   });
 
   it("reports a stale serializable read only if it is below the requested revision", () => {
@@ -98,8 +98,8 @@ describe("LIN by revisions", () => {
     run.put("/r", "a");
     const old = found(run, "/r");
     run.put("/r", "b");
-    expect(tripped(() => run.client(returned(run.invoke(read(1)), old)))).toBeUndefined();
-    expect(tripped(() => run.client(returned(run.invoke(read(2)), old)))).toBe("LIN");
+    expect(violationOf(() => run.client(returned(run.invoke(read(1)), old)))).toBeUndefined();
+    expect(violationOf(() => run.client(returned(run.invoke(read(2)), old)))).toBe("LIN");
   });
 
   it("reports a list that is stale, omits a child, or includes a nonexistent one", () => {
@@ -114,7 +114,7 @@ describe("LIN by revisions", () => {
       const run = new HandMadeRun();
       for (const path of ["/d/a", "/d/b", "/d/b/below", "/e"]) run.put(path, path);
       run.delete("/d/a");
-      return tripped(() => run.client(returned(run.invoke(call), seen(run, paths, revision))));
+      return violationOf(() => run.client(returned(run.invoke(call), seen(run, paths, revision))));
     };
     expect(listed(list(), ["/d/b"], 5)).toBeUndefined();
     expect(listed(list(2), ["/d/a", "/d/b"], 2)).toBeUndefined();
@@ -130,22 +130,22 @@ describe("LIN by revisions", () => {
     const [first, second] = [run.invoke(put("/r", "a")), run.invoke(put("/r", "a"))];
     const revision = run.put("/r", "a");
     run.client(returned(first, wrote(revision)));
-    expect(tripped(() => run.client(returned(second, wrote(revision))))).toBe("LIN");
+    expect(violationOf(() => run.client(returned(second, wrote(revision))))).toBe("LIN");
     const other = new HandMadeRun();
     other.put("/r", "a");
-    expect(tripped(() => other.client(returned(other.invoke(put("/r", "a")), wrote(1))))).toBe("LIN");
+    expect(violationOf(() => other.client(returned(other.invoke(put("/r", "a")), wrote(1))))).toBe("LIN");
   });
 
   it("reports a compare-and-swap with the wrong outcome", () => {
     const run = new HandMadeRun();
     run.put("/r", "a");
     const vain: Answer = { f: "cas", revision: 1, swapped: false };
-    expect(tripped(() => run.client(returned(run.invoke(cas("/r", "a", "b")), vain)))).toBe("LIN");
+    expect(violationOf(() => run.client(returned(run.invoke(cas("/r", "a", "b")), vain)))).toBe("LIN");
     const other = new HandMadeRun();
     other.put("/r", "a");
     const operation = other.invoke(cas("/r", "x", "b"));
     const swapped: Answer = { f: "cas", revision: other.put("/r", "b"), swapped: true };
-    expect(tripped(() => other.client(returned(operation, swapped)))).toBe("LIN");
+    expect(violationOf(() => other.client(returned(operation, swapped)))).toBe("LIN");
   });
 
   it("reports a lost append, and a transaction that reads stale state", () => {
@@ -153,7 +153,7 @@ describe("LIN by revisions", () => {
     run.put("/s", "1;");
     const lossy = run.invoke(append("/s", "2;"));
     const lost: Answer = { f: "append", revision: run.put("/s", "2;") };
-    expect(tripped(() => run.client(returned(lossy, lost)))).toBe("LIN");
+    expect(violationOf(() => run.client(returned(lossy, lost)))).toBe("LIN");
     const other = new HandMadeRun();
     other.put("/r", "a");
     const old = other.see("/r");
@@ -166,14 +166,14 @@ describe("LIN by revisions", () => {
       fence: undefined,
     });
     const answer: Answer = { f: "txn", revision: other.put("/t", "t"), succeeded: true, reads: [old] };
-    expect(tripped(() => other.client(returned(txn, answer)))).toBe("LIN");
+    expect(violationOf(() => other.client(returned(txn, answer)))).toBe("LIN");
   });
 });
 
 describe("DUR for responses", () => {
   it("reports an acknowledged write that is missing from the history", () => {
     const run = new HandMadeRun();
-    expect(tripped(() => run.client(returned(run.invoke(put("/r", "a")), wrote(1))))).toBe("DUR");
+    expect(violationOf(() => run.client(returned(run.invoke(put("/r", "a")), wrote(1))))).toBe("DUR");
   });
 });
 
@@ -186,7 +186,7 @@ describe("written values", () => {
       const run = new HandMadeRun();
       run.client({ kind: "failed", operation: run.invoke(call), code: "NO_QUORUM" });
       run.put(call.f === "put" ? "/r" : "/s", text);
-      expect(tripped(() => run.finish())).toBe("LIN");
+      expect(violationOf(() => run.finish())).toBe("LIN");
     }
   });
 
@@ -194,11 +194,11 @@ describe("written values", () => {
     const run = new HandMadeRun();
     run.client({ kind: "unknown", operation: run.invoke(put("/r", "a")), code: "OUTCOME_UNKNOWN" });
     for (const text of ["a", "b", "a"]) run.put("/r", text);
-    expect(tripped(() => run.finish())).toBe("EO");
+    expect(violationOf(() => run.finish())).toBe("EO");
     const other = new HandMadeRun();
     other.client({ kind: "unknown", operation: other.invoke(append("/s", "1;")), code: "OUTCOME_UNKNOWN" });
     for (const text of ["1;", "1;2;", "1;2;1;"]) other.put("/s", text);
-    expect(tripped(() => other.finish())).toBe("EO");
+    expect(violationOf(() => other.finish())).toBe("EO");
   });
 });
 
@@ -212,12 +212,12 @@ describe("LIN by search", () => {
     run.client(returned(early, found(run, "/r")));
     run.client(returned(later, wrote(run.put("/r", "b"))));
     // No recorded operation wrote "a".
-    expect(tripped(() => run.finish())).toBe("LIN");
+    expect(violationOf(() => run.finish())).toBe("LIN");
     const other = new HandMadeRun();
     const appended = other.invoke(append("/s", "1;"));
     other.client(returned(appended, { f: "append", revision: other.put("/s", "1;") }));
     other.put("/s", "");
     other.client(returned(other.invoke(get("/s")), found(other, "/s")));
-    expect(tripped(() => other.finish())).toBe("LIN");
+    expect(violationOf(() => other.finish())).toBe("LIN");
   });
 });

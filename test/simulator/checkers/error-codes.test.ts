@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { HandMadeRun, tripped } from "../invariants/hand-made-run.test-support.js";
+import { HandMadeRun, violationOf } from "../invariants/hand-made-run.test-support.js";
 
 describe("CODE", () => {
   const told: readonly [string, (run: HandMadeRun, code: string) => void][] = [
@@ -18,14 +18,14 @@ describe("CODE", () => {
 
   it.each(told)("reports an internal or unexpected error code from %s", (_, tell) => {
     for (const code of ["INTERNAL", "INVALID_ARGUMENT", "TOO_LARGE", "SEQUENCE_FORGOTTEN", "UNHEARD_OF"]) {
-      expect(tripped(() => tell(new HandMadeRun(), code))).toBe("CODE");
+      expect(violationOf(() => tell(new HandMadeRun(), code))).toBe("CODE");
     }
-    expect(tripped(() => tell(new HandMadeRun(), "NO_QUORUM"))).toBeUndefined();
+    expect(violationOf(() => tell(new HandMadeRun(), "NO_QUORUM"))).toBeUndefined();
   });
 
   it("accepts a watch that its own client cancelled", () => {
     const run = new HandMadeRun();
-    expect(tripped(() => run.client({ kind: "watchEnded", watch: 1, code: undefined }))).toBeUndefined();
+    expect(violationOf(() => run.client({ kind: "watchEnded", watch: 1, code: undefined }))).toBeUndefined();
   });
 });
 

@@ -12,7 +12,7 @@ import {
 import { textOf } from "../invariants/entry-text.js";
 import { violated } from "../invariants/violation.js";
 import type { Answer, Call, EntrySeen } from "../observation.js";
-import type { OperationRecord } from "./operation-book.js";
+import type { OperationRecord } from "./operation-log.js";
 
 /** Result of a linearizability check that found no violation. */
 export interface LinearizabilitySummary {

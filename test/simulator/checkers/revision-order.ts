@@ -4,7 +4,7 @@ import type { ReferenceHistory } from "../invariants/reference-history.js";
 import { sameSeen } from "../invariants/same.js";
 import { violated } from "../invariants/violation.js";
 import type { Answer, Call, EntrySeen } from "../observation.js";
-import type { OperationRecord } from "./operation-book.js";
+import type { OperationRecord } from "./operation-log.js";
 
 type CallOf<F extends Call["f"]> = Extract<Call, { f: F }>;
 type AnswerOf<F extends Answer["f"]> = Extract<Answer, { f: F }>;

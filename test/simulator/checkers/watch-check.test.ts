@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { command, tripped } from "../invariants/hand-made-run.test-support.js";
+import { command, violationOf } from "../invariants/hand-made-run.test-support.js";
 import type { WatchEventSeen } from "../observation.js";
 import { WatchRun } from "./watch-run.test-support.js";
 
@@ -70,7 +70,7 @@ describe("WATCH", () => {
     const run = new WatchRun();
     run.open();
     expect(
-      tripped(() => {
+      violationOf(() => {
         run.deliver(...events(run, run.all()));
         return run.finish();
       }),
@@ -80,14 +80,14 @@ describe("WATCH", () => {
   it("reports events from before the watch's start revision", () => {
     const run = new WatchRun();
     run.open({ fromRevision: 3 });
-    expect(tripped(() => run.deliver(run.change("/w/a", 1)))).toBe("WATCH");
+    expect(violationOf(() => run.deliver(run.change("/w/a", 1)))).toBe("WATCH");
     const other = new WatchRun();
     other.open({ fromRevision: undefined });
-    expect(tripped(() => other.deliver(other.change("/w/a", 5)))).toBe("WATCH");
+    expect(violationOf(() => other.deliver(other.change("/w/a", 5)))).toBe("WATCH");
     const future = new WatchRun();
     future.open({ fromRevision: 7 });
     future.put("/w/x", "6");
-    expect(tripped(() => future.deliver(future.change("/w/x", 6)))).toBe("WATCH");
+    expect(violationOf(() => future.deliver(future.change("/w/x", 6)))).toBe("WATCH");
   });
 
   it("reports a watch without a start revision that omits changes made after it should have started", () => {
@@ -99,14 +99,14 @@ describe("WATCH", () => {
       const settledMs = run.trueMs;
       run.trueMs += 900;
       run.put("/w/x", "6");
-      if (!delivers) expect(tripped(end(run, settledMs))).toBeUndefined();
+      if (!delivers) expect(violationOf(end(run, settledMs))).toBeUndefined();
       run.trueMs += 200;
       run.put("/w/x", "7");
       run.put("/w/x", "8");
       if (delivers) run.deliver(run.change("/w/x", 8));
       // If the cluster had settled later, the watch could legally have started later.
-      expect(tripped(end(run, settledMs + 500))).toBeUndefined();
-      expect(tripped(end(run, settledMs))).toBe("WATCH");
+      expect(violationOf(end(run, settledMs + 500))).toBeUndefined();
+      expect(violationOf(end(run, settledMs))).toBe("WATCH");
     }
   });
 
@@ -119,7 +119,7 @@ describe("WATCH", () => {
       expect(run.finish(), kind).toBeUndefined();
       const other = new WatchRun();
       other.open();
-      expect(tripped(() => other.deliver(...other.all().slice(1)))).toBe("WATCH");
+      expect(violationOf(() => other.deliver(...other.all().slice(1)))).toBe("WATCH");
     }
   });
 
@@ -130,7 +130,7 @@ describe("WATCH", () => {
       const all = run.all();
       run.deliver(...all.slice(0, 2));
       run.trueMs += 1;
-      expect(tripped(() => run.deliver(...all.slice(2)))).toBe(eager ? "WATCH" : undefined);
+      expect(violationOf(() => run.deliver(...all.slice(2)))).toBe(eager ? "WATCH" : undefined);
     }
   });
 
@@ -139,7 +139,7 @@ describe("WATCH", () => {
       const run = new WatchRun();
       run.open({ path: "/w/a", recursive: false, fromRevision: 3, previous: true });
       const previous = revision === undefined ? undefined : run.see("/w/b", revision);
-      expect(tripped(() => run.deliver(run.change("/w/a", 3, previous)))).toBe("WATCH");
+      expect(violationOf(() => run.deliver(run.change("/w/a", 3, previous)))).toBe("WATCH");
     }
   });
 
@@ -148,27 +148,31 @@ describe("WATCH", () => {
     const incomplete = new WatchRun();
     incomplete.open(initial);
     incomplete.deliver(incomplete.initial("/w/b", 5));
-    expect(tripped(() => incomplete.finish())).toBe("WATCH");
+    expect(violationOf(() => incomplete.finish())).toBe("WATCH");
     const old = new WatchRun();
     old.open(initial);
-    expect(tripped(() => old.deliver(old.initial("/w/b", 4)))).toBe("WATCH");
+    expect(violationOf(() => old.deliver(old.initial("/w/b", 4)))).toBe("WATCH");
     const gap = new WatchRun();
     gap.open(initial);
     gap.put("/w/x", "6");
     gap.put("/w/y", "7");
     gap.deliver(gap.initial("/w/b", 5), gap.initial("/w/c", 5));
-    expect(tripped(() => gap.deliver(gap.change("/w/y", 7)))).toBe("WATCH");
+    expect(violationOf(() => gap.deliver(gap.change("/w/y", 7)))).toBe("WATCH");
   });
 
   it("reports a watch that fails as compacted only if its next revision still exists", () => {
     const run = new WatchRun();
     run.open();
     run.run(command({ kind: "compact", revision: 4 }));
-    expect(tripped(() => run.client({ kind: "watchEnded", watch: 1, code: "COMPACTED" }))).toBeUndefined();
+    expect(
+      violationOf(() => run.client({ kind: "watchEnded", watch: 1, code: "COMPACTED" })),
+    ).toBeUndefined();
     const other = new WatchRun();
     other.open({ fromRevision: 5 });
     other.run(command({ kind: "compact", revision: 4 }));
-    expect(tripped(() => other.client({ kind: "watchEnded", watch: 1, code: "COMPACTED" }))).toBe("WATCH");
+    expect(violationOf(() => other.client({ kind: "watchEnded", watch: 1, code: "COMPACTED" }))).toBe(
+      "WATCH",
+    );
   });
 });
 
@@ -186,14 +190,14 @@ describe("WATCH with a filter", () => {
       const all = new WatchRun();
       all.open({ events: [kind] });
       expect(
-        tripped(() => all.deliver(...all.all())),
+        violationOf(() => all.deliver(...all.all())),
         kind,
       ).toBe("WATCH");
       const less = new WatchRun();
       less.open({ events: [kind] });
       const delivered = wanted(less).filter(({ revision }) => revision !== missing);
       expect(
-        tripped(() => {
+        violationOf(() => {
           less.deliver(...delivered);
           return less.finish();
         }),
@@ -211,7 +215,7 @@ describe("WATCH with a filter", () => {
       const run = new WatchRun();
       run.open({ ...initial, events: [kind] });
       expect(
-        tripped(() => run.deliver(run.initial("/w/b", 5), run.initial("/w/c", 5))),
+        violationOf(() => run.deliver(run.initial("/w/b", 5), run.initial("/w/c", 5))),
         kind,
       ).toBe(expected);
     }
@@ -251,7 +255,7 @@ describe("WATCH for progress marks and bookmarks", () => {
         wrong.open();
         wrong.deliver(...wrong.all().slice(0, delivered));
         expect(
-          tripped(() => wrong.client(told(kind, revision))),
+          violationOf(() => wrong.client(told(kind, revision))),
           what,
         ).toBe("WATCH");
       }
@@ -266,12 +270,14 @@ describe("WATCH for progress marks and bookmarks", () => {
       const run = new WatchRun();
       run.open();
       run.deliver(...run.all().slice(0, 2));
-      expect(tripped(() => run.client(told(kind, 1)))).toBe(expected);
+      expect(violationOf(() => run.client(told(kind, 1)))).toBe(expected);
     }
     const run = new WatchRun();
     run.open();
     run.deliver(...run.all().slice(0, 1));
-    expect(tripped(() => run.client({ kind: "watchBookmark", watch: 1, revision: undefined }))).toBe("WATCH");
+    expect(violationOf(() => run.client({ kind: "watchBookmark", watch: 1, revision: undefined }))).toBe(
+      "WATCH",
+    );
   });
 
   it("a progress mark never decreases, and fixes the start of a watch without a start revision", () => {
@@ -279,15 +285,15 @@ describe("WATCH for progress marks and bookmarks", () => {
     run.open({ fromRevision: undefined });
     run.put("/other", "6");
     run.client(told("watchProgress", 6));
-    expect(tripped(() => run.client(told("watchProgress", 5)))).toBe("WATCH");
+    expect(violationOf(() => run.client(told("watchProgress", 5)))).toBe("WATCH");
     const other = new WatchRun();
     other.open({ fromRevision: undefined });
     other.client(told("watchProgress", 5));
     other.put("/w/x", "6");
     other.put("/w/y", "7");
-    expect(tripped(() => other.deliver(other.change("/w/y", 7)))).toBe("WATCH");
+    expect(violationOf(() => other.deliver(other.change("/w/y", 7)))).toBe("WATCH");
     const before = new WatchRun();
     before.open({ fromRevision: undefined });
-    expect(tripped(() => before.client(told("watchProgress", 4)))).toBe("WATCH");
+    expect(violationOf(() => before.client(told("watchProgress", 4)))).toBe("WATCH");
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { command, tripped } from "../invariants/hand-made-run.test-support.js";
+import { command, violationOf } from "../invariants/hand-made-run.test-support.js";
 import type { WatchEventSeen } from "../observation.js";
 import { type Opened, WatchRun } from "./watch-run.test-support.js";
 
@@ -102,7 +102,7 @@ describe("a legal relist", () => {
       run.run(command({ kind: "compact", revision: 10 }));
       run.deliver(run.synthesized("put", "/w/x", 10));
       const bookmark = { kind: "watchBookmark", watch: 1, revision } as const;
-      expect(tripped(() => run.client(bookmark))).toBe(expected);
+      expect(violationOf(() => run.client(bookmark))).toBe(expected);
     }
   });
 
@@ -151,7 +151,7 @@ describe("WATCH for relists", () => {
     const run = new RelistRun(options);
     const opened = run.past.filter(({ kind }) => options.events?.includes(kind) ?? true).slice(0, 4);
     expect(
-      tripped(() => {
+      violationOf(() => {
         run.deliver(...opened);
         run.deliver(...events(run));
         return run.finish();
@@ -166,7 +166,7 @@ describe("WATCH for relists", () => {
     ] as const) {
       const run = new RelistRun({}, compacted).delivered();
       expect(
-        tripped(() => run.deliver(...run.missed())),
+        violationOf(() => run.deliver(...run.missed())),
         `${compacted}`,
       ).toBe(expected);
     }
@@ -181,10 +181,10 @@ describe("WATCH for relists", () => {
     const gap = relisted();
     gap.put("/w/e", "8");
     gap.put("/w/f", "9");
-    expect(tripped(() => gap.deliver(gap.change("/w/f", 9)))).toBe("WATCH");
+    expect(violationOf(() => gap.deliver(gap.change("/w/f", 9)))).toBe("WATCH");
     for (const kind of ["watchProgress", "watchBookmark"] as const) {
       expect(
-        tripped(() => relisted().client({ kind, watch: 1, revision: 6 })),
+        violationOf(() => relisted().client({ kind, watch: 1, revision: 6 })),
         kind,
       ).toBe("WATCH");
     }
@@ -192,20 +192,24 @@ describe("WATCH for relists", () => {
     overtaken.deliver(overtaken.synthesized("put", "/w/d"));
     overtaken.put("/w/e", "8");
     overtaken.deliver(overtaken.synthesized("put", "/w/e", 8));
-    expect(tripped(() => overtaken.client({ kind: "watchBookmark", watch: 1, revision: 7 }))).toBe("WATCH");
+    expect(violationOf(() => overtaken.client({ kind: "watchBookmark", watch: 1, revision: 7 }))).toBe(
+      "WATCH",
+    );
     const unfinished = new RelistRun().delivered();
     unfinished.deliver(unfinished.synthesized("put", "/w/d"));
-    expect(tripped(() => unfinished.client({ kind: "watchBookmark", watch: 1, revision: 7 }))).toBe("WATCH");
+    expect(violationOf(() => unfinished.client({ kind: "watchBookmark", watch: 1, revision: 7 }))).toBe(
+      "WATCH",
+    );
     const ended = { kind: "watchEnded", watch: 1, code: "COMPACTED" } as const;
-    expect(tripped(() => new RelistRun().delivered().client(ended))).toBe("WATCH");
+    expect(violationOf(() => new RelistRun().delivered().client(ended))).toBe("WATCH");
   });
 
   it("reports a relist that ignores the keys supplied by the client", () => {
     const told = { fromRevision: 4, knownPaths: ["/w/a"] };
     const missing = new RelistRun(told);
     missing.deliver(missing.synthesized("put", "/w/d"));
-    expect(tripped(() => missing.finish())).toBe("WATCH");
+    expect(violationOf(() => missing.finish())).toBe("WATCH");
     const more = new RelistRun(told);
-    expect(tripped(() => more.deliver(...more.missed()))).toBe("WATCH");
+    expect(violationOf(() => more.deliver(...more.missed()))).toBe("WATCH");
   });
 });

@@ -2,7 +2,7 @@ import { textOf } from "../invariants/entry-text.js";
 import type { ReferenceHistory } from "../invariants/reference-history.js";
 import { violated } from "../invariants/violation.js";
 import type { Call } from "../observation.js";
-import type { OperationRecord } from "./operation-book.js";
+import type { OperationRecord } from "./operation-log.js";
 
 interface Written {
   readonly path: string;

@@ -209,7 +209,7 @@ export class Administrator implements Administration {
       name: node.name,
       removed: () => {
         node.retired = true;
-        if (node.id !== undefined) this.#observer.removalTold(node.id, this.#world.nowMs);
+        if (node.id !== undefined) this.#observer.removalAcknowledged(node.id, this.#world.nowMs);
       },
     });
   }

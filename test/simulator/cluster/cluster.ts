@@ -14,10 +14,10 @@ import { NEWEST_VERSION } from "../run/versions.js";
 import { Process } from "../world/process.js";
 import type { Random } from "../world/random.js";
 import { currentProcess, type World } from "../world/world.js";
-import { judgeDecisions } from "./decision-taps.js";
+import { checkDecisions } from "./decision-taps.js";
 import { describeNodes } from "./description.js";
 import { DirectoryCopies, type DirectoryCopiesParts } from "./directory-copies.js";
-import { HearingCheck } from "./hearing-check.js";
+import { LeaderContactCheck } from "./leader-contact-check.js";
 import { observeExpiries } from "./lease-taps.js";
 import { isDisowned, isFault, isRemoval, isTooNew } from "./node-end.js";
 import { NodeReports } from "./node-reports.js";
@@ -50,7 +50,7 @@ const PLACEMENT_SALT = 8;
  */
 const STOP_MAX_MS = 10_000;
 /** Election timeouts within which a leader confirms a renewal or fails it. */
-const RENEWAL_PATIENCE = 2;
+const RENEWAL_TIMEOUTS = 2;
 
 /** The servers: started, killed and restarted, each with its own disk. */
 export class SimulatedCluster {
@@ -71,7 +71,7 @@ export class SimulatedCluster {
   /** Whether nodes added from now on run the newest version instead of a random one. */
   installsNewest = false;
   boots = 0;
-  readonly hearing: HearingCheck;
+  readonly hearing: LeaderContactCheck;
   readonly decisions: Decisions;
   readonly #removals = new RemovalCheck();
   readonly reports: NodeReports;
@@ -112,14 +112,14 @@ export class SimulatedCluster {
     observeExpiries((process, lease, underWayMs) => this.#expires(process.host, lease, underWayMs));
     captureWatches();
     this.decisions = new Decisions(options);
-    judgeDecisions({
+    checkDecisions({
       decisions: this.decisions,
       failed,
       hasData: (id) =>
         this.isMember(currentProcess()) && [...this.nodes.values()].some((node) => node.id === id),
     });
-    this.hearing = new HearingCheck(options);
-    this.hearing.keepLooking(world, () => this.live, failed);
+    this.hearing = new LeaderContactCheck(options);
+    this.hearing.startPolling(world, () => this.live, failed);
     world.beforeStep = (process) => {
       restored.hash = undefined;
       setCurrentDisk(this.#disks.get(process));
@@ -134,7 +134,7 @@ export class SimulatedCluster {
 
   /** Checks that no lease expires while the leader is processing its renewal, up to the renewal timeout. */
   #expires(name: string, lease: number, underWayMs: number): void {
-    if (underWayMs >= this.#options.electionTimeoutMs * RENEWAL_PATIENCE) return;
+    if (underWayMs >= this.#options.electionTimeoutMs * RENEWAL_TIMEOUTS) return;
     const message = `lease ${lease} is to end at ${name}, which has read a renewal of it ${underWayMs} ms ago`;
     this.#failed(new InvariantViolated("LEASE", message, { lease, node: name, underWayMs }));
   }

@@ -9,7 +9,7 @@ import { currentProcess, currentWorld } from "../world/world.js";
 import { Knowledge } from "./knowledge.js";
 
 /** The dependencies of the checks on servers' automatic decisions. */
-export interface DecisionCourt {
+export interface DecisionChecker {
   readonly decisions: Decisions;
   /** Whether a node of the current process's cluster has the data of that member. */
   readonly hasData: (id: number) => boolean;
@@ -17,14 +17,14 @@ export interface DecisionCourt {
   readonly failed: (error: unknown) => void;
 }
 
-let court: DecisionCourt | undefined;
+let checker: DecisionChecker | undefined;
 let known = new WeakMap<Process, Knowledge>();
 /** The leader component that is currently making a decision, if any. */
 let decider: "autopilot" | "shortage" | undefined;
 
 /** Starts checking the decisions that servers make automatically. */
-export function judgeDecisions(by: DecisionCourt): void {
-  court = by;
+export function checkDecisions(by: DecisionChecker): void {
+  checker = by;
   known = new WeakMap();
 }
 
@@ -35,13 +35,13 @@ function here(): { readonly knowledge: Knowledge; readonly nowMs: number } {
   return { knowledge, nowMs: process.monotonicMs(currentWorld().nowMs) };
 }
 
-function judge(about: (court: DecisionCourt, knowledge: Knowledge, nowMs: number) => void): void {
-  if (court === undefined) return;
+function judge(about: (checker: DecisionChecker, knowledge: Knowledge, nowMs: number) => void): void {
+  if (checker === undefined) return;
   const { knowledge, nowMs } = here();
   try {
-    about(court, knowledge, nowMs);
+    about(checker, knowledge, nowMs);
   } catch (error) {
-    court.failed(error);
+    checker.failed(error);
   }
 }
 
@@ -92,7 +92,7 @@ Raft.prototype.changeMembership = function (this: Raft, change) {
 Raft.prototype.transferLeadership = function (this: Raft, to) {
   const result = transferLeadership.call(this, to);
   if (result.accepted && decider === "shortage")
-    judge(({ decisions }, knowledge) => decisions.makesWay(to, knowledge));
+    judge(({ decisions }, knowledge) => decisions.transfersForSpace(to, knowledge));
   return result;
 };
 
@@ -126,6 +126,6 @@ RaftCore.prototype.becomePreCandidate = function (this: RaftCore): void {
 const { heard } = LowSpaceControl.prototype;
 
 LowSpaceControl.prototype.heard = function (this: LowSpaceControl, from, isLow): void {
-  judge((_court, knowledge) => knowledge.saidLow(from, isLow));
+  judge((_court, knowledge) => knowledge.reportedSpace(from, isLow));
   heard.call(this, from, isLow);
 };

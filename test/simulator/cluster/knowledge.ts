@@ -26,7 +26,7 @@ export class Knowledge {
   }
 
   /** Records whether a member reported low disk space. */
-  saidLow(from: number, isLow: boolean): void {
+  reportedSpace(from: number, isLow: boolean): void {
     this.#low.set(from, isLow);
   }
 

@@ -5,7 +5,7 @@ import type { Process } from "../world/process.js";
 import { currentProcess, currentWorld } from "../world/world.js";
 
 /** The renewals of one lease that are in flight on a process. */
-interface UnderWay {
+interface InFlight {
   count: number;
   /** Since when at least one renewal has been in flight, in local milliseconds. */
   readonly sinceMs: number;
@@ -13,7 +13,7 @@ interface UnderWay {
 
 /** The in-flight renewals of a server process, by lease. */
 class Renewals {
-  readonly #underWay = new Map<number, UnderWay>();
+  readonly #underWay = new Map<number, InFlight>();
   /** Leases in each request forwarded by a peer, by peer and context. */
   readonly #passedOn = new Map<string, readonly number[]>();
 
@@ -55,13 +55,13 @@ class Renewals {
  * Called when a leader proposes to expire a lease that has had a pending renewal for so many local
  * milliseconds.
  */
-type ExpiryTold = (process: Process, lease: number, underWayMs: number) => void;
+type ExpiryListener = (process: Process, lease: number, underWayMs: number) => void;
 
 let renewals = new WeakMap<Process, Renewals>();
-let told: ExpiryTold = () => undefined;
+let told: ExpiryListener = () => undefined;
 
 /** From now on, reports leases that are to expire while a renewal is pending. */
-export function observeExpiries(then: ExpiryTold): void {
+export function observeExpiries(then: ExpiryListener): void {
   renewals = new WeakMap();
   told = then;
 }

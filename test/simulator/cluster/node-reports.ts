@@ -29,7 +29,7 @@ export class NodeReports {
     this.#observeReads();
     observeTerms((process, term) => {
       const view = process.alive ? this.#nodeOf(process)?.view : undefined;
-      if (view !== undefined) this.#observer.termTold(view, term, this.#now());
+      if (view !== undefined) this.#observer.termReceived(view, term, this.#now());
     });
   }
 

@@ -5,7 +5,7 @@ import type { Process } from "../world/process.js";
 import { currentProcess } from "../world/world.js";
 
 /** Callbacks for the steps of a linearizable read, with the process in which each happens. */
-export interface ReadsTold {
+export interface ReadListener {
   /** A node asks Raft for a read index. */
   began(process: Process, context: number): void;
   /** A leader confirms that `nodeId` may serve the reads of a context as of an index. */
@@ -19,7 +19,7 @@ const plainGrant = RaftCore.prototype.grantRead;
 const plainCollect = Reads.prototype.collect;
 
 /** Reports every linearizable read of every server. */
-export function observeReads(told: ReadsTold): void {
+export function observeReads(told: ReadListener): void {
   Raft.prototype.readIndex = function (this: Raft, context): void {
     told.began(currentProcess(), context);
     plainReadIndex.call(this, context);

@@ -1,7 +1,7 @@
 import { violated } from "../invariants/violation.js";
 import type { Network } from "../network/network.js";
 import type { SimulationOptions } from "../run/options.js";
-import { nodeOf } from "./hearing-check.js";
+import { nodeOf } from "./leader-contact-check.js";
 import { coreOf } from "./raft-view.js";
 import type { SimulatedNode } from "./simulated-node.js";
 
@@ -30,7 +30,7 @@ export class ReplicationCheck {
     this.#stuckMsMax = (CLOSED_MS + TIMEOUTS * electionTimeoutMs) * SLACK;
   }
 
-  look(live: readonly SimulatedNode[], nowMs: number): void {
+  poll(live: readonly SimulatedNode[], nowMs: number): void {
     const before = this.#since;
     this.#since = new Map();
     if (!this.#network.hasNarrowLinks) return;

@@ -16,7 +16,7 @@ import {
 } from "./simulated-node.js";
 
 /**
- * Minimum free disk space in bytes. A disk with the `crowded` fault has no free space; every other disk
+ * Minimum free disk space in bytes. A disk with the `lowOnSpace` fault has no free space; every other disk
  * exceeds this minimum.
  */
 const DISK_SPACE_MIN_BYTES = 1_000_000;

@@ -4,7 +4,7 @@ import { type Applied, type Command, loaded, StateMachine } from "../../../serve
 import type { Process } from "../world/process.js";
 import { currentProcess } from "../world/world.js";
 
-type ApplyTold = (
+type ApplyListener = (
   process: Process,
   index: number,
   commands: readonly Command[],
@@ -45,7 +45,7 @@ const plainBegin = StateMachine.prototype.begin;
  * Reports each entry once a state machine has fully applied it. Reading the state between the steps of an
  * entry would block a real node until the entry is finished, so the simulator treats it as a fatal error.
  */
-export function observeApply(told: ApplyTold): void {
+export function observeApply(told: ApplyListener): void {
   StateMachine.prototype.begin = function (this: StateMachine, ...given): ReturnType<StateMachine["begin"]> {
     const [index, term, commands, configuration] = given;
     // The checks read the results on every node, so all of them count as awaited.

@@ -6,7 +6,7 @@ import { TWIN_PREFIX } from "../network/names.js";
 import type { Process } from "../world/process.js";
 import type { Random } from "../world/random.js";
 import type { DirectoryCopiesParts } from "./directory-copies.js";
-import { nodeOf } from "./hearing-check.js";
+import { nodeOf } from "./leader-contact-check.js";
 import { loggerOf } from "./server-options.js";
 import { DATA_ROOT, type SimulatedNode } from "./simulated-node.js";
 

@@ -3,15 +3,15 @@ import { Raft } from "../../../server/src/raft/raft.js";
 import type { Process } from "../world/process.js";
 import { currentProcess } from "../world/world.js";
 
-type TermTold = (process: Process, term: number) => void;
+type TermListener = (process: Process, term: number) => void;
 
-let told: TermTold = () => undefined;
+let told: TermListener = () => undefined;
 
 /**
  * From now on, reports the sender's current term for each message, right after a server's Raft has processed
  * it.
  */
-export function observeTerms(then: TermTold): void {
+export function observeTerms(then: TermListener): void {
   told = then;
 }
 

@@ -4,7 +4,7 @@ export const EXIT_CODES = {
   /** An invariant was violated or, when testing mutations, one was not caught. */
   violated: 1,
   /** Too little happened for the run to prove anything. */
-  tooLittle: 2,
+  missedFloors: 2,
   /** The arguments are invalid, or the simulation itself failed. */
   unusable: 3,
 } as const;

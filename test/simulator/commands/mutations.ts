@@ -4,7 +4,7 @@ import { bundleSimulation, withBundleFolder } from "../build/bundle.js";
 import { type Caught, huntInSimulation } from "../mutations/hunt.js";
 import type { Mutation } from "../mutations/mutation.js";
 import { mutations } from "../mutations/registry.js";
-import { huntOnServers, isOfServers } from "../mutations/server-hunt.js";
+import { affectsServers, huntOnServers } from "../mutations/server-hunt.js";
 import { huntInTests } from "../mutations/unit-test-hunt.js";
 import { defaultWorkers, Pool } from "../run/pool.js";
 import { EXIT_CODES, fail, wholeNumbers } from "./arguments.js";
@@ -57,7 +57,7 @@ if (unknown.length > 0) fail(`no such mutation: ${unknown.join(", ")}; --list sh
 const chosen = mutations.filter(
   (mutation) =>
     (names.length === 0 || names.includes(mutation.name)) &&
-    (given.servers === undefined || isOfServers(mutation)),
+    (given.servers === undefined || affectsServers(mutation)),
 );
 /**
  * Number of mutations tested concurrently. Most are caught by their first seeds, so one thread per mutation
@@ -65,24 +65,25 @@ const chosen = mutations.filter(
  */
 const lanes = given.servers === undefined ? Math.min(given.workers, chosen.length) : 1;
 if (given.list) {
-  for (const { name, wrong, trips, court } of chosen)
-    console.log(`${name.padEnd(44)} ${court.padEnd(13)} ${trips.join(" ").padEnd(14)} ${wrong}`);
+  for (const { name, wrong, violates, caughtBy } of chosen)
+    console.log(`${name.padEnd(44)} ${caughtBy.padEnd(13)} ${violates.join(" ").padEnd(14)} ${wrong}`);
 } else process.exitCode = await withBundleFolder(hunt).catch((error: Error) => fail(undefined, error));
 
 /**
  * Notes when the violated invariant is not the expected one, which suggests a mistake in the mutation or a
  * checker.
  */
-function surprise({ trips, court }: Mutation, { by }: Caught): string {
-  if (given.servers !== undefined || court !== "simulator" || trips.some((trip) => trip === by)) return "";
-  return `, expected ${trips.join(" or ")}`;
+function surprise({ violates, caughtBy }: Mutation, { by }: Caught): string {
+  if (given.servers !== undefined || caughtBy !== "simulator" || violates.some((trip) => trip === by))
+    return "";
+  return `, expected ${violates.join(" or ")}`;
 }
 
 async function huntOne(mutation: Mutation, folder: string): Promise<Caught | undefined> {
   if (given.servers !== undefined) {
     return huntOnServers(given.api === undefined ? mutation : { ...mutation, api: given.api }, given.servers);
   }
-  if (mutation.court !== "simulator") return huntInTests(mutation);
+  if (mutation.caughtBy !== "simulator") return huntInTests(mutation);
   const pool = new Pool(await bundleSimulation(folder, mutation), Math.floor(given.workers / lanes));
   return huntInSimulation(pool, given.first, given.seeds, mutation);
 }

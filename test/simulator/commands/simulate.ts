@@ -5,7 +5,7 @@ import { bundleSimulation, nameOfCode, root, withBundleFolder } from "../build/b
 import { ReachedCode } from "../coverage/reached-code.js";
 import type { Mutation } from "../mutations/mutation.js";
 import { findMutation } from "../mutations/registry.js";
-import { SEEDS_MIN, tooLittle } from "../run/floors.js";
+import { missedFloors, SEEDS_MIN } from "../run/floors.js";
 import type { Overrides } from "../run/options.js";
 import { defaultWorkers, Pool, seedsFrom } from "../run/pool.js";
 import type { SeedResult } from "../run/result.js";
@@ -122,8 +122,8 @@ function parseOptions(text: string | undefined): Overrides {
 function simulatedMutation(name: string | undefined): Mutation | undefined {
   if (name === undefined) return undefined;
   const mutation = findMutation(name);
-  if (mutation.court === "simulator") return mutation;
-  throw new Error(`${name} is caught by ${mutation.court}: npm run mutations -- ${name}`);
+  if (mutation.caughtBy === "simulator") return mutation;
+  throw new Error(`${name} is caught by ${mutation.caughtBy}: npm run mutations -- ${name}`);
 }
 
 /** One of 2^31 seeds, after which they repeat: far from the seeds of runs started at other times. */
@@ -209,11 +209,11 @@ async function simulate(folder: string): Promise<number> {
   if (isSwarm) for (const line of unused.text()) console.log(line);
   if (failing !== undefined) return EXIT_CODES.violated;
   const lacking: string[] = [];
-  if (mutation === undefined && given.options === undefined) lacking.push(...tooLittle(summary));
+  if (mutation === undefined && given.options === undefined) lacking.push(...missedFloors(summary));
   // With fixed options, not every kind of fault can occur.
-  if (mutation === undefined && Object.keys(overrides).length === 0) lacking.push(...themes.tooLittle());
+  if (mutation === undefined && Object.keys(overrides).length === 0) lacking.push(...themes.missedFloors());
   for (const each of lacking) console.log(`too little: ${each}`);
-  return lacking.length > 0 ? EXIT_CODES.tooLittle : EXIT_CODES.ok;
+  return lacking.length > 0 ? EXIT_CODES.missedFloors : EXIT_CODES.ok;
 }
 
 async function report(failing: SeedResult, pool: Pool): Promise<void> {

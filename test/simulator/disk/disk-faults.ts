@@ -11,7 +11,7 @@ export interface DiskFaults {
   /** The disk becomes full, and stays so for a few writes. */
   readonly full: number;
   /** Other data use up the disk's reserve of free space; writes still succeed. */
-  readonly crowded: boolean;
+  readonly lowOnSpace: boolean;
   /** The write is slow. */
   readonly slow: number;
   /** Minimum and maximum duration of a slow write, in milliseconds. */
@@ -30,7 +30,7 @@ export const noFaults: DiskFaults = {
   crashAfter: 0,
   syncError: 0,
   full: 0,
-  crowded: false,
+  lowOnSpace: false,
   slow: 0,
   slowMsMin: 0,
   slowMsMax: 0,

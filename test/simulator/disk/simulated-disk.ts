@@ -219,7 +219,7 @@ export class SimulatedDisk implements LogObserver {
 
   /** Free bytes, as the operating system reports them. */
   get freeBytes(): number {
-    return this.faults.crowded ? 0 : CAPACITY_BYTES;
+    return this.faults.lowOnSpace ? 0 : CAPACITY_BYTES;
   }
 
   /** Draws a setting that may differ between nodes. */

@@ -1,4 +1,4 @@
-import { nodeOf } from "../cluster/hearing-check.js";
+import { nodeOf } from "../cluster/leader-contact-check.js";
 import { pickSome, type Scene, someLive } from "./scene.js";
 
 /** Maximum milliseconds until a container is recreated. */

@@ -3,9 +3,9 @@ import { SimulatedDisk } from "../disk/simulated-disk.js";
 import { pickSome, type Scene, touchable } from "./scene.js";
 
 /** Milliseconds between checks that every node has recorded the restart of the original. */
-const LOOK_INTERVAL_MS = 50;
+const POLL_INTERVAL_MS = 50;
 /** Maximum number of checks before giving up. */
-const LOOKS_MAX = 100;
+const POLLS_MAX = 100;
 /** Number of times a copy is started, since a supervisor retries after a failure. */
 const STARTS = 3;
 
@@ -37,16 +37,16 @@ export function copyDirectory(scene: Scene): boolean {
   const starts = startsOf(disk);
   cluster.boot(node);
   let looks = 0;
-  const look = (): void => {
+  const poll = (): void => {
     // If the node has moved, its old address, which the copy would use, may belong to another node by now.
-    if (node.retired || node.joins !== joins || node.peerPort !== peerPort || looks++ > LOOKS_MAX) {
+    if (node.retired || node.joins !== joins || node.peerPort !== peerPort || looks++ > POLLS_MAX) {
       withCopy.delete(cluster);
       return;
     }
-    if (!isNoted(scene, node, starts)) return later(LOOK_INTERVAL_MS, "look", look);
+    if (!isNoted(scene, node, starts)) return later(POLL_INTERVAL_MS, "look", poll);
     bring(scene, node, disk);
   };
-  later(LOOK_INTERVAL_MS * options.tempo, "look", look);
+  later(POLL_INTERVAL_MS * options.tempo, "look", poll);
   return false;
 }
 
@@ -65,7 +65,7 @@ function bring(scene: Scene, node: SimulatedNode, disk: SimulatedDisk): void {
     later(random.between(500, 3_000), "start the copy", ++starts < STARTS ? start : ended);
   };
   const ended = (): void => {
-    if (cluster.copies.has(host)) later(LOOK_INTERVAL_MS, "look", ended);
+    if (cluster.copies.has(host)) later(POLL_INTERVAL_MS, "look", ended);
     else withCopy.delete(cluster);
   };
   start();
@@ -76,10 +76,17 @@ function bring(scene: Scene, node: SimulatedNode, disk: SimulatedDisk): void {
  * copied one. Reading the node's file is not enough: after a failed sync, it may hold a record that the node
  * is not using.
  */
-function isNoted({ cluster, lifeTaken }: Scene, { id, name }: SimulatedNode, copied: number): boolean {
+function isNoted(
+  { cluster, acceptedIncarnation }: Scene,
+  { id, name }: SimulatedNode,
+  copied: number,
+): boolean {
   return [...cluster.nodes.values()].every(
     (other) =>
-      other.name === name || other.retired || other.damaged || lifeTaken(other.id ?? 0, id ?? 0) > copied,
+      other.name === name ||
+      other.retired ||
+      other.damaged ||
+      acceptedIncarnation(other.id ?? 0, id ?? 0) > copied,
   );
 }
 

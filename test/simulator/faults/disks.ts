@@ -4,19 +4,19 @@ import { type DiskTimes, usualDisk } from "../disk/usual-disk.js";
 import type { World } from "../world/world.js";
 import { pickSome, type Scene, touchable } from "./scene.js";
 
-type Trouble = Partial<DiskFaults>;
+type ActiveFault = Partial<DiskFaults>;
 
 /** The current faults of each disk: when one ends, the others remain. */
-const troubles = new WeakMap<SimulatedNode, Set<Trouble>>();
+const activeFaults = new WeakMap<SimulatedNode, Set<ActiveFault>>();
 
 /**
  * Temporarily adds these faults to one node's disk. Returns whether to count the fault now; per-write faults
  * are counted when they occur.
  */
-export function failDisk(scene: Scene, trouble: Trouble): boolean {
+export function failDisk(scene: Scene, fault: ActiveFault): boolean {
   const node = pickSome(touchable(scene), scene.random);
-  if (node !== undefined) troubleDisk(scene, node, trouble, scene.random.exponential(3_000));
-  return node !== undefined && trouble.slow !== undefined;
+  if (node !== undefined) addDiskFault(scene, node, fault, scene.random.exponential(3_000));
+  return node !== undefined && fault.slow !== undefined;
 }
 
 /**
@@ -28,53 +28,53 @@ const FULL_SHARE = 0.3;
 /**
  * Leaves one disk, or all, with less free space than required, for long enough that all nodes learn of it.
  */
-export function crowdDisks(scene: Scene): boolean {
+export function fillDisks(scene: Scene): boolean {
   const { random } = scene;
   const nodes = touchable(scene);
   const victims = random.chance(ALL_LOW_SHARE) ? nodes : random.shuffled(nodes).slice(0, 1);
   const ms = random.exponential(6_000);
-  for (const node of victims) troubleDisk(scene, node, { crowded: true }, ms);
+  for (const node of victims) addDiskFault(scene, node, { lowOnSpace: true }, ms);
   const [first] = victims;
-  if (first !== undefined && random.chance(FULL_SHARE)) troubleDisk(scene, first, { full: 0.05 }, ms);
+  if (first !== undefined && random.chance(FULL_SHARE)) addDiskFault(scene, first, { full: 0.05 }, ms);
   return first !== undefined;
 }
 
-function troubleDisk(scene: Scene, node: SimulatedNode, trouble: Trouble, ms: number): void {
+function addDiskFault(scene: Scene, node: SimulatedNode, fault: ActiveFault, ms: number): void {
   const { options, later, happened, world } = scene;
-  const held = troubles.get(node) ?? new Set();
-  troubles.set(node, held);
+  const held = activeFaults.get(node) ?? new Set();
+  activeFaults.set(node, held);
   const change = (): void => {
     node.disk.faults = worst(usualDisk(options), held);
   };
-  held.add(trouble);
+  held.add(fault);
   node.disk.onFault = happened;
   change();
   later(ms, "disk mended", () => {
-    held.delete(trouble);
+    held.delete(fault);
     change();
-    if (![...held].some(({ slow }) => slow !== undefined)) answerWrites(world, node);
+    if (![...held].some(({ slow }) => slow !== undefined)) unblockWrites(world, node);
   });
 }
 
 /** Ends all faults of the node's disk. */
 export function mend(world: World, node: SimulatedNode, options: DiskTimes): void {
-  troubles.delete(node);
+  activeFaults.delete(node);
   node.disk.faults = usualDisk(options);
-  answerWrites(world, node);
+  unblockWrites(world, node);
 }
 
 /**
  * Unblocks a process when a stall ends. A process that writes many times in one iteration, as at startup,
  * accumulates the delays of all those writes, which would outlast the stall.
  */
-function answerWrites(world: World, { process }: SimulatedNode): void {
+function unblockWrites(world: World, { process }: SimulatedNode): void {
   if (process?.alive === true) world.unblock(process);
 }
 
 /** The highest rate or longest duration of each fault. */
-function worst(usual: DiskFaults, held: Iterable<Trouble>): DiskFaults {
+function worst(usual: DiskFaults, held: Iterable<ActiveFault>): DiskFaults {
   const all = [usual, ...held];
-  const highest = (of: (faults: Trouble) => number | undefined): number =>
+  const highest = (of: (faults: ActiveFault) => number | undefined): number =>
     Math.max(...all.map((each) => of(each) ?? 0));
   return {
     crashBefore: highest(({ crashBefore }) => crashBefore),
@@ -82,7 +82,7 @@ function worst(usual: DiskFaults, held: Iterable<Trouble>): DiskFaults {
     crashAfter: highest(({ crashAfter }) => crashAfter),
     syncError: highest(({ syncError }) => syncError),
     full: highest(({ full }) => full),
-    crowded: all.some(({ crowded }) => crowded === true),
+    lowOnSpace: all.some(({ lowOnSpace }) => lowOnSpace === true),
     slow: highest(({ slow }) => slow),
     slowMsMin: highest(({ slowMsMin }) => slowMsMin),
     slowMsMax: highest(({ slowMsMax }) => slowMsMax),
@@ -116,7 +116,7 @@ export function destroy(scene: Scene, ruin: (node: SimulatedNode) => void): bool
  * Milliseconds between checks for a leader. Short, because the log records the members two or three
  * milliseconds after the election.
  */
-const FORMED_LOOK_MS = 0.2;
+const LEADER_POLL_MS = 0.2;
 /** Maximum milliseconds until the node that lost its disk is restarted. */
 const BACK_MAX_MS = 200;
 /** Milliseconds until an administrator replaces the member. */
@@ -132,7 +132,7 @@ export function loseDiskEarly(scene: Scene): void {
   const nodes = [...cluster.nodes.values()];
   // A node that knows no leader may still be waiting for the others to form the cluster.
   const isFormed = nodes.every(({ view }) => view !== undefined && view.leader !== 0);
-  if (!isFormed) return later(FORMED_LOOK_MS, "look", () => loseDiskEarly(scene));
+  if (!isFormed) return later(LEADER_POLL_MS, "look", () => loseDiskEarly(scene));
   const node = random.pick(nodes.filter((each) => each !== cluster.leader));
   cluster.destroy(node, ({ disk }) => disk.wipe());
   node.joins = true;

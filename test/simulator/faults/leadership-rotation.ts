@@ -1,7 +1,7 @@
 import type { SimulatedCluster } from "../cluster/cluster.js";
 
 /** Milliseconds after which a leader that has not handed over is asked again. */
-const ASK_AGAIN_MS = 1_000;
+const RETRY_MS = 1_000;
 
 /** The current leadership. */
 interface Leadership {
@@ -34,14 +34,14 @@ export class LeadershipRotation {
   }
 
   /** Requests a leadership transfer when one is due. Must be called periodically. */
-  look(nowMs: number): void {
+  poll(nowMs: number): void {
     const term = this.#cluster.leader?.view?.term;
     if (term === undefined) return;
     if (this.#leadership?.term !== term) {
       if (this.#leadership !== undefined) this.#changes += 1;
       this.#leadership = { term, untilMs: nowMs + this.#leadershipMs };
     } else if (nowMs >= this.#leadership.untilMs && this.#handOver()) {
-      this.#leadership.untilMs = nowMs + ASK_AGAIN_MS;
+      this.#leadership.untilMs = nowMs + RETRY_MS;
     }
   }
 }

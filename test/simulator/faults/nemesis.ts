@@ -2,7 +2,7 @@ import { type FaultKind, faultKinds } from "../run/fault-kinds.js";
 import { loseVolume, reuseAddresses, slowDns, startNamesake } from "./containers.js";
 import { contestedRemoval } from "./contested-removal.js";
 import { copyDirectory } from "./copies.js";
-import { crowdDisks, destroy, failDisk, loseDiskEarly, rotState } from "./disks.js";
+import { destroy, failDisk, fillDisks, loseDiskEarly, rotState } from "./disks.js";
 import {
   blockOneWay,
   congestion,
@@ -70,7 +70,7 @@ const injections: Readonly<Record<FaultKind, Inject>> = {
   upgrade: upgradeSome,
   hang: hangOne,
   minority: cutOffMinority,
-  lowSpace: crowdDisks,
+  lowSpace: fillDisks,
   narrow: narrowLinks,
   reusedAddress: reuseAddresses,
   slowDns,

@@ -20,7 +20,7 @@ export interface Victims {
   /** The actions of an administrator, through the SDK. */
   readonly administration: Administration;
   /** The newest incarnation of `member` from which `node` accepted a message; 0 for none. */
-  lifeTaken(node: number, member: number): number;
+  acceptedIncarnation(node: number, member: number): number;
 }
 
 /** Planned changes to the cluster, as opposed to faults. Each method returns whether it was started. */

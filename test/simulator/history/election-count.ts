@@ -14,12 +14,12 @@ export class ElectionCount implements Observer {
   readonly snapshotInstalled = nothing;
   readonly lost = nothing;
   readonly applied = nothing;
-  readonly removalTold = nothing;
+  readonly removalAcknowledged = nothing;
   readonly clientEvent = nothing;
   readonly readBegan = nothing;
   readonly readConfirmed = nothing;
   readonly readServed = nothing;
-  readonly termTold = nothing;
+  readonly termReceived = nothing;
   readonly committedIndex = 0;
 
   get count(): number {

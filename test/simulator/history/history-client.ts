@@ -1,7 +1,7 @@
 import { type Cache, connect, type MutationId, type Quorate, QuorateError } from "@quorate/sdk";
 import type { Random } from "../world/random.js";
 import { currentWorld } from "../world/world.js";
-import type { BoundClient, HistoryBook } from "./history-book.js";
+import type { BoundClient, HistoryCheck } from "./history-check.js";
 
 /** A position saved by an earlier client, from which to resume if the history is the same. */
 export interface Bookmark {
@@ -19,7 +19,7 @@ export interface HistoryClientOptions {
   readonly sessionTtlMs: number;
   readonly thinkMs: number;
   readonly random: Random;
-  readonly book: HistoryBook;
+  readonly book: HistoryCheck;
   /**
    * Whether the client's endpoints span several histories. If so, it may get HISTORY_CHANGED while its own
    * history still exists.

@@ -11,7 +11,7 @@ import { Process } from "../world/process.js";
 import { Random } from "../world/random.js";
 import { setCurrentWorld, World } from "../world/world.js";
 import { ElectionCount } from "./election-count.js";
-import { HistoryBook } from "./history-book.js";
+import { HistoryCheck } from "./history-check.js";
 import { type Bookmark, HistoryClient, sleep } from "./history-client.js";
 
 /** Milliseconds for which a cluster forms and works, with faults, before its history ends. */
@@ -21,7 +21,7 @@ const ERA_MS = 8_000;
  * connection whose first packet was lost in a kill, and 30,000 ms for which a watch tolerates getting
  * responses only from other histories.
  */
-const TOLD_MAX_MS = 80_000;
+const NOTIFY_MAX_MS = 80_000;
 /** Bookmarks of one era that the next tries to continue from. */
 const BOOKMARKS_MAX = 3;
 const TRACED_EVENTS = 4_000;
@@ -35,7 +35,7 @@ export class HistoryRun {
   readonly #world = new World();
   readonly #random: Random;
   readonly #network: Network;
-  readonly #book = new HistoryBook();
+  readonly #book = new HistoryCheck();
   readonly #observer = new ElectionCount();
   readonly #bookmarks: Bookmark[] = [];
   readonly #clients: HistoryClient[] = [];
@@ -176,23 +176,23 @@ export class HistoryRun {
 
   /** Each history may only store values of its own clients. */
   #lookAtWhatIsStored(): void {
-    const looked = new Set<string>();
+    const pending = new Set<string>();
     for (const { name } of this.#cluster.nodes.values()) {
       const process = new Process(
         `look-${name}`,
-        this.#random.fork(5_000 + looked.size),
+        this.#random.fork(5_000 + pending.size),
         this.#world.nowMs,
         (error) => this.#fail(error),
       );
-      looked.add(name);
+      pending.add(name);
       this.#world.runIn(process, () => {
         this.#lookAt(name).then(
-          () => looked.delete(name),
+          () => pending.delete(name),
           (error: unknown) => this.#fail(error),
         );
       });
     }
-    this.#await(() => [...looked].map((name) => `a look at what ${name} stores`));
+    this.#await(() => [...pending].map((name) => `a look at what ${name} stores`));
   }
 
   async #lookAt(name: string): Promise<void> {
@@ -218,7 +218,7 @@ export class HistoryRun {
   }
 
   #await(missing: () => readonly string[]): void {
-    const deadlineMs = this.#world.nowMs + TOLD_MAX_MS;
+    const deadlineMs = this.#world.nowMs + NOTIFY_MAX_MS;
     while (this.#failure === undefined && missing().length > 0) {
       if (this.#world.nowMs >= deadlineMs)
         throw new NotLive(`${missing().join("; ")}\n${this.#cluster.describe()}`);

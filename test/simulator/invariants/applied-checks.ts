@@ -1,6 +1,6 @@
 import type { LogEntry } from "../../../server/src/raft/index.js";
 import type { Applied, Command } from "../../../server/src/state-machine/index.js";
-import { RightsBook } from "../access/rights-book.js";
+import { PermissionHistory } from "../access/permission-history.js";
 import { SessionRights } from "../access/session-rights.js";
 import { effectsOf, raisedBy } from "./command-effect.js";
 import type { ElectionSafety } from "./election-safety.js";
@@ -42,7 +42,7 @@ export class AppliedChecks {
   readonly jobs = new Jobs(this.queues);
   readonly transactions = new Transactions(this.history.live);
   readonly rounds = new Rounds(this.history.live);
-  readonly rights = new RightsBook();
+  readonly rights = new PermissionHistory();
   readonly fencing = new Fencing(this.queues);
   readonly leases: LeaseTimes;
   readonly #leaseKeys = new LeaseKeys();
@@ -84,7 +84,8 @@ export class AppliedChecks {
     const alive = (lease: number): boolean => leases.alive(lease);
     for (const effect of effectsOf(commands, outcome, history.revision)) {
       const { command } = effect;
-      const isThere = leases.sessionAlive(command.sessionId) && !this.#sessionRights.isOfStranger(command);
+      const isThere =
+        leases.sessionAlive(command.sessionId) && !this.#sessionRights.belongsToOtherUser(command);
       const repeated = this.exactlyOnce.applied(effect, isThere);
       if (!repeated) {
         this.#writeOrder.applied(effect);

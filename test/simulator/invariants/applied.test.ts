@@ -5,7 +5,7 @@ import {
   type Result,
   sequentialKey,
 } from "../../../server/src/state-machine/index.js";
-import { command, del, HandMadeRun, onSession, put, tripped } from "./hand-made-run.test-support.js";
+import { command, del, HandMadeRun, onSession, put, violationOf } from "./hand-made-run.test-support.js";
 
 /** The outcome with its first result replaced. */
 const withResult =
@@ -65,7 +65,7 @@ describe("EO", () => {
     const outcome = node.machine.apply(3, 1, [command(put("/s", "1"))]);
     const apply = () =>
       run.observer.applied(node, entry, [again], outcome, undefined, node.machine, run.trueMs);
-    expect(tripped(apply)).toBe("EO");
+    expect(violationOf(apply)).toBe("EO");
   });
 
   it("reports a retried mutation that returns a different result", () => {
@@ -74,7 +74,7 @@ describe("EO", () => {
     const again = onSession(session, 1, put("/s", "1"));
     run.run(again);
     run.put("/other", "1");
-    expect(tripped(() => run.runFalsified([again], withResult(refused("FENCED"))))).toBe("EO");
+    expect(violationOf(() => run.runFalsified([again], withResult(refused("FENCED"))))).toBe("EO");
   });
 
   it("reports a discarded result only if its client is still waiting for it", () => {
@@ -82,7 +82,9 @@ describe("EO", () => {
     const session = run.grant(true);
     const first = onSession(session, 1, put("/s", "1"));
     run.run(first, onSession(session, 2, put("/s", "2")));
-    expect(tripped(() => run.runFalsified([first], withResult(refused("SEQUENCE_FORGOTTEN"))))).toBe("EO");
+    expect(violationOf(() => run.runFalsified([first], withResult(refused("SEQUENCE_FORGOTTEN"))))).toBe(
+      "EO",
+    );
     const other = new HandMadeRun();
     const another = other.grant(true);
     const forgotten = onSession(another, 1, put("/s", "1"));
@@ -90,7 +92,7 @@ describe("EO", () => {
     expect(other.run(forgotten).results[0]).toMatchObject({ code: "SEQUENCE_FORGOTTEN" });
     const fresh = new HandMadeRun();
     const unheard = onSession(fresh.grant(true), 1, del("/nothing"));
-    expect(tripped(() => fresh.runFalsified([unheard], withResult(refused("SEQUENCE_FORGOTTEN"))))).toBe(
+    expect(violationOf(() => fresh.runFalsified([unheard], withResult(refused("SEQUENCE_FORGOTTEN"))))).toBe(
       "EO",
     );
   });
@@ -99,10 +101,12 @@ describe("EO", () => {
     const run = new HandMadeRun();
     const session = run.grant(true);
     const mutation = onSession(session, 1, del("/nothing"));
-    expect(tripped(() => run.runFalsified([mutation], withResult(refused("SESSION_EXPIRED"))))).toBe("EO");
+    expect(violationOf(() => run.runFalsified([mutation], withResult(refused("SESSION_EXPIRED"))))).toBe(
+      "EO",
+    );
     const other = new HandMadeRun();
     const result: Result = { kind: "delete", revision: 0, deleted: 0, previous: [] };
-    expect(tripped(() => other.runFalsified([mutation], withResult(result)))).toBe("EO");
+    expect(violationOf(() => other.runFalsified([mutation], withResult(result)))).toBe("EO");
   });
 });
 
@@ -113,22 +117,22 @@ describe("HASH", () => {
     run.observer.statePersisted(2, 1, run.trueMs);
     run.observer.died(2);
     run.nodes[1].boot = 2;
-    expect(tripped(() => run.observer.booted(run.nodes[1], "another", run.trueMs))).toBe("HASH");
+    expect(violationOf(() => run.observer.booted(run.nodes[1], "another", run.trueMs))).toBe("HASH");
   });
 
   it("reports an entry whose outcome differs between nodes", () => {
     const run = new HandMadeRun();
     const falsify = (outcome: Applied): Applied => ({ ...outcome, leasesGranted: [7] });
-    expect(tripped(() => run.runFalsified([command(put("/a", "1"))], falsify))).toBe("HASH");
+    expect(violationOf(() => run.runFalsified([command(put("/a", "1"))], falsify))).toBe("HASH");
   });
 });
 
 describe("LIN for applied commands", () => {
   it("reports a rejected command that changes the state", () => {
     const run = new HandMadeRun();
-    expect(tripped(() => run.runFalsified([command(put("/a", "1"))], withResult(refused("FENCED"))))).toBe(
-      "LIN",
-    );
+    expect(
+      violationOf(() => run.runFalsified([command(put("/a", "1"))], withResult(refused("FENCED")))),
+    ).toBe("LIN");
   });
 
   it("reports a change that does not follow from the key's previous version", () => {
@@ -137,7 +141,7 @@ describe("LIN for applied commands", () => {
     const run = new HandMadeRun();
     run.put("/a", "1");
     const falsify = (outcome: Applied): Applied => ({ ...outcome, changes: outcome.changes.map(forget) });
-    expect(tripped(() => run.runFalsified([command(put("/a", "2"))], falsify))).toBe("LIN");
+    expect(violationOf(() => run.runFalsified([command(put("/a", "2"))], falsify))).toBe("LIN");
   });
 });
 
@@ -152,14 +156,14 @@ describe("FENCE", () => {
     const outcome = node.machine.apply(3, 1, [command(put("/f", "1"))]);
     const apply = () =>
       run.observer.applied(node, run.entry(3, 1), [stale], outcome, undefined, node.machine, run.trueMs);
-    expect(tripped(apply)).toBe("FENCE");
+    expect(violationOf(apply)).toBe("FENCE");
   });
 
   it("reports a fence that rejects the current owner", () => {
     const run = new HandMadeRun();
     const token = run.put("/lock", "", { sequential: true });
     const fenced = command(del("/nothing"), { key: "/lock", token, owner: "firstQueued" });
-    expect(tripped(() => run.runFalsified([fenced], withResult(refused("FENCED"))))).toBe("FENCE");
+    expect(violationOf(() => run.runFalsified([fenced], withResult(refused("FENCED"))))).toBe("FENCE");
   });
 });
 
@@ -176,30 +180,32 @@ describe("MUTEX", () => {
   it("reports a lock grant only if the waiter is not first in the queue", () => {
     const { run, first, second } = waitingRun();
     run.client({ ...granted, attempt: 1, token: first });
-    expect(tripped(() => run.client({ ...granted, attempt: 2, token: second }))).toBe("MUTEX");
+    expect(violationOf(() => run.client({ ...granted, attempt: 2, token: second }))).toBe("MUTEX");
     const other = waitingRun();
     other.run.delete(`/lock/${String(other.first).padStart(16, "0")}`);
-    expect(tripped(() => other.run.client({ ...granted, attempt: 2, token: other.second }))).toBeUndefined();
+    expect(
+      violationOf(() => other.run.client({ ...granted, attempt: 2, token: other.second })),
+    ).toBeUndefined();
   });
 
   it("reports a token that is granted twice", () => {
     const { run, first } = waitingRun();
     run.client({ ...granted, attempt: 1, token: first });
-    expect(tripped(() => run.client({ ...granted, attempt: 2, token: first }))).toBe("MUTEX");
+    expect(violationOf(() => run.client({ ...granted, attempt: 2, token: first }))).toBe("MUTEX");
   });
 
   it("reports a granted token that predates the lock request", () => {
     const { run, first } = waitingRun();
     run.trueMs += 10;
     run.client({ kind: "lockWaiting", attempt: 3, path: "/lock" });
-    expect(tripped(() => run.client({ ...granted, attempt: 3, token: first }))).toBe("MUTEX");
+    expect(violationOf(() => run.client({ ...granted, attempt: 3, token: first }))).toBe("MUTEX");
   });
 
   it("a manually written queue entry does not change the lock's owner", () => {
     const { run, first, second } = waitingRun();
     run.client({ ...granted, attempt: 1, token: first });
     const byHand = run.put(sequentialKey("/lock", 0), "");
-    expect(tripped(() => run.client({ ...granted, attempt: 3, token: byHand }))).toBe("MUTEX");
+    expect(violationOf(() => run.client({ ...granted, attempt: 3, token: byHand }))).toBe("MUTEX");
     const other = waitingRun();
     other.run.put(sequentialKey("/lock", 0), "");
     other.run.delete(sequentialKey("/lock", 0));
@@ -217,7 +223,7 @@ describe("MUTEX", () => {
     run.client({ ...proclaimed, sentMs: run.trueMs });
     run.delete(sequentialKey("/lock", first));
     run.client({ ...proclaimed, sentMs: run.trueMs });
-    expect(tripped(() => run.client({ ...proclaimed, sentMs: run.trueMs + 1 }))).toBe("MUTEX");
+    expect(violationOf(() => run.client({ ...proclaimed, sentMs: run.trueMs + 1 }))).toBe("MUTEX");
   });
 });
 
@@ -229,7 +235,7 @@ describe("LEASE", () => {
     const run = new HandMadeRun();
     const lease = run.grant();
     run.trueMs += 1_700;
-    expect(tripped(() => run.run(expiry(lease)))).toBe("LEASE");
+    expect(violationOf(() => run.run(expiry(lease)))).toBe("LEASE");
     const other = new HandMadeRun();
     const renewed = other.grant();
     other.trueMs += 1_000;
@@ -241,7 +247,7 @@ describe("LEASE", () => {
       leases: 1,
     });
     other.trueMs += 1_700;
-    expect(tripped(() => other.run(expiry(renewed)))).toBe("LEASE");
+    expect(violationOf(() => other.run(expiry(renewed)))).toBe("LEASE");
   });
 
   const renewal = (lease: number) =>
@@ -264,7 +270,7 @@ describe("LEASE", () => {
     run.run(renewal(lease));
     expect(run.observer.summary).toMatchObject({ leasesRenewedInLog: 1, leasesRenewedOverdue: 1 });
     run.trueMs += 1_700;
-    expect(tripped(() => run.run(expiry(lease)))).toBe("LEASE");
+    expect(violationOf(() => run.run(expiry(lease)))).toBe("LEASE");
     const other = new HandMadeRun();
     const early = other.grant();
     other.trueMs += 1_000;
@@ -280,7 +286,7 @@ describe("LEASE", () => {
     run.trueMs += 1_900;
     run.elect(run.nodes[0], 2);
     run.trueMs += 100;
-    expect(tripped(() => run.run(expiry(lease, 2)))).toBe("LEASE");
+    expect(violationOf(() => run.run(expiry(lease, 2)))).toBe("LEASE");
   });
 
   it("reports a lease ended by an expiry command from another term", () => {
@@ -288,7 +294,7 @@ describe("LEASE", () => {
     const lease = run.grant();
     run.trueMs += 5_000;
     const falsify = (outcome: Applied): Applied => ({ ...outcome, leasesEnded: [lease] });
-    expect(tripped(() => run.runFalsified([expiry(lease, 7)], falsify))).toBe("LEASE");
+    expect(violationOf(() => run.runFalsified([expiry(lease, 7)], falsify))).toBe("LEASE");
   });
 
   it("reports an expired lease when a keepalive sent before the expiry later succeeds", () => {
@@ -298,7 +304,7 @@ describe("LEASE", () => {
     run.trueMs += 2_000;
     run.run(expiry(lease));
     expect(
-      tripped(() => run.client({ kind: "keepaliveAnswered", lease, sentMs, ttlMs: 2_000, leases: 1 })),
+      violationOf(() => run.client({ kind: "keepaliveAnswered", lease, sentMs, ttlMs: 2_000, leases: 1 })),
     ).toBe("LEASE");
   });
 
@@ -309,14 +315,14 @@ describe("LEASE", () => {
     run.client({ kind: "leaseRevoked", lease });
     const sentMs = run.trueMs + 1;
     expect(
-      tripped(() => run.client({ kind: "keepaliveAnswered", lease, sentMs, ttlMs: 2_000, leases: 1 })),
+      violationOf(() => run.client({ kind: "keepaliveAnswered", lease, sentMs, ttlMs: 2_000, leases: 1 })),
     ).toBe("LEASE");
   });
 
   it("reports a lease that survives its revocation", () => {
     const run = new HandMadeRun();
     const lease = run.grant();
-    expect(tripped(() => run.client({ kind: "leaseRevoked", lease }))).toBe("LEASE");
+    expect(violationOf(() => run.client({ kind: "leaseRevoked", lease }))).toBe("LEASE");
   });
 
   it("reports a key that outlives its lease, or is attached to an ended lease", () => {
@@ -328,7 +334,7 @@ describe("LEASE", () => {
       results: [{ kind: "done", revision: 1 }],
       changes: [],
     });
-    expect(tripped(() => run.runFalsified([command({ kind: "revoke", lease })], keep))).toBe("LEASE");
+    expect(violationOf(() => run.runFalsified([command({ kind: "revoke", lease })], keep))).toBe("LEASE");
     const other = new HandMadeRun();
     const attach = (outcome: Applied): Applied => ({
       ...outcome,
@@ -336,7 +342,7 @@ describe("LEASE", () => {
         entry === undefined ? { ...change, entry } : { ...change, entry: { ...entry, lease: 5 } },
       ),
     });
-    expect(tripped(() => other.runFalsified([command(put("/k", "1"))], attach))).toBe("LEASE");
+    expect(violationOf(() => other.runFalsified([command(put("/k", "1"))], attach))).toBe("LEASE");
   });
 });
 
@@ -346,7 +352,7 @@ describe("SESSION", () => {
     for (const state of ["connected", "suspended", "resumed", "expired"] as const) {
       run.client({ kind: "sessionState", session: 1, state });
     }
-    expect(tripped(() => run.client({ kind: "sessionState", session: 1, state: "connected" }))).toBe(
+    expect(violationOf(() => run.client({ kind: "sessionState", session: 1, state: "connected" }))).toBe(
       "SESSION",
     );
   });
@@ -360,7 +366,7 @@ describe("SESSION", () => {
   ] as const)("reports the invalid session state sequence %s, %s, %s", (...states) => {
     const run = new HandMadeRun();
     expect(
-      tripped(() => {
+      violationOf(() => {
         for (const state of states) run.client({ kind: "sessionState", session: 1, state });
       }),
     ).toBe("SESSION");

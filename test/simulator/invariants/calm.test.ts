@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { CalmCheck, calmLatencyMs } from "./calm.js";
-import { HandMadeNode, tripped } from "./hand-made-run.test-support.js";
+import { HandMadeNode, violationOf } from "./hand-made-run.test-support.js";
 
 const conditions = { latencyMs: 1, jitterMs: 1, turnDelayMs: 0, syncMs: 2, appendsAtOnce: 8 };
 const atMostMs = calmLatencyMs(conditions);
@@ -32,29 +32,29 @@ function put(calm: CalmCheck, tookMs: number, code?: string, client = "c1"): voi
 describe("CALM, during a fault-free period", () => {
   it("reports a campaign or leader change during a fault-free period", () => {
     const calm = begun();
-    expect(tripped(() => calm.stepped(node(1, { role: "leader", term: 3 })))).toBeUndefined();
-    expect(tripped(() => calm.stepped(node(2, { role: "follower", term: 3 })))).toBeUndefined();
-    expect(tripped(() => calm.stepped(node(1, { role: "leader", term: 3 })))).toBeUndefined();
-    expect(tripped(() => calm.stepped(node(2, { role: "preCandidate", term: 3 })))).toBe("CALM");
-    expect(tripped(() => calm.stepped(node(2, { role: "leader", term: 4 })))).toBe("CALM");
+    expect(violationOf(() => calm.stepped(node(1, { role: "leader", term: 3 })))).toBeUndefined();
+    expect(violationOf(() => calm.stepped(node(2, { role: "follower", term: 3 })))).toBeUndefined();
+    expect(violationOf(() => calm.stepped(node(1, { role: "leader", term: 3 })))).toBeUndefined();
+    expect(violationOf(() => calm.stepped(node(2, { role: "preCandidate", term: 3 })))).toBe("CALM");
+    expect(violationOf(() => calm.stepped(node(2, { role: "leader", term: 4 })))).toBe("CALM");
     // Non-members are not checked.
-    expect(tripped(() => calm.stepped(node(4, { role: "preCandidate", term: 3 })))).toBeUndefined();
+    expect(violationOf(() => calm.stepped(node(4, { role: "preCandidate", term: 3 })))).toBeUndefined();
   });
 
   it("requires every operation to succeed or be legitimately rejected within the latency bound", () => {
-    expect(tripped(() => put(begun(), atMostMs))).toBeUndefined();
-    expect(tripped(() => put(begun(), 10, "SPACE_EXCEEDED"))).toBeUndefined();
-    expect(tripped(() => put(begun(), atMostMs + 1))).toBe("CALM");
-    expect(tripped(() => put(begun(), 10, "NO_QUORUM"))).toBe("CALM");
-    expect(tripped(() => put(begun(), 10, "NO_QUORUM", "lost"))).toBeUndefined();
+    expect(violationOf(() => put(begun(), atMostMs))).toBeUndefined();
+    expect(violationOf(() => put(begun(), 10, "SPACE_EXCEEDED"))).toBeUndefined();
+    expect(violationOf(() => put(begun(), atMostMs + 1))).toBe("CALM");
+    expect(violationOf(() => put(begun(), 10, "NO_QUORUM"))).toBe("CALM");
+    expect(violationOf(() => put(begun(), 10, "NO_QUORUM", "lost"))).toBeUndefined();
   });
 
   it("reports an operation that is still pending after the latency bound", () => {
     const calm = begun();
     calm.event({ client: "c1", operation: 1, kind: "invoked", call, trueMs: 100 });
-    expect(tripped(() => calm.looked([], 0, 100 + atMostMs))).toBeUndefined();
-    expect(tripped(() => calm.looked([], 0, 101 + atMostMs))).toBe("CALM");
-    expect(tripped(() => calm.ends(101 + atMostMs))).toBe("CALM");
+    expect(violationOf(() => calm.poll([], 0, 100 + atMostMs))).toBeUndefined();
+    expect(violationOf(() => calm.poll([], 0, 101 + atMostMs))).toBe("CALM");
+    expect(violationOf(() => calm.ends(101 + atMostMs))).toBe("CALM");
   });
 
   it("allows an append twice the latency bound, since it is a read and a put", () => {
@@ -65,7 +65,7 @@ describe("CALM, during a fault-free period", () => {
       const calm = begun();
       const appended = { f: "append", path: "/s/a", tag: "v1;" } as const;
       calm.event({ client: "c1", operation: 1, kind: "invoked", call: appended, trueMs: 100 });
-      expect(tripped(() => calm.looked([], 0, 100 + tookMs))).toBe(expected);
+      expect(violationOf(() => calm.poll([], 0, 100 + tookMs))).toBe(expected);
     }
   });
 
@@ -76,18 +76,18 @@ describe("CALM, during a fault-free period", () => {
       [false, undefined],
     ] as const) {
       const calm = begun(catchesUp);
-      expect(tripped(() => calm.looked(lagging, 5, 100))).toBeUndefined();
-      expect(tripped(() => calm.looked(lagging, 9, 99 + atMostMs))).toBeUndefined();
-      expect(tripped(() => calm.looked(lagging, 9, 100 + atMostMs))).toBe(expected);
+      expect(violationOf(() => calm.poll(lagging, 5, 100))).toBeUndefined();
+      expect(violationOf(() => calm.poll(lagging, 9, 99 + atMostMs))).toBeUndefined();
+      expect(violationOf(() => calm.poll(lagging, 9, 100 + atMostMs))).toBe(expected);
     }
   });
 
   it("checks nothing outside a fault-free period", () => {
     const calm = new CalmCheck(conditions);
-    expect(tripped(() => put(calm, atMostMs + 1, "NO_QUORUM"))).toBeUndefined();
+    expect(violationOf(() => put(calm, atMostMs + 1, "NO_QUORUM"))).toBeUndefined();
     const over = begun();
     over.ends(100);
-    expect(tripped(() => put(over, atMostMs + 1, "NO_QUORUM"))).toBeUndefined();
-    expect(tripped(() => over.stepped(node(2, { role: "candidate", term: 3 })))).toBeUndefined();
+    expect(violationOf(() => put(over, atMostMs + 1, "NO_QUORUM"))).toBeUndefined();
+    expect(violationOf(() => over.stepped(node(2, { role: "candidate", term: 3 })))).toBeUndefined();
   });
 });

@@ -163,7 +163,7 @@ export class CalmCheck {
   }
 
   /** Called periodically during a fault-free period. `committedIndex` is the highest of any node. */
-  looked(nodes: readonly NodeView[], committedIndex: number, trueMs: number): void {
+  poll(nodes: readonly NodeView[], committedIndex: number, trueMs: number): void {
     const scope = this.#scope;
     if (scope === undefined) return;
     this.#checkWaiting(trueMs);

@@ -32,7 +32,7 @@ export class Configurations {
    * DUR: an acknowledged member removal must be committed, because the administrator may then decommission
    * the machine.
    */
-  removalTold(nodeId: number): void {
+  removalAcknowledged(nodeId: number): void {
     const newest = this.#applied.at(-1);
     if (newest !== undefined && !newest.members.has(nodeId)) return;
     violated("DUR", `the removal of node ${nodeId} is told as done, and is not committed`, {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { encodeConfiguration } from "../../../server/src/raft/index.js";
-import { command, type HandMadeNode, HandMadeRun, put, tripped } from "./hand-made-run.test-support.js";
+import { command, type HandMadeNode, HandMadeRun, put, violationOf } from "./hand-made-run.test-support.js";
 
 /** A run in which node 1 leads term 1 and entries 1 and 2 are committed on all nodes. */
 function committedRun(): HandMadeRun {
@@ -44,15 +44,15 @@ describe("a legal run", () => {
 describe("ES", () => {
   it("reports two leaders in one term", () => {
     const run = committedRun();
-    expect(tripped(() => run.step(run.nodes[1], { role: "leader" }))).toBe("ES");
+    expect(violationOf(() => run.step(run.nodes[1], { role: "leader" }))).toBe("ES");
   });
 
   it("a violation is still reported if the code under test catches the exception", () => {
     const run = committedRun();
-    tripped(() => run.step(run.nodes[1], { role: "leader" }));
+    violationOf(() => run.step(run.nodes[1], { role: "leader" }));
     run.step(run.nodes[2], { role: "leader" });
     expect(run.observer.violation?.details).toMatchObject({ leaders: [1, 2] });
-    expect(tripped(() => run.finish())).toBe("ES");
+    expect(violationOf(() => run.finish())).toBe("ES");
   });
 });
 
@@ -60,7 +60,7 @@ describe("LM", () => {
   it("reports two different entries with the same index and term", () => {
     const run = committedRun();
     run.append(run.nodes[0], run.entry(3, 1, "x"));
-    expect(tripped(() => run.append(run.nodes[1], run.entry(3, 1, "y")))).toBe("LM");
+    expect(violationOf(() => run.append(run.nodes[1], run.entry(3, 1, "y")))).toBe("LM");
   });
 
   it("reports entries with the same index and term but different previous terms", () => {
@@ -69,12 +69,12 @@ describe("LM", () => {
     run.append(one, run.entry(3, 1, "x"));
     run.append(two, run.entry(3, 2, "y"));
     run.append(two, run.entry(4, 3, "z"));
-    expect(tripped(() => run.append(one, run.entry(4, 3, "z")))).toBe("LM");
+    expect(violationOf(() => run.append(one, run.entry(4, 3, "z")))).toBe("LM");
   });
 
   it("reports a gap in a log", () => {
     const run = committedRun();
-    expect(tripped(() => run.persist(run.nodes[0], undefined, run.entry(4, 1)))).toBe("LM");
+    expect(violationOf(() => run.persist(run.nodes[0], undefined, run.entry(4, 1)))).toBe("LM");
   });
 });
 
@@ -83,7 +83,7 @@ describe("LC", () => {
     const run = committedRun();
     const [, two] = run.nodes;
     two.log = two.log.slice(0, 1);
-    expect(tripped(() => run.elect(two, 2))).toBe("LC");
+    expect(violationOf(() => run.elect(two, 2))).toBe("LC");
   });
 
   it("does not require a late-elected leader to have entries committed in a later term", () => {
@@ -94,8 +94,8 @@ describe("LC", () => {
     run.step(one, { role: "leader" });
     for (const node of [one, two]) run.append(node, run.entry(1, 2));
     run.step(one, { commitIndex: 1 });
-    expect(tripped(() => run.step(three, { role: "leader" }))).toBeUndefined();
-    expect(tripped(() => run.step(three, { role: "leader", term: 3 }))).toBe("LC");
+    expect(violationOf(() => run.step(three, { role: "leader" }))).toBeUndefined();
+    expect(violationOf(() => run.step(three, { role: "leader", term: 3 }))).toBe("LC");
   });
 });
 
@@ -106,7 +106,7 @@ describe("SMS", () => {
     const first = run.entry(3, 1, "x");
     for (const node of [one, two]) run.persist(node, undefined, first);
     run.apply(one, first, [command(put("/x", "x"))]);
-    expect(tripped(() => run.apply(two, run.entry(3, 1, "y"), [command(put("/x", "y"))]))).toBe("SMS");
+    expect(violationOf(() => run.apply(two, run.entry(3, 1, "y"), [command(put("/x", "y"))]))).toBe("SMS");
   });
 
   it("reports nodes that commit different entries at the same index", () => {
@@ -115,18 +115,18 @@ describe("SMS", () => {
     for (const node of [one, two]) run.append(node, run.entry(3, 1, "x"));
     run.step(one, { commitIndex: 3 });
     run.append(three, run.entry(3, 2, "y"));
-    expect(tripped(() => run.step(three, { commitIndex: 3 }))).toBe("SMS");
+    expect(violationOf(() => run.step(three, { commitIndex: 3 }))).toBe("SMS");
   });
 
   it("reports a commit index past the end of the log", () => {
     const run = committedRun();
-    expect(tripped(() => run.step(run.nodes[1], { commitIndex: 3 }))).toBe("SMS");
+    expect(violationOf(() => run.step(run.nodes[1], { commitIndex: 3 }))).toBe("SMS");
   });
 
   it("reports a snapshot that includes uncommitted entries", () => {
     const run = committedRun();
     const position = { index: 3, term: 1 };
-    expect(tripped(() => run.observer.snapshotInstalled(3, position, undefined, run.trueMs))).toBe("SMS");
+    expect(violationOf(() => run.observer.snapshotInstalled(3, position, undefined, run.trueMs))).toBe("SMS");
   });
 });
 
@@ -137,20 +137,20 @@ describe("MONO", () => {
       const run = committedRun();
       run.step(run.nodes[1]);
       Object.assign(run.nodes[1], fall);
-      expect(tripped(() => run.step(run.nodes[1]))).toBe("MONO");
+      expect(violationOf(() => run.step(run.nodes[1]))).toBe("MONO");
     }
   });
 
   it("reports a vote that changes within a term, in memory or on disk", () => {
     const run = committedRun();
-    expect(tripped(() => run.step(run.nodes[1], { vote: 2 }))).toBe("MONO");
-    expect(tripped(() => committedRun().persist(run.nodes[1], { term: 1, vote: 2 }))).toBe("MONO");
+    expect(violationOf(() => run.step(run.nodes[1], { vote: 2 }))).toBe("MONO");
+    expect(violationOf(() => committedRun().persist(run.nodes[1], { term: 1, vote: 2 }))).toBe("MONO");
   });
 
   it("reports a node that keeps its term after receiving a newer one", () => {
     const run = committedRun();
-    run.observer.termTold(run.nodes[1], 1, run.trueMs);
-    expect(tripped(() => run.observer.termTold(run.nodes[1], 2, run.trueMs))).toBe("MONO");
+    run.observer.termReceived(run.nodes[1], 1, run.trueMs);
+    expect(violationOf(() => run.observer.termReceived(run.nodes[1], 2, run.trueMs))).toBe("MONO");
   });
 
   it("reports a node that starts with older state than its disk holds", () => {
@@ -159,20 +159,22 @@ describe("MONO", () => {
       run.observer.statePersisted(2, 2, run.trueMs);
       run.observer.died(2);
       Object.assign(run.nodes[1], { boot: 2, ...less });
-      expect(tripped(() => run.observer.booted(run.nodes[1], undefined, run.trueMs))).toBe("MONO");
+      expect(violationOf(() => run.observer.booted(run.nodes[1], undefined, run.trueMs))).toBe("MONO");
     }
   });
 
   it("reports a snapshot that rolls a node back, and a skipped entry", () => {
     const run = committedRun();
     const position = { index: 1, term: 1 };
-    expect(tripped(() => run.observer.snapshotInstalled(3, position, undefined, run.trueMs))).toBe("MONO");
+    expect(violationOf(() => run.observer.snapshotInstalled(3, position, undefined, run.trueMs))).toBe(
+      "MONO",
+    );
     const other = committedRun();
     const [node] = other.nodes;
     const outcome = { results: [], changes: [], leasesGranted: [], leasesEnded: [] };
     const apply = () =>
       other.observer.applied(node, other.entry(4, 1), [], outcome, undefined, node.machine, other.trueMs);
-    expect(tripped(apply)).toBe("MONO");
+    expect(violationOf(apply)).toBe("MONO");
   });
 
   it("reports a node that ends the run below its highest applied index", () => {
@@ -180,7 +182,7 @@ describe("MONO", () => {
     run.observer.died(2);
     Object.assign(run.nodes[1], { boot: 2, appliedIndex: 0 });
     run.observer.booted(run.nodes[1], undefined, run.trueMs);
-    expect(tripped(() => run.finish())).toBe("MONO");
+    expect(violationOf(() => run.finish())).toBe("MONO");
   });
 });
 
@@ -191,29 +193,31 @@ describe("DUR", () => {
     const entry = run.entry(3, 1);
     run.append(one, entry);
     two.log = [...two.log, entry];
-    expect(tripped(() => run.step(one, { commitIndex: 3 }))).toBe("DUR");
+    expect(violationOf(() => run.step(one, { commitIndex: 3 }))).toBe("DUR");
   });
 
   it("the durability quorum excludes learners, but includes a disk that was destroyed after storing the entry", () => {
     const run = committedRun();
     run.nodes[0].membership = { voters: [1, 3], learners: [2] };
     for (const node of [run.nodes[0], run.nodes[1]]) run.append(node, run.entry(3, 1));
-    expect(tripped(() => run.step(run.nodes[0], { commitIndex: 3 }))).toBe("DUR");
+    expect(violationOf(() => run.step(run.nodes[0], { commitIndex: 3 }))).toBe("DUR");
     const other = committedRun();
     for (const node of [other.nodes[0], other.nodes[1]]) other.append(node, other.entry(3, 1));
     other.observer.lost(2, 0);
-    expect(tripped(() => other.step(other.nodes[0], { commitIndex: 3 }))).toBeUndefined();
+    expect(violationOf(() => other.step(other.nodes[0], { commitIndex: 3 }))).toBeUndefined();
   });
 
   it("reports a write or snapshot that destroys a committed entry", () => {
     const run = committedRun();
-    expect(tripped(() => run.persist(run.nodes[1], undefined, run.entry(2, 2, "other")))).toBe("DUR");
+    expect(violationOf(() => run.persist(run.nodes[1], undefined, run.entry(2, 2, "other")))).toBe("DUR");
     const other = committedRun();
     other.append(other.nodes[2], other.entry(3, 1));
     other.append(other.nodes[0], other.entry(3, 1));
     other.step(other.nodes[0], { commitIndex: 3 });
     const position = { index: 2, term: 1 };
-    expect(tripped(() => other.observer.snapshotInstalled(3, position, undefined, other.trueMs))).toBe("DUR");
+    expect(violationOf(() => other.observer.snapshotInstalled(3, position, undefined, other.trueMs))).toBe(
+      "DUR",
+    );
   });
 
   describe("when an old leader overwrites an entry that a later leader committed", () => {
@@ -234,9 +238,9 @@ describe("DUR", () => {
       const run = committedLater();
       const [, two, three] = run.nodes;
       run.persist(three, { term: 2, vote: 3 });
-      expect(tripped(() => run.persist(three, undefined, run.entry(3, 2, "other")))).toBeUndefined();
+      expect(violationOf(() => run.persist(three, undefined, run.entry(3, 2, "other")))).toBeUndefined();
       run.persist(two, { term: 3, vote: 1 });
-      expect(tripped(() => run.persist(two, undefined, run.entry(3, 2, "other")))).toBe("DUR");
+      expect(violationOf(() => run.persist(two, undefined, run.entry(3, 2, "other")))).toBe("DUR");
     });
 
     it("allows overwriting a committed entry if the committing term arrives afterwards and is persisted in the same write", () => {
@@ -244,33 +248,33 @@ describe("DUR", () => {
       const [, , three] = run.nodes;
       run.persist(three, { term: 2, vote: 3 });
       const replacing = run.entry(3, 2, "other");
-      expect(tripped(() => run.persist(three, { term: 4, vote: 0 }, replacing))).toBeUndefined();
+      expect(violationOf(() => run.persist(three, { term: 4, vote: 0 }, replacing))).toBeUndefined();
       const late = committedLater();
       late.persist(late.nodes[2], { term: 4, vote: 0 });
-      expect(tripped(() => late.persist(late.nodes[2], { term: 4, vote: 0 }, replacing))).toBe("DUR");
+      expect(violationOf(() => late.persist(late.nodes[2], { term: 4, vote: 0 }, replacing))).toBe("DUR");
     });
   });
 
   it("reports a log that is truncated before the state is on disk", () => {
     const run = committedRun();
     run.observer.statePersisted(1, 1, run.trueMs);
-    expect(tripped(() => run.observer.logCut(1, { index: 2, term: 1 }, run.trueMs))).toBe("DUR");
+    expect(violationOf(() => run.observer.logCut(1, { index: 2, term: 1 }, run.trueMs))).toBe("DUR");
   });
 
   it("reports a member removal that is acknowledged but not committed", () => {
     const run = committedRun();
-    expect(tripped(() => run.observer.removalTold(3, run.trueMs))).toBe("DUR");
+    expect(violationOf(() => run.observer.removalAcknowledged(3, run.trueMs))).toBe("DUR");
     const members = [1, 2].map((id) => ({ id, name: `n${id}`, address: `h:${id}`, role: "voter" as const }));
     const other = committedRun();
     const data = encodeConfiguration({ members });
     const removal = { index: 3, term: 1, kind: "configuration", data } as const;
     other.persist(other.nodes[0], undefined, removal);
     other.apply(other.nodes[0], removal, []);
-    expect(tripped(() => other.observer.removalTold(2, other.trueMs))).toBe("DUR");
+    expect(violationOf(() => other.observer.removalAcknowledged(2, other.trueMs))).toBe("DUR");
     const third = committedRun();
     third.persist(third.nodes[0], undefined, removal);
     third.apply(third.nodes[0], removal, []);
-    expect(tripped(() => third.observer.removalTold(3, third.trueMs))).toBeUndefined();
+    expect(violationOf(() => third.observer.removalAcknowledged(3, third.trueMs))).toBeUndefined();
   });
 
   it("reports a node that starts without a committed entry that its disk holds", () => {
@@ -278,7 +282,7 @@ describe("DUR", () => {
     const [, two] = run.nodes;
     run.observer.died(2);
     Object.assign(two, { boot: 2, log: two.log.slice(0, 1), appliedIndex: 1, commitIndex: 1 });
-    expect(tripped(() => run.observer.booted(two, undefined, run.trueMs))).toBe("DUR");
+    expect(violationOf(() => run.observer.booted(two, undefined, run.trueMs))).toBe("DUR");
   });
 
   it("reports a node that starts with entries, a vote or a state that its disk does not hold", () => {
@@ -288,7 +292,7 @@ describe("DUR", () => {
       run.observer.statePersisted(2, 2, run.trueMs);
       run.observer.died(2);
       Object.assign(two, { boot: 2, ...change });
-      return tripped(() => run.observer.booted(two, undefined, run.trueMs));
+      return violationOf(() => run.observer.booted(two, undefined, run.trueMs));
     };
     const run = committedRun();
     const log = [...run.nodes[1].log, run.entry(3, 1, "replaced")];
@@ -306,13 +310,13 @@ describe("DUR", () => {
 
   it("reports a node that applies an entry before persisting it", () => {
     const run = committedRun();
-    expect(tripped(() => run.apply(run.nodes[0], run.entry(3, 1), []))).toBe("DUR");
+    expect(violationOf(() => run.apply(run.nodes[0], run.entry(3, 1), []))).toBe("DUR");
   });
 
   it("reports a node that responds in a term that it has not persisted", () => {
     const { observer, trueMs } = committedRun();
     observer.promised(2, { kind: "term", term: 1 }, trueMs);
-    expect(tripped(() => observer.promised(2, { kind: "term", term: 2 }, trueMs))).toBe("DUR");
+    expect(violationOf(() => observer.promised(2, { kind: "term", term: 2 }, trueMs))).toBe("DUR");
   });
 
   it("reports a final state that differs from the result of all changes", () => {
@@ -324,8 +328,8 @@ describe("DUR", () => {
     two.machine.apply(3, 1, []);
     run.observer.applied(two, run.entry(3, 1), commands, outcome, undefined, two.machine, run.trueMs);
     run.observer.died(3);
-    expect(tripped(() => run.observer.finish({ healed: [two], healedMs: 0, settledMs: 0, trueMs: 0 }))).toBe(
-      "DUR",
-    );
+    expect(
+      violationOf(() => run.observer.finish({ healed: [two], healedMs: 0, settledMs: 0, trueMs: 0 })),
+    ).toBe("DUR");
   });
 });

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { Knowledge } from "../cluster/knowledge.js";
 import { Decisions } from "./decisions.js";
-import { tripped } from "./hand-made-run.test-support.js";
+import { violationOf } from "./hand-made-run.test-support.js";
 
 /** The invariant that a decision violates, if any. */
 function judged(decide: (decisions: Decisions) => void): string | undefined {
-  return tripped(() => decide(new Decisions({ electionTimeoutMs: 500, removeDeadAfterMs: 2_000 })));
+  return violationOf(() => decide(new Decisions({ electionTimeoutMs: 500, removeDeadAfterMs: 2_000 })));
 }
 
 describe("DECISION", () => {
@@ -20,11 +20,11 @@ describe("DECISION", () => {
 
   it("reports a leader low on disk space that transfers to a node not known to have space", () => {
     const knowledge = new Knowledge();
-    expect(judged((by) => by.makesWay(2, knowledge))).toBe("DECISION");
-    knowledge.saidLow(2, true);
-    expect(judged((by) => by.makesWay(2, knowledge))).toBe("DECISION");
-    knowledge.saidLow(2, false);
-    expect(judged((by) => by.makesWay(2, knowledge))).toBeUndefined();
+    expect(judged((by) => by.transfersForSpace(2, knowledge))).toBe("DECISION");
+    knowledge.reportedSpace(2, true);
+    expect(judged((by) => by.transfersForSpace(2, knowledge))).toBe("DECISION");
+    knowledge.reportedSpace(2, false);
+    expect(judged((by) => by.transfersForSpace(2, knowledge))).toBeUndefined();
   });
 
   it("reports a follower that campaigns while in contact with its leader", () => {

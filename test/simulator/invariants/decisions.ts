@@ -51,7 +51,7 @@ export class Decisions {
   }
 
   /** Checks a leadership transfer caused by low disk space. */
-  makesWay(id: number, knowledge: Knowledge): void {
+  transfersForSpace(id: number, knowledge: Knowledge): void {
     this.#judged += 1;
     const isLow = knowledge.isLow(id);
     if (isLow === false) return;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { command, HandMadeRun, tripped } from "./hand-made-run.test-support.js";
+import { command, HandMadeRun, violationOf } from "./hand-made-run.test-support.js";
 
 /** Heals the run now, and ends it `ms` later. */
 function endAfter(run: HandMadeRun, ms: number): () => unknown {
@@ -27,8 +27,8 @@ describe("LEASE for abandoned leases", () => {
       const run = orphan(how);
       // The bound is twice the 2,000 ms TTL on a clock that is 10% slow, plus 5,000 ms.
       expect(run.observer.ownerlessLeases(run.trueMs, run.trueMs + 9_000)).toHaveLength(1);
-      expect(tripped(() => run.observer.ownerlessLeases(run.trueMs, run.trueMs + 9_500))).toBe("LEASE");
-      expect(tripped(endAfter(orphan(how), 9_500))).toBe("LEASE");
+      expect(violationOf(() => run.observer.ownerlessLeases(run.trueMs, run.trueMs + 9_500))).toBe("LEASE");
+      expect(violationOf(endAfter(orphan(how), 9_500))).toBe("LEASE");
     },
   );
 
@@ -53,14 +53,14 @@ describe("LEASE for client notifications", () => {
   }
 
   it("reports a running client that is never notified of its lease's expiry", () => {
-    expect(tripped(endAfter(expired().run, 3_000))).toBeUndefined();
-    expect(tripped(endAfter(expired().run, 3_500))).toBe("LEASE");
+    expect(violationOf(endAfter(expired().run, 3_000))).toBeUndefined();
+    expect(violationOf(endAfter(expired().run, 3_500))).toBe("LEASE");
     const told = expired();
     told.run.client({ kind: "leaseLost", lease: told.lease });
-    expect(tripped(endAfter(told.run, 3_500))).toBeUndefined();
+    expect(violationOf(endAfter(told.run, 3_500))).toBeUndefined();
     const { run } = expired();
     run.client({ kind: "killed" });
-    expect(tripped(endAfter(run, 3_500))).toBeUndefined();
+    expect(violationOf(endAfter(run, 3_500))).toBeUndefined();
   });
 
   it("reports a late expiry notification unless the client was paused", () => {
@@ -71,9 +71,9 @@ describe("LEASE for client notifications", () => {
       run.client({ kind: "leaseLost", lease });
     };
     // With 10% drift in opposite directions, two clocks differ by about 404 ms over 2,000 ms.
-    expect(tripped(late(400, false))).toBeUndefined();
-    expect(tripped(late(420, false))).toBe("LEASE");
-    expect(tripped(late(420, true))).toBeUndefined();
+    expect(violationOf(late(400, false))).toBeUndefined();
+    expect(violationOf(late(420, false))).toBe("LEASE");
+    expect(violationOf(late(420, true))).toBeUndefined();
   });
 
   it("reports a keepalive response that calls a live lease expired, or exceeds its TTL", () => {
@@ -84,14 +84,14 @@ describe("LEASE for client notifications", () => {
       run.trueMs += afterMs;
       run.client({ kind: "keepaliveAnswered", lease, sentMs, ttlMs, leases: 1 });
     };
-    expect(tripped(keepalive(1_700, 0))).toBe("LEASE");
+    expect(violationOf(keepalive(1_700, 0))).toBe("LEASE");
     // The lease is overdue, but it may still survive while its expiry is uncommitted.
-    expect(tripped(keepalive(2_000, 0))).toBe("LEASE");
+    expect(violationOf(keepalive(2_000, 0))).toBe("LEASE");
     const { run, lease } = expired();
     const told = { kind: "keepaliveAnswered", lease, sentMs: run.trueMs, ttlMs: 0, leases: 1 } as const;
-    expect(tripped(() => run.client(told))).toBeUndefined();
-    expect(tripped(keepalive(100, 2_000))).toBeUndefined();
-    expect(tripped(keepalive(100, 2_001))).toBe("LEASE");
+    expect(violationOf(() => run.client(told))).toBeUndefined();
+    expect(violationOf(keepalive(100, 2_000))).toBeUndefined();
+    expect(violationOf(keepalive(100, 2_001))).toBe("LEASE");
   });
 });
 
@@ -106,15 +106,15 @@ describe("MUTEX for client notifications", () => {
   }
 
   it("reports a running client that is never notified of losing its lock", () => {
-    expect(tripped(endAfter(lost(), 5_000))).toBeUndefined();
-    expect(tripped(endAfter(lost(), 6_500))).toBe("MUTEX");
+    expect(violationOf(endAfter(lost(), 5_000))).toBeUndefined();
+    expect(violationOf(endAfter(lost(), 6_500))).toBe("MUTEX");
     for (const kind of ["lockLost", "lockReleased"] as const) {
       const run = lost();
       run.client({ kind, attempt: 1, path: "/lock" });
-      expect(tripped(endAfter(run, 6_500))).toBeUndefined();
+      expect(violationOf(endAfter(run, 6_500))).toBeUndefined();
     }
     const run = lost();
     run.client({ kind: "killed" });
-    expect(tripped(endAfter(run, 6_500))).toBeUndefined();
+    expect(violationOf(endAfter(run, 6_500))).toBeUndefined();
   });
 });

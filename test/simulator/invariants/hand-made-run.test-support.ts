@@ -237,7 +237,7 @@ export function del(key: string): CommandBody {
 }
 
 /** The invariant that `what` violates; undefined for none. */
-export function tripped(what: () => unknown): InvariantName | undefined {
+export function violationOf(what: () => unknown): InvariantName | undefined {
   try {
     const returned = what();
     return returned instanceof InvariantViolated ? returned.invariant : undefined;

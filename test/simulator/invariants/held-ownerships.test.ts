@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { electionPath } from "../workload/elections.js";
-import { command, HandMadeRun, tripped } from "./hand-made-run.test-support.js";
+import { command, HandMadeRun, violationOf } from "./hand-made-run.test-support.js";
 
 const path = "/m/orders/messages/ready-9/0000000000000007/claim";
 
@@ -18,24 +18,24 @@ function expire(run: HandMadeRun, lease: number): void {
 
 it("reports MUTEX when a client still claims an ownership that it released", () => {
   const { run, token } = owning(path);
-  expect(tripped(() => run.client({ kind: "stillOwned", path, token }))).toBeUndefined();
+  expect(violationOf(() => run.client({ kind: "stillOwned", path, token }))).toBeUndefined();
   run.delete(`${path}/${String(token).padStart(16, "0")}`);
   run.trueMs += 1;
-  expect(tripped(() => run.client({ kind: "stillOwned", path, token }))).toBe("MUTEX");
+  expect(violationOf(() => run.client({ kind: "stillOwned", path, token }))).toBe("MUTEX");
 });
 
 it("reports MUTEX when a client still claims ownership after its session has expired by its own clock", () => {
   const { run, lease, token } = owning(path);
   expire(run, lease);
   run.trueMs += 400;
-  expect(tripped(() => run.client({ kind: "stillOwned", path, token }))).toBeUndefined();
+  expect(violationOf(() => run.client({ kind: "stillOwned", path, token }))).toBeUndefined();
   run.trueMs += 100;
-  expect(tripped(() => run.client({ kind: "stillOwned", path, token }))).toBe("MUTEX");
+  expect(violationOf(() => run.client({ kind: "stillOwned", path, token }))).toBe("MUTEX");
 });
 
 it("does not report MUTEX while a client has yet to learn that another client deleted its entry", () => {
   const { run, token } = owning(electionPath);
   run.delete(`${electionPath}/${String(token).padStart(16, "0")}`);
   run.trueMs += 1_000;
-  expect(tripped(() => run.client({ kind: "stillOwned", path: electionPath, token }))).toBeUndefined();
+  expect(violationOf(() => run.client({ kind: "stillOwned", path: electionPath, token }))).toBeUndefined();
 });

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { jobPath } from "../workload/jobs.js";
-import { HandMadeRun, onSession, put, tripped } from "./hand-made-run.test-support.js";
+import { HandMadeRun, onSession, put, violationOf } from "./hand-made-run.test-support.js";
 
 const [first, second] = [1_000, 2_000];
 
@@ -17,12 +17,12 @@ it("reports JOB when a scheduled run starts twice, or before its start is record
   const run = new HandMadeRun();
   noting(run, first);
   run.client({ kind: "jobBegun", atMs: first });
-  expect(tripped(() => run.client({ kind: "jobBegun", atMs: first }))).toBe("JOB");
-  expect(tripped(() => new HandMadeRun().client({ kind: "jobBegun", atMs: second }))).toBe("JOB");
+  expect(violationOf(() => run.client({ kind: "jobBegun", atMs: first }))).toBe("JOB");
+  expect(violationOf(() => new HandMadeRun().client({ kind: "jobBegun", atMs: second }))).toBe("JOB");
 });
 
 it("reports JOB when a client records a run without holding the lock", () => {
   const run = new HandMadeRun();
   noting(run, first);
-  expect(tripped(() => noting(run, second))).toBe("JOB");
+  expect(violationOf(() => noting(run, second))).toBe("JOB");
 });

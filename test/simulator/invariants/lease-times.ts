@@ -45,9 +45,9 @@ const TIMER_MS_MAX = 5;
  * Maximum milliseconds between a lease's expiry on the client's clock and the client's notification: a few
  * timer callbacks.
  */
-const TOLD_MS_MAX = 1_000;
+const NOTIFY_MS_MAX = 1_000;
 
-interface Life {
+interface LeaseRecord {
   readonly id: number;
   readonly ttlMs: number;
   readonly session: boolean;
@@ -81,7 +81,7 @@ export class LeaseTimes {
   readonly #bounds: LeaseBounds;
   readonly #elections: ElectionSafety;
   readonly #logs: LogMatching;
-  readonly #lives = new Map<number, Life>();
+  readonly #records = new Map<number, LeaseRecord>();
   readonly #alive = new Set<number>();
   readonly #owners = new LeaseOwners();
   readonly #renewals = new LogRenewals();
@@ -129,7 +129,7 @@ export class LeaseTimes {
 
   /** Whether the lease exists and is a session. */
   sessionAlive(id: number): boolean {
-    return this.#alive.has(id) && this.#lives.get(id)?.session === true;
+    return this.#alive.has(id) && this.#records.get(id)?.session === true;
   }
 
   /** A command of the entry was applied for the first time. */
@@ -148,21 +148,23 @@ export class LeaseTimes {
         // In another term the command has no effect; if leases end all the same, `settle` notices.
         if (body.term !== entry.term) return;
         for (const id of body.leases.map(Number)) {
-          const life = this.#lives.get(id);
-          if (life === undefined || life.end !== undefined || life.grantedIndex > body.asOfIndex) continue;
-          this.#checkDue(life, entry.term, trueMs);
-          this.#checkLetGo(life, trueMs);
+          const record = this.#records.get(id);
+          if (record === undefined || record.end !== undefined || record.grantedIndex > body.asOfIndex)
+            continue;
+          this.#checkDue(record, entry.term, trueMs);
+          this.#checkLetGo(record, trueMs);
           this.#end(id, "expired", trueMs);
         }
         return;
       case "checkpoint":
         if (body.term !== entry.term) return;
         for (const { id, remainingMs } of body.leases) {
-          const life = this.#lives.get(Number(id));
-          if (life === undefined || life.end !== undefined || life.grantedIndex > body.asOfIndex) continue;
+          const record = this.#records.get(Number(id));
+          if (record === undefined || record.end !== undefined || record.grantedIndex > body.asOfIndex)
+            continue;
           if (remainingMs === 0 && this.#isAwaited(entry, trueMs))
-            this.#renewals.applied(Number(id), this.#mayEndMs(life, entry.term), trueMs);
-          this.#checkpoint(life, entry.term, remainingMs === 0 ? life.ttlMs : remainingMs);
+            this.#renewals.applied(Number(id), this.#mayEndMs(record, entry.term), trueMs);
+          this.#checkpoint(record, entry.term, remainingMs === 0 ? record.ttlMs : remainingMs);
         }
         return;
       default:
@@ -184,8 +186,8 @@ export class LeaseTimes {
   }
 
   event(event: LeaseEvent): void {
-    const life = this.#lives.get(event.lease);
-    if (life === undefined) {
+    const record = this.#records.get(event.lease);
+    if (record === undefined) {
       violated("LEASE", `client ${event.client} knows of lease ${event.lease}, which was never granted`, {
         ...event,
       });
@@ -194,14 +196,14 @@ export class LeaseTimes {
     switch (event.kind) {
       case "keepaliveAnswered":
         if (event.leases > 1 && event.ttlMs > 0) this.#sharedKeepalives += 1;
-        this.#answered(life, event.sentMs, event.ttlMs, event.trueMs);
+        this.#answered(record, event.sentMs, event.ttlMs, event.trueMs);
         return;
       case "leaseRevoked":
-        if (life.end === undefined)
-          violated("LEASE", `lease ${life.id} was revoked and lives on`, { ...event });
+        if (record.end === undefined)
+          violated("LEASE", `lease ${record.id} was revoked and lives on`, { ...event });
         return;
       case "leaseLost":
-        this.#checkToldInTime(life, event.trueMs);
+        this.#checkToldInTime(record, event.trueMs);
         return;
       case "leaseGranted":
       case "leaseLetGo":
@@ -214,9 +216,9 @@ export class LeaseTimes {
    * not expired.
    */
   expiry(id: number): { readonly trueMs: number; readonly knownMs: number } | undefined {
-    const life = this.#lives.get(id);
-    if (life?.end?.kind !== "expired") return undefined;
-    return { trueMs: life.end.trueMs, knownMs: life.end.trueMs + this.#driftMs(life) + TIMER_MS_MAX };
+    const record = this.#records.get(id);
+    if (record?.end?.kind !== "expired") return undefined;
+    return { trueMs: record.end.trueMs, knownMs: record.end.trueMs + this.#driftMs(record) + TIMER_MS_MAX };
   }
 
   /** A client holds a lease, or has it as its session. */
@@ -239,17 +241,17 @@ export class LeaseTimes {
     const { clockDriftMax, leaseLateMsMax, leadershipMs } = this.#bounds;
     const lingering: number[] = [];
     for (const id of this.#alive) {
-      const life = this.#lives.get(id);
+      const record = this.#records.get(id);
       const sinceMs = this.#owners.ownerlessSinceMs(id);
-      if (life === undefined || sinceMs === undefined) continue;
+      if (record === undefined || sinceMs === undefined) continue;
       lingering.push(id);
-      const fromMs = Math.max(sinceMs, healedMs, life.grantedMs);
+      const fromMs = Math.max(sinceMs, healedMs, record.grantedMs);
       // The current leader may have renewed the lease, and the final leader deducts no time until it has led
       // for a while.
-      const latestMs = fromMs + 2 * life.ttlMs * (1 + clockDriftMax) + 2 * leadershipMs + leaseLateMsMax;
+      const latestMs = fromMs + 2 * record.ttlMs * (1 + clockDriftMax) + 2 * leadershipMs + leaseLateMsMax;
       if (trueMs <= latestMs) continue;
       violated("LEASE", `lease ${id}, which nobody keeps alive, lives on`, {
-        ...life,
+        ...record,
         sinceMs,
         latestMs,
         trueMs,
@@ -265,12 +267,12 @@ export class LeaseTimes {
   checkEnded(healedMs: number, trueMs: number): void {
     this.ownerless(healedMs, trueMs);
     const { clockDriftMax } = this.#bounds;
-    for (const { id, ttlMs, end } of this.#lives.values()) {
+    for (const { id, ttlMs, end } of this.#records.values()) {
       const client = this.#owners.unaware(id);
       if (end?.kind !== "expired" || client === undefined) continue;
       // The client notices either a TTL after its last acknowledged keepalive, or from the response to the
       // next one.
-      const latestMs = Math.max(end.trueMs, healedMs) + ttlMs * (1 + clockDriftMax) + TOLD_MS_MAX;
+      const latestMs = Math.max(end.trueMs, healedMs) + ttlMs * (1 + clockDriftMax) + NOTIFY_MS_MAX;
       if (trueMs <= latestMs) continue;
       violated("LEASE", `lease ${id} of ${client} expired, and its client was never told`, {
         lease: id,
@@ -290,7 +292,7 @@ export class LeaseTimes {
 
   #grant(id: number, ttlMs: number, session: boolean, grantedIndex: number, trueMs: number): void {
     const checkpoint = { term: 0, remainingMs: ttlMs, beforeMs: ttlMs };
-    const life = {
+    const record = {
       id,
       ttlMs,
       session,
@@ -300,40 +302,40 @@ export class LeaseTimes {
       checkpoint,
       end: undefined,
     };
-    this.#lives.set(id, life);
+    this.#records.set(id, record);
     this.#alive.add(id);
   }
 
   #end(id: number, kind: "expired" | "revoked", trueMs: number): void {
-    const life = this.#lives.get(id);
-    if (life !== undefined) life.end = { kind, trueMs };
+    const record = this.#records.get(id);
+    if (record !== undefined) record.end = { kind, trueMs };
     this.#alive.delete(id);
     this.#ended.push(id);
     if (kind === "expired") this.#expired += 1;
   }
 
-  #checkpoint(life: Life, term: number, remainingMs: number): void {
-    const before = life.checkpoint;
+  #checkpoint(record: LeaseRecord, term: number, remainingMs: number): void {
+    const before = record.checkpoint;
     const beforeMs = before.term < term ? before.remainingMs : before.beforeMs;
-    life.checkpoint = { term, remainingMs, beforeMs };
-    if (remainingMs < life.ttlMs) this.#checkpoints += 1;
+    record.checkpoint = { term, remainingMs, beforeMs };
+    if (remainingMs < record.ttlMs) this.#checkpoints += 1;
   }
 
-  #checkDue(life: Life, term: number, trueMs: number): void {
-    const mayEndMs = this.#mayEndMs(life, term);
+  #checkDue(record: LeaseRecord, term: number, trueMs: number): void {
+    const mayEndMs = this.#mayEndMs(record, term);
     if (trueMs >= mayEndMs) return;
-    const fromMs = Math.max(life.grantedMs, life.renewedMs);
-    violated("LEASE", `lease ${life.id} expired after ${trueMs - fromMs} of ${life.ttlMs} ms`, {
-      ...life,
+    const fromMs = Math.max(record.grantedMs, record.renewedMs);
+    violated("LEASE", `lease ${record.id} expired after ${trueMs - fromMs} of ${record.ttlMs} ms`, {
+      ...record,
       term,
       leaderSinceMs: this.#elections.leaderOf(term)?.sinceMs ?? 0,
-      renewedInLogMs: this.#renewals.lastMs(life.id),
+      renewedInLogMs: this.#renewals.lastMs(record.id),
       mayEndMs,
       trueMs,
     });
   }
 
-  #checkLetGo({ id, ttlMs, renewedMs, grantedMs }: Life, trueMs: number): void {
+  #checkLetGo({ id, ttlMs, renewedMs, grantedMs }: LeaseRecord, trueMs: number): void {
     const client = this.#owners.keeper(id);
     if (!this.#bounds.leasesKept || client === undefined) return;
     violated("LEASE", `lease ${id} expired, which ${client} kept alive and could reach a majority for`, {
@@ -346,7 +348,7 @@ export class LeaseTimes {
   }
 
   /** The earliest true time at which the leader of a term may end a lease, given the known renewals. */
-  #mayEndMs({ id, ttlMs, grantedMs, renewedMs, checkpoint }: Life, term: number): number {
+  #mayEndMs({ id, ttlMs, grantedMs, renewedMs, checkpoint }: LeaseRecord, term: number): number {
     const leaderSinceMs = this.#elections.leaderOf(term)?.sinceMs ?? 0;
     const givenMs = checkpoint.term < term ? checkpoint.remainingMs : checkpoint.beforeMs;
     const fromMs = Math.max(grantedMs, renewedMs, this.#renewals.lastMs(id));
@@ -357,11 +359,11 @@ export class LeaseTimes {
    * A client that was not paused must learn by its own clock, up to clock drift, that its lease may have
    * ended.
    */
-  #checkToldInTime(life: Life, trueMs: number): void {
-    const { id, ttlMs, end } = life;
+  #checkToldInTime(record: LeaseRecord, trueMs: number): void {
+    const { id, ttlMs, end } = record;
     if (end?.kind !== "expired") return;
     const latestMs =
-      Math.max(end.trueMs + this.#driftMs(life), this.#owners.attentiveSinceMs(id)) + TIMER_MS_MAX;
+      Math.max(end.trueMs + this.#driftMs(record), this.#owners.attentiveSinceMs(id)) + TIMER_MS_MAX;
     if (trueMs <= latestMs) return;
     violated("LEASE", `lease ${id} expired, and its client was told ${trueMs - end.trueMs} ms later`, {
       lease: id,
@@ -373,45 +375,53 @@ export class LeaseTimes {
   }
 
   /** By how much the clocks of a client and a leader can differ over a TTL. */
-  #driftMs({ ttlMs }: Life): number {
+  #driftMs({ ttlMs }: LeaseRecord): number {
     const { clockDriftMax } = this.#bounds;
     return ttlMs / (1 - clockDriftMax) - ttlMs / (1 + clockDriftMax);
   }
 
-  #answered(life: Life, sentMs: number, ttlMs: number, trueMs: number): void {
-    if (ttlMs > life.ttlMs) {
-      violated("LEASE", `a keepalive of lease ${life.id} was answered with ${ttlMs} of ${life.ttlMs} ms`, {
-        ...life,
-        sentMs,
-        ttlMs,
-      });
+  #answered(record: LeaseRecord, sentMs: number, ttlMs: number, trueMs: number): void {
+    if (ttlMs > record.ttlMs) {
+      violated(
+        "LEASE",
+        `a keepalive of lease ${record.id} was answered with ${ttlMs} of ${record.ttlMs} ms`,
+        {
+          ...record,
+          sentMs,
+          ttlMs,
+        },
+      );
     }
-    if (ttlMs > 0) return this.#renewed(life, sentMs);
+    if (ttlMs > 0) return this.#renewed(record, sentMs);
     // Reporting the lease as ended is wrong until the expiry is applied, because the leader may fail to
     // commit it.
-    if (life.end !== undefined) return;
-    violated("LEASE", `a keepalive of lease ${life.id} was answered as if it were over, and it is not`, {
-      ...life,
+    if (record.end !== undefined) return;
+    violated("LEASE", `a keepalive of lease ${record.id} was answered as if it were over, and it is not`, {
+      ...record,
       sentMs,
       trueMs,
     });
   }
 
-  #renewed(life: Life, sentMs: number): void {
-    const { end } = life;
+  #renewed(record: LeaseRecord, sentMs: number): void {
+    const { end } = record;
     if (end !== undefined && sentMs > end.trueMs) {
-      violated("LEASE", `a keepalive of lease ${life.id} was answered well after the lease had ${end.kind}`, {
-        ...life,
+      violated(
+        "LEASE",
+        `a keepalive of lease ${record.id} was answered well after the lease had ${end.kind}`,
+        {
+          ...record,
+          sentMs,
+        },
+      );
+    }
+    if (end?.kind === "expired" && end.trueMs < this.#dueMs(record.ttlMs, sentMs)) {
+      violated("LEASE", `lease ${record.id} expired ${end.trueMs - sentMs} ms after an answered keepalive`, {
+        ...record,
         sentMs,
       });
     }
-    if (end?.kind === "expired" && end.trueMs < this.#dueMs(life.ttlMs, sentMs)) {
-      violated("LEASE", `lease ${life.id} expired ${end.trueMs - sentMs} ms after an answered keepalive`, {
-        ...life,
-        sentMs,
-      });
-    }
-    life.renewedMs = Math.max(life.renewedMs, sentMs);
+    record.renewedMs = Math.max(record.renewedMs, sentMs);
   }
 
   /** The earliest true time at which a duration can be over, on the fastest clock. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { sequentialKey } from "../../../server/src/state-machine/index.js";
-import { HandMadeRun, tripped } from "./hand-made-run.test-support.js";
+import { HandMadeRun, violationOf } from "./hand-made-run.test-support.js";
 import { contenderValue } from "./queue-entries.js";
 
 /** Milliseconds just past the checker's grace period. */
@@ -25,9 +25,9 @@ describe("MUTEX for waiters", () => {
   it("reports a waiter that keeps waiting past the grace period after its entry is deleted", () => {
     const { run, key } = queued();
     run.delete(key);
-    expect(tripped(endAfter(run, LATER_MS - 1))).toBeUndefined();
-    expect(tripped(endAfter(run, LATER_MS))).toBe("MUTEX");
-    expect(tripped(endAfter(queued().run, LATER_MS))).toBeUndefined();
+    expect(violationOf(endAfter(run, LATER_MS - 1))).toBeUndefined();
+    expect(violationOf(endAfter(run, LATER_MS))).toBe("MUTEX");
+    expect(violationOf(endAfter(queued().run, LATER_MS))).toBeUndefined();
   });
 
   it("accepts a deleted entry if its waiter was notified or is unreachable", () => {
@@ -35,30 +35,30 @@ describe("MUTEX for waiters", () => {
     told.run.delete(told.key);
     told.run.client({ kind: "lockFailed", attempt: 2, path: "/lock", code: "FENCED" });
     expect(told.run.observer.summary.lockWaitsFenced).toBe(1);
-    expect(tripped(endAfter(told.run, LATER_MS))).toBeUndefined();
+    expect(violationOf(endAfter(told.run, LATER_MS))).toBeUndefined();
     const gone = queued();
     gone.run.delete(gone.key);
     gone.run.client({ kind: "killed" });
-    expect(tripped(endAfter(gone.run, LATER_MS))).toBeUndefined();
+    expect(violationOf(endAfter(gone.run, LATER_MS))).toBeUndefined();
   });
 
   it("reports an entry left by a cancelled waiter, unless another client overwrote it", () => {
     const gaveUp = { kind: "lockFailed", attempt: 2, path: "/lock", code: "DEADLINE_EXCEEDED" } as const;
     const { run } = queued();
     run.client(gaveUp);
-    expect(tripped(endAfter(run, LATER_MS - 1))).toBeUndefined();
-    expect(tripped(endAfter(run, LATER_MS))).toBe("MUTEX");
+    expect(violationOf(endAfter(run, LATER_MS - 1))).toBeUndefined();
+    expect(violationOf(endAfter(run, LATER_MS))).toBe("MUTEX");
     const other = queued();
     other.run.client(gaveUp);
     other.run.put(other.key, "", { lease: other.run.grant(true) });
-    expect(tripped(endAfter(other.run, LATER_MS))).toBeUndefined();
+    expect(violationOf(endAfter(other.run, LATER_MS))).toBeUndefined();
   });
 
   it("reports a client that stays in the queue after being notified of losing the lock", () => {
     const { run } = queued();
     run.client({ kind: "lockLost", attempt: 1, path: "/lock" });
-    expect(tripped(endAfter(run, LATER_MS - 1))).toBeUndefined();
-    expect(tripped(endAfter(run, LATER_MS))).toBe("MUTEX");
+    expect(violationOf(endAfter(run, LATER_MS - 1))).toBeUndefined();
+    expect(violationOf(endAfter(run, LATER_MS))).toBe("MUTEX");
   });
 
   it("reports a waiter stuck at the head of the queue, ignoring keys that are not queue entries", () => {
@@ -67,7 +67,7 @@ describe("MUTEX for waiters", () => {
     run.put("/lock/-/x", "");
     run.put(sequentialKey("/lock", 1), "");
     run.put("/lock", contenderValue(1), { sequential: true });
-    expect(tripped(endAfter(run, LATER_MS - 1))).toBeUndefined();
-    expect(tripped(endAfter(run, LATER_MS))).toBe("MUTEX");
+    expect(violationOf(endAfter(run, LATER_MS - 1))).toBeUndefined();
+    expect(violationOf(endAfter(run, LATER_MS))).toBe("MUTEX");
   });
 });

@@ -9,7 +9,7 @@ type LockEvent = Extract<ClientEvent, { attempt: number }>;
  * Maximum milliseconds, in a settled cluster, until a waiting contender is told that its entry is gone: its
  * watch has to be served.
  */
-const TOLD_MS_MAX = 6_000;
+const NOTIFY_MS_MAX = 6_000;
 
 /**
  * Maximum milliseconds, in a settled cluster, for which an entry may outlast its wait or ownership: it is
@@ -77,12 +77,13 @@ export class LockWaits {
       const { goneMs } = entry;
       const details = { attempt, client, ...entry, endedMs, settledMs, trueMs };
       if (goneMs !== undefined) {
-        if (granted || endedMs !== undefined || trueMs <= Math.max(goneMs, settledMs) + TOLD_MS_MAX) continue;
+        if (granted || endedMs !== undefined || trueMs <= Math.max(goneMs, settledMs) + NOTIFY_MS_MAX)
+          continue;
         violated("MUTEX", `${path}: ${client} waits, and its entry ${entry.key} is gone`, details);
       }
       if (endedMs === undefined && !granted) {
         const sinceMs = this.#queues.owner(path, entry.token)?.sinceMs;
-        if (sinceMs === undefined || trueMs <= Math.max(sinceMs, settledMs) + TOLD_MS_MAX) continue;
+        if (sinceMs === undefined || trueMs <= Math.max(sinceMs, settledMs) + NOTIFY_MS_MAX) continue;
         violated("MUTEX", `${path}: ${client} waits for what it owns under token ${entry.token}`, details);
       }
       if (endedMs === undefined || entry.rewritten) continue;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { HandMadeRun, tripped } from "./hand-made-run.test-support.js";
+import { HandMadeRun, violationOf } from "./hand-made-run.test-support.js";
 
 const lane = "/m/orders/messages/ready-9";
 const nameOf = (token: number): string => `${lane}/${String(token).padStart(16, "0")}`;
@@ -9,7 +9,7 @@ it("reports QUEUE when a message disappears before it is processed successfully"
   const [done, lost] = ["a", "b"].map((text) => nameOf(run.put(lane, text, { sequential: true })));
   run.client({ kind: "messageWorkedOn", text: "a" });
   run.delete(done ?? "");
-  expect(tripped(() => run.delete(lost ?? ""))).toBe("QUEUE");
+  expect(violationOf(() => run.delete(lost ?? ""))).toBe("QUEUE");
 });
 
 it("reports QUEUE when a redelivery is marked as a first delivery", () => {
@@ -17,7 +17,7 @@ it("reports QUEUE when a redelivery is marked as a first delivery", () => {
   run.client({ kind: "messageDelivered", text: "a", delivery: 2, token: 8 });
   run.client({ kind: "messageDelivered", text: "a", delivery: 1, token: 5 });
   const third = { kind: "messageDelivered", text: "a", delivery: 1, token: 9 } as const;
-  expect(tripped(() => run.client(third))).toBe("QUEUE");
+  expect(violationOf(() => run.client(third))).toBe("QUEUE");
 });
 
 it("reports QUEUE when a message is never delivered", () => {
@@ -27,8 +27,8 @@ it("reports QUEUE when a message is never delivered", () => {
   const { observer, nodes, trueMs } = run;
   const end = (ms: number) => () =>
     observer.finish({ healed: nodes, healedMs: trueMs, settledMs: trueMs, trueMs: trueMs + ms });
-  expect(tripped(end(7_500))).toBeUndefined();
-  expect(tripped(end(7_501))).toBe("QUEUE");
+  expect(violationOf(end(7_500))).toBeUndefined();
+  expect(violationOf(end(7_501))).toBe("QUEUE");
 });
 
 it("reports QUEUE for a message that was never sent, and for a completed message that stays in or returns to the queue", () => {
@@ -38,10 +38,10 @@ it("reports QUEUE for a message that was never sent, and for a completed message
   run.client({ kind: "messageWorkedOn", text: "a" });
   run.delete(sent);
   run.client({ kind: "messageDone", text: "a" });
-  expect(tripped(() => run.put(lane, "a", { sequential: true }))).toBe("QUEUE");
+  expect(violationOf(() => run.put(lane, "a", { sequential: true }))).toBe("QUEUE");
 
   const other = new HandMadeRun();
   other.put(lane, "b", { sequential: true });
-  expect(tripped(() => other.client({ kind: "messageDone", text: "b" }))).toBe("QUEUE");
-  expect(tripped(() => new HandMadeRun().client({ kind: "messageSent", text: "c" }))).toBe("QUEUE");
+  expect(violationOf(() => other.client({ kind: "messageDone", text: "b" }))).toBe("QUEUE");
+  expect(violationOf(() => new HandMadeRun().client({ kind: "messageSent", text: "c" }))).toBe("QUEUE");
 });

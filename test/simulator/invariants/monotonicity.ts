@@ -21,7 +21,7 @@ export function checkStep(track: NodeTrack, node: NodeView): void {
 }
 
 /** A node received a message with a term: it must be in that term or a later one (paper, section 5.1). */
-export function checkTermTold({ id, role, term }: NodeView, told: number): void {
+export function checkTermReceived({ id, role, term }: NodeView, told: number): void {
   if (term >= told) return;
   violated("MONO", `node ${id}, ${role} of term ${term}, was told of term ${told}, and stays in its own`, {
     node: id,

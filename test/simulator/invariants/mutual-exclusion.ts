@@ -10,7 +10,7 @@ type Proclaimed = Extract<LockEvent, { kind: "proclaimed" }>;
  * Maximum milliseconds, in a settled cluster, until a client is told that its lock ended: its watch has to be
  * served again.
  */
-const TOLD_MS_MAX = 6_000;
+const NOTIFY_MS_MAX = 6_000;
 
 /**
  * MUTEX: a client that is granted a lock owned it in the log at some moment during its wait, under the token
@@ -73,7 +73,7 @@ export class MutualExclusion {
   finish(settledMs: number, trueMs: number): void {
     for (const { client, path, token } of this.#held.values()) {
       const untilMs = this.#queues.owner(path, token)?.untilMs;
-      if (untilMs === undefined || trueMs <= Math.max(untilMs, settledMs) + TOLD_MS_MAX) continue;
+      if (untilMs === undefined || trueMs <= Math.max(untilMs, settledMs) + NOTIFY_MS_MAX) continue;
       violated("MUTEX", `${path}: ${client} lost it under token ${token} and was never told`, {
         client,
         path,

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { type Change, sequentialKey } from "../../../server/src/state-machine/index.js";
-import { tripped } from "./hand-made-run.test-support.js";
+import { violationOf } from "./hand-made-run.test-support.js";
 import { OwnershipQueues } from "./ownership-queue.js";
 
 function created(revision: number): Change {
@@ -21,5 +21,5 @@ it("reports a new owner whose token is lower than an earlier owner's", () => {
   queues.changed([created(5)], 1);
   queues.changed([deleted(5)], 2);
   expect(queues.owner("/lock", 5)).toEqual({ token: 5, sinceMs: 1, untilMs: 2 });
-  expect(tripped(() => queues.changed([created(4)], 3))).toBe("MUTEX");
+  expect(violationOf(() => queues.changed([created(4)], 3))).toBe("MUTEX");
 });

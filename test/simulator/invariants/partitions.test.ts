@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { PARTITION_COUNT } from "../workload/partitions.js";
-import { HandMadeRun, tripped } from "./hand-made-run.test-support.js";
+import { HandMadeRun, violationOf } from "./hand-made-run.test-support.js";
 
 const path = "/p/orders/partitions/0";
 const queued = { sequential: true };
@@ -10,7 +10,7 @@ it("reports PARTITION when a worker keeps working on a lost partition past the g
   const token = run.put(path, "a", queued);
   const second = run.put(path, "b", queued);
   run.client({ kind: "partitionHeld", path, token });
-  expect(tripped(() => run.client({ kind: "partitionHeld", path, token: second }))).toBe("PARTITION");
+  expect(violationOf(() => run.client({ kind: "partitionHeld", path, token: second }))).toBe("PARTITION");
 });
 
 it("reports PARTITION when a partition is released while its work is running", () => {
@@ -18,7 +18,9 @@ it("reports PARTITION when a partition is released while its work is running", (
   const token = run.put(path, "a", queued);
   run.client({ kind: "partitionLeft", path, token, code: undefined });
   run.client({ kind: "partitionLeft", path, token, code: "SESSION_EXPIRED" });
-  expect(tripped(() => run.client({ kind: "partitionLeft", path, token, code: "CLOSED" }))).toBe("PARTITION");
+  expect(violationOf(() => run.client({ kind: "partitionLeft", path, token, code: "CLOSED" }))).toBe(
+    "PARTITION",
+  );
 });
 
 it("reports PARTITION when a partition ends up unprocessed although a worker exists", () => {
@@ -28,10 +30,10 @@ it("reports PARTITION when a partition ends up unprocessed although a worker exi
     observer.finish({ healed: nodes, healedMs: trueMs, settledMs: trueMs, trueMs: trueMs + ms });
   for (let id = 1; id < PARTITION_COUNT; id += 1) run.put(`/p/orders/partitions/${id}`, "a", queued);
   run.put("/p/orders/workers", JSON.stringify({ workers: { a: [0, 1, 2, 3, 4] } }));
-  expect(tripped(end(7_501))).toBeUndefined();
+  expect(violationOf(end(7_501))).toBeUndefined();
   run.client({ kind: "workerJoined" });
-  expect(tripped(end(7_500))).toBeUndefined();
-  expect(tripped(end(7_501))).toBe("PARTITION");
+  expect(violationOf(end(7_500))).toBeUndefined();
+  expect(violationOf(end(7_501))).toBe("PARTITION");
 });
 
 it("reports PARTITION when work continues after its worker left, or a worker never finishes leaving", () => {
@@ -41,12 +43,12 @@ it("reports PARTITION when work continues after its worker left, or a worker nev
   run.client({ kind: "workerLeaves" });
   const { observer, nodes, trueMs } = run;
   const end = { healed: nodes, healedMs: trueMs, settledMs: trueMs, trueMs: trueMs + 7_501 };
-  expect(tripped(() => observer.finish(end))).toBe("PARTITION");
+  expect(violationOf(() => observer.finish(end))).toBe("PARTITION");
 
   const other = new HandMadeRun();
   const held = { path, token: other.put(path, "a", queued) };
   other.client({ kind: "partitionHeld", ...held });
-  expect(tripped(() => other.client({ kind: "workerLeft" }))).toBe("PARTITION");
+  expect(violationOf(() => other.client({ kind: "workerLeft" }))).toBe("PARTITION");
 });
 
 it("reports PARTITION when a partition is held by a worker other than its assignee", () => {
@@ -56,5 +58,5 @@ it("reports PARTITION when a partition is held by a worker other than its assign
   run.client({ kind: "workerJoined" });
   const { observer, nodes, trueMs } = run;
   const end = { healed: nodes, healedMs: trueMs, settledMs: trueMs, trueMs: trueMs + 7_501 };
-  expect(tripped(() => observer.finish(end))).toBe("PARTITION");
+  expect(violationOf(() => observer.finish(end))).toBe("PARTITION");
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { tripped } from "./hand-made-run.test-support.js";
+import { violationOf } from "./hand-made-run.test-support.js";
 import { Progress, progressBounds } from "./progress.js";
 
 const clocks = { electionTimeoutMs: 500, clockDriftMax: 0 };
@@ -11,59 +11,59 @@ describe("PROGRESS during faults", () => {
     const served = { client: "c1.2", operation: 1, kind: "returned" } as const;
     const answer = { f: "put", revision: 1, previous: undefined } as const;
     const progress = new Progress(clocks);
-    const look = (nowMs: number, busy = true) =>
-      tripped(() => progress.looked([{ ...idle, busy, majoritySinceMs: 1_000 }], [], nowMs));
-    expect(look(1_000 + bounds.progressMs)).toBeUndefined();
+    const poll = (nowMs: number, busy = true) =>
+      violationOf(() => progress.poll([{ ...idle, busy, majoritySinceMs: 1_000 }], [], nowMs));
+    expect(poll(1_000 + bounds.progressMs)).toBeUndefined();
     progress.event({ ...served, answer, trueMs: 5_000 });
-    expect(look(5_000 + bounds.progressMs)).toBeUndefined();
-    expect(look(5_001 + bounds.progressMs, false)).toBeUndefined();
-    expect(look(5_001 + bounds.progressMs)).toBe("PROGRESS");
+    expect(poll(5_000 + bounds.progressMs)).toBeUndefined();
+    expect(poll(5_001 + bounds.progressMs, false)).toBeUndefined();
+    expect(poll(5_001 + bounds.progressMs)).toBe("PROGRESS");
     // An unavailability error is not progress, but a rejection of the request itself is.
     progress.event({ ...served, kind: "failed", code: "NO_QUORUM", trueMs: 6_000 });
-    expect(look(5_001 + bounds.progressMs)).toBe("PROGRESS");
+    expect(poll(5_001 + bounds.progressMs)).toBe("PROGRESS");
     progress.event({ ...served, kind: "failed", code: "FENCED", trueMs: 6_000 });
-    expect(look(5_001 + bounds.progressMs)).toBeUndefined();
+    expect(poll(5_001 + bounds.progressMs)).toBeUndefined();
     expect(progress.demands).toBeGreaterThan(0);
   });
 
   it("requires no progress of a client that cannot reach a majority", () => {
     const progress = new Progress(clocks);
-    expect(tripped(() => progress.looked([idle], [], 1_000_000))).toBeUndefined();
+    expect(violationOf(() => progress.poll([idle], [], 1_000_000))).toBeUndefined();
     expect(progress.demands).toBe(0);
   });
 
   it("requires a node that cannot reach a majority to cancel its watches", () => {
     const progress = new Progress(clocks);
-    const look = (watches: number, cutOffSinceMs: number | undefined, nowMs: number) =>
-      tripped(() => progress.looked([], [{ name: "n1", watches, cutOffSinceMs }], nowMs));
-    expect(look(2, undefined, 1_000_000)).toBeUndefined();
-    expect(look(2, 1_000, 1_000 + bounds.watchesEndMs)).toBeUndefined();
-    expect(look(0, 1_000, 1_001 + bounds.watchesEndMs)).toBeUndefined();
-    expect(look(2, 1_000, 1_001 + bounds.watchesEndMs)).toBe("PROGRESS");
+    const poll = (watches: number, cutOffSinceMs: number | undefined, nowMs: number) =>
+      violationOf(() => progress.poll([], [{ name: "n1", watches, cutOffSinceMs }], nowMs));
+    expect(poll(2, undefined, 1_000_000)).toBeUndefined();
+    expect(poll(2, 1_000, 1_000 + bounds.watchesEndMs)).toBeUndefined();
+    expect(poll(0, 1_000, 1_001 + bounds.watchesEndMs)).toBeUndefined();
+    expect(poll(2, 1_000, 1_001 + bounds.watchesEndMs)).toBe("PROGRESS");
   });
 
   it("requires a watch that no node can serve to fail within its configured timeout", () => {
     const progress = new Progress(clocks);
     const sentinel = { client: "c1", sentinel: 7 };
-    const look = (nowMs: number) =>
-      tripped(() => progress.looked([{ ...idle, lostSinceMs: 500 }], [], nowMs));
+    const poll = (nowMs: number) =>
+      violationOf(() => progress.poll([{ ...idle, lostSinceMs: 500 }], [], nowMs));
     progress.event({ ...sentinel, kind: "sentinelOpened", unservedMs: 3_000, trueMs: 1_000 });
-    expect(look(1_000 + bounds.endedMs(3_000))).toBeUndefined();
-    expect(look(1_001 + bounds.endedMs(3_000))).toBe("PROGRESS");
+    expect(poll(1_000 + bounds.endedMs(3_000))).toBeUndefined();
+    expect(poll(1_001 + bounds.endedMs(3_000))).toBe("PROGRESS");
     progress.event({ ...sentinel, kind: "sentinelEnded", code: "NO_QUORUM", trueMs: 9_000 });
-    expect(look(1_001 + bounds.endedMs(3_000))).toBeUndefined();
+    expect(poll(1_001 + bounds.endedMs(3_000))).toBeUndefined();
   });
 
   it("requires a watch to receive events or progress marks while its client can reach a majority", () => {
     const progress = new Progress(clocks);
     const sentinel = { client: "c1", sentinel: 7 };
-    const look = (nowMs: number) =>
-      tripped(() => progress.looked([{ ...idle, busy: false, majoritySinceMs: 500 }], [], nowMs));
+    const poll = (nowMs: number) =>
+      violationOf(() => progress.poll([{ ...idle, busy: false, majoritySinceMs: 500 }], [], nowMs));
     progress.event({ ...sentinel, kind: "sentinelOpened", unservedMs: 3_000, trueMs: 1_000 });
     progress.event({ ...sentinel, kind: "sentinelHeard", trueMs: 2_000 });
-    expect(look(2_000 + bounds.heardMs)).toBeUndefined();
-    expect(look(2_001 + bounds.heardMs)).toBe("PROGRESS");
+    expect(poll(2_000 + bounds.heardMs)).toBeUndefined();
+    expect(poll(2_001 + bounds.heardMs)).toBe("PROGRESS");
     progress.event({ kind: "killed", client: "c1", trueMs: 9_000 });
-    expect(look(2_001 + bounds.heardMs)).toBeUndefined();
+    expect(poll(2_001 + bounds.heardMs)).toBeUndefined();
   });
 });

@@ -62,7 +62,7 @@ export function progressBounds({ electionTimeoutMs, clockDriftMax }: Clocks) {
 }
 
 /** The state of a client at a check. */
-export interface ClientLook {
+export interface ClientStatus {
   /** Host of the process, whatever its sessions are called. */
   readonly host: string;
   /** Whether the client issues calls continuously. */
@@ -74,7 +74,7 @@ export interface ClientLook {
 }
 
 /** The state of a server at a check. */
-export interface ServerLook {
+export interface ServerStatus {
   readonly name: string;
   readonly watches: number;
   /** Since when the server has had no path to a majority; undefined while it has one. */
@@ -139,12 +139,12 @@ export class Progress {
     }
   }
 
-  looked(clients: readonly ClientLook[], servers: readonly ServerLook[], trueMs: number): void {
+  poll(clients: readonly ClientStatus[], servers: readonly ServerStatus[], trueMs: number): void {
     for (const client of clients) this.#checkClient(client, trueMs);
     for (const server of servers) this.#checkServer(server, trueMs);
   }
 
-  #checkClient({ host, busy, majoritySinceMs, lostSinceMs }: ClientLook, nowMs: number): void {
+  #checkClient({ host, busy, majoritySinceMs, lostSinceMs }: ClientStatus, nowMs: number): void {
     if (majoritySinceMs !== undefined) {
       const servedMs = this.#servedMs.get(host) ?? 0;
       if (busy && this.#isOver(majoritySinceMs, servedMs, this.#bounds.progressMs, nowMs)) {
@@ -179,7 +179,7 @@ export class Progress {
     }
   }
 
-  #checkServer({ name, watches, cutOffSinceMs }: ServerLook, nowMs: number): void {
+  #checkServer({ name, watches, cutOffSinceMs }: ServerStatus, nowMs: number): void {
     if (cutOffSinceMs === undefined) return;
     const atMostMs = this.#bounds.watchesEndMs;
     if (!this.#isOver(cutOffSinceMs, 0, atMostMs, nowMs) || watches === 0) return;

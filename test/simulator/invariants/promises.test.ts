@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { NodePromise } from "../observation.js";
-import { HandMadeRun, tripped } from "./hand-made-run.test-support.js";
+import { HandMadeRun, violationOf } from "./hand-made-run.test-support.js";
 
 /** Node 1 led term 1, in which entries 1 and 2 went to all disks. */
 function ledRun(): HandMadeRun {
@@ -11,7 +11,7 @@ function ledRun(): HandMadeRun {
 }
 
 function promised(run: HandMadeRun, nodeId: number, promise: NodePromise) {
-  return tripped(() => run.observer.promised(nodeId, promise, run.trueMs));
+  return violationOf(() => run.observer.promised(nodeId, promise, run.trueMs));
 }
 
 describe("durability required before sending a message", () => {

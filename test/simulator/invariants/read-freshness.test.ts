@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { HandMadeRun, tripped } from "./hand-made-run.test-support.js";
+import { HandMadeRun, violationOf } from "./hand-made-run.test-support.js";
 
 /** Two entries are committed, of which node 3 has not applied the second. */
 function run(): HandMadeRun {
@@ -14,10 +14,10 @@ describe("a linearizable read", () => {
   it("a read index must cover everything committed on any node when the read began", () => {
     const made = run();
     made.observer.readBegan(2, 7, made.trueMs);
-    expect(tripped(() => made.observer.readConfirmed(1, 2, 7, 2, made.trueMs))).toBeUndefined();
+    expect(violationOf(() => made.observer.readConfirmed(1, 2, 7, 2, made.trueMs))).toBeUndefined();
     made.put("/a", "3");
-    expect(tripped(() => made.observer.readConfirmed(1, 2, 7, 2, made.trueMs))).toBeUndefined();
-    expect(tripped(() => made.observer.readConfirmed(1, 2, 7, 1, made.trueMs))).toBe("READ");
+    expect(violationOf(() => made.observer.readConfirmed(1, 2, 7, 2, made.trueMs))).toBeUndefined();
+    expect(violationOf(() => made.observer.readConfirmed(1, 2, 7, 1, made.trueMs))).toBe("READ");
   });
 
   it("reads with different contexts or from different nodes are tracked separately", () => {
@@ -26,11 +26,11 @@ describe("a linearizable read", () => {
     made.put("/a", "3");
     made.observer.readBegan(3, 7, made.trueMs);
     made.observer.readBegan(2, 8, made.trueMs);
-    expect(tripped(() => made.observer.readConfirmed(1, 2, 7, 2, made.trueMs))).toBeUndefined();
-    expect(tripped(() => made.observer.readConfirmed(1, 2, 8, 2, made.trueMs))).toBe("READ");
+    expect(violationOf(() => made.observer.readConfirmed(1, 2, 7, 2, made.trueMs))).toBeUndefined();
+    expect(violationOf(() => made.observer.readConfirmed(1, 2, 8, 2, made.trueMs))).toBe("READ");
     const other = run();
     other.observer.readBegan(3, 7, other.trueMs);
-    expect(tripped(() => other.observer.readConfirmed(1, 3, 7, 1, other.trueMs))).toBe("READ");
+    expect(violationOf(() => other.observer.readConfirmed(1, 3, 7, 1, other.trueMs))).toBe("READ");
   });
 
   it("a node may serve a read only after applying everything committed when it began", () => {
@@ -38,7 +38,7 @@ describe("a linearizable read", () => {
     const [first, , third] = made.nodes;
     const { committedIndex } = made.observer;
     expect(committedIndex).toBe(2);
-    expect(tripped(() => made.observer.readServed(first, committedIndex, made.trueMs))).toBeUndefined();
-    expect(tripped(() => made.observer.readServed(third, committedIndex, made.trueMs))).toBe("READ");
+    expect(violationOf(() => made.observer.readServed(first, committedIndex, made.trueMs))).toBeUndefined();
+    expect(violationOf(() => made.observer.readServed(third, committedIndex, made.trueMs))).toBe("READ");
   });
 });

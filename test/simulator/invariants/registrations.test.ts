@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { HandMadeRun, tripped } from "./hand-made-run.test-support.js";
+import { HandMadeRun, violationOf } from "./hand-made-run.test-support.js";
 
 const path = "/d/orders/1";
 /** Milliseconds just past the checker's grace period. */
@@ -18,19 +18,19 @@ function endAfter({ observer, nodes, trueMs }: HandMadeRun, ms: number): () => u
 
 describe("DISCOVERY", () => {
   it("accepts a registered instance that exists, and a deregistered one that is gone", () => {
-    expect(tripped(endAfter(registered(), LATER_MS))).toBeUndefined();
+    expect(violationOf(endAfter(registered(), LATER_MS))).toBeUndefined();
     const run = registered();
     run.client({ kind: "instanceLeaves", path });
     run.delete(path);
     run.client({ kind: "instanceLeft", path, deleted: true });
-    expect(tripped(endAfter(run, LATER_MS))).toBeUndefined();
+    expect(violationOf(endAfter(run, LATER_MS))).toBeUndefined();
   });
 
   it("reports a live instance that is not re-registered within the grace period", () => {
     const run = registered();
     run.delete(path);
-    expect(tripped(endAfter(run, LATER_MS - 1))).toBeUndefined();
-    expect(tripped(endAfter(run, LATER_MS))).toBe("DISCOVERY");
+    expect(violationOf(endAfter(run, LATER_MS - 1))).toBeUndefined();
+    expect(violationOf(endAfter(run, LATER_MS))).toBe("DISCOVERY");
   });
 
   it("counts instances that re-register", () => {
@@ -38,32 +38,32 @@ describe("DISCOVERY", () => {
     run.delete(path);
     run.put(path, "1:80");
     expect(run.observer.summary.instancesRestored).toBe(1);
-    expect(tripped(endAfter(run, LATER_MS))).toBeUndefined();
+    expect(violationOf(endAfter(run, LATER_MS))).toBeUndefined();
   });
 
   it("reports a deregistered or dead instance that remains past the grace period", () => {
     for (const end of [{ kind: "instanceLeft", path, deleted: false }, { kind: "killed" }] as const) {
       const run = registered();
       run.client(end);
-      expect(tripped(endAfter(run, LATER_MS - 1))).toBeUndefined();
-      expect(tripped(endAfter(run, LATER_MS))).toBe("DISCOVERY");
+      expect(violationOf(endAfter(run, LATER_MS - 1))).toBeUndefined();
+      expect(violationOf(endAfter(run, LATER_MS))).toBe("DISCOVERY");
     }
   });
 
   it("reports a subscriber that sees the wrong set of instances", () => {
     const run = registered();
     run.client({ kind: "instancesFound", paths: [] });
-    expect(tripped(endAfter(run, 2_000))).toBeUndefined();
-    expect(tripped(endAfter(run, 2_001))).toBe("DISCOVERY");
+    expect(violationOf(endAfter(run, 2_000))).toBeUndefined();
+    expect(violationOf(endAfter(run, 2_001))).toBe("DISCOVERY");
     const seeing = registered();
     seeing.client({ kind: "instancesFound", paths: [path] });
-    expect(tripped(endAfter(seeing, 2_001))).toBeUndefined();
+    expect(violationOf(endAfter(seeing, 2_001))).toBeUndefined();
   });
 
   it("reports a registration or deregistration that is acknowledged but not applied", () => {
     const run = new HandMadeRun();
-    expect(tripped(() => run.client({ kind: "instanceRegistered", path }))).toBe("DISCOVERY");
+    expect(violationOf(() => run.client({ kind: "instanceRegistered", path }))).toBe("DISCOVERY");
     const left = { kind: "instanceLeft", path, deleted: true } as const;
-    expect(tripped(() => registered().client(left))).toBe("DISCOVERY");
+    expect(violationOf(() => registered().client(left))).toBe("DISCOVERY");
   });
 });

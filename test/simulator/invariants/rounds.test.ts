@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { barrierPath } from "../workload/rounds.js";
-import { command, HandMadeRun, put, tripped } from "./hand-made-run.test-support.js";
+import { command, HandMadeRun, put, violationOf } from "./hand-made-run.test-support.js";
 
 /** Adds `count` parties that wait at the barrier, and returns their keys. */
 function waiting(run: HandMadeRun, count: number): string[] {
@@ -19,29 +19,29 @@ describe("BARRIER", () => {
   it("accepts two parties that pass the barrier together and leave before the round is reported over", () => {
     const run = new HandMadeRun();
     const keys = waiting(run, 2);
-    expect(tripped(begin(run, "1", keys))).toBeUndefined();
-    expect(tripped(() => run.client({ kind: "roundEntered", round: 1 }))).toBeUndefined();
+    expect(violationOf(begin(run, "1", keys))).toBeUndefined();
+    expect(violationOf(() => run.client({ kind: "roundEntered", round: 1 }))).toBeUndefined();
     for (const key of keys) run.delete(key);
-    expect(tripped(() => run.client({ kind: "roundLeft", round: 1 }))).toBeUndefined();
+    expect(violationOf(() => run.client({ kind: "roundLeft", round: 1 }))).toBeUndefined();
     expect(run.observer.summary.roundsEnded).toBe(1);
   });
 
   it("reports a barrier round with the wrong number of parties, or with one that was not waiting", () => {
     for (const count of [1, 3]) {
       const run = new HandMadeRun();
-      expect(tripped(begin(run, "1", waiting(run, count)))).toBe("BARRIER");
+      expect(violationOf(begin(run, "1", waiting(run, count)))).toBe("BARRIER");
     }
     const run = new HandMadeRun();
     const [first = "", second = ""] = waiting(run, 2);
     run.delete(second);
-    expect(tripped(begin(run, "1", [first, second]))).toBe("BARRIER");
+    expect(violationOf(begin(run, "1", [first, second]))).toBe("BARRIER");
   });
 
   it("reports a party that passes the barrier alone, or is notified too early that all have left", () => {
-    expect(tripped(() => new HandMadeRun().client({ kind: "roundEntered", round: 1 }))).toBe("BARRIER");
+    expect(violationOf(() => new HandMadeRun().client({ kind: "roundEntered", round: 1 }))).toBe("BARRIER");
     const run = new HandMadeRun();
     begin(run, "1", waiting(run, 2))();
-    expect(tripped(() => run.client({ kind: "roundLeft", round: 1 }))).toBe("BARRIER");
+    expect(violationOf(() => run.client({ kind: "roundLeft", round: 1 }))).toBe("BARRIER");
   });
 
   it("reports a barrier that stays closed although enough parties are waiting", () => {
@@ -49,7 +49,7 @@ describe("BARRIER", () => {
       const run = new HandMadeRun();
       waiting(run, count);
       const { observer, nodes, trueMs } = run;
-      return tripped(() =>
+      return violationOf(() =>
         observer.finish({ healed: nodes, healedMs: trueMs, settledMs: trueMs, trueMs: trueMs + ms }),
       );
     };
@@ -59,14 +59,14 @@ describe("BARRIER", () => {
 
 it("reports IDS when an ID is allocated twice", () => {
   const run = new HandMadeRun();
-  expect(tripped(() => run.client({ kind: "idTaken", allocator: 1, id: 1 }))).toBeUndefined();
-  expect(tripped(() => run.client({ kind: "idTaken", allocator: 1, id: 2 }))).toBeUndefined();
-  expect(tripped(() => run.client({ kind: "idTaken", allocator: 1, id: 1 }))).toBe("IDS");
+  expect(violationOf(() => run.client({ kind: "idTaken", allocator: 1, id: 1 }))).toBeUndefined();
+  expect(violationOf(() => run.client({ kind: "idTaken", allocator: 1, id: 2 }))).toBeUndefined();
+  expect(violationOf(() => run.client({ kind: "idTaken", allocator: 1, id: 1 }))).toBe("IDS");
 });
 
 it("reports IDS when one allocator's IDs decrease, but not for decreases across allocators", () => {
   const run = new HandMadeRun();
   run.client({ kind: "idTaken", allocator: 1, id: 6 });
-  expect(tripped(() => run.client({ kind: "idTaken", allocator: 2, id: 1 }))).toBeUndefined();
-  expect(tripped(() => run.client({ kind: "idTaken", allocator: 1, id: 2 }))).toBe("IDS");
+  expect(violationOf(() => run.client({ kind: "idTaken", allocator: 2, id: 1 }))).toBeUndefined();
+  expect(violationOf(() => run.client({ kind: "idTaken", allocator: 1, id: 2 }))).toBe("IDS");
 });

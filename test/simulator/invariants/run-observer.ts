@@ -1,6 +1,6 @@
 import type { HardState, LogEntry, LogPosition } from "../../../server/src/raft/index.js";
 import type { Applied, Command, StateMachine } from "../../../server/src/state-machine/index.js";
-import type { RightsBook } from "../access/rights-book.js";
+import type { PermissionHistory } from "../access/permission-history.js";
 import { ClientChecks, type ClientSummary } from "../checkers/client-checks.js";
 import type { ClientEvent, NodePromise, NodeView, Observer } from "../observation.js";
 import { AppliedChecks } from "./applied-checks.js";
@@ -23,10 +23,10 @@ import {
   checkReached,
   checkStateIndex,
   checkStep,
-  checkTermTold,
+  checkTermReceived,
 } from "./monotonicity.js";
 import { NodeTrack } from "./node-track.js";
-import { type ClientLook, type Clocks, Progress, type ServerLook } from "./progress.js";
+import { type ClientStatus, type Clocks, Progress, type ServerStatus } from "./progress.js";
 import { checkPromise } from "./promises.js";
 import { ReadFreshness } from "./read-freshness.js";
 import { InvariantViolated, violated } from "./violation.js";
@@ -103,7 +103,7 @@ export class RunObserver implements Observer {
   #violation: InvariantViolated | undefined;
   #violationMs = 0;
   /** All users and their permissions over time. */
-  readonly rights: RightsBook;
+  readonly rights: PermissionHistory;
   #boots = 0;
   #snapshotsInstalled = 0;
 
@@ -291,12 +291,12 @@ export class RunObserver implements Observer {
     this.#guard(trueMs, () => this.#reads.served(node, committedIndex));
   }
 
-  termTold(node: NodeView, term: number, trueMs: number): void {
-    this.#guard(trueMs, () => checkTermTold(node, term));
+  termReceived(node: NodeView, term: number, trueMs: number): void {
+    this.#guard(trueMs, () => checkTermReceived(node, term));
   }
 
-  removalTold(nodeId: number, trueMs: number): void {
-    this.#guard(trueMs, () => this.#configurations.removalTold(nodeId));
+  removalAcknowledged(nodeId: number, trueMs: number): void {
+    this.#guard(trueMs, () => this.#configurations.removalAcknowledged(nodeId));
   }
 
   clientEvent(event: ClientEvent): void {
@@ -313,8 +313,8 @@ export class RunObserver implements Observer {
   }
 
   /** Checks the running nodes during a fault-free period. */
-  calmLooked(nodes: readonly NodeView[], trueMs: number): void {
-    this.#guard(trueMs, () => this.#calm.looked(nodes, this.committedIndex, trueMs));
+  pollCalm(nodes: readonly NodeView[], trueMs: number): void {
+    this.#guard(trueMs, () => this.#calm.poll(nodes, this.committedIndex, trueMs));
   }
 
   calmEnds(trueMs: number): void {
@@ -322,8 +322,8 @@ export class RunObserver implements Observer {
   }
 
   /** Checks the running clients and servers during faults. */
-  looked(clients: readonly ClientLook[], servers: readonly ServerLook[], trueMs: number): void {
-    this.#guard(trueMs, () => this.#progress.looked(clients, servers, trueMs));
+  poll(clients: readonly ClientStatus[], servers: readonly ServerStatus[], trueMs: number): void {
+    this.#guard(trueMs, () => this.#progress.poll(clients, servers, trueMs));
   }
 
   /**

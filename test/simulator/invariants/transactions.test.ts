@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { accounts, guards, tagPath } from "../workload/transactions.js";
-import { command, HandMadeRun, put, tripped } from "./hand-made-run.test-support.js";
+import { command, HandMadeRun, put, violationOf } from "./hand-made-run.test-support.js";
 
 const [a, b] = accounts;
 
@@ -14,43 +14,43 @@ function transact(run: HandMadeRun, tag: string, ...puts: (readonly [string, str
 describe("STM", () => {
   it("accepts a balanced transfer, and one of two guards going off duty", () => {
     const run = new HandMadeRun();
-    expect(tripped(transact(run, "1", [a, "-5"], [b, "5"]))).toBeUndefined();
-    expect(tripped(transact(run, "2", [guards[0], "off"]))).toBeUndefined();
-    expect(tripped(() => run.client({ kind: "transacted", tag: "2" }))).toBeUndefined();
-    expect(tripped(() => run.client({ kind: "balancesRead", total: 0 }))).toBeUndefined();
+    expect(violationOf(transact(run, "1", [a, "-5"], [b, "5"]))).toBeUndefined();
+    expect(violationOf(transact(run, "2", [guards[0], "off"]))).toBeUndefined();
+    expect(violationOf(() => run.client({ kind: "transacted", tag: "2" }))).toBeUndefined();
+    expect(violationOf(() => run.client({ kind: "balancesRead", total: 0 }))).toBeUndefined();
     expect(run.observer.summary.transactions).toBe(2);
   });
 
   it("reports a lost update", () => {
     const run = new HandMadeRun();
     transact(run, "1", [a, "-5"], [b, "5"])();
-    expect(tripped(transact(run, "2", [a, "-3"], [accounts[2], "3"]))).toBe("STM");
+    expect(violationOf(transact(run, "2", [a, "-3"], [accounts[2], "3"]))).toBe("STM");
   });
 
   it("reports write skew: both guards go off duty after reading each other's key", () => {
     const run = new HandMadeRun();
     transact(run, "1", [guards[0], "off"])();
-    expect(tripped(transact(run, "2", [guards[1], "off"]))).toBe("STM");
+    expect(violationOf(transact(run, "2", [guards[1], "off"]))).toBe("STM");
   });
 
   it("reports a committed transaction that is applied twice or not at all", () => {
     const run = new HandMadeRun();
     transact(run, "1")();
-    expect(tripped(transact(run, "1"))).toBe("STM");
+    expect(violationOf(transact(run, "1"))).toBe("STM");
     const told = new HandMadeRun();
-    expect(tripped(() => told.client({ kind: "transacted", tag: "3" }))).toBe("STM");
+    expect(violationOf(() => told.client({ kind: "transacted", tag: "3" }))).toBe("STM");
   });
 
   it("reports a rejected transaction that was applied", () => {
     const run = new HandMadeRun();
     run.client({ kind: "transactionRefused", tag: "1" });
-    expect(tripped(transact(run, "1"))).toBe("STM");
+    expect(violationOf(transact(run, "1"))).toBe("STM");
     const late = new HandMadeRun();
     transact(late, "1")();
-    expect(tripped(() => late.client({ kind: "transactionRefused", tag: "1" }))).toBe("STM");
+    expect(violationOf(() => late.client({ kind: "transactionRefused", tag: "1" }))).toBe("STM");
   });
 
   it("reports a read of balances that never existed together", () => {
-    expect(tripped(() => new HandMadeRun().client({ kind: "balancesRead", total: 4 }))).toBe("STM");
+    expect(violationOf(() => new HandMadeRun().client({ kind: "balancesRead", total: 4 }))).toBe("STM");
   });
 });

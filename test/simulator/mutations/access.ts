@@ -17,7 +17,7 @@ const heldWhereApplied = {
 
 /** A bug caught by simulated clients that authenticate while their permissions, roles and tokens change. */
 function shown(name: string, wrong: string, ...edits: readonly Edit[]): Mutation {
-  return { name, wrong, trips: ["AUTH"], court: "simulator", theme: "rights", edits };
+  return { name, wrong, violates: ["AUTH"], caughtBy: "simulator", theme: "rights", edits };
 }
 
 /** Bugs that allow access without permission, or deny permitted access. */
@@ -121,7 +121,7 @@ export const accessMutations: readonly Mutation[] = [
       find: 'if (understands(levelOf("authors"))) return',
       replace: 'if (understands(levelOf("users"))) return',
     }),
-    trips: ["LIVE"],
+    violates: ["LIVE"],
   },
   {
     ...shown(
@@ -133,6 +133,6 @@ export const accessMutations: readonly Mutation[] = [
         replace: "    for (const watcher of [...this.#wanted]) watcher.end(error);\n",
       },
     ),
-    trips: ["WATCH"],
+    violates: ["WATCH"],
   },
 ];

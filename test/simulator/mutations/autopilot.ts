@@ -8,8 +8,8 @@ export const autopilotMutations: readonly Mutation[] = [
   {
     name: "preferred-node-never-leads",
     wrong: "a leader goes on leading though a fit voter is to lead rather",
-    trips: ["CALM"],
-    court: "simulator",
+    violates: ["CALM"],
+    caughtBy: "simulator",
     edits: [
       {
         file: preference,
@@ -21,8 +21,8 @@ export const autopilotMutations: readonly Mutation[] = [
   {
     name: "leadership-goes-to-and-fro",
     wrong: "a leader hands over to a voter that is to lead less, which hands it back",
-    trips: ["CALM"],
-    court: "simulator",
+    violates: ["CALM"],
+    caughtBy: "simulator",
     options: { leaderPriorities: [0, 50, 100] },
     edits: [
       {
@@ -35,8 +35,8 @@ export const autopilotMutations: readonly Mutation[] = [
   {
     name: "placement-told-before-all-know",
     wrong: "a node tells its zone and priority before every member understands that",
-    trips: ["LIVE"],
-    court: "unit tests",
+    violates: ["LIVE"],
+    caughtBy: "unit tests",
     tests: ["server/src/node/members/member-publisher.test.ts"],
     edits: [
       {
@@ -49,8 +49,8 @@ export const autopilotMutations: readonly Mutation[] = [
   {
     name: "learner-waits-for-its-vote",
     wrong: "a node that was added to vote has kept up, and stays a learner",
-    trips: ["LIVE"],
-    court: "simulator",
+    violates: ["LIVE"],
+    caughtBy: "simulator",
     theme: "members",
     edits: [
       {
@@ -63,8 +63,8 @@ export const autopilotMutations: readonly Mutation[] = [
   {
     name: "dead-voter-removed-without-another",
     wrong: "a voter that is silent is removed before another one has taken its place",
-    trips: ["SPARE"],
-    court: "unit tests",
+    violates: ["SPARE"],
+    caughtBy: "unit tests",
     tests: ["server/src/node/members/autopilot.test.ts"],
     edits: [
       { file: autopilot, find: "return voters.length % 2 === 0;", replace: "return voters.length > 0;" },

@@ -8,8 +8,8 @@ export const clientCallMutations: readonly Mutation[] = [
   {
     name: "surplus-arguments-dropped",
     wrong: "an option in a place where it is not read is silently not obeyed, a fence for example",
-    trips: ["FENCE"],
-    court: "unit tests",
+    violates: ["FENCE"],
+    caughtBy: "unit tests",
     tests: ["sdk/src/client/invalid-arguments.ci.test.ts"],
     edits: [
       {
@@ -22,8 +22,8 @@ export const clientCallMutations: readonly Mutation[] = [
   {
     name: "deadline-judged-before-reading",
     wrong: "a process that stood still gives up before it has read what was answered meanwhile",
-    trips: ["LIVE"],
-    court: "unit tests",
+    violates: ["LIVE"],
+    caughtBy: "unit tests",
     tests: ["sdk/src/process/deadline.test.ts", "sdk/src/client/process-pause.test.ts"],
     edits: [
       {
@@ -41,8 +41,8 @@ export const clientCallMutations: readonly Mutation[] = [
   {
     name: "given-up-connect-leaves-its-session",
     wrong: "a session that was made for a connect that had been given up stays until its TTL is over",
-    trips: ["LEASE"],
-    court: "unit tests",
+    violates: ["LEASE"],
+    caughtBy: "unit tests",
     tests: ["sdk/src/session/session.test.ts"],
     edits: [
       {
@@ -55,8 +55,8 @@ export const clientCallMutations: readonly Mutation[] = [
   {
     name: "withdrawn-mutation-fails",
     wrong: "a mutation whose place a question about its outcome took fails, though its caller still waits",
-    trips: ["EO"],
-    court: "unit tests",
+    violates: ["EO"],
+    caughtBy: "unit tests",
     tests: ["sdk/src/session/operation-queue.test.ts"],
     edits: [
       {

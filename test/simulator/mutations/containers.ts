@@ -5,8 +5,8 @@ export const containerMutations: readonly Mutation[] = [
   {
     name: "twin-is-believed",
     wrong: "a node treats a caller from a twin installation as a member of its own cluster",
-    trips: ["ID"],
-    court: "simulator",
+    violates: ["ID"],
+    caughtBy: "simulator",
     theme: "containers",
     edits: [
       {
@@ -19,8 +19,8 @@ export const containerMutations: readonly Mutation[] = [
   {
     name: "name-resolved-once",
     wrong: "a link never resolves the name of its peer again",
-    trips: ["LIVE", "PROGRESS", "LEASE"],
-    court: "simulator",
+    violates: ["LIVE", "PROGRESS", "LEASE"],
+    caughtBy: "simulator",
     theme: "containers",
     edits: [
       {
@@ -34,8 +34,8 @@ export const containerMutations: readonly Mutation[] = [
     name: "replacement-without-call-back",
     wrong: "the leader replaces a member without finding the empty node at the member's address",
     options: { faults: { namesake: 8_000 } },
-    trips: ["REPLACE"],
-    court: "simulator",
+    violates: ["REPLACE"],
+    caughtBy: "simulator",
     theme: "containers",
     edits: [
       {
@@ -49,8 +49,8 @@ export const containerMutations: readonly Mutation[] = [
     name: "replacement-admits-namesake",
     wrong: "any empty node at the member's address vouches for the caller",
     options: { faults: { namesake: 3_000, lostVolume: 3_000 } },
-    trips: ["REPLACE"],
-    court: "simulator",
+    violates: ["REPLACE"],
+    caughtBy: "simulator",
     theme: "containers",
     edits: [
       {
@@ -63,8 +63,8 @@ export const containerMutations: readonly Mutation[] = [
   {
     name: "replacement-without-silence",
     wrong: "the leader replaces a member that responded a moment ago",
-    trips: ["DECISION"],
-    court: "simulator",
+    violates: ["DECISION"],
+    caughtBy: "simulator",
     theme: "containers",
     edits: [
       {
@@ -77,8 +77,8 @@ export const containerMutations: readonly Mutation[] = [
   {
     name: "replacement-keeps-id",
     wrong: "an empty node gets the ID, and so the vote, of the old member",
-    trips: ["REPLACE", "DUR", "MONO"],
-    court: "simulator",
+    violates: ["REPLACE", "DUR", "MONO"],
+    caughtBy: "simulator",
     theme: "containers",
     edits: [
       {
@@ -91,8 +91,8 @@ export const containerMutations: readonly Mutation[] = [
   {
     name: "empty-node-founds-beside-survivors",
     wrong: "an empty node starts as a founder although members of its cluster respond",
-    trips: ["REPLACE", "DUR", "MONO"],
-    court: "simulator",
+    violates: ["REPLACE", "DUR", "MONO"],
+    caughtBy: "simulator",
     theme: "containers",
     edits: [
       {
@@ -105,8 +105,8 @@ export const containerMutations: readonly Mutation[] = [
   {
     name: "empty-node-founds-without-responses",
     wrong: "an empty node starts as a founder although other nodes have not responded",
-    trips: ["REPLACE"],
-    court: "unit tests",
+    violates: ["REPLACE"],
+    caughtBy: "unit tests",
     tests: ["server/src/node/bootstrap/enrollment-step.test.ts"],
     edits: [
       {
@@ -119,8 +119,8 @@ export const containerMutations: readonly Mutation[] = [
   {
     name: "replacement-across-scopes",
     wrong: "an empty node of a twin installation replaces the member whose address it has",
-    trips: ["REPLACE"],
-    court: "unit tests",
+    violates: ["REPLACE"],
+    caughtBy: "unit tests",
     tests: ["server/src/node/bootstrap/enrollment-gate.test.ts"],
     edits: [
       {
@@ -133,8 +133,8 @@ export const containerMutations: readonly Mutation[] = [
   {
     name: "foreign-data-deleted",
     wrong: "a node is admitted, and so deletes its data, although another cluster removed it",
-    trips: ["REPLACE"],
-    court: "unit tests",
+    violates: ["REPLACE"],
+    caughtBy: "unit tests",
     tests: ["server/src/node/bootstrap/enrollment-gate.test.ts"],
     edits: [
       {
@@ -147,8 +147,8 @@ export const containerMutations: readonly Mutation[] = [
   {
     name: "live-member-replaced",
     wrong: "the leader replaces a member that responds",
-    trips: ["REPLACE"],
-    court: "unit tests",
+    violates: ["REPLACE"],
+    caughtBy: "unit tests",
     tests: ["server/src/node/members/administrative-decision.test.ts"],
     edits: [
       {

@@ -5,8 +5,8 @@ export const copyMutations: readonly Mutation[] = [
   {
     name: "cache-shows-half-a-transaction",
     wrong: "a cache shows the changes of a transaction one after the other",
-    trips: ["COPY"],
-    court: "simulator",
+    violates: ["COPY"],
+    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -19,8 +19,8 @@ export const copyMutations: readonly Mutation[] = [
   {
     name: "cache-keeps-what-was-deleted",
     wrong: "a cache does not forget the keys that are deleted while it follows them",
-    trips: ["COPY"],
-    court: "simulator",
+    violates: ["COPY"],
+    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -33,8 +33,8 @@ export const copyMutations: readonly Mutation[] = [
   {
     name: "unreadable-document-taken-for-missing",
     wrong: "a configuration shows the default of a document that somebody wrote and that is no JSON",
-    trips: ["COPY"],
-    court: "simulator",
+    violates: ["COPY"],
+    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -47,8 +47,8 @@ export const copyMutations: readonly Mutation[] = [
   {
     name: "publication-replaces-the-unseen",
     wrong: "who publishes a configuration replaces one that they have not seen",
-    trips: ["COPY"],
-    court: "simulator",
+    violates: ["COPY"],
+    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -61,8 +61,8 @@ export const copyMutations: readonly Mutation[] = [
   {
     name: "relisted-deletes-not-told",
     wrong: "listeners of a cache are not told what was deleted while it could not follow",
-    trips: ["COPY"],
-    court: "simulator",
+    violates: ["COPY"],
+    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -75,8 +75,8 @@ export const copyMutations: readonly Mutation[] = [
   {
     name: "cache-told-to-have-arrived",
     wrong: "who waits until a cache has reached a revision is told so at its next change",
-    trips: ["COPY"],
-    court: "simulator",
+    violates: ["COPY"],
+    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -89,8 +89,8 @@ export const copyMutations: readonly Mutation[] = [
   {
     name: "unreadable-state-kept",
     wrong: "a state with a document that is no JSON is kept without it, as one to go back to",
-    trips: ["COPY"],
-    court: "unit tests",
+    violates: ["COPY"],
+    caughtBy: "unit tests",
     tests: ["common/src/recipes/config-publication.test.ts"],
     edits: [
       {

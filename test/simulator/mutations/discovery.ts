@@ -7,16 +7,16 @@ export const discoveryMutations: readonly Mutation[] = [
   {
     name: "registration-on-no-session",
     wrong: "the key of an instance is put without a lease, and outlives its program",
-    trips: ["DISCOVERY"],
-    court: "simulator",
+    violates: ["DISCOVERY"],
+    caughtBy: "simulator",
     theme: "services",
     edits: [{ file: persistentKey, find: '        lease: "session",\n', replace: "" }],
   },
   {
     name: "registration-ends-with-its-session",
     wrong: "an instance is not registered again when its session expired",
-    trips: ["DISCOVERY"],
-    court: "simulator",
+    violates: ["DISCOVERY"],
+    caughtBy: "simulator",
     theme: "services",
     edits: [
       {
@@ -29,8 +29,8 @@ export const discoveryMutations: readonly Mutation[] = [
   {
     name: "left-and-still-found",
     wrong: "an instance is told to have left while callers still find it",
-    trips: ["DISCOVERY"],
-    court: "simulator",
+    violates: ["DISCOVERY"],
+    caughtBy: "simulator",
     theme: "services",
     edits: [
       {
@@ -43,8 +43,8 @@ export const discoveryMutations: readonly Mutation[] = [
   {
     name: "given-up-registration-stays",
     wrong: "a registration that took too long for its caller is not taken back",
-    trips: ["DISCOVERY"],
-    court: "simulator",
+    violates: ["DISCOVERY"],
+    caughtBy: "simulator",
     theme: "services",
     edits: [
       {
@@ -57,8 +57,8 @@ export const discoveryMutations: readonly Mutation[] = [
   {
     name: "failed-retry-leaves-registration",
     wrong: "a registration that replaces another one and then fails leaves the other's key on the session",
-    trips: ["DISCOVERY"],
-    court: "unit tests",
+    violates: ["DISCOVERY"],
+    caughtBy: "unit tests",
     tests: ["sdk/src/recipes/discovery/registration.test.ts"],
     edits: [{ file: persistentKey, find: "    return this.#session;\n", replace: "    return undefined;\n" }],
   },

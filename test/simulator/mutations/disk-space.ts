@@ -9,8 +9,8 @@ export const diskSpaceMutations: readonly Mutation[] = [
   {
     name: "low-node-skips-what-it-applies",
     wrong: "a node that is low on disk space refuses by itself what the others apply",
-    trips: ["HASH"],
-    court: "simulator",
+    violates: ["HASH"],
+    caughtBy: "simulator",
     theme: "everything",
     options: { faults: { lowSpace: 2_000 }, workloads: ["registers"] },
     edits: [
@@ -24,8 +24,8 @@ export const diskSpaceMutations: readonly Mutation[] = [
   {
     name: "growth-stopped-for-ever",
     wrong: "puts are refused from when disks were low, also when there is room again",
-    trips: ["LIVE"],
-    court: "simulator",
+    violates: ["LIVE"],
+    caughtBy: "simulator",
     theme: "everything",
     options: { faults: { lowSpace: 2_000 }, workloads: ["registers"] },
     edits: [
@@ -39,8 +39,8 @@ export const diskSpaceMutations: readonly Mutation[] = [
   {
     name: "growth-goes-on-with-full-disks",
     wrong: "puts are taken until the disks of a majority are full",
-    trips: ["LIVE"],
-    court: "unit tests",
+    violates: ["LIVE"],
+    caughtBy: "unit tests",
     tests,
     edits: [
       {
@@ -53,8 +53,8 @@ export const diskSpaceMutations: readonly Mutation[] = [
   {
     name: "leases-granted-without-room",
     wrong: "leases are granted while all else that takes memory is refused, until nodes run out of it",
-    trips: ["LIVE"],
-    court: "unit tests",
+    violates: ["LIVE"],
+    caughtBy: "unit tests",
     tests: ["server/src/api/native/operation-call.test.ts"],
     edits: [
       {
@@ -67,8 +67,8 @@ export const diskSpaceMutations: readonly Mutation[] = [
   {
     name: "low-leader-stays",
     wrong: "a leader that is low on disk space goes on leading while another voter has room",
-    trips: ["LIVE"],
-    court: "unit tests",
+    violates: ["LIVE"],
+    caughtBy: "unit tests",
     tests,
     edits: [
       {

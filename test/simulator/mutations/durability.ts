@@ -8,8 +8,8 @@ export const durabilityMutations: readonly Mutation[] = [
   {
     name: "append-acknowledged-before-fsync",
     wrong: "a follower acknowledges entries before they are on its disk",
-    trips: ["DUR", "LC"],
-    court: "simulator",
+    violates: ["DUR", "LC"],
+    caughtBy: "simulator",
     edits: [
       {
         file: core,
@@ -24,8 +24,8 @@ export const durabilityMutations: readonly Mutation[] = [
   {
     name: "term-not-durable-before-append",
     wrong: "answers to the leader of a new term leave before that term is on disk",
-    trips: ["ES", "MONO", "DUR"],
-    court: "simulator",
+    violates: ["ES", "MONO", "DUR"],
+    caughtBy: "simulator",
     edits: [
       {
         file: core,
@@ -43,8 +43,8 @@ export const durabilityMutations: readonly Mutation[] = [
   {
     name: "fsync-error-ignored",
     wrong: "a node goes on after an error of the disk when its log was written",
-    trips: ["DUR", "LC", "MONO"],
-    court: "simulator",
+    violates: ["DUR", "LC", "MONO"],
+    caughtBy: "simulator",
     nemesis: "failing-disk,power-loss",
     theme: "everything",
     options: { faults: { diskError: 1_000 }, workloads: ["registers"] },
@@ -59,8 +59,8 @@ export const durabilityMutations: readonly Mutation[] = [
   {
     name: "log-cut-before-state-durable",
     wrong: "the log is cut behind the applied index instead of the one the state on disk stands at",
-    trips: ["DUR"],
-    court: "simulator",
+    violates: ["DUR"],
+    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/node/maintenance/maintenance.ts",
@@ -72,8 +72,8 @@ export const durabilityMutations: readonly Mutation[] = [
   {
     name: "unsynced-state-taken-for-durable",
     wrong: "the log is cut behind a state that was written and not yet synced",
-    trips: ["DUR"],
-    court: "simulator",
+    violates: ["DUR"],
+    caughtBy: "simulator",
     // The sync of the state must still be running at the next cut.
     options: { copyMs: 1_500, logEntriesKept: [5] },
     edits: [
@@ -87,8 +87,8 @@ export const durabilityMutations: readonly Mutation[] = [
   {
     name: "applied-index-not-atomic",
     wrong: "the state on disk says that it stands one entry before where it stands",
-    trips: ["HASH", "EO"],
-    court: "simulator",
+    violates: ["HASH", "EO"],
+    caughtBy: "simulator",
     edits: [
       {
         file: stateMachine,
@@ -100,8 +100,8 @@ export const durabilityMutations: readonly Mutation[] = [
   {
     name: "snapshot-without-sessions",
     wrong: "a state that is restored has forgotten its sessions, and with them what they did already",
-    trips: ["EO", "HASH", "LEASE"],
-    court: "simulator",
+    violates: ["EO", "HASH", "LEASE"],
+    caughtBy: "simulator",
     edits: [
       {
         file: stateMachine,
@@ -119,8 +119,8 @@ export const durabilityMutations: readonly Mutation[] = [
   {
     name: "snapshot-without-leases",
     wrong: "a state that is restored has forgotten its leases",
-    trips: ["LEASE", "HASH"],
-    court: "simulator",
+    violates: ["LEASE", "HASH"],
+    caughtBy: "simulator",
     edits: [
       {
         file: stateMachine,
@@ -143,8 +143,8 @@ export const durabilityMutations: readonly Mutation[] = [
   {
     name: "snapshot-without-configuration",
     wrong: "a node that installs a snapshot keeps the configuration it had",
-    trips: ["ES", "LC", "LIVE", "HASH"],
-    court: "simulator",
+    violates: ["ES", "LC", "LIVE", "HASH"],
+    caughtBy: "simulator",
     nemesis: "membership,pause",
     edits: [
       {
@@ -157,8 +157,8 @@ export const durabilityMutations: readonly Mutation[] = [
   {
     name: "wiped-node-rejoins",
     wrong: "a node that lost its disk comes back under its old id and votes",
-    trips: ["LC", "DUR", "ES", "MONO", "ID"],
-    court: "simulator",
+    violates: ["LC", "DUR", "ES", "MONO", "ID"],
+    caughtBy: "simulator",
     theme: "identities",
     edits: [
       {
@@ -189,8 +189,8 @@ export const durabilityMutations: readonly Mutation[] = [
     name: "lost-founder-joins",
     wrong:
       "a first member that lost its disk before the log knows it comes back by joining, and nobody asks his notes",
-    trips: ["DUR", "ES", "LC", "MONO"],
-    court: "unit tests",
+    violates: ["DUR", "ES", "LC", "MONO"],
+    caughtBy: "unit tests",
     tests: ["server/src/node/members/member-list.test.ts", "server/src/node/members/first-members.test.ts"],
     edits: [
       {
@@ -209,9 +209,9 @@ export const durabilityMutations: readonly Mutation[] = [
     name: "noted-member-taken-for-a-stranger",
     wrong:
       "a node that has started again, and does not know the members yet, heeds a copy beside a member's next life",
-    trips: ["ID"],
+    violates: ["ID"],
     // Too rare in the simulator: a copy must connect just as the node learns the membership.
-    court: "unit tests",
+    caughtBy: "unit tests",
     tests: ["server/src/node/members/member-list.test.ts"],
     edits: [
       {
@@ -224,9 +224,9 @@ export const durabilityMutations: readonly Mutation[] = [
   {
     name: "stranger-forgotten-at-a-restart",
     wrong: "a node that does not know a member yet heeds a copy beside it once it has started again",
-    trips: ["ID"],
+    violates: ["ID"],
     // The simulator catches this in only about one run in ten thousand.
-    court: "unit tests",
+    caughtBy: "unit tests",
     tests: ["server/src/node/members/member-list.test.ts"],
     edits: [
       {
@@ -239,8 +239,8 @@ export const durabilityMutations: readonly Mutation[] = [
   {
     name: "copy-of-a-directory-heeded",
     wrong: "of two processes on copies of one directory, both are heeded where one is known already",
-    trips: ["ID"],
-    court: "simulator",
+    violates: ["ID"],
+    caughtBy: "simulator",
     theme: "everything",
     options: { faults: { copy: 1_000 }, workloads: ["registers"] },
     edits: [
@@ -254,8 +254,8 @@ export const durabilityMutations: readonly Mutation[] = [
   {
     name: "restarted-copy-passes-for-newer",
     wrong: "a copy of a directory that was started more often than the original is taken for its next start",
-    trips: ["ID"],
-    court: "simulator",
+    violates: ["ID"],
+    caughtBy: "simulator",
     theme: "everything",
     options: { faults: { copy: 1_000 }, workloads: ["registers"] },
     edits: [

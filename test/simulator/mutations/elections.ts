@@ -11,8 +11,8 @@ export const electionMutations: readonly Mutation[] = [
   {
     name: "vote-sent-before-durable",
     wrong: "an answer to a request for a vote leaves before term and vote are on disk",
-    trips: ["ES", "MONO"],
-    court: "simulator",
+    violates: ["ES", "MONO"],
+    caughtBy: "simulator",
     edits: [
       {
         file: core,
@@ -27,8 +27,8 @@ export const electionMutations: readonly Mutation[] = [
   {
     name: "vote-never-durable",
     wrong: "term and vote are not written to disk at all",
-    trips: ["ES", "MONO"],
-    court: "simulator",
+    violates: ["ES", "MONO"],
+    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/node/durability/log-queue.ts",
@@ -40,8 +40,8 @@ export const electionMutations: readonly Mutation[] = [
   {
     name: "vote-of-older-term-counted",
     wrong: "an answer to a request for a vote in an older term counts in the present one",
-    trips: ["ES"],
-    court: "simulator",
+    violates: ["ES"],
+    caughtBy: "simulator",
     theme: "elections",
     edits: [
       {
@@ -60,8 +60,8 @@ export const electionMutations: readonly Mutation[] = [
   {
     name: "vote-counted-twice",
     wrong: "the same answer, received twice, counts as two votes",
-    trips: ["ES"],
-    court: "simulator",
+    violates: ["ES"],
+    caughtBy: "simulator",
     theme: "elections",
     edits: [
       {
@@ -81,8 +81,8 @@ export const electionMutations: readonly Mutation[] = [
   {
     name: "up-to-date-check-missing",
     wrong: "a vote is given whatever the candidate's log holds",
-    trips: ["LC", "SMS", "DUR"],
-    court: "simulator",
+    violates: ["LC", "SMS", "DUR"],
+    caughtBy: "simulator",
     edits: [
       {
         file: log,
@@ -94,8 +94,8 @@ export const electionMutations: readonly Mutation[] = [
   {
     name: "up-to-date-by-index-only",
     wrong: "a candidate's log is compared by its length, not by the term of its last entry",
-    trips: ["LC", "SMS", "DUR"],
-    court: "simulator",
+    violates: ["LC", "SMS", "DUR"],
+    caughtBy: "simulator",
     theme: "elections",
     edits: [
       {
@@ -108,8 +108,8 @@ export const electionMutations: readonly Mutation[] = [
   {
     name: "leader-votes-in-own-term",
     wrong: "whoever has voted for itself also votes for another in the same term",
-    trips: ["ES", "MONO"],
-    court: "simulator",
+    violates: ["ES", "MONO"],
+    caughtBy: "simulator",
     edits: [
       {
         file: election,
@@ -127,8 +127,8 @@ export const electionMutations: readonly Mutation[] = [
   {
     name: "vote-granted-without-own-evidence",
     wrong: "whoever asks is believed that the leader is gone, though this node hears it",
-    trips: ["CALM"],
-    court: "simulator",
+    violates: ["CALM"],
+    caughtBy: "simulator",
     edits: [
       {
         file: election,
@@ -140,15 +140,15 @@ export const electionMutations: readonly Mutation[] = [
   {
     name: "early-campaigns-without-end",
     wrong: "a node whose connections with the leader were closed campaigns before its time again and again",
-    trips: ["CALM"],
-    court: "simulator",
+    violates: ["CALM"],
+    caughtBy: "simulator",
     edits: [{ file: earlyCampaigns, find: "if (this.#left > 0) this.#left--;", replace: "" }],
   },
   {
     name: "no-step-down-on-higher-term",
     wrong: "a reply of a higher term does not end a leadership",
-    trips: ["MONO"],
-    court: "simulator",
+    violates: ["MONO"],
+    caughtBy: "simulator",
     edits: [
       {
         file: step,
@@ -161,8 +161,8 @@ export const electionMutations: readonly Mutation[] = [
   {
     name: "impatient-follower",
     wrong: "a follower stands for election after half the time for which it should wait for its leader",
-    trips: ["DECISION"],
-    court: "simulator",
+    violates: ["DECISION"],
+    caughtBy: "simulator",
     theme: "elections",
     edits: [
       {

@@ -5,11 +5,11 @@ import type { Edit, Mutation, Promised } from "./mutation.js";
 function bug(
   name: string,
   wrong: string,
-  trips: readonly Promised[],
+  violates: readonly Promised[],
   workloads: readonly WorkloadKind[],
   ...edits: readonly Edit[]
 ): Mutation {
-  return { name, wrong, trips, court: "simulator", theme: "etcd", options: { workloads }, edits };
+  return { name, wrong, violates, caughtBy: "simulator", theme: "etcd", options: { workloads }, edits };
 }
 
 const acquisition = "server/src/api/etcd/concurrency/acquisition.ts";

@@ -5,13 +5,13 @@ const watches = ["server/src/api/etcd/watch/watch-stream.test.ts"];
 const answers = ["server/src/api/etcd/responses/long-response.test.ts"];
 
 /** Tests of the adapter catch these. The simulator catches those in `etcd-guarantees.ts`. */
-function wrongAnswer(name: string, wrong: string, tests: readonly string[], edit: Edit): Mutation {
-  return { name: `etcd-${name}`, wrong, trips: ["ASSERT"], court: "unit tests", tests, edits: [edit] };
+function responseBug(name: string, wrong: string, tests: readonly string[], edit: Edit): Mutation {
+  return { name: `etcd-${name}`, wrong, violates: ["ASSERT"], caughtBy: "unit tests", tests, edits: [edit] };
 }
 
 /** Bugs that make the etcd API respond differently from etcd. */
 export const etcdMutations: readonly Mutation[] = [
-  wrongAnswer(
+  responseBug(
     "fragments-interleaved",
     "events of another watch come between two fragments",
     ["server/src/api/etcd/watch/fragments.test.ts"],
@@ -21,7 +21,7 @@ export const etcdMutations: readonly Mutation[] = [
       replace: "return false;",
     },
   ),
-  wrongAnswer(
+  responseBug(
     "resumed-leader-leaves-queue",
     "an entry that changes its lease no longer excludes other clients",
     ["server/src/state-machine/shared-queue.test.ts"],
@@ -31,7 +31,7 @@ export const etcdMutations: readonly Mutation[] = [
       replace: "",
     },
   ),
-  wrongAnswer(
+  responseBug(
     "level-falls",
     "an old member lowers the feature level, which turns the shared lock queue off",
     ["server/src/node/members/member-list.test.ts"],
@@ -41,27 +41,27 @@ export const etcdMutations: readonly Mutation[] = [
       replace: "",
     },
   ),
-  wrongAnswer("cut-before-sorted", "the first keys are sorted, not the last changed ones found", semantics, {
+  responseBug("cut-before-sorted", "the first keys are sorted, not the last changed ones found", semantics, {
     file: "server/src/api/etcd/kv/ranges.ts",
     find: "    request.sortOrder !== Order.NONE ||\n",
     replace: "",
   }),
-  wrongAnswer("open-end-is-a-key", "a range to the end of the store ends at its first key", semantics, {
+  responseBug("open-end-is-a-key", "a range to the end of the store ends at its first key", semantics, {
     file: "server/src/api/etcd/keys.ts",
     find: 'bytes.length === 1 && bytes[0] === 0 ? "" : keyFromEtcd(bytes)',
     replace: "keyFromEtcd(bytes)",
   }),
-  wrongAnswer("compacted-by-another-name", "clients that look for the text do not list anew", semantics, {
+  responseBug("compacted-by-another-name", "clients that look for the text do not list anew", semantics, {
     file: "server/src/api/etcd/errors.ts",
     find: '  COMPACTED: "compacted",\n',
     replace: "",
   }),
-  wrongAnswer("inner-room-for-itself", "a transaction has room for any number of others", semantics, {
+  responseBug("inner-room-for-itself", "a transaction has room for any number of others", semantics, {
     file: "server/src/api/etcd/kv/transactions.ts",
     find: "return toPart(request.value, operationsMax);",
     replace: "return toPart(request.value, bounds.txnOperationsMax);",
   }),
-  wrongAnswer(
+  responseBug(
     "watch-begins-on-stale-state",
     "a watch that is opened during an outage delivers earlier changes",
     ["server/src/operations/watches/client-watches.test.ts"],
@@ -71,12 +71,12 @@ export const etcdMutations: readonly Mutation[] = [
       replace: "if (request.startRevision >= 0) this.#beginLocally",
     },
   ),
-  wrongAnswer("lease-left-behind", "a key that is put with a lease outlives it", semantics, {
+  responseBug("lease-left-behind", "a key that is put with a lease outlives it", semantics, {
     file: "server/src/api/etcd/kv/writes.ts",
     find: "lease: leaseIdOf(request.lease),",
     replace: "lease: 0,",
   }),
-  wrongAnswer(
+  responseBug(
     "gone-lease-expires-now",
     "a lease that is not there has no time left, as one that ends",
     semantics,
@@ -86,32 +86,32 @@ export const etcdMutations: readonly Mutation[] = [
       replace: "TTL: lease === undefined ? 0 :",
     },
   ),
-  wrongAnswer("compares-anything", "a compare of one kind is made with the value of another", semantics, {
+  responseBug("compares-anything", "a compare of one kind is made with the value of another", semantics, {
     file: "server/src/api/etcd/kv/compares.ts",
     find: 'return { kind: "modRevision", number: given',
     replace: 'return { kind: "version", number: given',
   }),
-  wrongAnswer("revision-in-parts", "a watch that did not ask for parts gets half of a transaction", watches, {
+  responseBug("revision-in-parts", "a watch that did not ask for parts gets half of a transaction", watches, {
     file: "server/src/api/etcd/watch/watch-stream.ts",
     find: "if (this.#takesParts) this.#tell(",
     replace: "if (!this.#takesParts) this.#tell(",
   }),
-  wrongAnswer("filters-swapped", "who wants no puts gets no deletes", watches, {
+  responseBug("filters-swapped", "who wants no puts gets no deletes", watches, {
     file: "server/src/api/etcd/watch/watch-specs.ts",
     find: "puts: !request.filters.includes(Filter.NOPUT)",
     replace: "puts: !request.filters.includes(Filter.NODELETE)",
   }),
-  wrongAnswer("progress-before-events", "clients are told that they have all while a watch lags", watches, {
+  responseBug("progress-before-events", "clients are told that they have all while a watch lags", watches, {
     file: "server/src/api/etcd/watch/watch-stream.ts",
     find: "        if (revision !== undefined) {\n          this.say(NO_WATCH, {}, revision);",
     replace: "        if (true) {\n          this.say(NO_WATCH, {}, revision);",
   }),
-  wrongAnswer("delete-with-the-past", "a delete event holds the entry that nobody asked for", watches, {
+  responseBug("delete-with-the-past", "a delete event holds the entry that nobody asked for", watches, {
     file: "server/src/api/etcd/watch/watch-responses.ts",
     find: "...(withPrevious && previous !== undefined && { prevKv",
     replace: "...(previous !== undefined && { prevKv",
   }),
-  wrongAnswer("short-overtakes-long", "events of a watch overtake a large revision", answers, {
+  responseBug("short-overtakes-long", "events of a watch overtake a large revision", answers, {
     file: "server/src/api/etcd/responses/ordered-responses.ts",
     find: "if (this.#waiting.length === 0 && !(sending.response instanceof LongResponse))",
     replace: "if (!(sending.response instanceof LongResponse))",

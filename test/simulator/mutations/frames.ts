@@ -10,8 +10,8 @@ export const frameMutations: readonly Mutation[] = [
   {
     name: "bytes-after-joined-frame-dropped",
     wrong: "after a frame that spans chunks, the rest of the last chunk is dropped",
-    trips: ["FRAMES"],
-    court: "simulator",
+    violates: ["FRAMES"],
+    caughtBy: "simulator",
     options,
     edits: [
       {
@@ -24,8 +24,8 @@ export const frameMutations: readonly Mutation[] = [
   {
     name: "frame-length-forgotten",
     wrong: "the length of a frame is forgotten while its payload is incomplete",
-    trips: ["FRAMES"],
-    court: "simulator",
+    violates: ["FRAMES"],
+    caughtBy: "simulator",
     options,
     edits: [
       {
@@ -38,8 +38,8 @@ export const frameMutations: readonly Mutation[] = [
   {
     name: "one-frame-per-chunk",
     wrong: "only the first frame of a chunk is read, and the others wait for more bytes",
-    trips: ["FRAMES"],
-    court: "simulator",
+    violates: ["FRAMES"],
+    caughtBy: "simulator",
     options,
     edits: [
       {
@@ -52,16 +52,16 @@ export const frameMutations: readonly Mutation[] = [
   {
     name: "preface-expected-again",
     wrong: "the preface is expected again when the first frame arrives in a later chunk",
-    trips: ["FRAMES"],
-    court: "simulator",
+    violates: ["FRAMES"],
+    caughtBy: "simulator",
     options,
     edits: [{ file: service, find: "      hasPreface = true;\n", replace: "" }],
   },
   {
     name: "hanging-frames-never-closed",
     wrong: "neither node closes a connection for frames on which nothing arrives",
-    trips: ["HEALTH", "PROGRESS"],
-    court: "simulator",
+    violates: ["HEALTH", "PROGRESS"],
+    caughtBy: "simulator",
     theme: "narrowLinks",
     options,
     edits: [

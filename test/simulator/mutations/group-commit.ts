@@ -4,14 +4,14 @@ const QUEUE = "server/src/node/durability/log-queue.ts";
 const STALL = "server/src/node/durability/disk-stall.ts";
 const LOG = "server/src/raft/log.ts";
 
-function simulated(name: string, wrong: string, trips: readonly Promised[], ...edits: Edit[]): Mutation {
-  return { name, wrong, trips, court: "simulator", edits };
+function simulated(name: string, wrong: string, violates: readonly Promised[], ...edits: Edit[]): Mutation {
+  return { name, wrong, violates, caughtBy: "simulator", edits };
 }
 
 /** A mutation that the tests beside the edited file catch. */
 function tested(name: string, wrong: string, edit: Edit): Mutation {
   const tests = [edit.file.replace(/\.ts$/, ".test.ts")];
-  return { name, wrong, trips: ["ASSERT"], court: "unit tests", tests, edits: [edit] };
+  return { name, wrong, violates: ["ASSERT"], caughtBy: "unit tests", tests, edits: [edit] };
 }
 
 /** Sends the messages of one kind when their group is written, but not yet synced. */

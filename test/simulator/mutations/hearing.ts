@@ -8,8 +8,8 @@ export const hearingMutations: readonly Mutation[] = [
   {
     name: "unheard-follower-believes-itself-led",
     wrong: "a follower goes by the leader that it hears, whether or not that leader hears it",
-    trips: ["WATCH"],
-    court: "simulator",
+    violates: ["WATCH"],
+    caughtBy: "simulator",
     theme: "connections",
     edits: [
       {
@@ -23,8 +23,8 @@ export const hearingMutations: readonly Mutation[] = [
   {
     name: "watches-of-unheard-node-stay",
     wrong: "a node that its leader does not hear refuses what it is asked, and keeps the watches that it has",
-    trips: ["WATCH"],
-    court: "simulator",
+    violates: ["WATCH"],
+    caughtBy: "simulator",
     theme: "connections",
     edits: [
       {
@@ -37,8 +37,8 @@ export const hearingMutations: readonly Mutation[] = [
   {
     name: "heard-by-an-echo-of-before",
     wrong: "whatever the leader gives back shows that it hears the follower now",
-    trips: ["WATCH"],
-    court: "unit tests",
+    violates: ["WATCH"],
+    caughtBy: "unit tests",
     // The watches still end, one election timeout later, unless stale heartbeats keep arriving.
     tests: ["server/src/raft/leader-contact.test.ts"],
     edits: [
@@ -52,8 +52,8 @@ export const hearingMutations: readonly Mutation[] = [
   {
     name: "renewal-under-way-not-awaited",
     wrong: "a leader ends a lease whose keepalive it has read and not confirmed yet",
-    trips: ["LEASE"],
-    court: "simulator",
+    violates: ["LEASE"],
+    caughtBy: "simulator",
     theme: "connections",
     edits: [
       {
@@ -66,8 +66,8 @@ export const hearingMutations: readonly Mutation[] = [
   {
     name: "renewal-under-way-holds-for-ever",
     wrong: "a lease never ends that somebody once tried to renew",
-    trips: ["LEASE", "LIVE"],
-    court: "simulator",
+    violates: ["LEASE", "LIVE"],
+    caughtBy: "simulator",
     theme: "connections",
     edits: [
       {

@@ -8,8 +8,8 @@ export const historyMutations: readonly Mutation[] = [
   {
     name: "lagging-node-tells-of-lost-revisions",
     wrong: "a node that lags takes what its clients saw elsewhere for lost",
-    trips: ["CODE"],
-    court: "unit tests",
+    violates: ["CODE"],
+    caughtBy: "unit tests",
     tests: ["server/src/api/native/streams.test.ts"],
     edits: [
       {
@@ -27,8 +27,8 @@ export const historyMutations: readonly Mutation[] = [
   {
     name: "cache-stays-in-its-history",
     wrong: "a cache whose history has ended asks for the next one where only the last is known",
-    trips: ["LIVE"],
-    court: "simulator",
+    violates: ["LIVE"],
+    caughtBy: "simulator",
     theme: "history",
     edits: [
       {
@@ -41,8 +41,8 @@ export const historyMutations: readonly Mutation[] = [
   {
     name: "history-not-looked-at",
     wrong: "a node serves requests that go on from another history",
-    trips: ["HISTORY", "LIVE"],
-    court: "simulator",
+    violates: ["HISTORY", "LIVE"],
+    caughtBy: "simulator",
     theme: "history",
     edits: [
       {
@@ -55,8 +55,8 @@ export const historyMutations: readonly Mutation[] = [
   {
     name: "history-not-named",
     wrong: "a client names no history in what it asks",
-    trips: ["HISTORY", "LIVE"],
-    court: "simulator",
+    violates: ["HISTORY", "LIVE"],
+    caughtBy: "simulator",
     theme: "history",
     edits: [
       {
@@ -69,8 +69,8 @@ export const historyMutations: readonly Mutation[] = [
   {
     name: "session-names-no-history",
     wrong: "a session is resumed under its id in whatever history, and told that it expired",
-    trips: ["HISTORY"],
-    court: "simulator",
+    violates: ["HISTORY"],
+    caughtBy: "simulator",
     theme: "history",
     edits: [
       {
@@ -83,8 +83,8 @@ export const historyMutations: readonly Mutation[] = [
   {
     name: "watch-names-no-history",
     wrong: "a watch is resumed in whatever history, and takes what it is told",
-    trips: ["HISTORY", "LIVE"],
-    court: "simulator",
+    violates: ["HISTORY", "LIVE"],
+    caughtBy: "simulator",
     theme: "history",
     edits: [
       {
@@ -102,8 +102,8 @@ export const historyMutations: readonly Mutation[] = [
   {
     name: "keepalive-names-no-history",
     wrong: "a keepalive goes to nodes of whatever history, and what they say of its lease is believed",
-    trips: ["HISTORY"],
-    court: "simulator",
+    violates: ["HISTORY"],
+    caughtBy: "simulator",
     theme: "history",
     edits: [
       {
@@ -121,8 +121,8 @@ export const historyMutations: readonly Mutation[] = [
   {
     name: "bookmark-taken-for-ones-own",
     wrong: "the history that a bookmark is of is forgotten",
-    trips: ["HISTORY", "LIVE"],
-    court: "simulator",
+    violates: ["HISTORY", "LIVE"],
+    caughtBy: "simulator",
     theme: "history",
     edits: [
       {
@@ -135,8 +135,8 @@ export const historyMutations: readonly Mutation[] = [
   {
     name: "history-lost-at-restart",
     wrong: "a node that restarts knows its history no more",
-    trips: ["HASH", "HISTORY", "ASSERT"],
-    court: "unit tests",
+    violates: ["HASH", "HISTORY", "ASSERT"],
+    caughtBy: "unit tests",
     tests: ["server/src/state-machine/history-id.test.ts"],
     edits: [
       {
@@ -149,8 +149,8 @@ export const historyMutations: readonly Mutation[] = [
   {
     name: "history-renewed",
     wrong: "the id of a history is replaced by another that was proposed at the same time",
-    trips: ["HASH"],
-    court: "unit tests",
+    violates: ["HASH"],
+    caughtBy: "unit tests",
     tests: ["server/src/state-machine/history-id.test.ts"],
     edits: [
       {
@@ -163,8 +163,8 @@ export const historyMutations: readonly Mutation[] = [
   {
     name: "raised-over-a-readable-past",
     wrong: "a store that was raised for a backup still answers to the revisions of before",
-    trips: ["HISTORY"],
-    court: "unit tests",
+    violates: ["HISTORY"],
+    caughtBy: "unit tests",
     tests: ["server/src/state-machine/raise.test.ts"],
     edits: [
       {
@@ -177,8 +177,8 @@ export const historyMutations: readonly Mutation[] = [
   {
     name: "import-leaves-history-readable",
     wrong: "a watch from just before an import continues without the imported changes",
-    trips: ["HISTORY"],
-    court: "unit tests",
+    violates: ["HISTORY"],
+    caughtBy: "unit tests",
     tests: ["server/src/state-machine/import.test.ts"],
     edits: [
       {
@@ -191,8 +191,8 @@ export const historyMutations: readonly Mutation[] = [
   {
     name: "import-lowers-revisions",
     wrong: "an import replaces a key with an older version, so its fencing token falls",
-    trips: ["HISTORY"],
-    court: "unit tests",
+    violates: ["HISTORY"],
+    caughtBy: "unit tests",
     tests: ["server/src/state-machine/import.test.ts"],
     edits: [
       {
@@ -205,16 +205,16 @@ export const historyMutations: readonly Mutation[] = [
   {
     name: "import-without-credentials",
     wrong: "an import without a user counts as a command of the cluster itself",
-    trips: ["HISTORY"],
-    court: "unit tests",
+    violates: ["HISTORY"],
+    caughtBy: "unit tests",
     tests: ["server/src/state-machine/import.test.ts"],
     edits: [{ file: "server/src/state-machine/auth/auth.ts", find: ', "import"', replace: "" }],
   },
   {
     name: "raise-ends-watches",
     wrong: "a watch that lacks nothing is told that it does, since the store was raised",
-    trips: ["WATCH"],
-    court: "unit tests",
+    violates: ["WATCH"],
+    caughtBy: "unit tests",
     tests: ["server/src/node/watches/watch-hub.test.ts"],
     edits: [
       {
@@ -228,8 +228,8 @@ export const historyMutations: readonly Mutation[] = [
   {
     name: "backup-loses-its-history",
     wrong: "the history that a backup reads is forgotten for its age",
-    trips: ["DUR"],
-    court: "unit tests",
+    violates: ["DUR"],
+    caughtBy: "unit tests",
     tests: ["server/src/node/maintenance/history-compaction.test.ts"],
     edits: [
       {
@@ -242,8 +242,8 @@ export const historyMutations: readonly Mutation[] = [
   {
     name: "read-history-dies-with-its-leader",
     wrong: "a new leader forgets what was being read at the last one",
-    trips: ["DUR"],
-    court: "unit tests",
+    violates: ["DUR"],
+    caughtBy: "unit tests",
     tests: ["server/src/node/maintenance/held-history.test.ts"],
     edits: [
       {
@@ -257,9 +257,9 @@ export const historyMutations: readonly Mutation[] = [
     name: "recovered-tokens-come-twice",
     wrong:
       "a cluster made of a survivor goes on at its revision, though the lost members gave higher fencing tokens",
-    trips: ["ASSERT"],
+    violates: ["ASSERT"],
     // The simulator never recovers a cluster from a surviving node.
-    court: "unit tests",
+    caughtBy: "unit tests",
     tests: ["server/src/repair/recovery.test.ts"],
     edits: [
       {

@@ -7,8 +7,8 @@ export const jobMutations: readonly Mutation[] = [
   {
     name: "job-noted-after-its-work",
     wrong: "that a job has begun is written only once its work has ended",
-    trips: ["JOB"],
-    court: "simulator",
+    violates: ["JOB"],
+    caughtBy: "simulator",
     theme: "sharedWork",
     edits: [
       {
@@ -22,8 +22,8 @@ export const jobMutations: readonly Mutation[] = [
   {
     name: "job-noted-without-its-lock",
     wrong: "whoever has lost the lock of a job still writes that it has begun",
-    trips: ["JOB"],
-    court: "simulator",
+    violates: ["JOB"],
+    caughtBy: "simulator",
     theme: "sharedWork",
     edits: [
       {
@@ -36,8 +36,8 @@ export const jobMutations: readonly Mutation[] = [
   {
     name: "job-forgets-what-was-done",
     wrong: "who takes a job over does not look for which time it was done last",
-    trips: ["JOB"],
-    court: "unit tests",
+    violates: ["JOB"],
+    caughtBy: "unit tests",
     tests: ["sdk/src/recipes/schedule/every-cron.test.ts"],
     edits: [
       {

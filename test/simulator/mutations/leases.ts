@@ -7,8 +7,8 @@ export const leaseMutations: readonly Mutation[] = [
   {
     name: "full-time-at-every-change",
     wrong: "every new leader gives a lease its full time again, whatever the log says that it has left",
-    trips: ["LEASE"],
-    court: "simulator",
+    violates: ["LEASE"],
+    caughtBy: "simulator",
     edits: [
       {
         file: leaseTimers,
@@ -20,8 +20,8 @@ export const leaseMutations: readonly Mutation[] = [
   {
     name: "checkpoints-never-proposed",
     wrong: "the log is never told what a lease has left",
-    trips: ["LEASE"],
-    court: "simulator",
+    violates: ["LEASE"],
+    caughtBy: "simulator",
     edits: [
       {
         file: leaseTimers,
@@ -33,8 +33,8 @@ export const leaseMutations: readonly Mutation[] = [
   {
     name: "shared-keepalive-renews-the-first",
     wrong: "a keepalive of several leases renews the first, and is answered for all",
-    trips: ["LEASE"],
-    court: "simulator",
+    violates: ["LEASE"],
+    caughtBy: "simulator",
     theme: "leases",
     edits: [
       {
@@ -47,8 +47,8 @@ export const leaseMutations: readonly Mutation[] = [
   {
     name: "renewal-under-way-forgotten",
     wrong: "a lease is ended while the entry that renews it is on its way",
-    trips: ["LEASE"],
-    court: "simulator",
+    violates: ["LEASE"],
+    caughtBy: "simulator",
     theme: "leases",
     edits: [
       {
@@ -62,10 +62,10 @@ export const leaseMutations: readonly Mutation[] = [
     name: "renewal-before-the-clock-forgotten",
     wrong:
       "a new leader ends a lease whose keepalive it read before it had applied its predecessors' entries",
-    trips: ["LEASE"],
+    violates: ["LEASE"],
     // Visible only when the lease's checkpointed time is shorter than the confirmation takes: one run in
     // hundreds.
-    court: "unit tests",
+    caughtBy: "unit tests",
     tests: ["server/src/node/leases/lease-timers.test.ts"],
     edits: [
       {
@@ -78,9 +78,9 @@ export const leaseMutations: readonly Mutation[] = [
   {
     name: "checkpoint-behind-renewal",
     wrong: "the log is told what a lease has left behind the entry that renews it, which is then answered",
-    trips: ["LEASE"],
+    violates: ["LEASE"],
     // Visible only if a new leader takes over immediately and the next keepalive never arrives.
-    court: "unit tests",
+    caughtBy: "unit tests",
     tests: ["server/src/node/leases/lease-timers.test.ts"],
     edits: [
       {
@@ -93,9 +93,9 @@ export const leaseMutations: readonly Mutation[] = [
   {
     name: "shared-renewal-in-log-of-the-first",
     wrong: "the entry that renews several leases takes back the checkpoint of the first alone",
-    trips: ["LEASE"],
+    violates: ["LEASE"],
     // Visible only if a new leader takes over immediately and the next keepalive never arrives.
-    court: "unit tests",
+    caughtBy: "unit tests",
     tests: ["server/src/node/leases/lessor.test.ts"],
     edits: [
       {
@@ -108,9 +108,9 @@ export const leaseMutations: readonly Mutation[] = [
   {
     name: "session-expires-while-gathered",
     wrong: "a keepalive that waits for others does not keep its session from expiring",
-    trips: ["LEASE"],
+    violates: ["LEASE"],
     // The client already considers the session expired by its own clock, so only a late keepalive is lost.
-    court: "unit tests",
+    caughtBy: "unit tests",
     tests: ["server/src/node/leases/lessor.test.ts"],
     edits: [
       {
@@ -123,9 +123,9 @@ export const leaseMutations: readonly Mutation[] = [
   {
     name: "lease-without-timer-is-gone",
     wrong: "a new leader says that a lease is gone as long as it has not started its timer",
-    trips: ["LEASE"],
+    violates: ["LEASE"],
     // The simulator has too few leases for a leader to need two iterations to start their timers.
-    court: "unit tests",
+    caughtBy: "unit tests",
     tests: ["server/src/node/leases/lease-timers.test.ts"],
     edits: [
       {
@@ -138,8 +138,8 @@ export const leaseMutations: readonly Mutation[] = [
   {
     name: "inherited-lease-restarts-new-one",
     wrong: "a new leader gives a lease that was granted anew the time of the one that had its id before",
-    trips: ["LEASE"],
-    court: "unit tests",
+    violates: ["LEASE"],
+    caughtBy: "unit tests",
     tests: ["server/src/node/leases/lease-timers.test.ts"],
     edits: [
       {
@@ -152,16 +152,16 @@ export const leaseMutations: readonly Mutation[] = [
   {
     name: "no-expiry-on-a-slow-disk",
     wrong: "a leader that stalls before every tick never expires a lease",
-    trips: ["LEASE"],
-    court: "unit tests",
+    violates: ["LEASE"],
+    caughtBy: "unit tests",
     tests: ["server/src/node/leases/lease-timers.test.ts"],
     edits: [{ file: leaseTimers, find: "    this.#stalledTicksMs.push(tickMs);\n", replace: "" }],
   },
   {
     name: "repeated-stalls-expire-live-leases",
     wrong: "after several stalls in a row, a leader expires leases whose keepalives it has not read yet",
-    trips: ["LEASE"],
-    court: "unit tests",
+    violates: ["LEASE"],
+    caughtBy: "unit tests",
     tests: ["server/src/node/leases/lease-timers.test.ts"],
     edits: [{ file: leaseTimers, find: "this.#stalledTicksMs.shift()", replace: "tickMs" }],
   },

@@ -7,7 +7,7 @@ const SCHEDULER_TESTS = "server/src/operations/limits/request-scheduler.test.ts"
 const FLEET_TESTS = "sdk/src/session/large-fleet.test.ts";
 
 function tested(name: string, wrong: string, tests: string, edit: Edit): Mutation {
-  return { name, wrong, trips: ["LIVE"], court: "unit tests", tests: [tests], edits: [edit] };
+  return { name, wrong, violates: ["LIVE"], caughtBy: "unit tests", tests: [tests], edits: [edit] };
 }
 
 /** Bugs that show with many clients or contenders. */
@@ -15,8 +15,8 @@ export const loadMutations: readonly Mutation[] = [
   {
     name: "every-contender-notified",
     wrong: "a node notifies every contender for a lock, not only the next holder",
-    trips: ["MUTEX"],
-    court: "simulator",
+    violates: ["MUTEX"],
+    caughtBy: "simulator",
     theme: "queues",
     edits: [
       {
@@ -29,8 +29,8 @@ export const loadMutations: readonly Mutation[] = [
   {
     name: "write-order-unchecked",
     wrong: "members apply a session's writes in log order, although retries reorder them",
-    trips: ["ORDER"],
-    court: "simulator",
+    violates: ["ORDER"],
+    caughtBy: "simulator",
     theme: "pipelines",
     edits: [
       { file: APPLIER, find: "if (command.after !== undefined) {", replace: "if (command.after === -1) {" },

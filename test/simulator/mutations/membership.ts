@@ -17,8 +17,8 @@ export const membershipMutations: readonly Mutation[] = [
   {
     name: "membership-change-before-term-commit",
     wrong: "a leader changes the membership before it has committed an entry of its term",
-    trips: ["ES", "LC", "DUR"],
-    court: "unit tests",
+    violates: ["ES", "LC", "DUR"],
+    caughtBy: "unit tests",
     tests: ["server/src/raft/scenarios.test.ts"],
     edits: [
       ...withoutAdministrativeChecks,
@@ -32,8 +32,8 @@ export const membershipMutations: readonly Mutation[] = [
   {
     name: "two-membership-changes-at-once",
     wrong: "a leader begins a change of the membership while another is not committed",
-    trips: ["ES", "LC", "DUR"],
-    court: "simulator",
+    violates: ["ES", "LC", "DUR"],
+    caughtBy: "simulator",
     theme: "members",
     edits: [
       ...withoutAdministrativeChecks,
@@ -52,8 +52,8 @@ export const membershipMutations: readonly Mutation[] = [
   {
     name: "removal-told-before-commit",
     wrong: "a member that a leader is about to remove is told to be gone, by its newest configuration",
-    trips: ["DUR", "LIVE"],
-    court: "simulator",
+    violates: ["DUR", "LIVE"],
+    caughtBy: "simulator",
     theme: "members",
     edits: [
       {
@@ -66,8 +66,8 @@ export const membershipMutations: readonly Mutation[] = [
   {
     name: "change-of-address-not-told",
     wrong: "a node that missed a change of its leader's address looks for it at the old one for ever",
-    trips: ["LIVE"],
-    court: "unit tests",
+    violates: ["LIVE"],
+    caughtBy: "unit tests",
     tests: ["server/src/transport/peers.test.ts"],
     edits: [
       {
@@ -80,8 +80,8 @@ export const membershipMutations: readonly Mutation[] = [
   {
     name: "newer-format-before-all-know-it",
     wrong: "commands are proposed that a member of an older version does not understand",
-    trips: ["LIVE"],
-    court: "simulator",
+    violates: ["LIVE"],
+    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/node/members/member-list.ts",
@@ -93,9 +93,9 @@ export const membershipMutations: readonly Mutation[] = [
   {
     name: "older-learner-gets-a-vote",
     wrong: "a learner is promoted that may not understand what the log holds already",
-    trips: ["LIVE"],
+    violates: ["LIVE"],
     // Few runs have a node join with too old a version and get promoted before it halts.
-    court: "unit tests",
+    caughtBy: "unit tests",
     tests: ["server/src/node/members/administration.test.ts"],
     edits: [
       {
@@ -108,8 +108,8 @@ export const membershipMutations: readonly Mutation[] = [
   {
     name: "configuration-not-rolled-back",
     wrong: "a configuration stays in effect when its entry is truncated away",
-    trips: ["ES", "LC", "DUR", "LIVE"],
-    court: "simulator",
+    violates: ["ES", "LC", "DUR", "LIVE"],
+    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/raft/log.ts",
@@ -121,8 +121,8 @@ export const membershipMutations: readonly Mutation[] = [
   {
     name: "learners-count",
     wrong: "learners' copies count towards a majority",
-    trips: ["DUR", "LC"],
-    court: "simulator",
+    violates: ["DUR", "LC"],
+    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/raft/quorum.ts",

@@ -7,8 +7,8 @@ export const messageMutations: readonly Mutation[] = [
   {
     name: "failed-message-forgotten",
     wrong: "a message is taken out of the queue though the work on it failed",
-    trips: ["QUEUE"],
-    court: "simulator",
+    violates: ["QUEUE"],
+    caughtBy: "simulator",
     theme: "sharedWork",
     edits: [
       {
@@ -21,16 +21,16 @@ export const messageMutations: readonly Mutation[] = [
   {
     name: "redelivery-not-told",
     wrong: "a message that was delivered before comes as if for the first time",
-    trips: ["QUEUE"],
-    court: "simulator",
+    violates: ["QUEUE"],
+    caughtBy: "simulator",
     theme: "sharedWork",
     edits: [{ file: receive, find: "(counted.previous?.version ?? 0)", replace: "0" }],
   },
   {
     name: "done-told-before-it-is",
     wrong: "a receiver is told that its message is done before the cluster has deleted it",
-    trips: ["QUEUE"],
-    court: "simulator",
+    violates: ["QUEUE"],
+    caughtBy: "simulator",
     theme: "sharedWork",
     edits: [
       {
@@ -44,8 +44,8 @@ export const messageMutations: readonly Mutation[] = [
   {
     name: "claim-outlives-its-receiver",
     wrong: "a message stays with a receiver that has died",
-    trips: ["QUEUE"],
-    court: "simulator",
+    violates: ["QUEUE"],
+    caughtBy: "simulator",
     theme: "sharedWork",
     edits: [
       { file: receive, find: '{ sequential: true, lease: "session" }', replace: "{ sequential: true }" },

@@ -23,13 +23,13 @@ export interface Mutation {
   /** A one-sentence description of the bug. */
   readonly wrong: string;
   /** The invariants expected to catch the bug. A different one may be violated first. */
-  readonly trips: readonly Promised[];
+  readonly violates: readonly Promised[];
   readonly edits: readonly Edit[];
   /**
    * Which tests catch the bug: storage tests if it needs a real disk, unit tests if it is invisible to
    * clients or too rare in simulation, and otherwise the simulator.
    */
-  readonly court: "simulator" | "storage tests" | "unit tests";
+  readonly caughtBy: "simulator" | "storage tests" | "unit tests";
   /** The theme to simulate, for a bug that random runs expose only once in hundreds. */
   readonly theme?: Theme;
   /** Simulation options needed to expose the bug reliably. */

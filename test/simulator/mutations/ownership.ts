@@ -11,8 +11,8 @@ export const ownershipMutations: readonly Mutation[] = [
   {
     name: "lock-below-counts-in-fences",
     wrong: "a fence takes the owner of a lock below another one for the owner of both",
-    trips: ["FENCE"],
-    court: "simulator",
+    violates: ["FENCE"],
+    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/state-machine/fence.ts",
@@ -24,16 +24,16 @@ export const ownershipMutations: readonly Mutation[] = [
   {
     name: "permit-taken-without-the-turn",
     wrong: "who counted the permits takes one though its turn to do so was over meanwhile",
-    trips: ["MUTEX"],
-    court: "unit tests",
+    violates: ["MUTEX"],
+    caughtBy: "unit tests",
     tests: ["sdk/src/recipes/locks/shared-locks.test.ts"],
     edits: [{ file: semaphore, find: "others: [], fence: turn }", replace: "others: [] }" }],
   },
   {
     name: "writer-overtakes-readers",
     wrong: "a write lock is granted while readers have theirs",
-    trips: ["MUTEX"],
-    court: "simulator",
+    violates: ["MUTEX"],
+    caughtBy: "simulator",
     edits: [
       {
         file: "sdk/src/recipes/locks/read-write-lock.ts",
@@ -45,8 +45,8 @@ export const ownershipMutations: readonly Mutation[] = [
   {
     name: "permits-miscounted",
     wrong: "a semaphore gives one permit too many",
-    trips: ["MUTEX"],
-    court: "simulator",
+    violates: ["MUTEX"],
+    caughtBy: "simulator",
     theme: "coordination",
     edits: [
       { file: semaphore, find: "if (taken < permits) return;", replace: "if (taken <= permits) return;" },
@@ -55,8 +55,8 @@ export const ownershipMutations: readonly Mutation[] = [
   {
     name: "outage-ends-the-work-for-good",
     wrong: "work that fails because no node could be reached is never begun again",
-    trips: ["LIVE"],
-    court: "unit tests",
+    violates: ["LIVE"],
+    caughtBy: "unit tests",
     tests: ["sdk/src/recipes/ownership/run-while-owned.test.ts"],
     edits: [
       {
@@ -69,8 +69,8 @@ export const ownershipMutations: readonly Mutation[] = [
   {
     name: "work-told-by-timers-alone",
     wrong: "the signal of work that blocked the process says that all is well until a timer runs",
-    trips: ["MUTEX"],
-    court: "unit tests",
+    violates: ["MUTEX"],
+    caughtBy: "unit tests",
     tests: ["sdk/src/recipes/ownership/run-while-owned.test.ts"],
     edits: [
       {
@@ -83,8 +83,8 @@ export const ownershipMutations: readonly Mutation[] = [
   {
     name: "vanished-waiter-not-told",
     wrong: "who waits for a lock waits on when its own entry is deleted",
-    trips: ["MUTEX"],
-    court: "simulator",
+    violates: ["MUTEX"],
+    caughtBy: "simulator",
     edits: [
       {
         file: contender,
@@ -96,8 +96,8 @@ export const ownershipMutations: readonly Mutation[] = [
   {
     name: "entry-known-by-its-path",
     wrong: "an entry that was deleted and put there again is taken for the contender's own",
-    trips: ["MUTEX"],
-    court: "simulator",
+    violates: ["MUTEX"],
+    caughtBy: "simulator",
     theme: "queues",
     edits: [
       {
@@ -110,8 +110,8 @@ export const ownershipMutations: readonly Mutation[] = [
   {
     name: "proclaimed-without-fence",
     wrong: "a leader announces a value whether it leads or not",
-    trips: ["MUTEX"],
-    court: "simulator",
+    violates: ["MUTEX"],
+    caughtBy: "simulator",
     theme: "queues",
     edits: [
       {
@@ -124,8 +124,8 @@ export const ownershipMutations: readonly Mutation[] = [
   {
     name: "given-up-wait-stays-in-the-queue",
     wrong: "who gives up waiting leaves its entry, for which all behind it wait",
-    trips: ["MUTEX"],
-    court: "simulator",
+    violates: ["MUTEX"],
+    caughtBy: "simulator",
     edits: [
       {
         file: contender,
@@ -137,8 +137,8 @@ export const ownershipMutations: readonly Mutation[] = [
   {
     name: "lost-lock-not-given-up",
     wrong: "an owner that was told that its lock may be lost stays in the queue, where its session lives on",
-    trips: ["MUTEX"],
-    court: "simulator",
+    violates: ["MUTEX"],
+    caughtBy: "simulator",
     edits: [
       {
         file: contender,
@@ -151,8 +151,8 @@ export const ownershipMutations: readonly Mutation[] = [
   {
     name: "stray-key-waited-for",
     wrong: "who waits for a lock waits for keys in its queue that no contender put there",
-    trips: ["MUTEX"],
-    court: "unit tests",
+    violates: ["MUTEX"],
+    caughtBy: "unit tests",
     tests: ["sdk/src/recipes/ownership/queue.test.ts"],
     edits: [
       {
@@ -165,8 +165,8 @@ export const ownershipMutations: readonly Mutation[] = [
   {
     name: "look-back-ends-early",
     wrong: "who finds nobody right before it in a long queue takes itself for the first",
-    trips: ["MUTEX"],
-    court: "unit tests",
+    violates: ["MUTEX"],
+    caughtBy: "unit tests",
     // The simulator's queues are too short to expose this.
     tests: ["sdk/src/recipes/ownership/queue.test.ts"],
     edits: [

@@ -7,16 +7,16 @@ export const partitionMutations: readonly Mutation[] = [
   {
     name: "partition-let-go-amid-its-work",
     wrong: "a partition is handed over while the work on it goes on",
-    trips: ["PARTITION"],
-    court: "simulator",
+    violates: ["PARTITION"],
+    caughtBy: "simulator",
     theme: "sharedWork",
     edits: [{ file: runs, find: "      await atMost(ended, drainMs, sessions.closed);\n", replace: "" }],
   },
   {
     name: "partition-taken-from-its-owner",
     wrong: "who is assigned a partition does not wait for the one who has it",
-    trips: ["PARTITION"],
-    court: "simulator",
+    violates: ["PARTITION"],
+    caughtBy: "simulator",
     theme: "sharedWork",
     edits: [
       {
@@ -30,8 +30,8 @@ export const partitionMutations: readonly Mutation[] = [
   {
     name: "reassigned-partition-kept",
     wrong: "a worker keeps a partition that is assigned to another, even when it leaves",
-    trips: ["PARTITION", "LIVE"],
-    court: "simulator",
+    violates: ["PARTITION", "LIVE"],
+    caughtBy: "simulator",
     theme: "sharedWork",
     edits: [
       {
@@ -44,8 +44,8 @@ export const partitionMutations: readonly Mutation[] = [
   {
     name: "work-outlives-its-ownership",
     wrong: "work is not told to stop when what it works on is lost",
-    trips: ["PARTITION", "JOB", "MUTEX"],
-    court: "simulator",
+    violates: ["PARTITION", "JOB", "MUTEX"],
+    caughtBy: "simulator",
     theme: "sharedWork",
     edits: [
       {
@@ -58,8 +58,8 @@ export const partitionMutations: readonly Mutation[] = [
   {
     name: "left-amid-the-work",
     wrong: "a worker is told to have left while its work goes on",
-    trips: ["PARTITION"],
-    court: "simulator",
+    violates: ["PARTITION"],
+    caughtBy: "simulator",
     theme: "sharedWork",
     edits: [
       {
@@ -72,8 +72,8 @@ export const partitionMutations: readonly Mutation[] = [
   {
     name: "partitions-dealt-anew",
     wrong: "every change of the workers deals all partitions anew",
-    trips: ["PARTITION"],
-    court: "unit tests",
+    violates: ["PARTITION"],
+    caughtBy: "unit tests",
     tests: ["sdk/src/recipes/partitions/assignment.test.ts"],
     edits: [
       {

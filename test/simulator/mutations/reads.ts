@@ -8,8 +8,8 @@ export const readMutations: readonly Mutation[] = [
   {
     name: "read-only-txn-reads-the-present",
     wrong: "each step of a read-only transaction reads the current state, not the revision of its first step",
-    trips: ["READ"],
-    court: "unit tests",
+    violates: ["READ"],
+    caughtBy: "unit tests",
     tests: ["server/src/operations/large-requests.test.ts"],
     edits: [
       {
@@ -22,8 +22,8 @@ export const readMutations: readonly Mutation[] = [
   {
     name: "read-only-txn-skips-read-index",
     wrong: "a read-only transaction reads the state of its node without a read index",
-    trips: ["READ"],
-    court: "unit tests",
+    violates: ["READ"],
+    caughtBy: "unit tests",
     tests: ["server/src/operations/large-requests.test.ts"],
     edits: [
       {
@@ -36,8 +36,8 @@ export const readMutations: readonly Mutation[] = [
   {
     name: "read-joins-round-under-way",
     wrong: "a read joins a round of heartbeats already under way",
-    trips: ["READ"],
-    court: "simulator",
+    violates: ["READ"],
+    caughtBy: "simulator",
     theme: "staleLeaders",
     edits: [
       {
@@ -50,8 +50,8 @@ export const readMutations: readonly Mutation[] = [
   {
     name: "read-joins-question-under-way",
     wrong: "a read joins those of its node that wait for an index already",
-    trips: ["READ"],
-    court: "simulator",
+    violates: ["READ"],
+    caughtBy: "simulator",
     edits: [
       {
         file: reads,
@@ -64,8 +64,8 @@ export const readMutations: readonly Mutation[] = [
   {
     name: "read-index-of-what-is-applied",
     wrong: "a leader confirms reads at what it has applied, not at what is committed",
-    trips: ["READ"],
-    court: "simulator",
+    violates: ["READ"],
+    caughtBy: "simulator",
     edits: [
       {
         file: readIndex,
@@ -77,8 +77,8 @@ export const readMutations: readonly Mutation[] = [
   {
     name: "request-confirms-other-reads",
     wrong: "a follower's request for a read also confirms reads that may have begun after it was sent",
-    trips: ["READ"],
-    court: "unit tests",
+    violates: ["READ"],
+    caughtBy: "unit tests",
     tests: ["server/src/raft/read-index.test.ts"],
     edits: [
       {
@@ -92,8 +92,8 @@ export const readMutations: readonly Mutation[] = [
   {
     name: "read-confirmed-by-its-asker-alone",
     wrong: "a follower's request for a read needs no heartbeats even where it and the leader are no majority",
-    trips: ["READ", "LIN"],
-    court: "unit tests",
+    violates: ["READ", "LIN"],
+    caughtBy: "unit tests",
     tests: ["server/src/raft/read-index.test.ts"],
     edits: [{ file: readIndex, find: "Number(progress === requester)) === 1;", replace: "1) === 1;" }],
   },
@@ -101,15 +101,15 @@ export const readMutations: readonly Mutation[] = [
     name: "read-waits-for-last-attempt",
     wrong:
       "only the answer to the last attempt serves a read, so none does where each takes longer than until the next one",
-    trips: ["LIVE"],
-    court: "unit tests",
+    violates: ["LIVE"],
+    caughtBy: "unit tests",
     tests: ["server/src/node/requests/reads.test.ts"],
     edits: [{ file: reads, find: "if (index === undefined && context !==", replace: "if (context !==" }],
   },
   {
     name: "kept-list-outdated",
     wrong: "a list that is kept is answered again after a key in it has changed",
-    trips: ["LIN"],
+    violates: ["LIN"],
     edits: [
       {
         file: "server/src/state-machine/reads/unchanged.ts",
@@ -117,6 +117,6 @@ export const readMutations: readonly Mutation[] = [
         replace: "    if (change.revision <= revision + 1) return true;",
       },
     ],
-    court: "simulator",
+    caughtBy: "simulator",
   },
 ];

@@ -10,8 +10,8 @@ export const replicationMutations: readonly Mutation[] = [
   {
     name: "figure-8",
     wrong: "an entry of an older term is committed by counting its copies",
-    trips: ["LC", "SMS", "DUR"],
-    court: "simulator",
+    violates: ["LC", "SMS", "DUR"],
+    caughtBy: "simulator",
     theme: "elections",
     edits: [
       {
@@ -24,8 +24,8 @@ export const replicationMutations: readonly Mutation[] = [
   {
     name: "commit-scan-stops-at-old-term",
     wrong: "the search for what can be committed ends at the first entry of an older term",
-    trips: ["LIVE"],
-    court: "simulator",
+    violates: ["LIVE"],
+    caughtBy: "simulator",
     edits: [
       {
         file: replication,
@@ -37,8 +37,8 @@ export const replicationMutations: readonly Mutation[] = [
   {
     name: "leader-counts-itself-before-fsync",
     wrong: "the leader counts its own copy of an entry before it is on disk",
-    trips: ["DUR", "LC"],
-    court: "simulator",
+    violates: ["DUR", "LC"],
+    caughtBy: "simulator",
     edits: [
       {
         file: replication,
@@ -50,8 +50,8 @@ export const replicationMutations: readonly Mutation[] = [
   {
     name: "short-append-truncates",
     wrong: "a stale or short AppendEntries cuts off what the log holds beyond it",
-    trips: ["DUR", "LC"],
-    court: "simulator",
+    violates: ["DUR", "LC"],
+    caughtBy: "simulator",
     theme: "elections",
     edits: [
       {
@@ -69,8 +69,8 @@ export const replicationMutations: readonly Mutation[] = [
   {
     name: "previous-term-not-checked",
     wrong: "a follower accepts entries after any entry at the right index",
-    trips: ["LM", "LC", "SMS", "DUR"],
-    court: "simulator",
+    violates: ["LM", "LC", "SMS", "DUR"],
+    caughtBy: "simulator",
     edits: [
       {
         file: following,
@@ -82,8 +82,8 @@ export const replicationMutations: readonly Mutation[] = [
   {
     name: "follower-commit-unbounded",
     wrong: "a follower commits up to the leader's index before it knows that its entries up to there match",
-    trips: ["SMS", "LC", "DUR"],
-    court: "simulator",
+    violates: ["SMS", "LC", "DUR"],
+    caughtBy: "simulator",
     theme: "elections",
     edits: [
       {
@@ -103,8 +103,8 @@ export const replicationMutations: readonly Mutation[] = [
   {
     name: "heartbeat-commit-unbounded",
     wrong: "a heartbeat tells a commit index past what the follower is known to hold",
-    trips: ["SMS", "LC", "DUR"],
-    court: "simulator",
+    violates: ["SMS", "LC", "DUR"],
+    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/raft/core.ts",
@@ -116,8 +116,8 @@ export const replicationMutations: readonly Mutation[] = [
   {
     name: "commit-index-regresses",
     wrong: "the commit index follows whatever the last message says",
-    trips: ["MONO"],
-    court: "simulator",
+    violates: ["MONO"],
+    caughtBy: "simulator",
     edits: [
       {
         file: log,
@@ -129,8 +129,8 @@ export const replicationMutations: readonly Mutation[] = [
   {
     name: "match-index-is-last-index",
     wrong: "the leader takes a follower to hold its whole log, whatever the acknowledged request held",
-    trips: ["DUR", "LC", "SMS"],
-    court: "simulator",
+    violates: ["DUR", "LC", "SMS"],
+    caughtBy: "simulator",
     edits: [
       {
         file: replication,
@@ -143,8 +143,8 @@ export const replicationMutations: readonly Mutation[] = [
     name: "snapshot-regresses",
     wrong:
       "a snapshot older than what is committed is installed all the same, and what comes after it is dropped",
-    trips: ["MONO", "DUR"],
-    court: "simulator",
+    violates: ["MONO", "DUR"],
+    caughtBy: "simulator",
     theme: "snapshots",
     edits: [
       {
@@ -173,9 +173,9 @@ export const replicationMutations: readonly Mutation[] = [
     name: "snapshot-drops-newer-suffix",
     wrong:
       "a snapshot whose last entry the log holds replaces the log all the same, with the entries that follow",
-    trips: ["DUR", "LC"],
+    violates: ["DUR", "LC"],
     // Requires a delayed snapshot, and a follower whose log is far ahead of its commit index.
-    court: "unit tests",
+    caughtBy: "unit tests",
     tests: ["server/src/raft"],
     edits: [
       {
@@ -188,8 +188,8 @@ export const replicationMutations: readonly Mutation[] = [
   {
     name: "read-index-without-quorum",
     wrong: "a leader serves reads without asking whether it still leads",
-    trips: ["READ", "LIN"],
-    court: "simulator",
+    violates: ["READ", "LIN"],
+    caughtBy: "simulator",
     edits: [
       {
         file: readIndex,
@@ -201,8 +201,8 @@ export const replicationMutations: readonly Mutation[] = [
   {
     name: "read-before-term-commit",
     wrong: "a new leader serves reads at its commit index before it has committed an entry of its own term",
-    trips: ["READ", "LIN"],
-    court: "simulator",
+    violates: ["READ", "LIN"],
+    caughtBy: "simulator",
     edits: [
       {
         file: readIndex,
@@ -214,8 +214,8 @@ export const replicationMutations: readonly Mutation[] = [
   {
     name: "lease-read-without-margin",
     wrong: "a leader serves reads for as long as it believes that no other can have been elected",
-    trips: ["READ", "LIN"],
-    court: "simulator",
+    violates: ["READ", "LIN"],
+    caughtBy: "simulator",
     edits: [
       {
         file: readIndex,
@@ -232,8 +232,8 @@ export const replicationMutations: readonly Mutation[] = [
   {
     name: "lease-read-on-wall-clock",
     wrong: "a leader serves reads for as long as its wall clock says that no other can have been elected",
-    trips: ["READ", "LIN"],
-    court: "simulator",
+    violates: ["READ", "LIN"],
+    caughtBy: "simulator",
     edits: [
       {
         file: replication,
@@ -252,8 +252,8 @@ export const replicationMutations: readonly Mutation[] = [
     name: "committed-bytes-still-count",
     wrong:
       "of what a commit covers, entries in memory still count as uncommitted when others are in the storage only",
-    trips: ["ASSERT", "LIVE"],
-    court: "simulator",
+    violates: ["ASSERT", "LIVE"],
+    caughtBy: "simulator",
     edits: [
       {
         file: replication,
@@ -266,8 +266,8 @@ export const replicationMutations: readonly Mutation[] = [
   {
     name: "deposed-leader-answers-reads",
     wrong: "reads that wait when a leadership ends are answered as if it had been confirmed",
-    trips: ["READ", "LIN"],
-    court: "simulator",
+    violates: ["READ", "LIN"],
+    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/raft/core.ts",

@@ -9,13 +9,13 @@ const ofSecrets = ["server/src/operations/session-secret.test.ts"];
 const ofState = ["server/src/state-machine/auth/auth.test.ts"];
 
 /** A bug that simulated users rarely or never hit, so unit tests must catch it. */
-function wrongRight(name: string, wrong: string, edit: Edit, tests = ofState): Mutation {
-  return { name, wrong, trips: ["ASSERT"], court: "unit tests", tests, edits: [edit] };
+function permissionBug(name: string, wrong: string, edit: Edit, tests = ofState): Mutation {
+  return { name, wrong, violates: ["ASSERT"], caughtBy: "unit tests", tests, edits: [edit] };
 }
 
 /** Bugs that let users act without permission. */
 export const rightMutations: readonly Mutation[] = [
-  wrongRight(
+  permissionBug(
     "late-learner-takes-users-away",
     "a learner that knows no users joins, and commands no longer say whose they are",
     {
@@ -25,17 +25,17 @@ export const rightMutations: readonly Mutation[] = [
     },
     ["server/src/node/members/member-list.test.ts"],
   ),
-  wrongRight("nested-writes-unchecked", "what a nested transaction does needs no right", {
+  permissionBug("nested-writes-unchecked", "what a nested transaction does needs no right", {
     file: needs,
     find: "      for (const inner of operation.then) yield* needsOf(inner);\n",
     replace: '      for (const inner of operation.then) if (inner.kind !== "txn") yield* needsOf(inner);\n',
   }),
-  wrongRight("fence-needs-no-right", "who holds a lock is told to who may not see it", {
+  permissionBug("fence-needs-no-right", "who holds a lock is told to who may not see it", {
     file: auth,
     find: "    if (fence !== undefined && !person.may(",
     replace: "    if (fence !== undefined && false && !person.may(",
   }),
-  wrongRight(
+  permissionBug(
     "nobody-passes-for-the-cluster",
     "a call without credentials is taken for one of the cluster's own",
     {
@@ -44,22 +44,22 @@ export const rightMutations: readonly Mutation[] = [
       replace: 'user === ""',
     },
   ),
-  wrongRight("token-outlives-its-user", "a token is good for a later user of the same name", {
+  permissionBug("token-outlives-its-user", "a token is good for a later user of the same name", {
     file: auth,
     find: ' || this.#record("user", token.user)?.id !== token.userId',
     replace: "",
   }),
-  wrongRight("lease-is-everybodys", "keys are put on a lease of somebody else", {
+  permissionBug("lease-is-everybodys", "keys are put on a lease of somebody else", {
     file: auth,
     find: '    if (operation.kind === "put") return this.refusalOfLease(user, operation.lease);\n',
     replace: '    if (operation.kind === "put") return undefined;\n',
   }),
-  wrongRight("shared-lease-checks-one-range", "only the first keys of a shared lease need permission", {
+  permissionBug("shared-lease-checks-one-range", "only the first keys of a shared lease need permission", {
     file: "server/src/state-machine/auth/user-permissions.ts",
     find: "      key = keys.ceiling(end);\n",
     replace: "      key = undefined;\n",
   }),
-  wrongRight(
+  permissionBug(
     "range-ignores-denial",
     "a range is allowed although a rule denies keys inside it",
     {
@@ -69,12 +69,12 @@ export const rightMutations: readonly Mutation[] = [
     },
     ["server/src/state-machine/auth/range-index.test.ts"],
   ),
-  wrongRight("session-tells-strangers", "the results that a session keeps are told to others", {
+  permissionBug("session-tells-strangers", "the results that a session keeps are told to others", {
     file: "server/src/state-machine/applier.ts",
     find: 'this.#auth.refusalOfLease(command.user ?? "", sessionId) !== undefined',
     replace: "sessionId === 0",
   }),
-  wrongRight(
+  permissionBug(
     "session-needs-no-secret",
     "who knows the id of a session goes on with it",
     {
@@ -84,18 +84,18 @@ export const rightMutations: readonly Mutation[] = [
     },
     ofSecrets,
   ),
-  wrongRight(
+  permissionBug(
     "secret-of-the-unknown",
     "a node that has not heard of a session yet takes anybody for its client",
     { file: secrets, find: "  else node.read(done, ofLeases);\n", replace: "  else done();\n" },
     ofSecrets,
   ),
-  wrongRight("session-ended-by-its-id", "who knows the id of a session ends it", {
+  permissionBug("session-ended-by-its-id", "who knows the id of a session ends it", {
     file: "server/src/state-machine/applier.ts",
     find: " ?? this.#auth.refusalOfEnd(command)",
     replace: "",
   }),
-  wrongRight(
+  permissionBug(
     "path-is-a-prefix",
     'a rule about "/a" is one about "/ab", too',
     {
@@ -105,19 +105,19 @@ export const rightMutations: readonly Mutation[] = [
     },
     ["server/src/state-machine/auth/user-permissions.test.ts"],
   ),
-  wrongRight(
+  permissionBug(
     "expired-token-is-good",
     "a token lets its owner in after its time",
     { file: callers, find: "(token.expiresMs !== 0 && token.expiresMs <= Date.now())", replace: "false" },
     ["server/src/operations/auth/callers.test.ts"],
   ),
-  wrongRight(
+  permissionBug(
     "certificate-contradicted",
     "a token is taken from who has the certificate of another user",
     { file: callers, find: "certified !== undefined && certified !== caller.user", replace: "false" },
     ["server/src/operations/auth/callers.test.ts"],
   ),
-  wrongRight(
+  permissionBug(
     "regained-token-comes-back",
     "a token that was made on a machine is made good again by a later start",
     {
@@ -127,7 +127,7 @@ export const rightMutations: readonly Mutation[] = [
     },
     ["server/src/operations/auth/administrator-claim.test.ts"],
   ),
-  wrongRight(
+  permissionBug(
     "watch-tells-who-lost-the-right",
     "a watch goes on for a moment after the right to it was taken away",
     {
@@ -137,7 +137,7 @@ export const rightMutations: readonly Mutation[] = [
     },
     ["server/src/api/native/streams.test.ts"],
   ),
-  wrongRight(
+  permissionBug(
     "restored-users-join-others",
     "who made himself a user of an open cluster is one still when a backup was restored there",
     {

@@ -7,16 +7,16 @@ export const roundMutations: readonly Mutation[] = [
   {
     name: "barrier-counts-too-many",
     wrong: "a round of a barrier begins with everybody who waits, however many they are",
-    trips: ["BARRIER"],
-    court: "unit tests",
+    violates: ["BARRIER"],
+    caughtBy: "unit tests",
     tests: ["sdk/src/recipes/barriers/barriers.test.ts"],
     edits: [{ file: barrier, find: "return waiting.slice(0, this.#parties);", replace: "return waiting;" }],
   },
   {
     name: "barrier-opens-for-who-left",
     wrong: "who gave up waiting comes into the round all the same, and the others go on without it",
-    trips: ["BARRIER"],
-    court: "unit tests",
+    violates: ["BARRIER"],
+    caughtBy: "unit tests",
     tests: ["sdk/src/recipes/barriers/barriers.test.ts"],
     edits: [
       {
@@ -30,8 +30,8 @@ export const roundMutations: readonly Mutation[] = [
     name: "barrier-looks-once",
     wrong:
       "who waits first looks once whether enough are there, and nobody begins the round when they come later",
-    trips: ["BARRIER"],
-    court: "unit tests",
+    violates: ["BARRIER"],
+    caughtBy: "unit tests",
     // Simulated clients always wait with a timeout.
     tests: ["sdk/src/recipes/barriers/barriers.test.ts"],
     edits: [{ file: barrier, find: "    this.#opening = false;\n", replace: "" }],
@@ -39,15 +39,15 @@ export const roundMutations: readonly Mutation[] = [
   {
     name: "given-up-party-stays",
     wrong: "who gives up waiting before a barrier leaves its entry, and others wait for one who is not there",
-    trips: ["BARRIER"],
-    court: "simulator",
+    violates: ["BARRIER"],
+    caughtBy: "simulator",
     edits: [{ file: barrier, find: "        withdraw(client, key, Promise.resolve(entry));\n", replace: "" }],
   },
   {
     name: "barrier-left-early",
     wrong: "who leaves a round is told that all have left when it has itself",
-    trips: ["BARRIER"],
-    court: "simulator",
+    violates: ["BARRIER"],
+    caughtBy: "simulator",
     edits: [
       {
         file: barrier,
@@ -59,8 +59,8 @@ export const roundMutations: readonly Mutation[] = [
   {
     name: "block-runs-over",
     wrong: "a client gives out one number more than it has taken",
-    trips: ["IDS"],
-    court: "simulator",
+    violates: ["IDS"],
+    caughtBy: "simulator",
     edits: [
       {
         file: "sdk/src/recipes/stm/id-allocator.ts",
@@ -72,8 +72,8 @@ export const roundMutations: readonly Mutation[] = [
   {
     name: "retrying-party-counts-twice",
     wrong: "a party enters a barrier again while the entry of its failed call is still there",
-    trips: ["BARRIER"],
-    court: "unit tests",
+    violates: ["BARRIER"],
+    caughtBy: "unit tests",
     tests: ["sdk/src/recipes/barriers/arrival.test.ts"],
     edits: [
       {

@@ -20,7 +20,7 @@ interface Results {
 const FAULTS = "kill,transfer,drop";
 
 /** Overrides of the default faults, by invariant. The lists are short, so that each fault occurs often. */
-const TELLING_FAULTS: Partial<Record<Promised, string>> = {
+const FAULTS_BY_INVARIANT: Partial<Record<Promised, string>> = {
   DUR: "power-loss,slow-disk",
   ES: "kill,partition-leader",
   LC: "pause,kill",
@@ -33,7 +33,7 @@ const TELLING_FAULTS: Partial<Record<Promised, string>> = {
 };
 
 /** The workloads that best test each invariant. For other invariants, all workloads run. */
-const TELLING: Partial<Record<Promised, string>> = {
+const WORKLOADS_BY_INVARIANT: Partial<Record<Promised, string>> = {
   DUR: "register,append",
   ES: "register,append",
   FENCE: "lock,election",
@@ -48,7 +48,7 @@ const TELLING: Partial<Record<Promised, string>> = {
 };
 
 /** Whether the mutation affects servers. The suite's clients are never mutated. */
-export function isOfServers({ edits }: Mutation): boolean {
+export function affectsServers({ edits }: Mutation): boolean {
   return edits.every(({ file }) => file.startsWith("server/"));
 }
 
@@ -65,7 +65,7 @@ export async function huntOnServers(mutation: Mutation, seconds: number): Promis
       // Few keys, to increase contention.
       ...["--workload", workloadsFor(mutation), "--nemesis", faultsFor(mutation), "--keys", "2"],
       ...["--api", mutation.api ?? "native"],
-      ...(isOfRights(mutation) ? ["--secure"] : []),
+      ...(needsAuthentication(mutation) ? ["--secure"] : []),
       ...["--time-limit", String(seconds), "--seed", "1", "--out", out],
     ]);
     const found =
@@ -80,19 +80,21 @@ export async function huntOnServers(mutation: Mutation, seconds: number): Promis
 }
 
 /** Whether the bug is visible only with authentication on. */
-function isOfRights(mutation: Mutation): boolean {
-  return mutation.trips.includes("AUTH") || rightMutations.includes(mutation);
+function needsAuthentication(mutation: Mutation): boolean {
+  return mutation.violates.includes("AUTH") || rightMutations.includes(mutation);
 }
 
 function workloadsFor(mutation: Mutation): string {
-  if (isOfRights(mutation)) return "rights,guests";
-  const telling = new Set(mutation.trips.flatMap((trip) => TELLING[trip]?.split(",") ?? []));
+  if (needsAuthentication(mutation)) return "rights,guests";
+  const telling = new Set(
+    mutation.violates.flatMap((trip) => WORKLOADS_BY_INVARIANT[trip]?.split(",") ?? []),
+  );
   return telling.size === 0 ? "all" : [...telling].join(",");
 }
 
-function faultsFor({ trips, nemesis }: Mutation): string {
+function faultsFor({ violates, nemesis }: Mutation): string {
   if (nemesis !== undefined) return nemesis;
-  const [telling = FAULTS] = trips.flatMap((trip) => TELLING_FAULTS[trip] ?? []);
+  const [telling = FAULTS] = violates.flatMap((trip) => FAULTS_BY_INVARIANT[trip] ?? []);
   return telling;
 }
 

@@ -23,8 +23,8 @@ export const serviceMutations: readonly Mutation[] = [
   {
     name: "heartbeats-wait-behind-entries",
     wrong: "heartbeats, votes and reads share a connection with large entries",
-    trips: ["CALM"],
-    court: "unit tests",
+    violates: ["CALM"],
+    caughtBy: "unit tests",
     tests: ["server/src/transport/peer-link.test.ts"],
     edits: [
       {
@@ -37,8 +37,8 @@ export const serviceMutations: readonly Mutation[] = [
   {
     name: "heartbeats-always-with-entries",
     wrong: "under load every heartbeat travels with entries, and waits wherever they do",
-    trips: ["CALM"],
-    court: "unit tests",
+    violates: ["CALM"],
+    caughtBy: "unit tests",
     tests: ["server/src/transport/urgent-messages.test.ts"],
     edits: [
       {
@@ -51,8 +51,8 @@ export const serviceMutations: readonly Mutation[] = [
   {
     name: "large-proposal-kept-out",
     wrong: "a proposal is refused if it would pass the limit, so that small ones keep a large one out",
-    trips: ["CALM"],
-    court: "unit tests",
+    violates: ["CALM"],
+    caughtBy: "unit tests",
     tests: ["server/src/raft/raft.test.ts"],
     edits: [
       {
@@ -66,16 +66,16 @@ export const serviceMutations: readonly Mutation[] = [
   {
     name: "commit-kept-from-waiting-follower",
     wrong: "a follower that waits to answer its client is told of the commit late",
-    trips: ["ASSERT"],
-    court: "unit tests",
+    violates: ["ASSERT"],
+    caughtBy: "unit tests",
     tests: ["server/src/node/commit-notices.test.ts"],
     edits: [{ file: "server/src/node/commit-notices.ts", find: " || isWaiting || ", replace: " || " }],
   },
   {
     name: "silent-frames-never-given-up",
     wrong: "a connection in frames stays in use although nothing comes back on it",
-    trips: ["LIVE"],
-    court: "unit tests",
+    violates: ["LIVE"],
+    caughtBy: "unit tests",
     tests: ["server/src/ports/peer-connections.test.ts"],
     edits: [
       { file: "server/src/transport/frames/framed-call.ts", find: "    else this.cancel();\n", replace: "" },
@@ -84,8 +84,8 @@ export const serviceMutations: readonly Mutation[] = [
   {
     name: "appends-reset-no-election-timer",
     wrong: "appends take the place of heartbeats, and followers wait for heartbeats all the same",
-    trips: ["CALM", "DECISION"],
-    court: "simulator",
+    violates: ["CALM", "DECISION"],
+    caughtBy: "simulator",
     theme: "load",
     edits: [
       ...appendsForHeartbeats,
@@ -101,8 +101,8 @@ export const serviceMutations: readonly Mutation[] = [
     name: "append-answers-are-no-contact",
     wrong:
       "appends take the place of heartbeats, and a leader hears of its followers only by answers to heartbeats",
-    trips: ["CALM"],
-    court: "simulator",
+    violates: ["CALM"],
+    caughtBy: "simulator",
     theme: "load",
     edits: [
       ...appendsForHeartbeats,
@@ -116,8 +116,8 @@ export const serviceMutations: readonly Mutation[] = [
   {
     name: "reads-ride-on-heartbeats",
     wrong: "appends take the place of heartbeats, and reads wait for the next heartbeat",
-    trips: ["CALM"],
-    court: "simulator",
+    violates: ["CALM"],
+    caughtBy: "simulator",
     theme: "load",
     edits: [
       ...appendsForHeartbeats,
@@ -131,8 +131,8 @@ export const serviceMutations: readonly Mutation[] = [
   {
     name: "isolated-node-keeps-its-watches",
     wrong: "a node without a quorum keeps its watches, which are silent",
-    trips: ["PROGRESS"],
-    court: "simulator",
+    violates: ["PROGRESS"],
+    caughtBy: "simulator",
     theme: "minorities",
     edits: [
       {
@@ -145,8 +145,8 @@ export const serviceMutations: readonly Mutation[] = [
   {
     name: "isolated-leader-stays",
     wrong: "a leader that hears from no majority goes on leading",
-    trips: ["PROGRESS"],
-    court: "simulator",
+    violates: ["PROGRESS"],
+    caughtBy: "simulator",
     theme: "minorities",
     edits: [
       {
@@ -159,8 +159,8 @@ export const serviceMutations: readonly Mutation[] = [
   {
     name: "unserved-watch-waits-for-ever",
     wrong: "a watch that no node serves does not end, however long it was to bear that",
-    trips: ["PROGRESS"],
-    court: "simulator",
+    violates: ["PROGRESS"],
+    caughtBy: "simulator",
     theme: "minorities",
     edits: [
       {
@@ -173,8 +173,8 @@ export const serviceMutations: readonly Mutation[] = [
   {
     name: "session-stays-without-a-quorum",
     wrong: "a session stays with a node that refuses everything for lack of a quorum",
-    trips: ["PROGRESS"],
-    court: "simulator",
+    violates: ["PROGRESS"],
+    caughtBy: "simulator",
     theme: "minorities",
     edits: [
       {

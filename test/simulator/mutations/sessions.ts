@@ -7,8 +7,8 @@ export const sessionMutations: readonly Mutation[] = [
   {
     name: "keepalive-refused-for-load",
     wrong: "a keepalive needs a place among the reads that wait at the leader",
-    trips: ["LEASE"],
-    court: "unit tests",
+    violates: ["LEASE"],
+    caughtBy: "unit tests",
     tests: ["server/src/node/requests/reads.test.ts"],
     edits: [
       {
@@ -21,8 +21,8 @@ export const sessionMutations: readonly Mutation[] = [
   {
     name: "keepalive-gives-up-when-refused",
     wrong: "a keepalive that one node refuses is not sent to another, and not again",
-    trips: ["LEASE"],
-    court: "unit tests",
+    violates: ["LEASE"],
+    caughtBy: "unit tests",
     tests: ["sdk/src/lease/keep-alives.test.ts"],
     edits: [
       {
@@ -35,8 +35,8 @@ export const sessionMutations: readonly Mutation[] = [
   {
     name: "keepalive-waits-for-a-silent-node",
     wrong: "a keepalive goes by a second node only when the first has refused it, and so does the next one",
-    trips: ["LEASE"],
-    court: "simulator",
+    violates: ["LEASE"],
+    caughtBy: "simulator",
     theme: "sessions",
     options: { nodes: 3, sessionTtlMs: 1_000, thinkMs: 600, faults: { hang: 500 }, workloads: ["leases"] },
     edits: [
@@ -55,8 +55,8 @@ export const sessionMutations: readonly Mutation[] = [
   {
     name: "suspend-not-counted",
     wrong: "a client counts no time while its machine is suspended, and believes in a lease that has ended",
-    trips: ["LEASE"],
-    court: "unit tests",
+    violates: ["LEASE"],
+    caughtBy: "unit tests",
     tests: ["sdk/src/lease/lease-clock.test.ts"],
     edits: [
       { file: "sdk/src/lease/lease-clock.ts", find: "    this.#validUntilMs -= sleptMs;\n", replace: "" },
@@ -65,8 +65,8 @@ export const sessionMutations: readonly Mutation[] = [
   {
     name: "first-call-to-an-ended-session",
     wrong: "after a standstill, the first call goes to a session that the servers have ended",
-    trips: ["LIVE"],
-    court: "unit tests",
+    violates: ["LIVE"],
+    caughtBy: "unit tests",
     tests: ["sdk/src/client/process-pause.test.ts"],
     edits: [
       {
@@ -79,8 +79,8 @@ export const sessionMutations: readonly Mutation[] = [
   {
     name: "patience-whatever-the-ttl",
     wrong: "a keepalive is as patient with a silent node as a long session bears",
-    trips: ["LEASE"],
-    court: "unit tests",
+    violates: ["LEASE"],
+    caughtBy: "unit tests",
     tests: ["sdk/src/lease/keep-alives.test.ts"],
     edits: [
       {
@@ -93,8 +93,8 @@ export const sessionMutations: readonly Mutation[] = [
   {
     name: "recipe-ends-when-calls-pile-up",
     wrong: "a long-running recipe ends when too many calls wait for the next session",
-    trips: ["CODE"],
-    court: "unit tests",
+    violates: ["CODE"],
+    caughtBy: "unit tests",
     tests: ["sdk/src/recipes/ownership/next-session.test.ts"],
     edits: [
       {

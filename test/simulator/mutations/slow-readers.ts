@@ -8,8 +8,8 @@ export const slowReaderMutations: readonly Mutation[] = [
   {
     name: "lagging-watch-marked",
     wrong: "a watch that lags is told that it has everything",
-    trips: ["WATCH"],
-    court: "simulator",
+    violates: ["WATCH"],
+    caughtBy: "simulator",
     theme: "readers",
     edits: [
       {
@@ -27,8 +27,8 @@ export const slowReaderMutations: readonly Mutation[] = [
   {
     name: "blocked-watch-stays-live",
     wrong: "a watch whose client could not take everything goes on with the next change",
-    trips: ["WATCH"],
-    court: "simulator",
+    violates: ["WATCH"],
+    caughtBy: "simulator",
     theme: "readers",
     edits: [
       {
@@ -41,8 +41,8 @@ export const slowReaderMutations: readonly Mutation[] = [
   {
     name: "rest-of-delivery-dropped",
     wrong: "what a client could not take of a delivery counts as delivered",
-    trips: ["WATCH"],
-    court: "simulator",
+    violates: ["WATCH"],
+    caughtBy: "simulator",
     theme: "readers",
     edits: [
       {
@@ -55,8 +55,8 @@ export const slowReaderMutations: readonly Mutation[] = [
   {
     name: "rest-of-revision-dropped",
     wrong: "of a revision that a client took in part it never gets the rest",
-    trips: ["WATCH"],
-    court: "simulator",
+    violates: ["WATCH"],
+    caughtBy: "simulator",
     theme: "readers",
     edits: [
       {
@@ -69,8 +69,8 @@ export const slowReaderMutations: readonly Mutation[] = [
   {
     name: "slice-taken-for-everything",
     wrong: "a watch that has caught up by one slice goes on with what is applied next",
-    trips: ["WATCH"],
-    court: "simulator",
+    violates: ["WATCH"],
+    caughtBy: "simulator",
     theme: "readers",
     edits: [
       {
@@ -83,16 +83,16 @@ export const slowReaderMutations: readonly Mutation[] = [
   {
     name: "part-of-revision-taken-for-all",
     wrong: "a watch that catches up is sent what it has of a revision, and goes on with the next one",
-    trips: ["WATCH"],
-    court: "unit tests",
+    violates: ["WATCH"],
+    caughtBy: "unit tests",
     tests: ["server/src/node/watches/catching-up.test.ts"],
     edits: [{ file: watchHub, find: "        watch.within = last;\n", replace: "" }],
   },
   {
     name: "drained-client-not-heard",
     wrong: "nobody goes on with a watch when its client reads again",
-    trips: ["WATCH"],
-    court: "simulator",
+    violates: ["WATCH"],
+    caughtBy: "simulator",
     theme: "readers",
     edits: [
       {

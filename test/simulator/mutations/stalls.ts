@@ -7,8 +7,8 @@ export const stallMutations: readonly Mutation[] = [
   {
     name: "stalled-follower-not-told",
     wrong: "a follower that receives heartbeats but no entries stays ready and keeps its watches",
-    trips: ["HEALTH", "PROGRESS"],
-    court: "simulator",
+    violates: ["HEALTH", "PROGRESS"],
+    caughtBy: "simulator",
     theme: "narrowLinks",
     edits: [
       {
@@ -21,16 +21,16 @@ export const stallMutations: readonly Mutation[] = [
   {
     name: "stalled-leader-stays",
     wrong: "a leader whose entries reach no majority keeps leading while its heartbeats do",
-    trips: ["HEALTH", "PROGRESS"],
-    court: "simulator",
+    violates: ["HEALTH", "PROGRESS"],
+    caughtBy: "simulator",
     theme: "narrowLinks",
     edits: [{ file: raft, find: "if (!replicatesToMajority(core)) {", replace: "if (false) {" }],
   },
   {
     name: "slow-link-taken-for-stall",
     wrong: "a follower counts as stalled when its entries take long, although no connection broke",
-    trips: ["CALM"],
-    court: "simulator",
+    violates: ["CALM"],
+    caughtBy: "simulator",
     theme: "largeValues",
     edits: [
       {
@@ -43,8 +43,8 @@ export const stallMutations: readonly Mutation[] = [
   {
     name: "stalled-leader-campaigns-at-once",
     wrong: "a leader that stepped down because of a stall competes in the next election",
-    trips: ["PROGRESS"],
-    court: "unit tests",
+    violates: ["PROGRESS"],
+    caughtBy: "unit tests",
     tests: ["server/src/raft/stall.test.ts"],
     edits: [
       { file: raft, find: "core.ticks + STAND_BACK_TIMEOUTS * core.config.electionTicks", replace: "0" },

@@ -9,15 +9,15 @@ export const stateMutations: readonly Mutation[] = [
   {
     name: "retried-mutation-applied-twice",
     wrong: "a mutation that was applied is applied again when it is retried",
-    trips: ["EO"],
-    court: "simulator",
+    violates: ["EO"],
+    caughtBy: "simulator",
     edits: [{ file: applier, find: "    if (kept !== undefined) return kept;\n", replace: "" }],
   },
   {
     name: "definite-failure-of-pending-entry",
     wrong: "a client is told that an entry was not committed when nobody knows",
-    trips: ["LIN", "EO"],
-    court: "simulator",
+    violates: ["LIN", "EO"],
+    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/node/failure.ts",
@@ -31,8 +31,8 @@ export const stateMutations: readonly Mutation[] = [
   {
     name: "clock-in-apply",
     wrong: "what an entry does depends on the clock of the node that applies it",
-    trips: ["HASH"],
-    court: "simulator",
+    violates: ["HASH"],
+    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/state-machine/leases/lease.ts",
@@ -44,8 +44,8 @@ export const stateMutations: readonly Mutation[] = [
   {
     name: "chance-in-apply",
     wrong: "what an entry does depends on chance",
-    trips: ["HASH"],
-    court: "simulator",
+    violates: ["HASH"],
+    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/state-machine/leases/lease.ts",
@@ -57,8 +57,8 @@ export const stateMutations: readonly Mutation[] = [
   {
     name: "map-order-in-apply",
     wrong: "the keys of a lease end in the order in which a node happens to hold them",
-    trips: ["HASH", "SMS"],
-    court: "simulator",
+    violates: ["HASH", "SMS"],
+    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/state-machine/leases/lease-end.ts",
@@ -70,18 +70,18 @@ export const stateMutations: readonly Mutation[] = [
   {
     name: "stalled-leader-expires",
     wrong: "a leader that stood still ends leases before it has read the keepalives that piled up meanwhile",
-    trips: ["LEASE"],
+    violates: ["LEASE"],
     // No guarantee breaks: no keepalive had been acknowledged, so the holders already considered the leases
     // expired.
-    court: "unit tests",
+    caughtBy: "unit tests",
     tests: ["server/src/node/leases/lease-timers.test.ts"],
     edits: [{ file: leaseClock, find: "this.#readUpTo(tickMs);", replace: "tickMs;" }],
   },
   {
     name: "read-before-apply",
     wrong: "a read is served as soon as its index is confirmed, before it is applied",
-    trips: ["READ", "LIN"],
-    court: "simulator",
+    violates: ["READ", "LIN"],
+    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/node/requests/reads.ts",
@@ -93,8 +93,8 @@ export const stateMutations: readonly Mutation[] = [
   {
     name: "expiry-of-older-term-applied",
     wrong: "what a leader saw run out still counts after it was replaced",
-    trips: ["LEASE"],
-    court: "simulator",
+    violates: ["LEASE"],
+    caughtBy: "simulator",
     edits: [
       { file: applier, find: "    if (expire.term !== this.#term) return this.#done();\n", replace: "" },
       {
@@ -112,8 +112,8 @@ export const stateMutations: readonly Mutation[] = [
   {
     name: "expiry-by-wall-clock",
     wrong: "leases run out by the wall clock, which can be set",
-    trips: ["LEASE"],
-    court: "simulator",
+    violates: ["LEASE"],
+    caughtBy: "simulator",
     edits: [
       {
         file: leaseClock,
@@ -126,8 +126,8 @@ export const stateMutations: readonly Mutation[] = [
   {
     name: "expiry-decided-locally",
     wrong: "an entry that ends a lease does so only on nodes whose own clocks agree",
-    trips: ["HASH", "LEASE"],
-    court: "simulator",
+    violates: ["HASH", "LEASE"],
+    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/state-machine/leases/lease.ts",
@@ -145,8 +145,8 @@ export const stateMutations: readonly Mutation[] = [
   {
     name: "ttl-not-extended-at-failover",
     wrong: "a new leader takes the time of leases to have run since they were granted",
-    trips: ["LEASE"],
-    court: "simulator",
+    violates: ["LEASE"],
+    caughtBy: "simulator",
     edits: [
       {
         file: leaseClock,
@@ -158,8 +158,8 @@ export const stateMutations: readonly Mutation[] = [
   {
     name: "checkpoint-outlives-renewal",
     wrong: "a renewal is answered though the log still says that the lease has less than its TTL left",
-    trips: ["LEASE"],
-    court: "unit tests",
+    violates: ["LEASE"],
+    caughtBy: "unit tests",
     tests: ["server/src/node/leases/lessor.test.ts"],
     edits: [
       {
@@ -172,8 +172,8 @@ export const stateMutations: readonly Mutation[] = [
   {
     name: "keepalive-of-ended-lease",
     wrong: "a keepalive of a lease that was revoked or has run out is answered well",
-    trips: ["LEASE"],
-    court: "simulator",
+    violates: ["LEASE"],
+    caughtBy: "simulator",
     edits: [
       {
         file: leaseClock,
@@ -185,8 +185,8 @@ export const stateMutations: readonly Mutation[] = [
   {
     name: "undecided-expiry-renewed",
     wrong: "a keepalive of a lease whose end may be in the log is answered well",
-    trips: ["LEASE"],
-    court: "simulator",
+    violates: ["LEASE"],
+    caughtBy: "simulator",
     theme: "leases",
     edits: [
       {
@@ -199,8 +199,8 @@ export const stateMutations: readonly Mutation[] = [
   {
     name: "undecided-expiry-told-as-gone",
     wrong: "a keepalive of a lease whose end may be in the log is answered as if it were gone",
-    trips: ["LEASE"],
-    court: "simulator",
+    violates: ["LEASE"],
+    caughtBy: "simulator",
     theme: "leases",
     edits: [
       {
@@ -213,8 +213,8 @@ export const stateMutations: readonly Mutation[] = [
   {
     name: "lease-keys-outlive-it",
     wrong: "the keys of a lease that runs out stay",
-    trips: ["LEASE"],
-    court: "simulator",
+    violates: ["LEASE"],
+    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/state-machine/leases/lease-end.ts",
@@ -226,8 +226,8 @@ export const stateMutations: readonly Mutation[] = [
   {
     name: "lock-granted-without-looking-again",
     wrong: "who waited for its predecessor to go takes the lock without looking whether it is first",
-    trips: ["MUTEX"],
-    court: "simulator",
+    violates: ["MUTEX"],
+    caughtBy: "simulator",
     edits: [
       {
         file: "sdk/src/recipes/ownership/turn.ts",
@@ -239,8 +239,8 @@ export const stateMutations: readonly Mutation[] = [
   {
     name: "lapsed-lease-kept-alive",
     wrong: "a client keeps a lease alive of which it was told that it may have ended",
-    trips: ["LEASE"],
-    court: "unit tests",
+    violates: ["LEASE"],
+    caughtBy: "unit tests",
     tests: ["sdk/src/lease/lease.test.ts"],
     edits: [
       {
@@ -253,8 +253,8 @@ export const stateMutations: readonly Mutation[] = [
   {
     name: "lost-lock-not-told",
     wrong: "the owner of a lock whose entry was deleted is not told",
-    trips: ["MUTEX"],
-    court: "simulator",
+    violates: ["MUTEX"],
+    caughtBy: "simulator",
     edits: [
       {
         file: "sdk/src/recipes/ownership/contender.ts",
@@ -266,8 +266,8 @@ export const stateMutations: readonly Mutation[] = [
   {
     name: "token-from-a-counter",
     wrong: "the fencing token is counted by the client instead of taken from the log",
-    trips: ["FENCE", "MUTEX"],
-    court: "simulator",
+    violates: ["FENCE", "MUTEX"],
+    caughtBy: "simulator",
     edits: [
       {
         file: "sdk/src/recipes/ownership/contender.ts",
@@ -284,8 +284,8 @@ export const stateMutations: readonly Mutation[] = [
   {
     name: "stale-token-accepted",
     wrong: "a fence accepts the token of an owner that is not the owner any more",
-    trips: ["FENCE"],
-    court: "simulator",
+    violates: ["FENCE"],
+    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/state-machine/fence.ts",
@@ -297,8 +297,8 @@ export const stateMutations: readonly Mutation[] = [
   {
     name: "read-of-the-past-too-new",
     wrong: "a read as of a revision finds the change of the next one when it is the key's last",
-    trips: ["LIN", "WATCH"],
-    court: "simulator",
+    violates: ["LIN", "WATCH"],
+    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/state-machine/keys/mvcc.ts",

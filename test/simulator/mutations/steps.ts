@@ -8,8 +8,8 @@ export const stepMutations: readonly Mutation[] = [
   {
     name: "reads-do-not-wait-for-the-end",
     wrong: "reads of a node go on while an entry is applied in part",
-    trips: ["ASSERT", "CODE"],
-    court: "simulator",
+    violates: ["ASSERT", "CODE"],
+    caughtBy: "simulator",
     edits: [
       {
         file: "server/src/node/requests/apply-barrier.ts",
@@ -21,15 +21,15 @@ export const stepMutations: readonly Mutation[] = [
   {
     name: "read-index-answered-between-steps",
     wrong: "a linearizable read is served from a state that holds a part of the next entry",
-    trips: ["ASSERT"],
-    court: "simulator",
+    violates: ["ASSERT"],
+    caughtBy: "simulator",
     edits: [{ file: node, find: "this.#unanswered.push(ready);", replace: "this.#answer(ready);" }],
   },
   {
     name: "users-read-between-steps",
     wrong: "a change of users reads the state in the turn that has begun a large entry, and stalls the node",
-    trips: ["ASSERT"],
-    court: "unit tests",
+    violates: ["ASSERT"],
+    caughtBy: "unit tests",
     tests: ["server/src/operations/auth/auth-store.test.ts"],
     edits: [
       {
@@ -42,8 +42,8 @@ export const stepMutations: readonly Mutation[] = [
   {
     name: "part-of-an-entry-shown",
     wrong: "who reads the state between two steps of an entry sees a part of it",
-    trips: ["ASSERT"],
-    court: "unit tests",
+    violates: ["ASSERT"],
+    caughtBy: "unit tests",
     tests: ["server/src/state-machine/steps.test.ts"],
     edits: [
       {
@@ -56,24 +56,24 @@ export const stepMutations: readonly Mutation[] = [
   {
     name: "keepalives-wait-for-the-end",
     wrong: "a keepalive is not answered while an entry is applied in steps",
-    trips: ["LEASE"],
-    court: "unit tests",
+    violates: ["LEASE"],
+    caughtBy: "unit tests",
     tests: ["server/src/node/node.test.ts"],
     edits: [{ file: node, find: "    reads.requestUrgent(performance.now());\n", replace: "" }],
   },
   {
     name: "revoked-lease-renewed-between-steps",
     wrong: "a keepalive succeeds for a lease whose revocation is committed and not applied yet",
-    trips: ["LEASE"],
-    court: "unit tests",
+    violates: ["LEASE"],
+    caughtBy: "unit tests",
     tests: ["server/src/node/node.test.ts"],
     edits: [{ file: lessor, find: "revocations.has(id) || ", replace: "" }],
   },
   {
     name: "replaced-leader-renews-between-steps",
     wrong: "a leader that was replaced in the middle of an entry renews leases on its old timers",
-    trips: ["LEASE"],
-    court: "unit tests",
+    violates: ["LEASE"],
+    caughtBy: "unit tests",
     tests: ["server/src/node/leases/lessor.test.ts"],
     edits: [{ file: lessor, find: " || raft.leader !== self || raft.term !== clock.term", replace: "" }],
   },

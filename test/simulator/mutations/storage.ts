@@ -14,8 +14,8 @@ export const storageMutations: readonly Mutation[] = [
   {
     name: "bad-checksum-taken-for-end-of-log",
     wrong: "whatever does not verify in the log is taken for its end",
-    trips: ["DUR", "ES", "LC", "MONO"],
-    court: "simulator",
+    violates: ["DUR", "ES", "LC", "MONO"],
+    caughtBy: "simulator",
     nemesis: "bit-rot",
     theme: "everything",
     options: { faults: { bitRot: 1_000 }, workloads: ["registers"] },
@@ -24,8 +24,8 @@ export const storageMutations: readonly Mutation[] = [
   {
     name: "log-keeps-what-was-replaced",
     wrong: "the entries after one that a new leader replaced are there again after a restart",
-    trips: ["DUR"],
-    court: "unit tests",
+    violates: ["DUR"],
+    caughtBy: "unit tests",
     tests: ["server/src/storage/log/log-commit.isolated.test.ts"],
     edits: [
       {
@@ -39,8 +39,8 @@ export const storageMutations: readonly Mutation[] = [
   {
     name: "damaged-middle-taken-for-end-of-log",
     wrong: "a group that is gone from the middle of the log is taken for one that was never written",
-    trips: ["DUR", "ES", "LC", "MONO"],
-    court: "storage tests",
+    violates: ["DUR", "ES", "LC", "MONO"],
+    caughtBy: "storage tests",
     nemesis: "bit-rot",
     tests: ["server/src/storage/log"],
     edits: [
@@ -55,8 +55,8 @@ export const storageMutations: readonly Mutation[] = [
     name: "damaged-last-write-taken-for-torn",
     wrong:
       "the last write, which is damaged though all of it had reached the disk, is taken for one that was cut short",
-    trips: ["DUR", "ES", "LC", "MONO"],
-    court: "simulator",
+    violates: ["DUR", "ES", "LC", "MONO"],
+    caughtBy: "simulator",
     nemesis: "bit-rot",
     theme: "everything",
     options: { faults: { bitRot: 1_000 }, workloads: ["registers"] },
@@ -71,8 +71,8 @@ export const storageMutations: readonly Mutation[] = [
   {
     name: "damaged-header-taken-for-torn",
     wrong: "a damaged header of the last write is taken for a place where nothing was written",
-    trips: ["DUR", "ES", "LC", "MONO"],
-    court: "simulator",
+    violates: ["DUR", "ES", "LC", "MONO"],
+    caughtBy: "simulator",
     nemesis: "bit-rot",
     theme: "everything",
     options: { faults: { bitRot: 1_000 }, workloads: ["registers"] },
@@ -83,8 +83,8 @@ export const storageMutations: readonly Mutation[] = [
   {
     name: "log-not-synced",
     wrong: "a write of the log does not wait for the disk",
-    trips: ["DUR", "ES", "LC", "MONO"],
-    court: "simulator",
+    violates: ["DUR", "ES", "LC", "MONO"],
+    caughtBy: "simulator",
     edits: [
       {
         file: segmentFile,
@@ -96,8 +96,8 @@ export const storageMutations: readonly Mutation[] = [
   {
     name: "fsync-error-retried",
     wrong: "a sync of the log that failed is tried again, and the write taken for durable when that succeeds",
-    trips: ["DUR", "LC", "MONO"],
-    court: "simulator",
+    violates: ["DUR", "LC", "MONO"],
+    caughtBy: "simulator",
     nemesis: "failing-disk,power-loss",
     theme: "everything",
     options: { faults: { diskError: 1_000, power: 2_000 }, workloads: ["registers"] },
@@ -113,24 +113,24 @@ export const storageMutations: readonly Mutation[] = [
   {
     name: "left-behind-writes-trusted",
     wrong: "what a killed process left in the log is acted upon before it is synced",
-    trips: ["DUR", "ES", "LC", "MONO"],
-    court: "storage tests",
+    violates: ["DUR", "ES", "LC", "MONO"],
+    caughtBy: "storage tests",
     tests: ["test/simulator/disk/log-store.isolated.test.ts"],
     edits: [{ file: segmentWriter, find: "    writeAgain(folder, file, lastGroup);\n", replace: "" }],
   },
   {
     name: "left-behind-state-trusted",
     wrong: "what a killed process left in the write-ahead log of the state is acted upon before it is synced",
-    trips: ["DUR"],
-    court: "storage tests",
+    violates: ["DUR"],
+    caughtBy: "storage tests",
     tests,
     edits: [{ file: sqlite, find: "    checkpoint(db, file);\n", replace: "" }],
   },
   {
     name: "state-not-synced",
     wrong: "a commit to the state does not wait for the disk",
-    trips: ["DUR"],
-    court: "storage tests",
+    violates: ["DUR"],
+    caughtBy: "storage tests",
     tests,
     edits: [
       { file: sqlite, find: 'db.pragma("synchronous = FULL");', replace: 'db.pragma("synchronous = OFF");' },
@@ -139,8 +139,8 @@ export const storageMutations: readonly Mutation[] = [
   {
     name: "hole-in-log-accepted",
     wrong: "a log in which entries are missing is taken for a shorter one",
-    trips: ["DUR"],
-    court: "storage tests",
+    violates: ["DUR"],
+    caughtBy: "storage tests",
     tests: ["server/src/storage/log"],
     edits: [
       {
@@ -153,8 +153,8 @@ export const storageMutations: readonly Mutation[] = [
   {
     name: "snapshot-installed-during-sync",
     wrong: "a snapshot resets the log while a sync of it is running",
-    trips: ["DUR"],
-    court: "unit tests",
+    violates: ["DUR"],
+    caughtBy: "unit tests",
     tests: ["server/src/node/node-storage.test.ts"],
     edits: [
       {
@@ -167,8 +167,8 @@ export const storageMutations: readonly Mutation[] = [
   {
     name: "vote-dropped-from-group",
     wrong: "a vote that follows a change of term in one group is sent but not stored",
-    trips: ["ES"],
-    court: "unit tests",
+    violates: ["ES"],
+    caughtBy: "unit tests",
     tests: ["server/src/node/durability/log-queue.test.ts"],
     edits: [
       {
@@ -181,8 +181,8 @@ export const storageMutations: readonly Mutation[] = [
   {
     name: "state-writer-never-syncs",
     wrong: "the log is cut although the state was not synced",
-    trips: ["DUR"],
-    court: "unit tests",
+    violates: ["DUR"],
+    caughtBy: "unit tests",
     tests: ["server/src/storage/state/threaded-state.test.ts"],
     edits: [
       {
@@ -195,8 +195,8 @@ export const storageMutations: readonly Mutation[] = [
   {
     name: "rewritten-state-not-synced",
     wrong: "the rewritten state replaces the old one before it is durable",
-    trips: ["DUR"],
-    court: "unit tests",
+    violates: ["DUR"],
+    caughtBy: "unit tests",
     tests: ["server/src/storage/state/state-rebuild.isolated.test.ts"],
     edits: [
       {
@@ -209,8 +209,8 @@ export const storageMutations: readonly Mutation[] = [
   {
     name: "missing-change-skipped",
     wrong: "a watch skips a change whose row is missing",
-    trips: ["WATCH"],
-    court: "unit tests",
+    violates: ["WATCH"],
+    caughtBy: "unit tests",
     tests: ["server/src/node/state/stored-values.test.ts"],
     edits: [
       {
@@ -223,8 +223,8 @@ export const storageMutations: readonly Mutation[] = [
   {
     name: "entries-outrun-storage",
     wrong: "the entries of a Ready are applied however much waits for the storage",
-    trips: ["LIVE"],
-    court: "unit tests",
+    violates: ["LIVE"],
+    caughtBy: "unit tests",
     tests: ["server/src/node/node-storage.test.ts"],
     edits: [{ file: "server/src/node/node.ts", find: "if (flusher.isBehind || ", replace: "if (" }],
   },

@@ -8,8 +8,8 @@ export const transactionMutations: readonly Mutation[] = [
   {
     name: "read-set-unchecked",
     wrong: "a transaction is committed though keys have changed that it read, and does not write",
-    trips: ["STM"],
-    court: "simulator",
+    violates: ["STM"],
+    caughtBy: "simulator",
     theme: "coordination",
     options: { workloads: ["transactions"] },
     edits: [
@@ -23,8 +23,8 @@ export const transactionMutations: readonly Mutation[] = [
   {
     name: "unknown-transaction-tried-again",
     wrong: "a transaction that was perhaps applied is done again",
-    trips: ["STM"],
-    court: "unit tests",
+    violates: ["STM"],
+    caughtBy: "unit tests",
     // In the simulator, a transaction with an unknown outcome has already timed out.
     tests: ["sdk/src/recipes/stm/transact.test.ts"],
     edits: [
@@ -39,8 +39,8 @@ export const transactionMutations: readonly Mutation[] = [
     name: "transaction-reads-the-present",
     wrong:
       "what a transaction reads is not of one revision, so that its function sees a state that never was",
-    trips: ["STM"],
-    court: "simulator",
+    violates: ["STM"],
+    caughtBy: "simulator",
     theme: "coordination",
     options: { workloads: ["transactions"] },
     edits: [

@@ -12,8 +12,8 @@ export const watchMutations: readonly Mutation[] = [
   {
     name: "plain-client-learns-no-members",
     wrong: "a client without a session never asks who the members are",
-    trips: ["LIVE"],
-    court: "simulator",
+    violates: ["LIVE"],
+    caughtBy: "simulator",
     edits: [
       {
         file: client,
@@ -25,8 +25,8 @@ export const watchMutations: readonly Mutation[] = [
   {
     name: "idle-stream-ends-under-a-watch",
     wrong: "a stream that nothing was watched by for a while ends although somebody watches by it again",
-    trips: ["WATCH", "LIVE"],
-    court: "unit tests",
+    violates: ["WATCH", "LIVE"],
+    caughtBy: "unit tests",
     tests: ["sdk/src/watch/watch.test.ts"],
     edits: [
       {
@@ -39,8 +39,8 @@ export const watchMutations: readonly Mutation[] = [
   {
     name: "listed-members-not-learned",
     wrong: "what a list of the members says is not used by the client that asked for it",
-    trips: ["LIVE"],
-    court: "simulator",
+    violates: ["LIVE"],
+    caughtBy: "simulator",
     edits: [
       {
         file: "sdk/src/cluster/cluster-client.ts",
@@ -52,9 +52,9 @@ export const watchMutations: readonly Mutation[] = [
   {
     name: "one-bad-operation-breaks-the-stream",
     wrong: "an operation that cannot be encoded breaks the stream that it would have gone by",
-    trips: ["LIVE"],
+    violates: ["LIVE"],
     // No workload sends an unencodable request: the SDK rejects it first.
-    court: "unit tests",
+    caughtBy: "unit tests",
     tests: ["sdk/src/client/users-process.test.ts"],
     edits: [
       {
@@ -67,8 +67,8 @@ export const watchMutations: readonly Mutation[] = [
   {
     name: "argument-not-taken-in",
     wrong: "a value of any JavaScript type is put",
-    trips: ["ASSERT"],
-    court: "unit tests",
+    violates: ["ASSERT"],
+    caughtBy: "unit tests",
     tests: ["sdk/src/arguments/readers.test.ts"],
     edits: [
       {
@@ -81,8 +81,8 @@ export const watchMutations: readonly Mutation[] = [
   {
     name: "listener-for-every-call",
     wrong: "every call adds a listener of its own to the signal that it waits on",
-    trips: ["ASSERT"],
-    court: "unit tests",
+    violates: ["ASSERT"],
+    caughtBy: "unit tests",
     tests: ["sdk/src/client/users-process.test.ts"],
     edits: [
       {
@@ -95,8 +95,8 @@ export const watchMutations: readonly Mutation[] = [
   {
     name: "event-lost-at-compaction",
     wrong: "compaction forgets the deletes of the first revision that can still be watched",
-    trips: ["WATCH", "LIVE"],
-    court: "simulator",
+    violates: ["WATCH", "LIVE"],
+    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -109,8 +109,8 @@ export const watchMutations: readonly Mutation[] = [
   {
     name: "compacted-start-served",
     wrong: "a watch from a revision of which history has forgotten a part gets what is left of it",
-    trips: ["WATCH"],
-    court: "simulator",
+    violates: ["WATCH"],
+    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -128,9 +128,9 @@ export const watchMutations: readonly Mutation[] = [
   {
     name: "watch-replays-after-snapshot",
     wrong: "a watch begins again some revisions back after its node installed a snapshot",
-    trips: ["WATCH"],
+    violates: ["WATCH"],
     // The SDK drops duplicate events, so only third-party clients would notice.
-    court: "unit tests",
+    caughtBy: "unit tests",
     tests: ["server/src/node/watches/watch-hub.test.ts"],
     edits: [
       {
@@ -153,8 +153,8 @@ export const watchMutations: readonly Mutation[] = [
   {
     name: "watch-from-future-gets-old-events",
     wrong: "a watch that asks for a revision yet to come is given what is current",
-    trips: ["WATCH"],
-    court: "unit tests",
+    violates: ["WATCH"],
+    caughtBy: "unit tests",
     tests: ["server/src/node/watches/watch-hub.test.ts"],
     edits: [
       {
@@ -172,8 +172,8 @@ export const watchMutations: readonly Mutation[] = [
   {
     name: "slow-watcher-loses-events",
     wrong: "a watch that falls behind is taken back where the state stands, not where it was",
-    trips: ["WATCH"],
-    court: "simulator",
+    violates: ["WATCH"],
+    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -186,8 +186,8 @@ export const watchMutations: readonly Mutation[] = [
   {
     name: "watch-resumes-at-last-revision",
     wrong: "a watch that is resumed elsewhere asks for the revision it had last instead of the next",
-    trips: ["WATCH"],
-    court: "simulator",
+    violates: ["WATCH"],
+    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -205,8 +205,8 @@ export const watchMutations: readonly Mutation[] = [
   {
     name: "transaction-split-over-deliveries",
     wrong: "the changes of one transaction are delivered one by one, as if each were a revision",
-    trips: ["WATCH"],
-    court: "simulator",
+    violates: ["WATCH"],
+    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -224,8 +224,8 @@ export const watchMutations: readonly Mutation[] = [
   {
     name: "relist-forgets-deletes",
     wrong: "a relist delivers what is there, and not that known keys are gone",
-    trips: ["WATCH"],
-    court: "simulator",
+    violates: ["WATCH"],
+    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -238,8 +238,8 @@ export const watchMutations: readonly Mutation[] = [
   {
     name: "relist-repeats-what-was-delivered",
     wrong: "a relist delivers everything that is there, changed or not",
-    trips: ["WATCH"],
-    court: "simulator",
+    violates: ["WATCH"],
+    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -252,8 +252,8 @@ export const watchMutations: readonly Mutation[] = [
   {
     name: "relist-leaves-a-gap",
     wrong: "after a relist a watch goes on from what is current then, not from what it was given",
-    trips: ["WATCH"],
-    court: "simulator",
+    violates: ["WATCH"],
+    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -267,8 +267,8 @@ export const watchMutations: readonly Mutation[] = [
   {
     name: "relist-where-history-is-whole",
     wrong: "a watch from the oldest revision of history is given a difference instead of its changes",
-    trips: ["WATCH"],
-    court: "simulator",
+    violates: ["WATCH"],
+    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -281,8 +281,8 @@ export const watchMutations: readonly Mutation[] = [
   {
     name: "bookmark-runs-ahead",
     wrong: "the bookmark of a watch is what it has received, not what was taken from it",
-    trips: ["WATCH"],
-    court: "simulator",
+    violates: ["WATCH"],
+    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -295,8 +295,8 @@ export const watchMutations: readonly Mutation[] = [
   {
     name: "mark-runs-ahead",
     wrong: "an application is told of one revision more than it was delivered",
-    trips: ["WATCH"],
-    court: "simulator",
+    violates: ["WATCH"],
+    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -309,8 +309,8 @@ export const watchMutations: readonly Mutation[] = [
   {
     name: "server-marks-what-is-to-come",
     wrong: "a server marks the revision after the last that it delivered",
-    trips: ["WATCH"],
-    court: "simulator",
+    violates: ["WATCH"],
+    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -323,8 +323,8 @@ export const watchMutations: readonly Mutation[] = [
   {
     name: "filter-forgotten-at-resumption",
     wrong: "a watch that is resumed elsewhere asks for events of every kind",
-    trips: ["WATCH"],
-    court: "simulator",
+    violates: ["WATCH"],
+    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {
@@ -337,8 +337,8 @@ export const watchMutations: readonly Mutation[] = [
   {
     name: "filter-drops-a-transaction",
     wrong: "a change of a kind that is not wanted takes those before it along that are still to be delivered",
-    trips: ["WATCH"],
-    court: "simulator",
+    violates: ["WATCH"],
+    caughtBy: "simulator",
     theme: "watchers",
     edits: [
       {

@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { Metadata } from "@grpc/grpc-js";
 import { PeerMessageSchema, WatchReplySchema, WatchRequestSchema } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
-import { tripped } from "../invariants/hand-made-run.test-support.js";
+import { violationOf } from "../invariants/hand-made-run.test-support.js";
 import { promisesIn, WatchDeliveries } from "./wire-taps.js";
 
 const stream = {};
@@ -28,21 +28,21 @@ describe("WATCH, as servers deliver it", () => {
     for (const start of [created, initial]) {
       const deliveries = watching(0n);
       deliveries.delivered(stream, start(5n));
-      expect(tripped(() => deliveries.delivered(stream, events(5n)))).toBe("WATCH");
-      expect(tripped(() => deliveries.delivered(stream, events(6n)))).toBeUndefined();
+      expect(violationOf(() => deliveries.delivered(stream, events(5n)))).toBe("WATCH");
+      expect(violationOf(() => deliveries.delivered(stream, events(6n)))).toBeUndefined();
     }
   });
 
   it("accepts events from a watch's past start revision, but no earlier ones", () => {
     const deliveries = watching(3n);
     deliveries.delivered(stream, created(5n));
-    expect(tripped(() => deliveries.delivered(stream, events(2n)))).toBe("WATCH");
-    expect(tripped(() => deliveries.delivered(stream, events(3n)))).toBeUndefined();
-    expect(tripped(() => deliveries.delivered(stream, events(3n)))).toBe("WATCH");
+    expect(violationOf(() => deliveries.delivered(stream, events(2n)))).toBe("WATCH");
+    expect(violationOf(() => deliveries.delivered(stream, events(3n)))).toBeUndefined();
+    expect(violationOf(() => deliveries.delivered(stream, events(3n)))).toBe("WATCH");
   });
 
   it("reports a response for a watch that was never requested", () => {
-    expect(tripped(() => new WatchDeliveries().delivered(stream, created(5n)))).toBe("WATCH");
+    expect(violationOf(() => new WatchDeliveries().delivered(stream, created(5n)))).toBe("WATCH");
   });
 });
 

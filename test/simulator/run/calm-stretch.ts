@@ -13,7 +13,7 @@ const ADMINISTRATORS_MAX_MS = 10_000;
  */
 const SETTLE_MS = 12_000;
 /** Milliseconds between two checks. */
-const LOOK_INTERVAL_MS = 250;
+const POLL_INTERVAL_MS = 250;
 /** Minimum log size with which a member that was briefly down can catch up without a snapshot. */
 const LONG_LOG_ENTRIES = 100;
 const LONG_LOG_BYTES = 1_000_000;
@@ -24,7 +24,7 @@ export function passCalm(parts: RunParts, judgedMs: number): void {
   nemesis.stop();
   heal(parts);
   const patientUntilMs = world.nowMs + ADMINISTRATORS_MAX_MS;
-  while (administrator.busy && world.nowMs < patientUntilMs && !parts.failed) pass(LOOK_INTERVAL_MS);
+  while (administrator.busy && world.nowMs < patientUntilMs && !parts.failed) pass(POLL_INTERVAL_MS);
   if (!administrator.busy && !parts.failed) {
     pass(SETTLE_MS);
     // If some nodes do not know the priorities yet, the leader may change as soon as they do.
@@ -41,8 +41,8 @@ function judge(parts: RunParts, judgedMs: number): void {
   begin(parts);
   const untilMs = world.nowMs + judgedMs;
   while (world.nowMs < untilMs && !parts.failed) {
-    pass(LOOK_INTERVAL_MS);
-    observer.calmLooked(viewsOf(parts), world.nowMs);
+    pass(POLL_INTERVAL_MS);
+    observer.pollCalm(viewsOf(parts), world.nowMs);
   }
   if (!parts.failed) observer.calmEnds(world.nowMs);
 }

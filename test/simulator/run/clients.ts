@@ -7,8 +7,8 @@ import type { RunIds } from "../workload/recorder.js";
 import { Process } from "../world/process.js";
 import type { Random } from "../world/random.js";
 import type { World } from "../world/world.js";
+import { abbreviate } from "./abbreviate.js";
 import type { SimulationOptions } from "./options.js";
-import { shortly } from "./shortly.js";
 
 /** Salt for a fork of the run's random source; must be unique. */
 const OPERATOR_SALT = 5_000;
@@ -96,7 +96,7 @@ export class Clients {
   /** A client reports an event. */
   told(event: ClientEvent): void {
     const { world, observer, fail } = this.#surroundings;
-    world.trace.note(world.nowMs, event.client, event.kind, () => JSON.stringify(event, shortly));
+    world.trace.note(world.nowMs, event.client, event.kind, () => JSON.stringify(event, abbreviate));
     // Thrown here, the error could reach a promise that nobody awaits yet, and end the whole simulation.
     try {
       observer.clientEvent(event);

@@ -25,7 +25,7 @@ const LAST_DELIVERIES_MS = 2_000;
 /** Additional milliseconds for the last leases to end while leaders change. */
 const ROTATION_MAX_MS = 30_000;
 /** Milliseconds between two checks for convergence. */
-const LOOK_INTERVAL_MS = 250;
+const POLL_INTERVAL_MS = 250;
 
 /** The end of a run: everything is healed, and must settle. */
 export class Convergence {
@@ -81,12 +81,12 @@ export class Convergence {
     this.#run.runUntil(this.#run.world.nowMs + LAST_DELIVERIES_MS);
   }
 
-  /** Runs until nothing is missing, for at most `withinMs`; `look` is called periodically. */
-  #waitFor(missing: () => readonly string[], withinMs: number, look: () => void = () => undefined): void {
+  /** Runs until nothing is missing, for at most `withinMs`; `poll` is called periodically. */
+  #waitFor(missing: () => readonly string[], withinMs: number, poll: () => void = () => undefined): void {
     const deadlineMs = this.#run.world.nowMs + withinMs;
     for (;;) {
-      this.#run.runUntil(this.#run.world.nowMs + LOOK_INTERVAL_MS);
-      look();
+      this.#run.runUntil(this.#run.world.nowMs + POLL_INTERVAL_MS);
+      poll();
       if (this.#run.failed) return;
       const lacking = missing();
       if (lacking.length === 0) return;
@@ -114,7 +114,7 @@ export class Convergence {
       withinMs,
       () => {
         this.#run.clients.stopping ||= this.#run.world.nowMs >= stopMs;
-        rotation.look(this.#run.world.nowMs);
+        rotation.poll(this.#run.world.nowMs);
       },
     );
     this.leadersRotated = rotation.changes;
@@ -144,7 +144,7 @@ export class Convergence {
     }
     const deadlineMs = this.#run.world.nowMs + CLOSING_CALLS_MAX_MS;
     while (!this.#run.failed && calls.missing.length > 0) {
-      this.#run.runUntil(this.#run.world.nowMs + LOOK_INTERVAL_MS);
+      this.#run.runUntil(this.#run.world.nowMs + POLL_INTERVAL_MS);
       if (this.#run.world.nowMs < deadlineMs) continue;
       throw new NotLive(`${calls.missing.join("; ")}\n${this.#run.cluster.describe()}`);
     }
@@ -169,7 +169,7 @@ export class Convergence {
     });
     const deadlineMs = this.#run.world.nowMs + 2 * PLAIN_CALL_MAX_MS;
     while (!this.#run.failed && client.missing !== undefined) {
-      this.#run.runUntil(this.#run.world.nowMs + LOOK_INTERVAL_MS);
+      this.#run.runUntil(this.#run.world.nowMs + POLL_INTERVAL_MS);
       if (this.#run.world.nowMs >= deadlineMs)
         throw new NotLive(`${client.missing}\n${this.#run.cluster.describe()}`);
     }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { tooLittle } from "./floors.js";
+import { missedFloors } from "./floors.js";
 import { Summary } from "./summary.js";
 
 function summaryOf(paths: number, pathsUndecided: number): Summary {
@@ -16,14 +16,14 @@ function summaryOf(paths: number, pathsUndecided: number): Summary {
 
 describe("a run of many seeds", () => {
   it("fails, and reports the count, when linearizability is undecided for too many paths", () => {
-    expect(tooLittle(summaryOf(1_000, 5))).toEqual([]);
-    expect(tooLittle(summaryOf(1_000, 6))).toHaveLength(1);
+    expect(missedFloors(summaryOf(1_000, 5))).toEqual([]);
+    expect(missedFloors(summaryOf(1_000, 6))).toHaveLength(1);
     expect(summaryOf(1_000, 6).text()).toContain("undecided on 6 of 1,000 paths");
   });
 
   it("fails when activity is below the coverage floors", () => {
     const summary = summaryOf(1_000, 0);
     summary.counts.set("elections", 99);
-    expect(tooLittle(summary)).toHaveLength(1);
+    expect(missedFloors(summary)).toHaveLength(1);
   });
 });

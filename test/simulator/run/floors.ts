@@ -22,7 +22,7 @@ const UNDECIDED_PART_MAX = 0.005;
 export const SEEDS_MIN = 50;
 
 /** Lists the coverage floors that the runs missed, including too many undecided paths. */
-export function tooLittle(summary: Summary): string[] {
+export function missedFloors(summary: Summary): string[] {
   if (summary.runs < SEEDS_MIN) return [];
   const done: Readonly<Record<string, number>> = {
     operations: summary.count("operationsOk"),

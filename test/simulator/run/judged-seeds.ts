@@ -1,6 +1,6 @@
 import { bundleSimulation, withBundleFolder } from "../build/bundle.js";
 import { findMutation } from "../mutations/registry.js";
-import { tooLittle } from "./floors.js";
+import { missedFloors } from "./floors.js";
 import { Pool, seedsFrom } from "./pool.js";
 import type { SeedResult } from "./result.js";
 import { Summary } from "./summary.js";
@@ -23,7 +23,7 @@ export interface Judgement {
   /** Each violation, with the command that reproduces it. No new seeds start after the first. */
   readonly violations: readonly string[];
   /** The coverage floors that the runs missed. */
-  readonly tooLittle: readonly string[];
+  readonly missedFloors: readonly string[];
   /** How many seeds were run. */
   readonly runs: number;
   /** Trace hashes, by seed. */
@@ -46,7 +46,7 @@ export async function judgeSeeds(pool: Pool, first: number, count: number): Prom
   console.log(summary.text());
   return {
     violations,
-    tooLittle: [...tooLittle(summary), ...themes.tooLittle()],
+    missedFloors: [...missedFloors(summary), ...themes.missedFloors()],
     runs: summary.runs,
     traces,
   };

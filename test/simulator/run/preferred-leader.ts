@@ -8,7 +8,7 @@ import type { RunParts } from "./run-parts.js";
  */
 const PREFERRED_LEADS_MS = 30_000;
 /** Milliseconds between two checks. */
-const LOOK_INTERVAL_MS = 250;
+const POLL_INTERVAL_MS = 250;
 
 /**
  * Without faults, leadership moves to a voter with the highest priority. Returns whether it did: with members
@@ -30,7 +30,7 @@ export function passToPreferredLeader(parts: RunParts): boolean {
         voters: voters.map(({ name, leaderPriority }) => `${name} ${leaderPriority}`),
       });
     }
-    parts.runUntil(world.nowMs + LOOK_INTERVAL_MS);
+    parts.runUntil(world.nowMs + POLL_INTERVAL_MS);
   }
   return false;
 }

@@ -34,7 +34,7 @@ export function passResets(parts: RunParts): void {
   const { term } = leader.view;
   const before = new Map(others.map((node) => [node, node.view.campaigns]));
 
-  const look = (): void => {
+  const poll = (): void => {
     const { view } = leader;
     if (view?.role !== "leader" || view.term !== term) {
       violated("CALM", `${leader.name} is deposed though a majority hears it`, { term, now: view?.term });
@@ -54,13 +54,13 @@ export function passResets(parts: RunParts): void {
   for (let i = 0; i < RESETS && !parts.failed; i++) {
     reset();
     pass(RESET_INTERVAL_MS);
-    look();
+    poll();
   }
   const release = network.blockLanes(lanesBetween(leader.name, follower.name));
   reset();
   pass(CUT_OFF_MS);
   release();
-  if (!parts.failed) look();
+  if (!parts.failed) poll();
 }
 
 function isLedBy({ view }: SimulatedNode, leader: RaftView | undefined): boolean {

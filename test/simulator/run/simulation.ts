@@ -10,14 +10,15 @@ import { revisionAt } from "../cluster/state-machine-taps.js";
 import { Unexpected } from "../cluster/unexpected.js";
 import { watchesAt } from "../cluster/watch-taps.js";
 import { Nemesis } from "../faults/nemesis.js";
+import { Incarnations } from "../invariants/incarnations.js";
 import { createObserver, InvariantViolated } from "../invariants/index.js";
-import { Lives } from "../invariants/lives.js";
 import { setCurrentNetwork } from "../network/ambient.js";
 import { EXCHANGE } from "../network/frames/frame-stream.js";
 import { Network } from "../network/network.js";
 import { WatchDeliveries } from "../network/wire-taps.js";
 import { Random } from "../world/random.js";
 import { currentProcess, setCurrentWorld, World } from "../world/world.js";
+import { abbreviate } from "./abbreviate.js";
 import { passCalm } from "./calm-stretch.js";
 import { Clients } from "./clients.js";
 import { Convergence, WATCHES_SETTLE_MS } from "./convergence.js";
@@ -25,7 +26,6 @@ import { NotLive } from "./not-live.js";
 import type { SimulationOptions } from "./options.js";
 import type { SeedResult } from "./result.js";
 import type { RunParts } from "./run-parts.js";
-import { shortly } from "./shortly.js";
 import { keepsLeases } from "./themes.js";
 
 const WATCH = "/quorate.v1.WatchService/Watch";
@@ -43,7 +43,7 @@ const LEASE_LATE_MAX_MS = 30_000;
 /** Maximum number of candidates that the linearizability search examines for one path. */
 const LINEARIZABILITY_STEPS_MAX = 2_000_000;
 /** Milliseconds between two progress checks. */
-const LOOK_INTERVAL_MS = 250;
+const POLL_INTERVAL_MS = 250;
 
 /** One run: a cluster, its clients and its faults, all derived from one seed. */
 export class Simulation {
@@ -60,7 +60,7 @@ export class Simulation {
   readonly #clients: Clients;
   readonly #convergence: Convergence;
   readonly #deliveries = new WatchDeliveries();
-  readonly #lives = new Lives();
+  readonly #lives = new Incarnations();
   /** Only with authentication. */
   readonly #access: AccessCheck | undefined;
   #failure: unknown;
@@ -146,7 +146,7 @@ export class Simulation {
       clients: () => this.#clients.processes.filter(({ alive }) => alive),
       killClient: (process) => this.#clients.kill(process),
       administration: this.#administrator,
-      lifeTaken: (node, member) => this.#lives.numberTaken(node, member),
+      acceptedIncarnation: (node, member) => this.#lives.numberTaken(node, member),
     });
     this.#convergence = new Convergence(this.#parts());
   }
@@ -209,15 +209,15 @@ export class Simulation {
   #pass(ms: number): void {
     const untilMs = this.#world.nowMs + ms;
     while (this.#world.nowMs < untilMs && !this.#failed) {
-      this.#runUntil(Math.min(untilMs, this.#world.nowMs + LOOK_INTERVAL_MS));
-      this.#checked(() => this.#look());
+      this.#runUntil(Math.min(untilMs, this.#world.nowMs + POLL_INTERVAL_MS));
+      this.#checked(() => this.#poll());
     }
   }
 
-  #look(): void {
+  #poll(): void {
     const { workloads, rightsMs } = this.#options;
-    this.#access?.looked(this.#world.nowMs);
-    this.#replication.look(this.#cluster.live, this.#world.nowMs);
+    this.#access?.poll(this.#world.nowMs);
+    this.#replication.poll(this.#cluster.live, this.#world.nowMs);
     // Without a valid token, a client is not served.
     const busy = rightsMs === 0 && workloads.some((kind) => kind === "registers" || kind === "strings");
     const stranded = this.#clients.strandedFrom(this.#cluster.liveMembers);
@@ -232,7 +232,7 @@ export class Simulation {
       watches: node.process === undefined ? 0 : watchesAt(node.process),
       cutOffSinceMs: this.#reach.cutOffSince(node),
     }));
-    this.#observer.looked(clients, servers, this.#world.nowMs);
+    this.#observer.poll(clients, servers, this.#world.nowMs);
   }
 
   /** An error thrown by a check must not reach the code under observation. */
@@ -290,7 +290,7 @@ export class Simulation {
         : {
             invariant: nameOf(failure),
             message: failure instanceof Error ? failure.message : String(failure),
-            details: failure instanceof InvariantViolated ? JSON.stringify(failure.details, shortly) : "",
+            details: failure instanceof InvariantViolated ? JSON.stringify(failure.details, abbreviate) : "",
             stack: failure instanceof Error ? (failure.stack ?? "") : "",
             trace: trace.last(TRACED_EVENTS),
           };

@@ -48,7 +48,7 @@ it("reports a theme whose activity is below its floor", () => {
     floors.add({ options: elections, counts: enough, faults: {} });
     floors.add({ options: watchers, counts: { operationsOk: 100 }, faults: {} });
   }
-  expect(floors.tooLittle()).toEqual([
+  expect(floors.missedFloors()).toEqual([
     "only 0.00 elections a seed of the theme watchers, at least 1.5 are wanted",
   ]);
 });
@@ -57,22 +57,22 @@ it("reports fault kinds and rare events that never occurred in many seeds", () =
   const floors = new ThemeFloors();
   const { diskStall: _, ...others } = everyFault;
   for (let seed = 0; seed < 299; seed++) floors.add({ options: elections, counts: enough, faults: others });
-  expect(floors.tooLittle()).toEqual([]);
+  expect(floors.missedFloors()).toEqual([]);
   floors.add({ options: elections, counts: enough, faults: others });
-  expect(floors.tooLittle()).toEqual(["no diskStall in 300 seeds"]);
+  expect(floors.missedFloors()).toEqual(["no diskStall in 300 seeds"]);
   const unmarked = new ThemeFloors();
   const { watchMarks: __, ...counts } = enough;
   for (let seed = 0; seed < 300; seed++) unmarked.add({ options: elections, counts, faults: everyFault });
-  expect(unmarked.tooLittle()).toEqual(["no watchMarks in 300 seeds"]);
+  expect(unmarked.missedFloors()).toEqual(["no watchMarks in 300 seeds"]);
   floors.add({ options: elections, counts: enough, faults: everyFault });
-  expect(floors.tooLittle()).toEqual([]);
+  expect(floors.missedFloors()).toEqual([]);
 });
 
 it("requires the rarest events only after a thousand seeds", () => {
   const floors = new ThemeFloors();
   const { leasesRenewedOverdue: _, ...counts } = enough;
   for (let seed = 0; seed < 999; seed++) floors.add({ options: elections, counts, faults: everyFault });
-  expect(floors.tooLittle()).toEqual([]);
+  expect(floors.missedFloors()).toEqual([]);
   floors.add({ options: elections, counts, faults: everyFault });
-  expect(floors.tooLittle()).toEqual(["no leasesRenewedOverdue in 1000 seeds"]);
+  expect(floors.missedFloors()).toEqual(["no leasesRenewedOverdue in 1000 seeds"]);
 });

@@ -83,7 +83,7 @@ export class ThemeFloors {
   }
 
   /** Describes what occurred too rarely; empty for nothing. */
-  tooLittle(): string[] {
+  missedFloors(): string[] {
     const lacking: string[] = [];
     for (const [theme, done] of this.#themes) {
       if (done.seeds < THEME_SEEDS_MIN) continue;

@@ -22,7 +22,6 @@ import { runLocks } from "./locks.js";
 import { runMessages } from "./messages.js";
 import type { Credentials } from "./operator.js";
 import { runPartitions } from "./partitions.js";
-import { runPatientWaits } from "./patient-waits.js";
 import { runPipelines } from "./pipelines.js";
 import { Recorder, type RunIds } from "./recorder.js";
 import { runRegisters } from "./registers.js";
@@ -32,6 +31,7 @@ import { runServices } from "./services.js";
 import { runSharedLocks } from "./shared-locks.js";
 import { runStrings } from "./strings.js";
 import { runTransactions } from "./transactions.js";
+import { runUnboundedWaits } from "./unbounded-waits.js";
 import { runVandal } from "./vandal.js";
 import { runWatches } from "./watches.js";
 
@@ -154,7 +154,7 @@ export class WorkloadClient {
         ending,
         sleep,
       };
-      const vandals = vandalMs > 0 ? [runVandal(context, vandalMs), runPatientWaits(context)] : [];
+      const vandals = vandalMs > 0 ? [runVandal(context, vandalMs), runUnboundedWaits(context)] : [];
       await Promise.all([...workloads.map((kind) => loops[kind](context)), ...vandals]);
       // At the end of the run, the session stays open for the last checks.
       if (!options.stopping()) await quorate.close();

@@ -13,7 +13,7 @@ export const jobPath = "/j/report";
 const STEP_MAX_MS = 200;
 const STEPS_MAX = 8;
 /** Milliseconds between checks for the end of the run, and the chance of breaking the lock at each check. */
-const LOOK_INTERVAL_MS = 250;
+const POLL_INTERVAL_MS = 250;
 const BREAKS_CHANCE = 0.1;
 
 /** Schedules the shared job until the process ends. Only one client runs each occurrence. */
@@ -36,7 +36,7 @@ export async function runJobs(surroundings: LastingSurroundings): Promise<void> 
     })
     .catch((error: unknown) => recorder.failed("everyCron", error));
   while (!ending()) {
-    await sleep(LOOK_INTERVAL_MS);
+    await sleep(POLL_INTERVAL_MS);
     if (random.chance(BREAKS_CHANCE)) await breakLock(quorate, recorder);
   }
 }

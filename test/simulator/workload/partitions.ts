@@ -22,7 +22,7 @@ export async function runPartitions(surroundings: LastingSurroundings): Promise<
     const { client } = recorder;
     const work = async (signal: AbortSignal, partition: Partition): Promise<void> => {
       const { key: path, token } = partition;
-      while (!wasTold(signal, partition)) {
+      while (!shouldStop(signal, partition)) {
         recorder.tell({ kind: "partitionHeld", path, token });
         await sleep(random.between(0, 2 * WORK_INTERVAL_MS));
       }
@@ -50,7 +50,7 @@ export async function runPartitions(surroundings: LastingSurroundings): Promise<
 }
 
 /** Whether the work was told to stop. */
-function wasTold(signal: AbortSignal, partition: Partition): boolean {
+function shouldStop(signal: AbortSignal, partition: Partition): boolean {
   // Reading `signal` checks the clock, so a process that was paused detects a loss before its timers run.
   partition.signal;
   return signal.aborted;

@@ -4,7 +4,7 @@ import type { ClientContext } from "./client.js";
 /** Possible times, in milliseconds, after which a sentinel ends if no node serves it. */
 const UNSERVED_MS = [1_000, 3_000, 6_000] as const;
 /** Milliseconds between checks whether the client is stopping. */
-const LOOK_INTERVAL_MS = 250;
+const POLL_INTERVAL_MS = 250;
 
 /**
  * A watch with progress marks that is read continuously: while any node serves it, it receives something
@@ -36,7 +36,7 @@ export async function runSentinels(context: ClientContext): Promise<void> {
       recorder.tell({ kind: "sentinelEnded", sentinel, code });
       return "ended";
     })();
-    while ((await Promise.race([ended, sleep(LOOK_INTERVAL_MS)])) !== "ended") if (stopping()) over.abort();
+    while ((await Promise.race([ended, sleep(POLL_INTERVAL_MS)])) !== "ended") if (stopping()) over.abort();
     await sleep(random.between(100, 300));
   }
 }

@@ -11,7 +11,7 @@ const REGISTERED_MS = 10_000;
 /** Chance that an instance's health check fails. */
 const UNHEALTHY_CHANCE = 0.1;
 /** Milliseconds between two checks whether the run is ending. */
-const LOOK_INTERVAL_MS = 250;
+const POLL_INTERVAL_MS = 250;
 
 /**
  * A program that offers a service until its process ends: one client, on any number of sessions, that
@@ -29,7 +29,7 @@ export async function runServices(surroundings: LastingSurroundings): Promise<vo
       const registration = await register(quorate, recorder, `${recorder.client}-${instance}`);
       if (registration !== undefined) {
         const untilMs = performance.now() + random.exponential(REGISTERED_MS);
-        while (!ending() && performance.now() < untilMs) await sleep(LOOK_INTERVAL_MS);
+        while (!ending() && performance.now() < untilMs) await sleep(POLL_INTERVAL_MS);
         if (ending()) return;
         await leave(registration, recorder, random.pick([0, 500]));
       }

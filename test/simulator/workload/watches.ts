@@ -95,7 +95,7 @@ async function watchFor(context: ClientContext, start: Start, ms: number): Promi
   const leave = random.chance(0.5) ? () => void watch.return() : () => over.abort();
   const timer = setTimeout(leave, ms);
   for (;;) {
-    const state = await Promise.race([ended, context.sleep(LOOK_INTERVAL_MS).then(() => "open" as const)]);
+    const state = await Promise.race([ended, context.sleep(POLL_INTERVAL_MS).then(() => "open" as const)]);
     if (state === "ended") break;
     if (context.ending() && eager) {
       // Left open: by the end of the run it must have delivered everything.
@@ -112,7 +112,7 @@ async function watchFor(context: ClientContext, start: Start, ms: number): Promi
 }
 
 /** Milliseconds between two checks whether the run is ending. */
-const LOOK_INTERVAL_MS = 500;
+const POLL_INTERVAL_MS = 500;
 
 async function follow(
   watch: Watch<WatchEvent | WatchProgress>,

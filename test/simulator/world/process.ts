@@ -26,7 +26,7 @@ export class Process {
    */
   readonly backlog: Waiting[] = [];
   /** Whether the process was blocked for long enough that its backlog is reordered. */
-  stoodStill = false;
+  wasBlocked = false;
   /** Random source for reordering the backlog. */
   readonly orders: Random;
   /** The scheduled end of the wait for the disk, if anything waits for it. */

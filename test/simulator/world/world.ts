@@ -158,8 +158,8 @@ export class World {
   #runBacklog(process: Process): void {
     if (process.blockedUntilMs <= this.#nowMs) {
       const waiting = process.backlog.splice(0);
-      const order = process.stoodStill ? interleaved(waiting, process.orders) : waiting;
-      process.stoodStill = false;
+      const order = process.wasBlocked ? interleaved(waiting, process.orders) : waiting;
+      process.wasBlocked = false;
       for (const { run } of order) run();
     } else if (process.blockedUntilMs < Number.POSITIVE_INFINITY && process.wake === undefined) {
       process.wake = this.at(process.blockedUntilMs, undefined, "wake", () => {
@@ -193,7 +193,7 @@ export class World {
   /** Stops the process until `resume`. */
   pause(process: Process): void {
     process.blockedUntilMs = Number.POSITIVE_INFINITY;
-    process.stoodStill = true;
+    process.wasBlocked = true;
   }
 
   resume(process: Process): void {
@@ -205,7 +205,7 @@ export class World {
   /** The process waits for its disk for `ms`. */
   block(process: Process, ms: number): void {
     process.busyUntilMs = Math.max(process.busyUntilMs, this.#nowMs + ms);
-    if (ms >= STANDSTILL_MIN_MS) process.stoodStill = true;
+    if (ms >= STANDSTILL_MIN_MS) process.wasBlocked = true;
     if (process.blockedUntilMs === Number.POSITIVE_INFINITY) return;
     process.blockedUntilMs = Math.max(process.blockedUntilMs, process.busyUntilMs);
   }

@@ -10,7 +10,7 @@ const PODS = 20;
 /** Long enough for two compactions, which the API server asks for every 20 seconds. */
 const COMPACTIONS_MS = 45_000;
 /** Milliseconds that controllers may take for their work on a busy machine. */
-const PATIENCE_MS = 120_000;
+const WAIT_TIMEOUT_MS = 120_000;
 
 /** Exercises the Kubernetes features that depend on the store, in a separate namespace. */
 export async function checkBehaviours(api: Api, checks: Checks, name: string): Promise<void> {
@@ -22,7 +22,7 @@ export async function checkBehaviours(api: Api, checks: Checks, name: string): P
     const path = `/api/v1/namespaces/${name}/serviceaccounts/default`;
     const isThere = async (): Promise<boolean> =>
       (await api.call("GET", path).catch(() => undefined)) !== undefined;
-    await eventually(isThere, "the account", PATIENCE_MS);
+    await eventually(isThere, "the account", WAIT_TIMEOUT_MS);
     return undefined;
   });
 
@@ -72,7 +72,11 @@ export async function checkBehaviours(api: Api, checks: Checks, name: string): P
     await api.insist("PATCH", `/api/v1/nodes/${name}/status`, readyNode, "application/merge-patch+json");
     await api.insist("POST", `/apis/apps/v1/namespaces/${name}/deployments`, deployment("web", PODS));
     const bound = `/api/v1/namespaces/${name}/pods?fieldSelector=spec.nodeName%3D${name}`;
-    await eventually(async () => (await read<List>(bound)).items.length === PODS, "the pods", PATIENCE_MS);
+    await eventually(
+      async () => (await read<List>(bound)).items.length === PODS,
+      "the pods",
+      WAIT_TIMEOUT_MS,
+    );
     return undefined;
   });
 
@@ -97,9 +101,13 @@ export async function checkBehaviours(api: Api, checks: Checks, name: string): P
     // until it looks at the namespace again.
     const fromMs = performance.now();
     const pods = `/api/v1/namespaces/${name}/pods`;
-    await eventually(async () => (await read<List>(pods)).items.length === 0, "the pods to go", PATIENCE_MS);
+    await eventually(
+      async () => (await read<List>(pods)).items.length === 0,
+      "the pods to go",
+      WAIT_TIMEOUT_MS,
+    );
     const podsMs = performance.now() - fromMs;
-    await eventually(isGone, "the namespace to go", PATIENCE_MS);
+    await eventually(isGone, "the namespace to go", WAIT_TIMEOUT_MS);
     return `${Math.round((performance.now() - fromMs) / 1_000)} s, its pods after ${Math.round(podsMs / 1_000)} s`;
   });
 }

@@ -23,7 +23,7 @@ export const needed: readonly Needed[] = [
 const IMPORT_MS_MAX = 1_800_000;
 
 /** Six nodes and Kubernetes share one machine. */
-const PATIENT = ["--timeout", "60s"];
+const LONG_TIMEOUT = ["--timeout", "60s"];
 
 /** What the API server reported of its objects before the cut-over. */
 interface Before {
@@ -116,7 +116,7 @@ async function importLive(etcd: Store, store: Store, checks: Checks, megabytes: 
   await using plane = await ControlPlane.start(etcd);
   await fill(plane.api, megabytes);
   await using running = new CliProcess(
-    ["import", "etcd", "--from", etcd.urls.join(","), ...PATIENT],
+    ["import", "etcd", "--from", etcd.urls.join(","), ...LONG_TIMEOUT],
     store.system,
   );
   let hasEnded = false;
@@ -158,6 +158,6 @@ async function checkRestarted(
 }
 
 async function quorate({ system }: Store, ...args: string[]): Promise<void> {
-  const { code, stderr } = await cliProcess([...args, ...PATIENT], system);
+  const { code, stderr } = await cliProcess([...args, ...LONG_TIMEOUT], system);
   must(code === 0, `quorate ${args.join(" ")}: ${stderr}`);
 }

@@ -10,7 +10,7 @@ import { Member, type Seen } from "./member.js";
 
 const run = promisify(execFile);
 /** How long members may take to copy a database, or to be told of a change, on a busy machine. */
-const PATIENCE_MS = 180_000;
+const WAIT_TIMEOUT_MS = 180_000;
 
 /** Three members of one PostgreSQL cluster. */
 export class Ensemble implements AsyncDisposable {
@@ -62,7 +62,7 @@ export class Ensemble implements AsyncDisposable {
           );
         },
         "a primary and its replicas",
-        PATIENCE_MS,
+        WAIT_TIMEOUT_MS,
       );
     } catch (cause) {
       const logs = this.members.map(({ log }) => log.slice(-1_500)).join("\n");
@@ -79,7 +79,7 @@ export class Ensemble implements AsyncDisposable {
     const file = this.members[0]?.configurationFile ?? "";
     const [command = "", ...rest] = args;
     const { stdout } = await run("patronictl", ["-c", file, command, CLUSTER, ...rest], {
-      timeout: PATIENCE_MS,
+      timeout: WAIT_TIMEOUT_MS,
     });
     return stdout;
   }

@@ -21,7 +21,7 @@ export interface OperationRecord {
 }
 
 /** All operations of a run. */
-export class OperationBook {
+export class OperationLog {
   readonly #records = new Map<number, OperationRecord>();
   #position = 0;
 

@@ -6,7 +6,7 @@ import { violated } from "./violation.js";
  * and its descendants, even across its own restarts. Any other incarnation may lack this one's votes and
  * acknowledged entries.
  */
-export class Lives {
+export class Incarnations {
   /** The newest incarnation from which a message was accepted, by node and member. */
   readonly #newest = new Map<string, StartLineage>();
 

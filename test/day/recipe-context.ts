@@ -1,7 +1,7 @@
 import type { Quorate } from "@quorate/sdk";
 
 /** What a recipe reports each time that it has worked. */
-export interface Deed {
+export interface Success {
   /** The part of the recipe that succeeded, if it is not per program: a partition, or "anybody". */
   readonly part?: string;
   /** An effect that must not happen twice. */
@@ -13,18 +13,18 @@ export interface Deed {
 }
 
 /** The context in which a recipe runs. */
-export interface Shift {
+export interface RecipeContext {
   readonly quorate: Quorate;
   /** Name of the program. */
   readonly name: string;
   /** Aborted when the program is to end. */
   readonly signal: AbortSignal;
   /** Reports that the recipe succeeded once more. */
-  readonly worked: (deed?: Deed) => void;
+  readonly worked: (success?: Success) => void;
 }
 
 /** A recipe, used as an application would use it. */
-export type Recipe = (shift: Shift) => Promise<unknown>;
+export type Recipe = (context: RecipeContext) => Promise<unknown>;
 
 /** Number of identical programs that run concurrently. */
 export const PROGRAMS = 2;

@@ -13,7 +13,7 @@ export interface BoundClient {
  * HISTORY: nothing read, watched or requested in one history is continued in another. An era ends when a
  * cluster loses its data and is formed anew. Each value names the era and history of its writer.
  */
-export class HistoryBook {
+export class HistoryCheck {
   /** When each past era ended, in true milliseconds. */
   readonly #ends = new Map<number, number>();
 

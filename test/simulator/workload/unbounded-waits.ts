@@ -5,17 +5,17 @@ import type { ClientContext } from "./client.js";
 import { lockPaths } from "./locks.js";
 
 /** Milliseconds between a client's checks whether to start a new wait. */
-const LOOK_MS = 200;
+const POLL_MS = 200;
 
 /**
  * Waits for one lock at a time, without a timeout. These waits may still be pending at the end of a run, when
  * each must still have its queue entry.
  */
-export async function runPatientWaits(context: ClientContext): Promise<void> {
+export async function runUnboundedWaits(context: ClientContext): Promise<void> {
   const { random, thinkMs, stopping, sleep } = context;
   let waiting = false;
   while (!stopping()) {
-    await sleep(LOOK_MS + random.exponential(thinkMs));
+    await sleep(POLL_MS + random.exponential(thinkMs));
     if (waiting || stopping()) continue;
     waiting = true;
     void waitPatiently(context).then(() => {

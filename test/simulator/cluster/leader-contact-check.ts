@@ -13,7 +13,7 @@ const ECHO_HEARTBEATS = 2;
 const SLACK = 1.5;
 const SLACK_MS = 500;
 /** Milliseconds between two checks: short enough to see a node before it can be silent for too long. */
-const LOOK_INTERVAL_MS = 100;
+const POLL_INTERVAL_MS = 100;
 
 const nodes = new WeakMap<Process, Node>();
 /** Called when a leader's process receives a message from a member. */
@@ -45,7 +45,7 @@ PeerCalls.prototype.receive = function (this: PeerCalls, from, messages): void {
  * WATCH: a running node that has been unable to reach a leader for longer than the detection timeout serves
  * no watches. Otherwise they would silently miss changes.
  */
-export class HearingCheck {
+export class LeaderContactCheck {
   readonly #silentMsMax: number;
   /** When each member was last heard by a leader, was the leader itself, or was unable to run. */
   readonly #since = new Map<number, number>();
@@ -61,18 +61,18 @@ export class HearingCheck {
   }
 
   /** Checks the running nodes periodically; `failed` is called with a violation. */
-  keepLooking(world: World, live: () => readonly SimulatedNode[], failed: (error: unknown) => void): void {
-    world.after(LOOK_INTERVAL_MS, undefined, "look", () => {
+  startPolling(world: World, live: () => readonly SimulatedNode[], failed: (error: unknown) => void): void {
+    world.after(POLL_INTERVAL_MS, undefined, "look", () => {
       try {
-        for (const node of live()) this.#look(node, world.nowMs);
+        for (const node of live()) this.#poll(node, world.nowMs);
       } catch (error) {
         failed(error);
       }
-      this.keepLooking(world, live, failed);
+      this.startPolling(world, live, failed);
     });
   }
 
-  #look({ id, name, process, view }: SimulatedNode, nowMs: number): void {
+  #poll({ id, name, process, view }: SimulatedNode, nowMs: number): void {
     if (id === undefined || process === undefined || view === undefined) return;
     const node = nodes.get(process);
     const isIdle = process.blockedUntilMs > nowMs || node === undefined || view.role === "leader";

@@ -1,25 +1,25 @@
 import { describe, expect, it } from "vitest";
-import { HistoryBook } from "./history-book.js";
+import { HistoryCheck } from "./history-check.js";
 
 const old = { name: "c1", era: 1, history: "aa" };
 
-describe("HistoryBook", () => {
+describe("HistoryCheck", () => {
   it("accepts only values from the client's own era and history", () => {
-    const book = new HistoryBook();
+    const book = new HistoryCheck();
     expect(() => book.seen(old, book.valueOf(old, 7), "get")).not.toThrow();
     expect(() => book.seen(old, "2/aa/7", "get")).toThrow("HISTORY");
     expect(() => book.seen(old, "1/bb/7", "get")).toThrow("HISTORY");
   });
 
   it("accepts only cached values from the history that the cache reports", () => {
-    const book = new HistoryBook();
+    const book = new HistoryCheck();
     expect(() => book.kept(old, "aa", "1/aa/7")).not.toThrow();
     expect(() => book.kept(old, "bb", "2/bb/7")).not.toThrow();
     expect(() => book.kept(old, "bb", "1/aa/7")).toThrow("HISTORY");
   });
 
   it("accepts a response only if its request was sent before the era ended", () => {
-    const book = new HistoryBook();
+    const book = new HistoryCheck();
     expect(() => book.answered(old, 5, "get")).not.toThrow();
     book.ended(1, 10);
     expect(() => book.answered(old, 9, "get")).not.toThrow();
@@ -28,7 +28,7 @@ describe("HistoryBook", () => {
   });
 
   it("accepts HISTORY_CHANGED only after the era has ended, and then no other error", () => {
-    const book = new HistoryBook();
+    const book = new HistoryCheck();
     expect(() => book.toldOfChange(old, "get")).toThrow("HISTORY");
     expect(() => book.endedBy(old, "SESSION_EXPIRED", "session")).not.toThrow();
     book.ended(1, 10);

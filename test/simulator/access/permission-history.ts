@@ -33,7 +33,7 @@ const PREFIX = "\0auth/";
  * Every version of the permissions in a run, recorded when the first node applies it. All access is checked
  * against this history.
  */
-export class RightsBook {
+export class PermissionHistory {
   readonly #states: RightsState[] = [nobody];
   /** The owner of every token ever issued, keyed by the token's SHA-256. */
   readonly #owners = new Map<string, string>();

@@ -56,7 +56,7 @@ export interface RunningLine {
 /**
  * A folder in which the examples run as printed, in a shell. Disposing of it leaves no process and no file.
  */
-export class Workshop implements AsyncDisposable {
+export class Sandbox implements AsyncDisposable {
   readonly dir = mkdtempSync(join(tmpdir(), "quorate-examples-"));
   readonly env: NodeJS.ProcessEnv;
   readonly #running = new Set<ChildProcess>();
@@ -100,7 +100,7 @@ export class Workshop implements AsyncDisposable {
     }
   }
 
-  /** Starts a line. If it does not end by itself, it runs until the workshop is disposed of. */
+  /** Starts a line. If it does not end by itself, it runs until the sandbox is disposed of. */
   start(line: string, shell = "bash"): RunningLine {
     const child = spawn(shell, ["-c", line], {
       cwd: this.dir,

@@ -1,13 +1,13 @@
 import { expect, it } from "vitest";
-import { tripped } from "./hand-made-run.test-support.js";
-import { Lives } from "./lives.js";
+import { violationOf } from "./hand-made-run.test-support.js";
+import { Incarnations } from "./incarnations.js";
 
 it("accepts messages only from descendants of the member's last accepted incarnation", () => {
-  const lives = new Lives();
+  const lives = new Incarnations();
   for (const life of ["1-aa", "1-aa", "2-bb.aa", "4-cc.ff.bb.aa", "4-cc.ff.bb.aa"])
     lives.taken("7", "8", life);
   for (const life of ["4-dd", "3-aa", "2-bb.aa", "5-ee.dd", "6-ab.ee.dd", ""]) {
-    expect(tripped(() => lives.taken("7", "8", life))).toBe("ID");
+    expect(violationOf(() => lives.taken("7", "8", life))).toBe("ID");
   }
   expect(lives.numberTaken(7, 8)).toBe(4);
   expect(lives.numberTaken(9, 8)).toBe(0);

@@ -4,7 +4,7 @@ import { Client, credentials, Metadata, type StatusObject, status } from "@grpc/
 import type { Input } from "./surfaces.js";
 
 /** Milliseconds within which a node must answer: after that, it has lost the call. */
-const ANSWER_TIMEOUT_MS = 20_000;
+const RESPONSE_TIMEOUT_MS = 20_000;
 
 /** Milliseconds for which a stream stays open after the last message, unless something ends it. */
 const STREAM_STAYS_MS = 5;
@@ -17,7 +17,7 @@ export interface Answer {
 }
 
 /** A client that sends arbitrary bytes to a node, and reads the answers. */
-export class Stranger implements Disposable {
+export class FuzzClient implements Disposable {
   readonly #client: Client;
   readonly #endpoint: string;
 
@@ -33,7 +33,7 @@ export class Stranger implements Disposable {
     const metadata = new Metadata();
     for (const [name, value = ""] of Object.entries(headers)) metadata.set(name, value);
     const same = (bytes: Buffer): Buffer => bytes;
-    const deadline = Date.now() + ANSWER_TIMEOUT_MS;
+    const deadline = Date.now() + RESPONSE_TIMEOUT_MS;
     const call = this.#client.makeBidiStreamRequest(path, same, same, metadata, { deadline });
     call.on("data", () => undefined);
     // The status carries the same error.
@@ -51,7 +51,7 @@ export class Stranger implements Disposable {
   async send(bytes: Buffer): Promise<Answer> {
     const [host, port] = this.#endpoint.split(":");
     const socket = dial(Number(port), host);
-    socket.setTimeout(ANSWER_TIMEOUT_MS, () => socket.destroy(new Error("no answer")));
+    socket.setTimeout(RESPONSE_TIMEOUT_MS, () => socket.destroy(new Error("no answer")));
     let text = "";
     socket.on("data", (chunk: Buffer) => {
       text += chunk.toString("latin1");
