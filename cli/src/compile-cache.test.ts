@@ -23,13 +23,13 @@ function folderIn(env: NodeJS.ProcessEnv): string | undefined {
   return enable.mock.lastCall?.[0];
 }
 
-it("uses a private folder in the user's cache directory", () => {
+it("the compile cache uses a private folder in the user's cache directory", () => {
   expect(folderIn({ HOME: home })).toBe(join(home, ".cache", "quorate"));
   expect(folderIn({ HOME: "/nowhere", XDG_CACHE_HOME: home })).toBe(join(home, "quorate"));
   expect(statSync(join(home, "quorate")).mode & 0o777).toBe(0o700);
 });
 
-it("caches nothing when it is disabled or has no usable folder", () => {
+it("the compile cache stays off when disabled or without a usable folder", () => {
   expect(folderIn({ HOME: home, NODE_DISABLE_COMPILE_CACHE: "1" })).toBeUndefined();
   expect(folderIn({})).toBeUndefined();
   expect(folderIn({ HOME: join(home, "missing") })).toBeUndefined();

@@ -59,7 +59,7 @@ describe("the command line", () => {
     [["elect", "/e", "me", "--observe"], /takes no <name>/],
     [["dev", "--nodes", "4"], /nodes/],
     [["dev", "--port", "65530"], /65530/],
-  ])("%j is a usage error on one line", async (argv, message) => {
+  ])("rejects %j with a one-line usage error", async (argv, message) => {
     const { code, stdout, stderr } = await run(argv);
     expect(code).toBe(2);
     expect(stdout).toBe("");

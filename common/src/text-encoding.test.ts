@@ -9,7 +9,7 @@ it.each([
   ["UTF-8 with a byte-order mark", Buffer.from(`\ufeff${text}`)],
   ["UTF-16", Buffer.from(`\ufeff${text}`, "utf16le")],
   ["UTF-16, big-endian", bigEndian],
-])("a file in %s is read as its text", (_, bytes) => {
+])("decodes a text file in %s", (_, bytes) => {
   expect(decodeTextFile(bytes)).toBe(text);
 });
 

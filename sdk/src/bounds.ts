@@ -109,7 +109,7 @@ const values = {
   lastTriesMs: 50,
   /** How long `close` waits for outstanding operations and for the session to end. */
   closeTimeoutMs: 2_000,
-  /** Minimum time that an endpoint gets to answer a unary read before the next is asked. */
+  /** Minimum time that an endpoint gets to respond to a unary read before the next is tried. */
   unaryAttemptMs: 1_000,
   /** Pause after a failed login for the next token, made before the current one expires. */
   loginRetryMs: 60_000,
@@ -124,7 +124,7 @@ const values = {
   clockRefreshMs: 60_000,
   /** Maximum interval between checks of the wall clock, which may be adjusted at any time. */
   clockPollMs: 30_000,
-  /** Watches on one connection: as many as a server takes. Further ones go on another. */
+  /** Maximum watches per connection, which is the server's limit. Further watches use another connection. */
   connectionWatchesMax: 10_000,
   /** Events a watch buffers for a slow consumer; beyond, it is paused at the server and resumed later. */
   watchBufferEventsMax: 10_000,

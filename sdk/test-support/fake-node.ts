@@ -154,7 +154,7 @@ export class FakeNode {
       const result = this.store.apply(operation);
       if (verdict.kind === "serve" && result.case === "keepAlive") done(null, result.value);
     };
-    // Answers as a server does, so that nobody takes the node for unreachable.
+    // Responds like a real server, so that the client does not consider the node unreachable.
     const refuse: handleUnaryCall<unknown, never> = (_call, done) => {
       const metadata = trailer(ErrorCode.MEMBERSHIP_REFUSED);
       done({ code: status.FAILED_PRECONDITION, details: "the fake does not do that", metadata });
@@ -336,7 +336,7 @@ export class FakeNode {
   }
 
   /**
-   * Like a real server, refuses unary calls that name another history, and names the node's in its answers.
+   * Like a real server, rejects unary calls with another history ID, and adds the node's ID to its responses.
    */
   #bound<Request, Response>(handler: handleUnaryCall<Request, Response>): handleUnaryCall<Request, Response> {
     return (call, done) => {

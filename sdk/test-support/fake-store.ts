@@ -21,7 +21,7 @@ import {
 
 type Result = OperationResult["result"];
 
-/** An error as a server answers it. */
+/** An error in the server's wire format. */
 export function wireError(code: ErrorCode, message = ErrorCode[code] ?? "error"): WireError {
   return { $typeName: "quorate.v1.Error", code, message, revision: 0n, retryAfterMs: 0n };
 }

@@ -31,7 +31,7 @@ export type StatusResult = NodeStatus | { readonly problem: string };
 /** The combined status responses of a cluster's nodes. */
 export interface ClusterView {
   readonly nodes: readonly NodeLine[];
-  /** Configured endpoints that did not answer and belong to no member. */
+  /** Configured endpoints that did not respond and belong to no member. */
   readonly strangers: readonly string[];
   readonly leadership: Leadership;
 }
@@ -79,8 +79,8 @@ function nodeLines(members: readonly Member[], responses: ReadonlyMap<string, St
 }
 
 /**
- * Endpoints that did not answer and, as far as can be told, belong to no member: a typo, or a removed member.
- * Empty while the members are unknown.
+ * Unreachable endpoints that appear to belong to no member, such as a typo or a removed member. Empty while
+ * the members are unknown.
  */
 function strangers(members: readonly Member[], responses: ReadonlyMap<string, StatusResult>): string[] {
   if (members.length === 0) return [];
@@ -113,7 +113,7 @@ function hostOf(address: string): string {
   return address.replace(/:\d+$/, "");
 }
 
-/** Whether an endpoint answered. */
+/** Whether the endpoint returned a status. */
 export function isStatus(response: StatusResult): response is NodeStatus {
   return !("problem" in response);
 }
@@ -127,7 +127,7 @@ const nothing = {
   memoryLow: null,
 } as const;
 
-/** The line of a node that did not answer. */
+/** The table row of an unreachable node. */
 export function unreachableLine(name: string | null, endpoint: string, problem: string | null): NodeLine {
   return { name, endpoint, role: "unreachable", ...nothing, problem };
 }

@@ -1,4 +1,4 @@
-/** Ends the command with a message for people and an exit code. Never carries a stack trace to the user. */
+/** Ends the command with a user-facing message and an exit code, without a stack trace. */
 export class CommandFailure extends Error {
   override readonly name = "CommandFailure";
   /** The exit code of the process: one from `exit-code.ts`, or that of a command that it ran. */

@@ -30,7 +30,7 @@ export function valueJson(value: Uint8Array): ExportedValue {
   return exportValue(value, (bytes) => Buffer.from(bytes).toString("base64"));
 }
 
-/** A value on one line for people: text with control characters escaped, or its size when it is binary. */
+/** Formats a value on one line: text with control characters escaped, or the size of a binary value. */
 export function valueLine(value: Uint8Array): string {
   const text = decodeValue(value);
   if (text === undefined) return `(${count(value.byteLength, "byte")}, binary)`;

@@ -30,11 +30,11 @@ export interface Output {
   readonly format: OutputFormat;
   /** Whether documents are printed instead of text. */
   readonly structured: boolean;
-  /** Colours text for people. */
+  /** The colours for text output. */
   readonly colors: Colors;
   /**
-   * Prints the only result of a command, or `text` for people. For a list, `elements` are printed one by one
-   * in formats without whole documents.
+   * Prints a command's single result as a document, or as `text` in the text format. Formats without whole
+   * documents print a list's `elements` one by one.
    */
   document(document: object, text: () => string, elements?: readonly object[]): void;
   /** Begins the only result of a command that streams a list of any length. */
@@ -48,7 +48,7 @@ export interface Output {
  * readers notice.
  */
 export interface ListOutput {
-  /** Prints one element, or `text` for people. */
+  /** Prints one element, or `text` in the text format. */
   add(element: () => object, text: () => string): void;
   /** Ends the list. An empty one is a document, too. */
   end(): void;

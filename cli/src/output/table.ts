@@ -4,7 +4,7 @@ export interface Column {
   readonly heading: string;
   /** How its cells are aligned: numbers go right. */
   readonly align: "left" | "right";
-  /** May be left out if there is no room for all; the last such column is dropped first. */
+  /** Whether the column may be dropped if the table is too wide. The last such column is dropped first. */
   readonly optional?: true;
 }
 

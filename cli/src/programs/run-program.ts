@@ -3,7 +3,7 @@ import { constants } from "node:os";
 import { type ExitCode, exitCode, signalExitCode } from "../errors/exit-code.js";
 import { startFailure } from "../errors/start-failure.js";
 
-/** How long a program told to end may take before it is killed, in milliseconds. */
+/** The grace period between the termination signal and SIGKILL, in milliseconds. */
 const KILL_GRACE_MS = 5_000;
 
 /** A program and its arguments. */

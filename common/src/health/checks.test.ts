@@ -116,7 +116,7 @@ describe("the health checks", () => {
     expect(found(survey([{ report: { leaderships: planned } }, {}, {}]))).toEqual([]);
   });
 
-  it("trusts the cause of a change of leader over its wording", () => {
+  it("prefers a leader change's cause code to its message", () => {
     const after = (cause: string, reason: string): string[] => {
       const leaderships = elections(4).map((each) => ({ ...each, cause, reason }));
       return found(survey([{ report: { leaderships } }, {}, {}]));

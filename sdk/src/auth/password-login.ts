@@ -87,8 +87,8 @@ export function loginCall(
 }
 
 /**
- * Exchanges a password for a token, at whichever node answers. `security` is for this exchange's connections
- * only.
+ * Exchanges a password for a token at any available node. `security` applies only to this exchange's
+ * connections.
  */
 export async function exchanged(
   pool: EndpointPool,

@@ -7,7 +7,7 @@ import type { CallOptions } from "../process/call-options.js";
 /** One operation to be run, of any kind. */
 export type OperationRequest = Exclude<Operation["operation"], { case: undefined }>;
 
-/** A server's answer to an operation that succeeded. */
+/** A server's response to a successful operation. */
 export type OperationResponse = Exclude<OperationResult["result"], { case: undefined } | { case: "error" }>;
 
 /** Runs operations: over a session's stream, or as unary calls. */

@@ -13,7 +13,7 @@ export function traceCalls(told: TraceSource): void {
   source = told;
 }
 
-/** The caller's span; undefined if there is none or nobody traces. */
+/** The caller's span; undefined if there is none or tracing is off. */
 export function presentTrace(): TraceContext | undefined {
   return source?.();
 }

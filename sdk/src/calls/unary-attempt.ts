@@ -100,7 +100,7 @@ export function sendUnary<Request extends Message, Response extends Message>(
     grpcCall.on("metadata", (headers: Metadata) => {
       history = headers.get(historyHeader)[0]?.toString() ?? "";
     });
-    // Created last: a channel that refuses the call throws, and nobody would cancel the deadline.
+    // Created last, so that the deadline does not leak if the channel throws.
     const deadline = new Deadline(timeoutMs, () => grpcCall.cancel());
     if (signal !== undefined) forget = onAbort(signal, () => grpcCall.cancel());
   });

@@ -62,8 +62,8 @@ export interface BoundCallOptions extends CallOptions {
 }
 
 /**
- * Makes unary calls, on one endpoint after the other until one answers. Reads are retried wherever it is
- * safe; mutations only if a server or a failed connection guarantees that nothing happened.
+ * Makes unary calls, failing over between endpoints. Reads are retried whenever that is safe; mutations only
+ * if a server or a failed connection guarantees that they were not applied.
  */
 export class UnaryRunner implements OperationRunner {
   readonly sessionId = 0;
@@ -73,7 +73,7 @@ export class UnaryRunner implements OperationRunner {
   readonly #served: (endpoint: string) => void;
   readonly #streams = new Set<{ cancel(error: QuorateError): void }>();
   #closed = false;
-  /** The endpoint that answered last, tried first. */
+  /** The endpoint that responded last, which is tried first. */
   #preferred: string | undefined;
 
   /** `served` is called with the endpoint that responded. */
@@ -159,9 +159,7 @@ export class UnaryRunner implements OperationRunner {
     }
   }
 
-  /**
-   * Makes one call, at `endpoint` or at whichever answers. Rejects with a QuorateError.
-   */
+  /** Makes one call, at `endpoint` or at any available node. Rejects with a QuorateError. */
   async call<Request extends Message, Response extends Message>(
     call: UnaryCall<Request, Response>,
     options: BoundCallOptions,
@@ -340,8 +338,8 @@ type EncodedCall<Request extends Message, Response extends Message> = UnaryCall<
 };
 
 /**
- * The error of a mutation carried out by a node without support for histories: nobody can tell any more which
- * history it was applied in.
+ * The error for a mutation applied by a node without history IDs, where it is unknown which history it was
+ * applied in.
  */
 function unknownHistoryError(name: string, cause: QuorateError): OutcomeUnknown {
   return new OutcomeUnknown(

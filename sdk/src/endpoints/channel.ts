@@ -132,7 +132,7 @@ export class ChannelCache {
   readonly #dialTimeoutMs: number;
   readonly #cached = new Map<string, Cached>();
 
-  /** `dialTimeoutMs`: after how long an unanswered dial is given up. */
+  /** `dialTimeoutMs` is the time after which a pending dial is abandoned. */
   constructor(security: ChannelSecurity, dialTimeoutMs: number) {
     this.#security = security;
     this.#dialTimeoutMs = dialTimeoutMs;

@@ -42,7 +42,7 @@ describe("an endpoint pool", () => {
     pool.candidates(0),
   ];
 
-  it("starts each round at another endpoint", () => {
+  it("rotates the first endpoint of each round", () => {
     const pool = new EndpointPool(["a:1", "b:1", "c:1"], breaker, () => 0);
     expect(rotated(pool).map((round) => round[0])).toEqual(["a:1", "b:1", "c:1"]);
   });
@@ -52,7 +52,7 @@ describe("an endpoint pool", () => {
     expect(pool.candidates(0, "c:1", (endpoint) => endpoint === "a:1")).toEqual(["c:1", "b:1", "a:1"]);
   });
 
-  it("leaves endpoints with an open breaker out, and says how long until one may be tried", () => {
+  it("skips endpoints with an open breaker, and reports the time until the next probe", () => {
     const pool = new EndpointPool(["a:1", "b:1"], breaker, () => 1);
     for (const endpoint of ["a:1", "a:1", "b:1", "b:1"]) pool.failed(endpoint, 0);
     expect(pool.candidates(50, "a:1")).toEqual([]);

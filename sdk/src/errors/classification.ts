@@ -95,7 +95,9 @@ export function isAmbiguous(error: QuorateError): boolean {
   return definitionOf(error).mutation === "unknown";
 }
 
-/** Whether the state machine refused the mutation, and will repeat that answer for its sequence number. */
+/**
+ * Whether the state machine rejected the mutation, and will return the same result for its sequence number.
+ */
 export function isDecided(error: QuorateError): boolean {
   return definitionOf(error).mutation === "decided";
 }

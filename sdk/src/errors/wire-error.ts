@@ -35,7 +35,7 @@ type PlainCode = Exclude<WireErrorCode, RevisionCode>;
  */
 const classes: { readonly [Code in PlainCode as ErrorName<Code>]: ErrorClass<Code> } = errors;
 
-/** The typed error of a code that a server answers with. `revision` is the one sent with it, 0 for none. */
+/** The typed error for a server's error code. `revision` is the one sent with it, 0 for none. */
 export function errorOfCode(
   code: WireErrorCode,
   message: string,

@@ -51,7 +51,7 @@ export interface ResolverOptions {
 
 /** gRPC's status code UNAVAILABLE. */
 const unavailable = 14;
-/** How long each try may take while no node can be reached, before the channel is told so. */
+/** How long an attempt waits for a reachable node before the failure is reported to the channel. */
 const UNSERVED_TIMEOUT_MS = 5_000;
 /** Pause before the next try, in milliseconds. */
 const RETRY_MS = 1_000;

@@ -19,7 +19,7 @@ it("a retained value does not keep its whole message in memory", () => {
   }
 });
 
-it("a value that is most of its message is not copied", () => {
+it("a value that fills most of its message is not copied", () => {
   const value = new Uint8Array(1024 * 1024).fill(7);
   expect(received(value, 1024 * 1024 + 200).value.buffer.byteLength).toBe(1024 * 1024 + 200);
 });
@@ -46,7 +46,7 @@ it("transferring a value cannot detach the message buffer that it shares", () =>
   expect([first?.value[0], second?.value[0]]).toEqual([7, 7]);
 });
 
-it("a value is a Buffer, an empty one too", () => {
+it("an entry's value is a Buffer, even when empty", () => {
   const { value } = new Entry(create(EntrySchema, { path: "/a" }));
   expect(Buffer.isBuffer(value) && value.equals(Buffer.alloc(0))).toBe(true);
 });

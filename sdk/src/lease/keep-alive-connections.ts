@@ -20,10 +20,13 @@ export type KeepAliveResult =
     }
   | { readonly kind: "failed"; readonly failure: CallFailure };
 
-/** The answer to a keepalive on the session's own stream: the TTLs in order, or why there is none. */
+/** The result of a keepalive on the session's stream: the TTLs in order, or the failure. */
 export type StreamKeepAliveResult = readonly number[] | CallFailure;
 
-/** Sends a keepalive on the session's stream. Never rejects; if no answer comes, it ends with the stream. */
+/**
+ * Sends a keepalive on the session's stream. Never rejects; without a response, it resolves when the stream
+ * ends.
+ */
 export type SendOnStream = (leaseIds: readonly bigint[]) => Promise<StreamKeepAliveResult>;
 
 /** The parts of the client's session that keepalives use. */
@@ -44,7 +47,7 @@ interface Call {
   readonly stop: AbortController;
 }
 
-/** One connection to an endpoint, with the calls on it that have no answer yet. */
+/** A connection to an endpoint, with its pending calls. */
 class KeepAliveConnection {
   readonly channel: Client;
   readonly calls = new Set<Call>();

@@ -19,7 +19,7 @@ afterEach(() => {
   for (const end of ends.splice(0)) end();
 });
 
-/** A machine that takes connections and never answers on one of them. */
+/** A server that accepts connections but never responds. */
 async function silent(): Promise<{ endpoint: string; connections: () => number }> {
   const sockets: Socket[] = [];
   const server: Server = createServer((socket) => sockets.push(socket));

@@ -43,13 +43,13 @@ export class KeepAlives implements Renewer {
     this.#tryEndpoint(endpoint, ids, limits),
   );
   readonly #underWay = new Set<Renewing>();
-  /** The endpoint that answered last. */
+  /** The endpoint that responded last. */
   #answered: string | undefined;
   #closed = false;
 
   /**
-   * `preferred` returns the endpoint to ask first; undefined for the one that answered last. `session` is the
-   * client's, if any.
+   * `preferred` returns the endpoint to try first, or undefined for the one that responded last. `session` is
+   * the client's, if any.
    */
   constructor(
     pool: EndpointPool,
@@ -159,7 +159,7 @@ interface RenewingOptions {
 
 const nothing = Promise.resolve();
 
-/** One renewal: from its first call to the first answer. */
+/** One renewal, from its first attempt to the first successful response. */
 class Renewing {
   readonly #options: RenewingOptions;
   readonly #limits: RenewOptions;

@@ -50,7 +50,7 @@ export class LeaseClock {
     this.#arm();
   }
 
-  /** Whether the lease may have expired. Looks at the clock, so it is right even when timers are late. */
+  /** Whether the lease may have expired. Reads the clock, so it is correct even when timers are late. */
   get lapsed(): boolean {
     if (!this.#lapsed && this.#isOver) this.#lapse();
     return this.#lapsed;
@@ -72,13 +72,13 @@ export class LeaseClock {
     this.#outdatedMs = this.#shared?.validUntilMs ?? this.#outdatedMs;
   }
 
-  /** A keepalive sent at `sentAtMs` was answered with a time to live of `ttlMs`. */
+  /** Records that a keepalive sent at `sentAtMs` renewed the lease for `ttlMs`. */
   renew(sentAtMs: number, ttlMs: number): void {
     this.#countSleep();
     const validUntilMs = sentAtMs + ttlMs;
     if (this.#stopped || sentAtMs < this.#wokenAtMs) return;
     if (validUntilMs <= this.#validUntilMs || validUntilMs <= this.#now()) return;
-    // A late answer must not hide that the lease may have expired in between.
+    // A late response must not hide that the lease may have expired in the meantime.
     if (!this.#lapsed && this.#isOver) this.#lapse();
     // `onLapse` may have stopped this clock.
     if (this.#stopped) return;
@@ -88,7 +88,7 @@ export class LeaseClock {
     this.#arm();
   }
 
-  /** The lease is over: lapses if it has not, and never runs again. */
+  /** Stops the clock permanently, and reports a lapse if it has not already. */
   stop(): void {
     this.#stopped = true;
     clearTimeout(this.#timer);

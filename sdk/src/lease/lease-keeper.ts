@@ -55,7 +55,7 @@ export class LeaseKeeper {
    * calls.
    */
   #renewing = false;
-  /** Why keepalives have failed since the last one that was answered. */
+  /** Why keepalives have failed since the last successful one. */
   #lastError: QuorateError | undefined;
 
   constructor(options: LeaseKeeperOptions) {
@@ -105,18 +105,18 @@ export class LeaseKeeper {
           if (this.#stopped) return;
           if (renewal.ttlMs > 0) {
             this.renewed(renewal.sentAtMs, renewal.ttlMs);
-            // It was sent before a suspend, or answered too late.
+            // The keepalive was sent before a suspend, or its response came too late, so send another.
             if (this.#clock.lapsed) this.renew();
           } else this.#options.onGone(renewal.changed);
         },
-        // The next keepalive is on its way; if none is answered, the clock lapses.
+        // Ignore the failure: another keepalive follows, and the clock lapses if none succeeds.
         () => {
           this.#renewing = false;
         },
       );
   }
 
-  /** The lease is over or given up. Lapses if it has not. */
+  /** Stops renewing the lease, and reports a lapse if it has not already. */
   stop(): void {
     if (this.#stopped) return;
     this.#stopped = true;

@@ -28,7 +28,7 @@ export class Lease extends Handle implements AsyncDisposable {
   readonly ttlMs: number;
   readonly #runner: OperationRunner;
   readonly #keeper: LeaseKeeper;
-  /** Looks at the clock, so that a process that was paused sees a loss even before its timers run. */
+  /** Checks the clock on access, so that a paused process sees the loss before its timers fire. */
   readonly #lost = lazyAbortController(() => this.#keeper.lapsed);
   readonly #onEnd: (lease: Lease) => void;
 

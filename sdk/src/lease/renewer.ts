@@ -6,7 +6,7 @@ import type { CallOptions } from "../process/call-options.js";
 export interface Renewal {
   /** The lease's time to live in milliseconds; 0 when it does not exist. */
   readonly ttlMs: number;
-  /** When the answered call was about to be sent: the servers renewed the lease no earlier. */
+  /** The time just before the successful call was sent. The servers renewed the lease no earlier. */
   readonly sentAtMs: number;
   /** Set if the lease is gone because all nodes have another history. Nobody will renew it any more. */
   readonly changed?: HistoryChanged | undefined;
@@ -15,7 +15,7 @@ export interface Renewal {
 /** The overall timeout of a renewal, and its timeout for each node. */
 export interface RenewOptions extends CallOptions {
   readonly timeoutMs: number;
-  /** How long to wait for an answer, in milliseconds, before another node is asked as well. */
+  /** How long to wait for a response before also trying another node, in milliseconds. */
   readonly hedgeDelayMs: number;
   /** For this many milliseconds, only the preferred node is used, if there is one. Default 0. */
   readonly preferredOnlyMs?: number;
@@ -25,6 +25,6 @@ export interface RenewOptions extends CallOptions {
 
 /** Renews leases without waiting for any operation of the client. */
 export interface Renewer {
-  /** Renews one lease. Rejects with a QuorateError when nobody answered in time. */
+  /** Renews one lease. Rejects with a QuorateError if no node responds in time. */
   renew(leaseId: LeaseId, options: RenewOptions): Promise<Renewal>;
 }

@@ -12,7 +12,7 @@ export class Departures {
   /** When the first release began to wait in this outage. */
   #sinceMs: number | undefined;
 
-  /** `isCutOff` tells whether the client knows that the cluster does not answer it. */
+  /** `isCutOff` returns whether the cluster is known to be unreachable. */
   constructor(timeoutMs: number, isCutOff: () => boolean) {
     this.#timeoutMs = timeoutMs;
     this.#isCutOff = isCutOff;

@@ -17,7 +17,8 @@ export function pause(ms: number): Promise<void> {
 }
 
 /**
- * The longest pause before a refused call is retried, in milliseconds: somebody has to fix the cause first.
+ * The longest delay before a rejected call is retried, in milliseconds. An operator has to fix the cause
+ * first.
  */
 const REFUSED_PAUSE_MAX_MS = 10_000;
 

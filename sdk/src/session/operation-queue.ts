@@ -43,24 +43,24 @@ export interface OperationSpec {
 export interface ReplySummary {
   /** Operations that ended. */
   readonly settled: number;
-  /** The last NO_QUORUM or UNAVAILABLE among the answers. */
+  /** The last NO_QUORUM or UNAVAILABLE error in the reply. */
   readonly lastError: QuorateError | undefined;
-  /** The error of an answer that said that the session no longer exists, if any. */
+  /** Set if a result reported that the session no longer exists. */
   readonly expired: QuorateError | undefined;
 }
 
 /**
- * The operations of a session: numbers them, hands them out in batches, and keeps each until its final
- * answer. It knows no stream and no clock; both arrive as arguments.
+ * Numbers a session's operations, batches them, and keeps each until its final response. It holds no stream
+ * or clock; both are passed as arguments.
  *
- * An operation waits to be sent, is in flight (`stream` set), or waits for its retry (`retryAtMs` set). Reads
- * are retried independently, and writes in the order of the `WritePipeline`. An abandoned operation is never
- * sent again.
+ * An operation is waiting to be sent, in flight (`stream` set), or waiting for a retry (`retryAtMs` set).
+ * Reads are retried independently, and writes in the order of the `WritePipeline`. An abandoned operation is
+ * never resent.
  *
- * Invariant: `lowestPending` never exceeds a pending sequence, nor one in doubt: that of a mutation that was
- * given up and may have been applied, until somebody settles the doubt or `doubtSpanMax` operations have
- * followed. So the servers keep its result for as long as somebody may ask for it. The servers refuse every
- * sequence below `lowestPending`: a delayed copy of such an operation has no effect.
+ * Invariant: `lowestPending` never exceeds a pending or in-doubt sequence. An abandoned mutation that may
+ * have been applied is in doubt until `settleDoubt` is called or `doubtSpanMax` operations have followed, so
+ * the servers keep its result while it may be queried. The servers reject every sequence below
+ * `lowestPending`, so a delayed copy of such an operation has no effect.
  */
 export class OperationQueue {
   readonly #options: OperationQueueOptions;
@@ -124,15 +124,14 @@ export class OperationQueue {
     return false;
   }
 
-  /**
-   * Marks a mutation whose answer did not reveal its outcome: the servers must keep the result so that
-   * somebody can ask for it.
-   */
+  /** Marks a mutation's outcome as unknown, so that the servers keep its result for a later query. */
   doubt(sequence: number): void {
     this.#doubts.add(sequence);
   }
 
-  /** Nobody will ask for the outcome of a mutation any more: `lowestPending` may pass it. */
+  /**
+   * Records that a mutation's outcome will not be queried any more, so `lowestPending` may advance past it.
+   */
   settleDoubt(sequence: number): void {
     this.#doubts.delete(sequence);
   }
@@ -237,8 +236,8 @@ export class OperationQueue {
   }
 
   /**
-   * Settles the operations that a stream answered, or schedules their retries. Ignores answers to any that
-   * are not pending.
+   * Settles or retries the operations in a stream's reply. Ignores results for operations that are not
+   * pending.
    */
   answer(stream: StreamId, results: readonly OperationResult[], nowMs: number): ReplySummary {
     let settled = 0;
@@ -259,8 +258,7 @@ export class OperationQueue {
         this.#renumber(operation, response);
       } else if (isTransient(response)) {
         if (response.code === "NO_QUORUM" || response.code === "UNAVAILABLE") lastError = response;
-        // Drop results that are kept only in case somebody asks for them, rather than let them block the
-        // session.
+        // Drop results that are retained only for outcome queries, rather than let them block the session.
         if (response.code === "SESSION_FULL") this.#doubts.clear();
         this.#retryLater(operation, stream, response, nowMs);
       } else {
@@ -338,7 +336,7 @@ export class OperationQueue {
     return sinceMs;
   }
 
-  /** Moves the operations whose pause is over to those ready to be sent. */
+  /** Marks the operations whose backoff has elapsed as ready to send. */
   releaseRetries(nowMs: number): void {
     if (nowMs < this.#earliestRetryMs) return;
     this.#earliestRetryMs = Number.POSITIVE_INFINITY;
@@ -383,8 +381,8 @@ export class OperationQueue {
   }
 
   /**
-   * Fails one operation before its answer: with OutcomeUnknown when it may have been applied, else with
-   * `reason`.
+   * Abandons a pending operation. It fails with OutcomeUnknown if it may have been applied, and otherwise
+   * with `reason`.
    */
   giveUp(operation: PendingOperation, reason: QuorateError): void {
     if (operation.settled) return;
@@ -424,9 +422,9 @@ export class OperationQueue {
   }
 
   /**
-   * The error for a final answer. If an earlier attempt has an unknown outcome, only a verdict of the state
-   * machine is conclusive: the session remembers it with the sequence. Any other refusal is about its own
-   * attempt alone.
+   * The error for a final response. If an earlier attempt has an unknown outcome, only a state machine
+   * rejection is conclusive, because the session stores it with the sequence. Any other rejection applies
+   * only to its own attempt.
    */
   #finalError(operation: PendingOperation, error: QuorateError): QuorateError {
     if (!isMutation(operation.request)) return error;

@@ -37,8 +37,8 @@ export interface SenderOptions extends Pick<ClientOptions, "backoff" | "requestT
 }
 
 /**
- * Sends a session's operations. Those issued in one turn of the event loop go in one message, as soon as a
- * stream takes it; each operation is given up at its deadline.
+ * Sends a session's operations. Those issued in one event-loop iteration are batched into one message, which
+ * is sent once the stream is writable. Each operation fails at its deadline.
  */
 export class OperationSender {
   readonly queue: OperationQueue;
@@ -178,7 +178,7 @@ export class OperationSender {
     const { queue } = this;
     const nowMs = performance.now();
     const judgedMs = ticks.tick(nowMs);
-    // Deferred, so that answers already waiting in the sockets are read first.
+    // Deferred, so that responses already waiting in the sockets are read first.
     immediately(() => {
       queue.expire(judgedMs, this.#options.lastError());
       const stream = this.#options.stream();

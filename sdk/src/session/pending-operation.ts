@@ -5,7 +5,7 @@ import type { QuorateError } from "../errors/quorate-error.js";
 /** Identity of a stream operations are sent on. */
 export type StreamId = object;
 
-/** One operation that has no final answer yet. */
+/** An operation that has no final response yet. */
 export interface PendingOperation {
   /**
    * Changes if somebody asked for the outcome of this sequence before the mutation was applied; see
@@ -16,7 +16,7 @@ export interface PendingOperation {
   /** The span that it belongs to; undefined for none. */
   readonly trace: TraceContext | undefined;
   readonly bytes: number;
-  /** When its caller gives up, on the queue's clock. */
+  /** The caller's deadline, on the queue's clock. */
   readonly deadlineMs: number;
   /** Deadline minus start, for messages. */
   readonly timeoutMs: number;
@@ -24,7 +24,7 @@ export interface PendingOperation {
   fail: (error: QuorateError) => void;
   /** The stream on which it is in flight; undefined if it is not in flight. */
   stream: StreamId | undefined;
-  /** Whether some attempt may have been applied though no answer said so. Once true it stays true. */
+  /** Whether any attempt may have been applied without a response confirming it. Never reset. */
   uncertain: boolean;
   /** When it was last handed to a stream. */
   sentAtMs: number;

@@ -53,7 +53,7 @@ export class SessionRenewals implements Renewer {
     });
   }
 
-  /** There is a stream again: renewals that waited for one go on. */
+  /** Resumes the renewals that were waiting for a stream. */
   resume(): void {
     this.#keepAlives.resume();
   }

@@ -58,7 +58,7 @@ export interface StreamHandlers {
   onDrain(stream: SessionStream): void;
   /** An operation cannot be encoded, and was not sent. */
   onUnsendable(operation: Operation, cause: unknown): void;
-  /** The stream is over; nothing follows. */
+  /** Called when the stream ends. No further callback follows. */
   onEnd(stream: SessionStream, failure: CallFailure): void;
 }
 
@@ -213,7 +213,8 @@ export class SessionStream {
   }
 
   /**
-   * Sends a keepalive, for one or more leases. Never rejects; if no answer comes, it ends with the stream.
+   * Sends a keepalive for one or more leases. Never rejects; without a response, it resolves when the stream
+   * ends.
    */
   keepAlive(leaseIds: readonly bigint[], lowestPending: number): Promise<StreamKeepAliveResult> {
     return new Promise((resolve) => {

@@ -140,7 +140,7 @@ describe("a session", () => {
     expect(Math.max(...sizes)).toBe(bounds.batchOperationsMax);
   });
 
-  it("states the lowest pending sequence with each batch", async () => {
+  it("sends the lowest pending sequence with each batch", async () => {
     const node = await startNode();
     let ignored: Operation | undefined;
     node.onOperation = (operation) => {
@@ -181,7 +181,7 @@ describe("a session", () => {
     expect(node.store.applied).toEqual(["/once"]);
   });
 
-  it("reports its states in order and resumes the same session", async () => {
+  it("reports state changes in order and resumes the same session", async () => {
     const node = await startNode();
     const states: StateChange[] = [];
     const client = await open(node.endpoint, { onStateChange: (state) => states.push(state) });
@@ -436,7 +436,7 @@ describe("a session", () => {
     await event.catch(() => undefined);
   });
 
-  it("stays with a silent node that still leads", async () => {
+  it("a session stays on a silent node that is still the leader", async () => {
     const { client, silent, other } = await openAtSilentNode();
     other.leaderEndpoint = silent.endpoint;
     const abort = new AbortController();
@@ -470,7 +470,7 @@ describe("a session", () => {
     expect(live.store.applied).toEqual(["/a"]);
   });
 
-  it.each(["aborted", "late"])("leaves no session behind when connecting is given up: %s", async (how) => {
+  it.each(["aborted", "late"])("an abandoned connect() leaves no session behind: %s", async (how) => {
     const node = await startNode();
     let welcome = (): void => undefined;
     node.welcomeAfter = new Promise((resolve) => {

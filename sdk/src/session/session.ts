@@ -31,11 +31,11 @@ import { SessionStates } from "./session-states.js";
 import type { Dialled, SessionStream, StreamHandlers } from "./session-stream.js";
 
 /**
- * A session: one stream at a time, replaced when it breaks, and the operations, which outlive their stream.
- * Keepalives do not wait for operations.
+ * A client session. It has one stream at a time, which is replaced when it breaks, and its operations outlive
+ * their stream. Keepalives never queue behind operations.
  *
- * Invariant: the session is known to be over at the first answer that says so; and its own clock, which runs
- * ahead of the servers', says that it may have expired no later than they do.
+ * Invariant: the session ends at the first response that reports its expiry. Its local clock signals a
+ * possible expiry no later than the servers expire it.
  */
 export class Session implements OperationRunner, Renewer {
   readonly #pool: EndpointPool;
@@ -46,7 +46,7 @@ export class Session implements OperationRunner, Renewer {
   readonly #lapseListeners = new Set<(reason: QuorateError) => void>();
   /** Callbacks to run once it is known whether a possibly expired session is still alive. */
   readonly #undecided = new Set<() => void>();
-  /** Looks at the clock, so that a process that was paused sees a loss even before its timers run. */
+  /** Checks the clock on access, so that a paused process sees the loss before its timers fire. */
   readonly #lost = lazyAbortController(() => this.#keeper?.lapsed);
   readonly #states: SessionStates;
   /** Set until the session has its first stream. */
@@ -156,7 +156,7 @@ export class Session implements OperationRunner, Renewer {
   get lastError(): QuorateError | undefined {
     const renewalError = this.isInDoubt ? this.#keeper?.lastError : undefined;
     if (renewalError !== undefined) return this.#connection.reportable(renewalError);
-    // A past refusal means nothing once every operation issued since has been answered.
+    // An earlier rejection is irrelevant once all later operations have completed.
     return this.#current !== undefined && this.#queue.size === 0 ? undefined : this.#lastError;
   }
 
@@ -221,12 +221,15 @@ export class Session implements OperationRunner, Renewer {
     return this.#identity.isOwn(mutation);
   }
 
-  /** Whether an operation still waits for its answer. */
+  /** Whether an operation is still waiting for its response. */
   isPending(sequence: number): boolean {
     return this.#queue.isPending(sequence);
   }
 
-  /** Nobody will ask for the outcome of a given-up mutation any more: its result may be forgotten. */
+  /**
+   * Records that an abandoned mutation's outcome will not be queried any more, so its result may be
+   * discarded.
+   */
   settleDoubt(sequence: number): void {
     this.#queue.settleDoubt(sequence);
   }
@@ -302,7 +305,7 @@ export class Session implements OperationRunner, Renewer {
 
   #replied(stream: SessionStream, reply: SessionReply): void {
     this.#pool.learnMembers(reply.endpoints);
-    // Answers to writes come in the order of their revisions.
+    // Write responses arrive in revision order.
     const last = reply.results.at(-1)?.result;
     if (last?.case === "put" || last?.case === "txn" || last?.case === "delete") {
       this.#pool.history.saw(last.value.revision);
@@ -383,7 +386,7 @@ export class Session implements OperationRunner, Renewer {
     if (!this.#states.over) this.#pool.setSession(undefined);
     this.#states.ended(state);
     this.#decide();
-    // Also tells listeners that carried on after an earlier lapse: now the session is over for good.
+    // Notify listeners again after an earlier lapse, since the session has now ended permanently.
     if (this.lapsed) this.#lapsed();
     this.#keeper?.stop();
     this.#thread?.close();

@@ -12,7 +12,7 @@ export class StreamKeepAlives {
   readonly #waiting = new Map<bigint, (answer: StreamKeepAliveResult) => void>();
   #nextSequence = firstSequence;
 
-  /** How many have no answer yet. */
+  /** The number of pending keepalives. */
   get size(): number {
     return this.#waiting.size;
   }
@@ -25,7 +25,7 @@ export class StreamKeepAlives {
     return { $typeName: "quorate.v1.Operation", sequence, operation: { case: "keepAlive", value } };
   }
 
-  /** Handles the answers to keepalives, and returns the other results. */
+  /** Handles the keepalive responses, and returns the other results. */
   take(results: OperationResult[]): OperationResult[] {
     if (this.#waiting.size === 0) return results;
     return results.filter(({ sequence, result }) => {
@@ -37,7 +37,7 @@ export class StreamKeepAlives {
     });
   }
 
-  /** The stream is over. */
+  /** Fails all pending keepalives when the stream ends. */
   end(failure: CallFailure): void {
     for (const answered of this.#waiting.values()) answered(failure);
     this.#waiting.clear();

@@ -15,10 +15,7 @@ export function eventBytes({ entry, previous }: Valued): number {
   return OVERHEAD_BYTES + (entry?.value.length ?? 0) + (previous?.value.length ?? 0);
 }
 
-/**
- * What a watch has received and its consumer has not taken yet, in order. Whoever fills it must respect its
- * bounds.
- */
+/** A FIFO buffer of a watch's unconsumed events. The producer must respect its limits. */
 export class DeliveryBuffer {
   #events: Delivered[] = [];
   #head = 0;

@@ -128,8 +128,8 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
     if (fromRevision !== undefined) this.#position = Math.max(0, fromRevision - 1);
     for (const path of knownPaths ?? []) this.#remember(path, 0);
     if (initial === true) return true;
-    // No keys have to be read if the known paths were given, if the watch starts at the first revision, so
-    // that its events tell everything, or if it is for puts alone.
+    // The keys need not be read if the known paths were given, the watch starts at the first revision, or it
+    // delivers only puts.
     if (knownPaths !== undefined || this.#position === 0 || !this.#remembers) {
       this.#position ??= await this.#untilServed(() => this.#presentRevision());
       return true;

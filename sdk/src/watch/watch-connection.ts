@@ -22,8 +22,7 @@ import { Watcher, type WatchFeed } from "./watcher.js";
 const RESTART_MS = 50;
 
 /**
- * Many of the client's watches on one stream. When that is replaced, every watch goes on after its last
- * event.
+ * Multiplexes watches on one stream. When the stream is replaced, each watch resumes after its last event.
  */
 export class WatchConnection implements WatchFeed, StreamUser {
   readonly #pool: EndpointPool;
@@ -233,7 +232,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
     }
   }
 
-  /** A server ended a watch that nobody cancelled here. */
+  /** Handles a watch that the server ended without the client cancelling it. */
   #ended(watcher: Watcher, wire: WireError | undefined): void {
     const error =
       wire === undefined ? new Internal(`watch ${watcher.path}: ended without a reason`) : errorOfWire(wire);

@@ -7,8 +7,7 @@ import type { WatcherOptions } from "./watch-event.js";
 import type { Watcher } from "./watcher.js";
 
 /**
- * All of the client's watches: on one connection while there is room, then on further ones, since a server
- * limits the number on each.
+ * Distributes the client's watches over as many connections as the server's per-connection limit requires.
  */
 export class WatchConnections {
   readonly #open: () => WatchConnection;

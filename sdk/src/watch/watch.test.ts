@@ -307,7 +307,7 @@ describe("a watch", () => {
     expect(gone.watches.creates).toHaveLength(1);
   });
 
-  it("delivers only the kinds of events asked for", async () => {
+  it("a watch delivers only the requested event kinds", async () => {
     const { client, members } = await cluster(1);
     await using puts = client.watch("/a", { fromRevision: 1, events: ["put"] });
     await using deletes = client.watch("/a", { fromRevision: 1, events: ["delete"] });

@@ -24,7 +24,7 @@ export interface WatchFeed {
   /** Stop delivering to the watcher; it will ask to be resumed. */
   pause(watcher: Watcher): void;
   resume(watcher: Watcher): void;
-  /** The watcher is over. */
+  /** Removes a watcher that has ended. */
   remove(watcher: Watcher): void;
 }
 

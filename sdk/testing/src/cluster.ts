@@ -28,7 +28,7 @@ const FREE_BYTES_MIN = 65_536;
  */
 const POLL_INTERVAL_MS = 20;
 const POLLS_MAX = 250;
-/** How long a request whose answer is to be lost may take, in milliseconds. */
+/** The time allowed for a request whose response will be dropped, in milliseconds. */
 const LOST_ANSWERS_MS = 150;
 
 /**
@@ -170,7 +170,7 @@ export class TestCluster implements AsyncDisposable {
 
   /** The name of the server that leads. */
   async #leader(): Promise<string | undefined> {
-    // Answered only once there is a leader.
+    // This read completes only once there is a leader.
     await this.#operator.get(readyPath);
     return (await this.#operator.members()).find(({ leader }) => leader)?.name;
   }

@@ -64,7 +64,7 @@ export class Parts {
       numbers.map((node) => address(node, 0)),
       { session: false, followLeader: false },
     );
-    // The first answer says that the cluster has formed and somebody leads.
+    // A successful read shows that the cluster has formed and has a leader.
     await operator.get(readyPath);
     return operator;
   }

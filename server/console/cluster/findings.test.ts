@@ -33,7 +33,7 @@ const elections = (change: { cause?: string; reason: string }): Report => ({
   leaderships: Array.from({ length: 4 }, () => ({ timeMs: String(NOW_MS - 1), leader: "n1", ...change })),
 });
 
-it("finds nothing in a healthy cluster", () => expect(found()).toEqual([]));
+it("the console reports no findings for a healthy cluster", () => expect(found()).toEqual([]));
 
 it.each<[string, Report]>([
   ["wrong space n1", { spaceBytes: "990", spaceBytesMax: "1000" }],
@@ -72,7 +72,9 @@ it.each<[string[], Change]>([
   [["risky versions cluster"], { format: 11 }],
   [["risky address n2"], { clientEndpoint: "0.0.0.0:7400" }],
   [["risky margin cluster", "note learner n2"], { learner: true }],
-])("finds %j for a follower with %j", (findings, change) => expect(found({}, change)).toEqual(findings));
+])("reports the findings %j for a follower with %j", (findings, change) =>
+  expect(found({}, change)).toEqual(findings),
+);
 
 it("compares the zones and the timings of the nodes", () => {
   expect(found({ zone: "a" }, { zone: "a" }, { zone: "b" })).toEqual(["risky zones cluster"]);

@@ -8,6 +8,6 @@ it.each([
   ["a\nb\r\nc\rd", "a\nb\nc\rd", "a\nb\r\nc\rd"],
   ["a\r\nb\r\nc\nd\r\n", "x\nb\ny\nd\n", "x\nb\r\ny\nd\r\n"],
   ["a\n\r\nb\n\nc", "a\nb\n\nc", "a\nb\n\nc"],
-])("saves %j, edited to %j, as %j", (original, edited, saved) =>
+])("preserves line endings: %j edited to %j is saved as %j", (original, edited, saved) =>
   expect(withLineEndings(edited, lineEndingOf(original), original)).toBe(saved),
 );

@@ -10,7 +10,7 @@ it("formats without changing numbers or comments", () => {
   );
 });
 
-it("finds syntax errors, and formats no text that has one", () => {
+it("reports syntax errors, and does not format invalid text", () => {
   expect(syntaxProblem("json", '{"a" 1}')).toMatchObject({ at: 5 });
   expect(syntaxProblem("yaml", "a: [1\nb: 2")?.message).toMatch(/^Invalid YAML: .*line 2/);
   expect(syntaxProblem("text", "{")).toBeUndefined();

@@ -9,7 +9,7 @@ it("indents JSON in the standard style", () => {
   for (const text of ["", "7", "{", "[1,]", undefined]) expect(jsonOf(text)).toBeUndefined();
 });
 
-it("shows numbers of JSON as they are stored, however long", () => {
+it("shows long JSON numbers without rounding", () => {
   expect(jsonOf('{"id":9007199254740993,"ratio":1.0,"far":1e400,"id":2}')).toBe(
     '{\n  "id": 9007199254740993,\n  "ratio": 1.0,\n  "far": 1e400,\n  "id": 2\n}',
   );

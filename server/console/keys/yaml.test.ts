@@ -17,7 +17,7 @@ it("converts JSON to equivalent YAML", () => {
   expect(shown).not.toContain("{ c");
 });
 
-it("keeps numbers as they are written", () => {
+it("YAML conversion preserves numbers exactly as written", () => {
   expect(yamlOfJson('{"id":9007199254740993,"ratio":1.0,"far":1e400}')).toBe(
     "id: 9007199254740993\nratio: 1.0\nfar: 1e400\n",
   );

@@ -119,8 +119,8 @@ export function disturbs(raft: RaftCore, request: RequestVote): boolean {
 export function handleRequestVoteResult(raft: RaftCore, from: number, result: RequestVoteResult): void {
   const expected = raft.role === "preCandidate" ? true : raft.role === "candidate" ? false : undefined;
   if (result.preVote !== expected) return;
-  // Ignores answers to earlier requests. A granted pre-vote carries the requested term, any other answer the
-  // voter's own.
+  // Ignores responses to earlier requests. A granted pre-vote carries the requested term, and any other
+  // response the voter's own.
   const requestedTerm = result.preVote && result.granted ? raft.term + 1 : raft.term;
   if (result.term !== requestedTerm) return;
   raft.votes.set(from, result.granted);

@@ -39,7 +39,7 @@ export interface Heartbeat {
   readonly kind: "heartbeat";
   readonly term: number;
   readonly commitIndex: number;
-  /** The newest read round that an answer confirms. */
+  /** The newest read round that a response to this heartbeat confirms. */
   readonly readRound: number;
   /**
    * `tick` of the last HeartbeatResult that the leader received from this follower, 0 for none in this term;

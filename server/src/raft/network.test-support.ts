@@ -170,9 +170,7 @@ export class Network {
     this.lose(({ to }) => to === id);
   }
 
-  /**
-   * Loses messages in transit. The sender of a snapshot is told, as a real snapshot is not a single message.
-   */
+  /** Drops messages in transit. A lost snapshot is reported to its sender, as a failed transfer would be. */
   lose(isLost: (envelope: Envelope) => boolean): void {
     const lost = this.inTransit.filter(isLost);
     this.inTransit = this.inTransit.filter((envelope) => !isLost(envelope));
@@ -263,7 +261,7 @@ export class Network {
     }
   }
 
-  /** Delivers a message. The sender of a snapshot is told. */
+  /** Delivers a message. For a snapshot, also reports the result to the sender. */
   deliver(envelope: Envelope): void {
     const { from, to, message } = envelope;
     const node = this.node(to);

@@ -34,7 +34,7 @@ export class Progress {
   nextIndex: number;
   /** The leader's tick when the follower was last heard from. */
   heardAtTick = Number.NEGATIVE_INFINITY;
-  /** `tick` of the follower's last heartbeat answer, to be echoed to it; 0 for none. */
+  /** The `tick` of the follower's last heartbeat response, to be echoed to it; 0 for none. */
   heardTick = 0;
   /** The newest read round the follower confirmed. */
   readRound = 0;
@@ -42,13 +42,13 @@ export class Progress {
   mayResume = false;
   /** Whether entries fail to reach the follower although heartbeats do. */
   readonly stall: Stall;
-  /** In `probe`: a message is out and not yet answered. */
+  /** In `probe`: whether a probe is in flight. */
   #probeSent = false;
   /** In `probe`, after a failed snapshot: the leader's tick before which no other is attempted. */
   #snapshotAtTick = 0;
   /** Ticks to pause when the next snapshot fails. */
   #snapshotPauseTicks = 0;
-  /** In `replicate`: the last index of each message sent and not yet answered, in order. */
+  /** In `replicate`: the last index of each in-flight message, in order. */
   #inflight: { readonly lastIndex: number; readonly bytes: number }[] = [];
   #inflightBytes = 0;
   readonly #inflightMax: number;
@@ -67,7 +67,7 @@ export class Progress {
     return this.state === "snapshot" || this.#windowFull;
   }
 
-  /** In `probe`: whether a message is not answered yet. */
+  /** In `probe`: whether a probe is in flight. */
   get awaitsProbe(): boolean {
     return this.state === "probe" && this.#probeSent;
   }
@@ -89,8 +89,8 @@ export class Progress {
   }
 
   /**
-   * A snapshot transfer failed. It is retried on an answer to a heartbeat, not on the next proposal, and less
-   * and less often while it keeps failing.
+   * Records a failed snapshot transfer. It is retried with backoff, on a heartbeat response rather than on
+   * the next proposal.
    */
   snapshotFailed(): void {
     this.stall.failed();
@@ -177,8 +177,8 @@ export class Progress {
     if (!this.mayResume || this.heardAtTick < this.#snapshotAtTick) return false;
     this.mayResume = false;
     this.#probeSent = false;
-    // If the answers to a full window were lost, replication would stall for ever. Freeing a slot lets one
-    // more message out, whose answer also covers the earlier ones.
+    // If the responses to a full window were lost, replication would stall forever. Freeing a slot allows one
+    // more message, whose response also covers the earlier ones.
     if (this.state === "replicate" && this.#windowFull)
       this.#inflightBytes -= this.#inflight.shift()?.bytes ?? 0;
     return true;

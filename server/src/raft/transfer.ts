@@ -27,8 +27,8 @@ export function transferLeadership(raft: RaftCore, to: number): TransferResult {
 }
 
 /**
- * If `from` is the target and holds the whole log, sends it a TimeoutNow: on its every answer, as one may get
- * lost.
+ * Sends TimeoutNow if `from` is the transfer target and has the whole log. It is repeated on every response,
+ * since it may be lost.
  */
 export function furtherTransfer(raft: RaftCore, from: number, progress: Progress): void {
   if (raft.transfer?.to !== from || progress.matchIndex < raft.log.lastIndex) return;

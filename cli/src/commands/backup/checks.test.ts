@@ -54,6 +54,6 @@ it.each<[string, Contents]>([
   ["key 1: ", { value: "x".repeat(10_485_761) }],
   ["a quota is invalid", { quotas: [{ path: "/a", keysMax: -1, bytesMax: 0 }] }],
   ["a lease is invalid", { leases: [{ id: 0, ttlMs: 1_000, remainingMs: 1, user: "" }] }],
-])("rejects what a cluster would reject: %s", async (problem, contents) => {
+])("backup verification rejects contents that a cluster would reject: %s", async (problem, contents) => {
   await expect(check(contents)).rejects.toThrow(problem);
 });

@@ -41,7 +41,7 @@ it.each<[string, (text: string) => string | Buffer]>([
   ["in UTF-16", (text) => Buffer.from(`\ufeff${text.replaceAll("\n", "\r\n")}`, "utf16le")],
   ["with carriage returns", (text) => text.replaceAll("\n", "\r")],
   ["with blanks around the lines", (text) => text.replace(/^.+$/gm, "  $& ")],
-])("certificates, keys and lists are read %s", async (_, saved) => {
+])("reads certificates, keys and revocation lists %s", async (_, saved) => {
   const tls = { ca: read("ca.crt"), cert: read("client-ann.crt"), key: read("client-ann.key") };
   for (const name of ["ca.crt", "ca.key", "ca.crl", "client-ann.crt", "client-ann.key"]) {
     writeFileSync(file(name), saved(read(name)));

@@ -44,7 +44,7 @@ it.each([
   for (const what of ["a.json", "stdin"]) await expect(parsed(text, what)).rejects.toThrow(reason);
 });
 
-it("a .json file needs quotes around strings, but may use YAML that has only one meaning", async () => {
+it("a .json file requires quoted strings, but accepts unambiguous YAML syntax", async () => {
   await expect(parsed('{"a": None}', "a.json")).rejects.toThrow("None is not a JSON value");
   expect(await parsed("{a: 1, 'b': [true,],}", "a.json")).toEqual({ a: 1, b: [true] });
   expect(await parsed("{a: None, b: [http://x/y, /api/*, //cdn/z], c: }")).toEqual({

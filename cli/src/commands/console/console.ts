@@ -24,7 +24,7 @@ export const consoleCommand = defineCommand({
   },
 });
 
-/** Milliseconds that a node may take to answer. */
+/** The timeout for a node's response, in milliseconds. */
 const RESPONSE_TIMEOUT_MS = 3_000;
 
 async function firstReachable(addresses: readonly string[]): Promise<string> {

@@ -3,7 +3,7 @@ import { memoryTerminal } from "../../../test-support/memory-terminal.js";
 import { runCli } from "../../program.js";
 import * as directoryChecks from "./directory-checks.js";
 
-it("prints errors and warnings as the console does, and keeps the severities of its JSON", async () => {
+it("doctor prints the console's severity labels, and keeps the original severities in JSON", async () => {
   const findings = (["wrong", "risky", "risky"] as const).map((severity) => ({
     severity,
     check: "disk",

@@ -7,7 +7,7 @@ import type { TlsOptions } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 
-/** How long a node may take to answer, in milliseconds. */
+/** The timeout for a node's response, in milliseconds. */
 const TIMEOUT_MS = 5_000;
 
 interface Answer {

@@ -156,7 +156,7 @@ it.each(["invalid auth token", "revision of auth store is old"])("logs in again 
   expect(await Promise.all([1, 2, 3].map(() => client.revision(all)))).toEqual([7, 7, 7]);
 });
 
-it("resumes when its member fails after a long time without changes", async () => {
+it("an etcd watch resumes when its member fails after a long idle period", async () => {
   const streams: Stream[] = [];
   const next = await watching({ watch: (stream) => stream.write(event(streams.push(stream))) });
   await next();
@@ -191,19 +191,22 @@ it("delivers events that follow a progress response for a later revision, as etc
 it.each([
   [8, true],
   [11, false],
-])("resumes after a compaction at %i only within confirmed progress", async (compacted, resumes) => {
-  const cancel = response({ canceled: true, compactRevision: BigInt(compacted) });
-  const next = await watching({
-    watch: (stream, from) =>
-      (from === 1 ? [progress(9), progress(9), cancel] : [event(from + 10)]).map((each) =>
-        stream.write(each),
-      ),
-  });
-  slowClock();
-  expect(await next()).toEqual([9, 0]);
-  if (resumes) expect(await next()).toEqual([compacted + 10, 1]);
-  else await expect(next()).rejects.toThrow("etcd has compacted its changes since revision 1");
-});
+])(
+  "an etcd watch resumes after a compaction at %i only if confirmed progress covers it",
+  async (compacted, resumes) => {
+    const cancel = response({ canceled: true, compactRevision: BigInt(compacted) });
+    const next = await watching({
+      watch: (stream, from) =>
+        (from === 1 ? [progress(9), progress(9), cancel] : [event(from + 10)]).map((each) =>
+          stream.write(each),
+        ),
+    });
+    slowClock();
+    expect(await next()).toEqual([9, 0]);
+    if (resumes) expect(await next()).toEqual([compacted + 10, 1]);
+    else await expect(next()).rejects.toThrow("etcd has compacted its changes since revision 1");
+  },
+);
 
 it("requests a smaller page after one that timed out", async () => {
   const client = await clientOf({

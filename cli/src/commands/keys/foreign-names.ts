@@ -52,7 +52,8 @@ export function bytesOfName(name: string): Buffer {
 }
 
 /**
- * Tells whether a name is that of `root` or of a key below it. By their bytes: `etcd:/a//b` is below `/a`.
+ * Returns a predicate for whether a name is `root` or below it. Keys are compared as bytes, so `etcd:/a//b`
+ * is below `/a`.
  */
 export function subtreeOf(root: string): (name: string) => boolean {
   const keyOf = (name: string): string => bytesOfName(name).toString("latin1");

@@ -4,7 +4,7 @@ import { memoryTerminal } from "../../../test-support/memory-terminal.js";
 import * as clients from "../../client/client.js";
 import { runCli } from "../../program.js";
 
-it("reports an invalid pattern under the name of the command", async () => {
+it("reports an invalid cron pattern with the CLI command's name", async () => {
   vi.spyOn(clients, "withClient").mockRejectedValue(new InvalidArgument("everyCron: pattern: invalid"));
   const terminal = memoryTerminal();
   expect(await runCli(["cron", "/job", "often", "--", "true"], terminal)).toBe(2);

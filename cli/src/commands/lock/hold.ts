@@ -38,7 +38,10 @@ export interface HoldRequest {
   readonly noun: string;
   /** The environment variable that passes the key to the command. */
   readonly keyVariable: string;
-  /** Queues for it; rejects when the signal aborts first. `onWait` is called when somebody else has it. */
+  /**
+   * Waits to acquire it, and rejects if the signal aborts first. `onWait` is called if another client holds
+   * it.
+   */
   acquire(client: Quorate, queueing: Queueing): Promise<Held>;
   /** The command to run while holding; undefined to hold until Ctrl-C. */
   readonly command: HeldCommand["command"] | undefined;

@@ -120,10 +120,7 @@ const memberRemove = defineCommand({
   },
 });
 
-/**
- * If no further voter could fail after the removal, asks for confirmation; a script, which cannot answer, is
- * warned.
- */
+/** Prompts for confirmation if the removal leaves no fault tolerance. Without a terminal, it only warns. */
 async function confirmLoss(client: Quorate, member: string, terminal: Terminal): Promise<void> {
   const warning = lostTolerance(await client.members(), member);
   if (warning === undefined) return;

@@ -27,8 +27,8 @@ const conditions: Readonly<Record<SegmentReport["condition"], string>> = {
 };
 
 /**
- * Describes a data directory for people: first the last entry, by which survivors are compared, and last the
- * verdict.
+ * Formats the inspection of a data directory. It starts with the last log entry, by which survivors are
+ * compared, and ends with the verdict.
  */
 export function inspectionText(inspection: Inspection, widthMax?: number): string {
   const { inUse, members, log, problems } = inspection;

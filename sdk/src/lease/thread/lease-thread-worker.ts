@@ -42,7 +42,7 @@ function poll(): void {
     .renew(leaseId, { timeoutMs: ttlMs, hedgeDelayMs: hedgeDelayMsOf(ttlMs) })
     .then(
       (renewal) => {
-        // A late answer must not hide that the lease may have expired in between.
+        // A late response must not hide that the lease may have expired in the meantime.
         const isCovered = performance.now() < lease.validUntilMs;
         if (isCovered && renewal.ttlMs > 0) lease.extend(renewal.sentAtMs + renewal.ttlMs);
       },

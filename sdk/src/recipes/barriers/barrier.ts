@@ -40,7 +40,7 @@ export class Barrier extends Handle implements AsyncDisposable {
   readonly #client: SessionClient;
   readonly #cache: Cache;
   readonly #entry: QueueEntry;
-  /** Looks at the session's clock, so that a process that was paused notices even before its timers run. */
+  /** Checks the session's clock on access, so that a paused process sees the loss before its timers fire. */
   readonly #over = lazyAbortController(() => this.#client.lapsed);
   readonly #unsubscribe: () => void;
   #departure: Promise<void> | undefined;

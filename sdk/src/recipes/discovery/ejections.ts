@@ -30,7 +30,7 @@ export class Ejections {
     if (breaker.state(nowMs) !== "open") breaker.failed(nowMs);
   }
 
-  /** The instance is gone, or has started anew. */
+  /** Clears the state of an instance that was removed or restarted. */
   forget(id: string): void {
     this.#breakers.delete(id);
   }

@@ -84,7 +84,8 @@ export class PersistentKey {
   }
 
   /**
-   * Aborted once the key is no longer kept: it was given up, somebody else put it, or its client has ended.
+   * Aborted once the key is no longer maintained: it was released, another client overwrote it, or its client
+   * has ended.
    */
   get signal(): AbortSignal {
     return this.#over.signal;
@@ -178,7 +179,7 @@ export class PersistentKey {
     this.#waiters.clear();
   }
 
-  /** Keeps the key on one session, until that is over or the key is given up. */
+  /** Maintains the key on one session, until the session ends or the key is released. */
   async #keepOn(client: SessionClient): Promise<void> {
     this.#session = client;
     const unsubscribe = client.onLapse(() => this.#wake());
@@ -224,14 +225,13 @@ export class PersistentKey {
       const put = client.put(this.path, this.#value, {
         lease: "session",
         ...(this.#modRevision === undefined ? {} : { ifModRevision: this.#modRevision }),
-        // Wait until the outcome is known or the session is over: a put given up earlier could follow the
-        // delete.
+        // No timeout: a put that was abandoned with an unknown outcome could be applied after the delete.
         timeoutMs: Number.POSITIVE_INFINITY,
       });
       const { revision } = await this.#refusals.of(put);
       this.#modRevision = revision;
       this.#ownRevision = revision;
-      // The watch may have reported its delete before the answer to its put came.
+      // The watch may have reported the key's deletion before the put's response arrived.
       this.#writtenVersion = this.#goneRevision > revision ? 0 : version;
       this.#settle(version, ({ resolve }) => resolve());
     } catch (error) {

@@ -80,7 +80,7 @@ export class Registration extends Handle implements AsyncDisposable {
         () => key.lastError,
       );
     } catch (error) {
-      // Undo whatever is still under way.
+      // Remove the key, in case its put is still in flight.
       key.leave().catch(() => undefined);
       throw error;
     }

@@ -47,7 +47,7 @@ export class MultiLock extends Handle implements AsyncDisposable {
           waiting.signal.throwIfAborted();
           return new MultiLock(locks);
         } catch (error) {
-          // Without an answer in time, a release goes on in the background.
+          // A release that times out continues in the background.
           for (const lock of locks) lock.release().catch(() => undefined);
           // A lock already held was lost while waiting for another: start over.
           if (signal.aborted || !waiting.signal.aborted) throw error;

@@ -86,7 +86,7 @@ async function takePermit(
     throw attempt.signal.aborted ? attempt.signal.reason : error;
   } finally {
     forget();
-    // Without an answer in time, the release goes on in the background.
+    // A release that times out continues in the background.
     turn.release().catch(() => undefined);
   }
 }

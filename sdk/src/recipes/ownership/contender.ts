@@ -34,9 +34,7 @@ export class Contender implements Ownership {
   /** Path of its entry. */
   readonly path: string;
   readonly #client: QueueClient;
-  /**
-   * Looks at the session's clock, so that a process that was paused sees a loss even before its timers run.
-   */
+  /** Checks the session's clock on access, so that a paused process sees the loss before its timers fire. */
   readonly #lost = lazyAbortController(() => this.#client.lapsed);
   readonly #own: OwnEntry;
   readonly #unsubscribe: () => void;
@@ -115,7 +113,7 @@ export class Contender implements Ownership {
     return this.#isReleased;
   }
 
-  /** Aborted when somebody asks for its release. */
+  /** Aborted when another client requests the release. */
   get releaseRequested(): AbortSignal {
     return this.#own.releaseRequested;
   }
@@ -141,9 +139,8 @@ export class Contender implements Ownership {
 }
 
 /**
- * Leaves the queue, and resolves once that was answered, unless `signal` or the usual deadline comes first.
- * The answer shows whether somebody deleted the entry or revoked its session: if the session was revoked, its
- * end stops the wait before the missing entry does.
+ * Leaves the queue and waits for the response, bounded by `signal` and the request timeout. The response
+ * distinguishes a deleted entry from a revoked session, whose error takes precedence.
  */
 function leftQueue(client: QueueClient, entry: QueueEntry, signal: AbortSignal): Promise<void> {
   const unanswered = (): QuorateError => new DeadlineExceeded(`${entry.key}: no response`);

@@ -8,9 +8,9 @@ import type { QueueEntry } from "./queue.js";
 import type { QueueClient } from "./queue-client.js";
 
 /**
- * Takes a contender's entry out of the queue, and resolves once it is gone. Left there, it would block
- * everyone behind it for as long as the session lives. Only the contender's own entry is deleted, not one
- * that somebody put in its place, together with `others`, which mean nothing without it.
+ * Deletes a contender's entry, which would otherwise block the queue for as long as the session lives, and
+ * resolves once it is gone. The dependent keys `others` are deleted with it. An entry that another client has
+ * recreated at the same path is left alone.
  */
 export function leaveQueue(
   client: QueueClient,

@@ -58,7 +58,7 @@ export class OwnEntry {
     if (this.#gone !== undefined) listener(this.#gone);
   }
 
-  /** Aborted when somebody asks for the release of the key, with the note of that request. */
+  /** Aborted when another client requests the release, with the note of that request. */
   get releaseRequested(): AbortSignal {
     return this.#releaseRequest.signal;
   }

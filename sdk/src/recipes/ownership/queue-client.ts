@@ -32,8 +32,8 @@ export interface QueueClient {
 }
 
 /**
- * A client's calls on one session, which fail once that is over. Whatever lives on a session is created
- * through them.
+ * A client's calls, bound to one session and failing once it ends. All session-bound keys are created through
+ * them.
  */
 export interface SessionClient extends QueueClient {
   readonly sessionId: number;

@@ -122,8 +122,8 @@ export function awaitsNotification(
 }
 
 /**
- * Resolves once the entry was seen in the queue with nobody ahead that it has to wait for: by the server, if
- * `notification` resolves with a revision, or else by reading the queue.
+ * Resolves once no conflicting entry is ahead of this one. That is learned from the server if `notification`
+ * resolves with a revision, and otherwise by reading the queue.
  */
 export async function waitForTurn(
   client: QueueClient,
@@ -178,7 +178,7 @@ export async function waitForTurn(
     }
   };
   const etcdQueues = entered.isBehindEtcd ? [entry.key, ...(lock === undefined ? [] : [lock])] : [];
-  // Nobody can enter these queues ahead of the entry, so whoever has left them is gone for good.
+  // No entry can be inserted ahead of this one, so a queue that is clear once stays clear.
   for (const key of others) {
     const place = { key, path: entryPath(key, token), token };
     while ((await step(place)).predecessor !== undefined);
@@ -194,8 +194,8 @@ export async function waitForTurn(
       continue;
     }
     if (!client.lapsed) return;
-    // It is the contender's turn, but its session may have expired: take the ownership only once a keepalive
-    // was answered.
+    // The contender is first, but its session may have expired. Take ownership only after a successful
+    // keepalive.
     await pause(LAPSED_PAUSE_MS);
     signal.throwIfAborted();
   }

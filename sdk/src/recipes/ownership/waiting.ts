@@ -22,9 +22,9 @@ export function atMostOnce(listener: (() => void) | undefined): (() => void) | u
 }
 
 /**
- * Runs `work`, which acquires `key`, until it is stopped. Then rejects with Cancelled if the caller's signal
- * was aborted, DeadlineExceeded if the time is over, and SessionExpired, HistoryChanged or Closed if the
- * session is. `awaited` are the keys that must become free: if the client owns one itself, the error says so.
+ * Runs `work`, which acquires `key`. Rejects with Cancelled on abort, DeadlineExceeded on timeout, and
+ * SessionExpired, HistoryChanged or Closed if the session ends. `awaited` are the keys that must become free;
+ * the error mentions it if the client holds one itself.
  */
 export async function whileWaiting<T>(
   client: QueueClient,

@@ -113,7 +113,7 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
       const parts = { sessions, paths, id, key, cache, partitions, drainMs, settleMs, listeners };
       return new PartitionWorker(parts, work);
     } catch (error) {
-      // Whatever is still under way must leave nothing behind.
+      // Cancel the join in progress, so that it leaves no keys behind.
       ending.abort();
       key.leave().catch(() => undefined);
       throw error;
@@ -208,7 +208,7 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
   /** Called when the worker's owned or assigned partitions change. */
   #changed(): void {
     this.#onEnd();
-    // An assignment that cannot be written leaves partitions to nobody.
+    // If the assignment cannot be written, the partitions have no owner.
     const isIdle = this.#runs.isIdle || (this.#group.next !== undefined && this.owned.length === 0);
     const { sessions, key } = this.#parts;
     this.#idle.update(
@@ -224,7 +224,7 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
     this.#end(reason);
   }
 
-  /** Tells all work to stop, and gives up each partition once its work has. */
+  /** Aborts all work, and releases each partition once its work has stopped. */
   #end(reason: unknown): void {
     if (this.signal.aborted) return;
     this.#over.abort(reason);

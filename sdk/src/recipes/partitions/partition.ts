@@ -26,8 +26,7 @@ export class Partition extends Held {
   }
 
   /**
-   * Waits until the previous owner has given the partition up. `worker` is stored for people who look at its
-   * key.
+   * Waits until the previous owner has released the partition. `worker` is stored in the key for diagnostics.
    */
   static async acquire(
     client: QueueClient,

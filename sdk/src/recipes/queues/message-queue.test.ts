@@ -155,7 +155,7 @@ describe("a message queue", () => {
     expect(await mail.count()).toEqual({ ready: 0, delayed: 1, taken: 0, dead: 0 });
   });
 
-  it("delivers a delayed message in time whatever the clock of its sender shows", async () => {
+  it("delivers a delayed message on time regardless of the sender's clock", async () => {
     const node = await startNode();
     const hourMs = 3_600_000;
     node.clockAheadMs = hourMs;
@@ -209,7 +209,7 @@ describe("a message queue", () => {
     expect(await mail.count()).toEqual({ ready: 2, delayed: 1, taken: 0, dead: 1 });
   });
 
-  it("puts dead letters back with the priorities that they had", async () => {
+  it("redrives dead letters with their original priorities", async () => {
     const node = await startNode();
     const client = await open(node);
     const mail = client.queue(path, { attemptsMax: 2 });
@@ -287,23 +287,26 @@ describe("a message queue", () => {
   it.each([
     ["returns", { ready: 0, delayed: 0 }],
     ["throws", { ready: 0, delayed: 1 }],
-  ])("stops while no node answers, and reports in the background that its work %s", async (end, left) => {
-    const node = await startNode();
-    const mail = (await open(node, { requestTimeoutMs: 300 })).queue(path);
-    await mail.send("1", { timeoutMs: 15_000 });
-    const stop = new AbortController();
-    const work = (): void => {
-      node.onOperation = () => {
-        stop.abort();
-        return { kind: "answer", code: ErrorCode.NO_QUORUM };
+  ])(
+    "a consumer stops during an outage, and reports in the background that its work %s",
+    async (end, left) => {
+      const node = await startNode();
+      const mail = (await open(node, { requestTimeoutMs: 300 })).queue(path);
+      await mail.send("1", { timeoutMs: 15_000 });
+      const stop = new AbortController();
+      const work = (): void => {
+        node.onOperation = () => {
+          stop.abort();
+          return { kind: "answer", code: ErrorCode.NO_QUORUM };
+        };
+        if (end === "throws") throw new Error("later");
       };
-      if (end === "throws") throw new Error("later");
-    };
-    await mail.consume(work, { signal: stop.signal, retryDelayMs: 60_000 });
-    node.onOperation = () => ({ kind: "serve" });
-    await until(() => !keys(node).some((key) => key.includes("/claim/")));
-    expect(await mail.count({ timeoutMs: 15_000 })).toMatchObject(left);
-  });
+      await mail.consume(work, { signal: stop.signal, retryDelayMs: 60_000 });
+      node.onOperation = () => ({ kind: "serve" });
+      await until(() => !keys(node).some((key) => key.includes("/claim/")));
+      expect(await mail.count({ timeoutMs: 15_000 })).toMatchObject(left);
+    },
+  );
 
   it("delivers a due delayed message before others of the same priority", async () => {
     const node = await startNode();
@@ -405,7 +408,7 @@ describe("a message queue", () => {
     expect(await sent).toMatchObject({ path: expect.stringContaining(path) });
   });
 
-  it("leaves no claim behind when a receiver gives up, however often, and counts no delivery", async () => {
+  it("cancelled receives leave no claim behind and do not count as deliveries", async () => {
     const node = await startNode();
     const mail = (await open(node)).queue(path, { attemptsMax: 2 });
     await mail.send("a");

@@ -242,7 +242,7 @@ export class MessageQueue extends Handle {
       const claim = await claimant.next(signal);
       if (!client.lapsed && !signal.aborted)
         return new Message(client, this.#paths, claim, this.#attemptsMax, this.#clock);
-      // The session may have expired: hand out no message until a keepalive was answered.
+      // The session may have expired, so deliver no message until a keepalive succeeds.
       void giveBack(client, claim, true);
       signal.throwIfAborted();
       await pause(DISTURBED_PAUSE_MS);
@@ -345,7 +345,7 @@ async function processMessage(message: Message, consuming: Consuming): Promise<b
     try {
       await work(stop.signal, message);
     } catch (error) {
-      // Stopped, not failed: somebody else gets the message at once.
+      // The work was aborted and did not fail, so the message is redelivered immediately.
       if (stop.signal.aborted && isCausedByAbort(error, stop.signal)) return false;
       const { path, value, attempt } = message;
       onFailure?.({ error, path, value, attempt });
@@ -360,7 +360,7 @@ async function processMessage(message: Message, consuming: Consuming): Promise<b
     return true;
   } finally {
     forget();
-    // If the outcome could not be reported, somebody else gets the message.
+    // If the outcome could not be reported, release the message for redelivery.
     const letGo = (): Promise<void> => message[Symbol.asyncDispose]();
     await (report === undefined ? letGo() : untilReported(report.finally(letGo), consuming));
   }

@@ -38,9 +38,7 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
   readonly #claim: Claim;
   readonly #attemptsMax: number;
   readonly #clock: ClusterClock;
-  /**
-   * Looks at the session's clock, so that a process that was paused sees a loss even before its timers run.
-   */
+  /** Checks the session's clock on access, so that a paused process sees the loss before its timers fire. */
   readonly #lost = lazyAbortController(() => this.#client.lapsed);
   readonly #unsubscribe: () => void;
   /**
@@ -104,7 +102,7 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
    * TTL later; fencing takes effect immediately.
    */
   get signal(): AbortSignal {
-    // Looks at the session's clock, so that a process that was paused sees it even before its timers run.
+    // Check the session's clock, so that a paused process sees the loss before its timers fire.
     if (this.#client.lapsed && !this.#lost.signal.aborted) {
       this.#end(new Closed(`${this.path}: the session may have expired, and the message may be redelivered`));
     }

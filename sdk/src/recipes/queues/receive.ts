@@ -211,8 +211,7 @@ async function claimOrGiveBack(
   place: MessageLocation,
   signal: AbortSignal,
 ): Promise<Claim | undefined> {
-  // Wait until the outcome is known or the session over: a claim given up half-way could keep the message
-  // from everybody.
+  // No timeout: a claim abandoned with an unknown outcome could block the message for all receivers.
   const claiming = claimPlace(client, place);
   const late = (): SessionExpired => new SessionExpired(`${place.path}: not claimed`);
   try {

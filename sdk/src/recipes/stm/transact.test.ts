@@ -79,7 +79,7 @@ describe("transact", () => {
     expect((await client.get("/count"))?.text()).toBe("6");
   });
 
-  it("succeeds for every caller however many clients want the same key", async () => {
+  it("every transaction succeeds when many clients contend for one key", async () => {
     const clients = await Promise.all(Array.from({ length: 10 }, () => connect(node.endpoint)));
     const counting = Array.from({ length: 200 }, (_, n) => clients[n % 10]?.transact(increment("/n")));
     expect(new Set(await Promise.all(counting)).size).toBe(200);

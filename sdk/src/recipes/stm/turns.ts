@@ -53,7 +53,7 @@ export class Turns {
     return this.#lastResponseAtMs;
   }
 
-  /** A transaction of this client was answered. */
+  /** Records that a transaction of this client got a response. */
   recordResponse(): void {
     this.#lastResponseAtMs = performance.now();
   }

@@ -79,7 +79,7 @@ export function releaseIfNotified(raft: RaftCore, id: number, progress: Progress
   }
 }
 
-/** Gives up on removed members that could not be told within an election timeout of the commit. */
+/** Stops tracking removed members that could not be notified within an election timeout of the commit. */
 export function releaseSilent(raft: RaftCore): void {
   for (const [id, progress] of raft.progress) {
     if (progress.standing !== "leaving" || raft.log.committed < progress.removalIndex) continue;
