@@ -1,14 +1,14 @@
 // The one reader of TLS files, for the server and the command line.
 import { decodeTextFile } from "./text-encoding.js";
 
-/** What a file may hold, and its label in PEM. */
+/** The supported kinds of TLS file, and their PEM labels. */
 const labels = {
   certificate: "(?:X509 |TRUSTED )?CERTIFICATE",
   "private key": "(?:[A-Z]+ )*PRIVATE KEY",
   "revocation list": "X509 CRL",
 } as const;
 
-/** What a file must hold. */
+/** The kind of item that a TLS file must contain. */
 export type PemKind = keyof typeof labels;
 
 /** The first byte of every certificate, key and revocation list in DER. It is also the character "0". */
@@ -73,7 +73,7 @@ function decoded(bytes: Buffer): string {
 /** Converts DER items that follow each other. Returns "" if the file holds anything else. */
 function fromDer(bytes: Buffer, kind: PemKind): string {
   if (kind === "private key") return "";
-  // Not imported: every command would wait for the module to load.
+  // Loaded lazily, because a static import would slow the startup of every command.
   const { X509Certificate } = process.getBuiltinModule("node:crypto");
   let text = "";
   try {

@@ -49,7 +49,7 @@ export interface ErrorDefinition {
     | undefined;
   /** The exit code of `quorate`. Its help says what each stands for. */
   readonly exitCode: 1 | 2 | 3 | 4 | 5 | 7 | 8;
-  /** What happened, in a clause. */
+  /** A short description of the error. */
   readonly meaning: string;
   /** What to do about it, in a clause; undefined if the error messages themselves say so. */
   readonly remedy: string | undefined;

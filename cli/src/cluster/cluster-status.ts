@@ -10,7 +10,7 @@ export interface ClusterStatus extends ClusterView {
   readonly membersProblem: string | undefined;
 }
 
-/** How a cluster is reached. */
+/** The options needed to connect to a cluster. */
 type Reach = Pick<GlobalOptions, "endpoints" | "tls" | "token">;
 
 /** How long a node may take to report its status, in milliseconds: a dead one must not hold up the others. */

@@ -2,7 +2,7 @@ import type { Colors } from "../output/colors.js";
 import { type Column, tableLines } from "../output/table.js";
 import type { NodeLine } from "./cluster-view.js";
 
-/** Where a table is printed. */
+/** The properties of the terminal that a table is printed on. */
 export interface Screen {
   /** Characters that fit on a line; unlimited if absent. */
   readonly columns?: number | undefined;

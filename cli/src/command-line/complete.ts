@@ -3,7 +3,7 @@ import type { Catalogue } from "../command.js";
 import { optionsOf, parserOf, type Topic, withCommands } from "./command-tree.js";
 import { type Input, parseArguments } from "./parse.js";
 
-/** What can complete the word being typed. */
+/** The completion candidates for the current word, or where to find them. */
 export type Completion =
   | { readonly kind: "words"; readonly words: readonly Word[] }
   /** A lookup in the cluster, the contexts or the file system. `input` has the options typed so far. */

@@ -13,7 +13,7 @@ export type ProgramLine = readonly [program: string, ...args: string[]];
 export interface ProgramInput {
   /** Added to this process's environment. */
   readonly environment: Readonly<Record<string, string>>;
-  /** For its stdin. */
+  /** The data to write to the program's stdin. */
   readonly input: Uint8Array | undefined;
 }
 

@@ -68,7 +68,7 @@ export function textValue(value: unknown): string {
 /** A key's value. Bytes are copied: the caller may reuse the buffer before they are sent, or sent again. */
 export function bytesOrText(value: unknown): string | Uint8Array {
   if (typeof value === "string") return textValue(value);
-  // Also true for those of other realms, which test runners create.
+  // This also accepts arrays from other realms, which test runners create.
   if (!types.isUint8Array(value)) throw unexpected("a string or a Uint8Array", value);
   if (value.byteLength > bounds.operationBytesMax) throw tooLong(value.byteLength, "bytes");
   try {

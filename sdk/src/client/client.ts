@@ -69,7 +69,7 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
   readonly quota: SpaceClient;
   readonly auth: AuthClient;
   readonly #routes: CallRoutes;
-  /** For use without a session: a session has its own. */
+  /** Sends keepalives for a client without a session. A session has its own sender. */
   readonly #keepAlives: KeepAlives;
   readonly #channels: ChannelCache;
   readonly #watches: WatchConnections;

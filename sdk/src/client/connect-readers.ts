@@ -98,7 +98,7 @@ const anyConnectOptions = optionsOf<ConnectOptions>({
   onStateChange: listener,
 });
 
-/** How a client connects. */
+/** The validator of the `connect` options. */
 export const connectOptions = consistent(anyConnectOptions, (options) => {
   const { token, user: name, password: secret } = options;
   if ((name === undefined) !== (secret === undefined))

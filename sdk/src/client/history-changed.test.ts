@@ -156,7 +156,7 @@ describe("a session", () => {
     for (const node of others) node.breakSessions();
     await until(() => client.state === "expired");
     expect(client.sessionSignal.reason).toBeInstanceOf(HistoryChanged);
-    // At once: there is no other session to wait for.
+    // The call fails immediately, since no new session will follow.
     await expect(client.get("/a", { timeoutMs: 60_000 })).rejects.toBeInstanceOf(HistoryChanged);
   });
 

@@ -1,7 +1,7 @@
 import { bounds } from "../bounds.js";
 import type { ConnectionAction } from "./events.js";
 
-/** What a state of the connection dials, and how fast. */
+/** The endpoints that a connection state dials, and the delays between its rounds. */
 export interface DialPlan {
   /** The endpoints of a round, best first. */
   targets(round: number, nowMs: number): readonly string[];

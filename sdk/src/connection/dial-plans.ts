@@ -43,7 +43,7 @@ export function migrationPlan(inputs: PlanInputs, current: string, reason: Migra
       const all = isUrgent(reason) ? pool.everyCandidate(nowMs, first) : pool.candidates(nowMs, first);
       const others = rejections.sorted(all).filter((endpoint) => endpoint !== current);
       if (pool.isBalancer(current)) return [current, ...others];
-      // Only the connection may be dead, and not the node.
+      // Also retry the current endpoint: the connection may be dead while the node is alive.
       const triesOwn = isUrgent(reason) && (round === 0 || others.length === 0);
       return triesOwn ? [...others, current] : others;
     },

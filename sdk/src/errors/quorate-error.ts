@@ -159,7 +159,7 @@ export interface DocumentIssue {
  * schemas.
  */
 export class InvalidDocument extends errorClass("INVALID_DOCUMENT") {
-  /** At least one. */
+  /** The validation errors; never empty. */
   readonly issues: readonly DocumentIssue[];
   /** The revision of the invalid documents that were read; undefined if they were being published. */
   readonly revision: number | undefined;

@@ -76,7 +76,7 @@ class KeepAliveConnection {
  * still counts, and a missing one marks the node as silent.
  */
 export class KeepAliveConnections {
-  /** By endpoint, the newest last. */
+  /** The connections of each endpoint, newest last. */
   readonly #connections = new Map<string, KeepAliveConnection[]>();
   /** When each endpoint last responded, on any connection or stream. */
   readonly #heardAtMs = new Map<string, number>();

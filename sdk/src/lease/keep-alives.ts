@@ -147,7 +147,7 @@ const final: ReadonlySet<string> = new Set(["INVALID_ARGUMENT", "TOO_LARGE", "PE
 /** Errors that a node keeps returning though others may not, since it may belong to another cluster. */
 const lasting: ReadonlySet<string> = new Set(["HISTORY_CHANGED", "UNAUTHENTICATED"]);
 
-/** What one renewal needs. */
+/** The inputs of one renewal. */
 interface RenewingOptions {
   readonly search: NodeSearch;
   readonly order: (avoided: string | undefined) => Order;

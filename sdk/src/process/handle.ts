@@ -9,7 +9,7 @@ const inspectCustom: unique symbol = Symbol.for("nodejs.util.inspect.custom");
  * a summary of that state.
  */
 export abstract class Handle {
-  /** What to show. Never credentials, nor values of keys. */
+  /** The fields to show. They must never include credentials or the values of keys. */
   abstract toJSON(): Readonly<Record<string, unknown>>;
 
   /** What `console.log` of Node.js shows. */

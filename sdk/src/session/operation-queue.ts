@@ -30,7 +30,7 @@ export interface OperationQueueOptions {
   readonly random: () => number;
 }
 
-/** What to enqueue. */
+/** An operation to enqueue. */
 export interface OperationSpec {
   readonly request: OperationRequest;
   readonly bytes: number;
@@ -64,7 +64,7 @@ export interface ReplySummary {
  */
 export class OperationQueue {
   readonly #options: OperationQueueOptions;
-  /** By sequence, in ascending order, since sequences only rise. */
+  /** The pending operations by sequence, in ascending order. */
   readonly #pending = new Map<number, PendingOperation>();
   /**
    * Sequences of mutations that may have been applied: they were abandoned, or their responses were

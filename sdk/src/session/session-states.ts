@@ -23,7 +23,7 @@ export class SessionStates {
     return this.#state === "expired" || this.#state === "closed";
   }
 
-  /** There is a stream that carries the session. */
+  /** Records that the session has a stream. */
   connected(): void {
     if (this.#state !== "suspended") return;
     this.#state = "connected";

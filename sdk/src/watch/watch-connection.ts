@@ -272,7 +272,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
    */
   #stranger(watcher: Watcher, error: QuorateError): void {
     if (watcher.named !== this.#pool.history.id) {
-      // Only this watch is concerned: its history was named by its application.
+      // Only this watch fails, because the application specified its history ID.
       watcher.end(error);
       return;
     }
@@ -295,7 +295,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
     const { maxMs } = this.#options.backoff;
     const ceilingMs = Math.min(maxMs, RESTART_MS * 2 ** watcher.refusals);
     watcher.refusals += 1;
-    // At least half of it, so that no retry is immediate, whatever the jitter.
+    // Wait at least half of the ceiling, so that jitter never makes a retry immediate.
     const delayMs = (ceilingMs * (1 + Math.random())) / 2;
     const timer = setTimeout(() => {
       this.#retries.delete(watcher);

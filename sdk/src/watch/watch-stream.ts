@@ -35,7 +35,7 @@ export interface StreamUser {
   readonly wantsStream: boolean;
   /** Whether they wait for locks. The leader reports a release one message earlier than a follower. */
   readonly prefersLeader: boolean;
-  /** There is a new stream, on which nothing is watched yet. */
+  /** Called when a new stream opens, before any watch is created on it. */
   opened(): void;
   /** Takes a reply for one watch, from the present stream. */
   receive(reply: WatchReply): void;

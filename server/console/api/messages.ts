@@ -103,7 +103,7 @@ export interface Lease {
   /** host:port of the session's client; "" if it is disconnected, null if that is unknown. */
   readonly address: string | null;
   readonly client?: Json<v1.ClientInfo>;
-  /** Its first keys. */
+  /** The first few keys attached to the lease. */
   readonly paths: readonly string[];
 }
 

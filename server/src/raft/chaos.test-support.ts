@@ -12,7 +12,7 @@ const IDS_MAX = 9;
 /** Messages kept to be delivered again much later. */
 const REPLAYS_MAX = 200;
 
-/** What happened in a run, since a run in which nothing happened proves nothing. */
+/** Event counts, to verify that a run exercised the cluster. */
 export interface ChaosCounts {
   applied: number;
   terms: number;

@@ -22,7 +22,7 @@ export interface Comparison {
   readonly surplus: Differing;
 }
 
-/** What is compared. */
+/** The keys, revision and fields to compare. */
 export interface ComparisonScope {
   /** Undefined for all keys. */
   readonly path: string | undefined;

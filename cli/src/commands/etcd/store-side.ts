@@ -45,7 +45,7 @@ export class StoreSide implements MirrorSide, AsyncDisposable {
 
   take(): { readonly changes: readonly EtcdChange[]; readonly revision: number } {
     const received = this.#inbox.take();
-    // By now the revisions of all transactions are known.
+    // The revisions of all the mirror's own transactions are known by now, so they can be filtered out.
     const changes = received
       .flatMap((each) => each.changes)
       .filter(({ revision }) => !this.#own.has(revision));
@@ -123,7 +123,7 @@ function changeOf(key: Uint8Array, revision: number, entry: Entry | undefined): 
   };
 }
 
-/** What is watched. */
+/** The scope of the mirror's watch. */
 export interface Watched {
   /** Undefined for everything. */
   readonly path: string | undefined;

@@ -25,7 +25,7 @@ export interface Contender {
   readonly etcdLease?: string;
 }
 
-/** Who holds what is at `key`, and who waits, in the order of the queue. */
+/** The holders and waiters of `key`, in queue order. */
 export function contendersOf(key: string, entries: Iterable<Entry>): Contender[] {
   const found = [...entries].flatMap((entry) => {
     const position = queuePositionOf(entry);

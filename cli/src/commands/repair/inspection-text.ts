@@ -17,7 +17,7 @@ const segmentColumns: readonly Column[] = [
   { heading: "CHECKSUMS", align: "left" },
 ];
 
-/** What the checksums of a file show. */
+/** Descriptions of the results of verifying a file's checksums. */
 const conditions: Readonly<Record<SegmentReport["condition"], string>> = {
   sound: "match",
   damaged: "DAMAGED",

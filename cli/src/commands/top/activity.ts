@@ -38,7 +38,7 @@ export interface Activity {
   /** 0 for no limit. */
   readonly spaceBytesMax: number | null;
   readonly nodes: readonly NodeActivity[];
-  /** For all nodes together, the most frequent first. */
+  /** Operation statistics across all nodes, the most frequent first. */
   readonly operations: readonly {
     readonly name: string;
     readonly perSecond: number;

@@ -22,7 +22,7 @@ it("a party that gives up and retries never has two entries at the barrier", asy
   };
   await failed;
   await until(() => entryCounts.length === 3);
-  // Before the first put, its delete, and the second put.
+  // The entry counts before the first put, before its delete, and before the second put.
   expect(entryCounts).toEqual([0, 1, 0]);
   second.abort();
   await retry;

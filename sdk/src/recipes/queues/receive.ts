@@ -33,7 +33,7 @@ const MISSES_MAX = 8;
 
 /** The messages that can be delivered. */
 interface ScanResult {
-  /** In the order of delivery. */
+  /** The unclaimed messages, in delivery order. */
   readonly free: readonly MessageLocation[];
   /** Changes after this revision may have been missed. */
   readonly revision: number;
