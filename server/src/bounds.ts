@@ -361,8 +361,8 @@ const values = {
   /** Bytes queued for one peer before messages are dropped; Raft sends them again. */
   peerQueueBytesMax: 67_108_864,
   /**
-   * Bytes of them handed to the stream before the rest waits at this node, where heartbeats and keepalives
-   * can overtake it.
+   * Queued bytes that are written to a peer's stream ahead. The rest waits here, where heartbeats and
+   * keepalives can overtake it.
    */
   peerAheadBytesMax: 1_048_576,
   /**
@@ -406,7 +406,7 @@ const values = {
   flushIntervalMs: 500,
   flushChangesMax: 2_048,
   flushBytesMax: 2_097_152,
-  /** Rows of such a write that are encoded before other work gets a turn. */
+  /** Rows of a state write that are encoded before yielding to the event loop. */
   stateStepRowsMax: 4_096,
   /**
    * Changes, and bytes of them, that may wait for the thread that writes the state. Further entries are not
@@ -501,8 +501,8 @@ const values = {
   historyHeldMs: 60_000,
   historyHeldTotalMs: 3_600_000,
   /**
-   * Revisions that a node keeps for such clients at a time, the oldest ones: far more than there are backups
-   * under way.
+   * Revisions that a node holds for paging clients, keeping the oldest: far more than the number of
+   * concurrent backups.
    */
   historyHeldMax: 64,
   /** Keys of a subtree counted before other work gets a turn: some milliseconds. */
@@ -616,7 +616,7 @@ const values = {
    * default.
    */
   spansWaitingMax: 2_048,
-  /** Milliseconds that a stopping node waits for them to be sent. */
+  /** Milliseconds that a stopping node waits for spans to be exported. */
   spansFlushMs: 1_000,
 
   /** Milliseconds between two checks whether a backup is due, and before a failed one is retried. */

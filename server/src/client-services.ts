@@ -36,7 +36,7 @@ import type { Ports } from "./ports/ports.js";
 import { listenGrpc, shutdown } from "./ports/serving.js";
 import type { Inspect } from "./transport/inspect-call.js";
 
-/** What the services for clients are built from. */
+/** Dependencies of {@link ClientServices}. */
 export interface ClientServicesParts {
   readonly node: Node;
   readonly options: ServerOptions;

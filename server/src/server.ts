@@ -214,7 +214,7 @@ class Server implements RunningServer {
     this.#isEnablingAuth = false;
   }
 
-  /** With --auto-replace, gets a node without data its identity from the cluster, if there is one. */
+  /** With --auto-replace, obtains an empty node's identity from the existing cluster, if any. */
   async #enroll(): Promise<Identity | undefined> {
     const { options, logger, ports } = this.#parts;
     if (!needsEnrollment(options, this.#known)) return undefined;

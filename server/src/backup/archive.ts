@@ -120,7 +120,7 @@ interface Piece {
   readonly text: string;
   /** The number of client keys, excluding internal ones. */
   readonly keys: number;
-  /** Where the next one begins; undefined after the last. */
+  /** The first key of the next piece; undefined after the last. */
   readonly next: Key | undefined;
 }
 

@@ -58,7 +58,7 @@ export class PhysicalBackups {
     this.#isBusy = true;
     try {
       this.#checkOnDisk();
-      // Before the request is accepted, so that the client tries another node.
+      // Check before accepting the request, so that the client tries another node.
       this.#parts.node.stateCopies.checkReserve("planned");
       receiver.accepted();
       const { revision } = await this.#parts.node.stateCopies.copyTo(this.#file);

@@ -22,7 +22,7 @@ export interface ScheduledBackupsParts {
   readonly logger: Logger;
 }
 
-/** What a leader knows of its backups. */
+/** The backup schedule of the current leadership. */
 interface Leading {
   readonly sinceMs: number;
   newestMs: number | undefined;

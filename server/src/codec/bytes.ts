@@ -12,7 +12,7 @@ export function keyToBytes(key: Key): Uint8Array {
   return Buffer.from(key, "latin1");
 }
 
-/** The key of these bytes. */
+/** Converts bytes to a key. */
 export function keyFromBytes(bytes: Uint8Array): Key {
   return asBuffer(bytes).toString("latin1");
 }

@@ -63,7 +63,7 @@ const REQUEST_ELECTION_TIMEOUTS = 4;
  */
 const STALL_MS_MIN = 500;
 
-/** What a node is built from. */
+/** The inputs for constructing a node. */
 export interface NodeSetting {
   readonly options: NodeOptions;
   readonly directory: DataDirectory;

@@ -12,7 +12,7 @@ export interface Failure {
     | "CANCELLED"
     | "INTERNAL";
   readonly message: string;
-  /** With FUTURE_REVISION: the current one. */
+  /** For FUTURE_REVISION: the current revision. */
   readonly revision?: number;
   /** With OVERLOADED: milliseconds after which to retry, if known. */
   readonly retryAfterMs?: number;

@@ -103,7 +103,7 @@ export class Node {
 
   // ---- Main loop ----
 
-  /** What a node does once per turn of the event loop. */
+  /** Runs one iteration of the main loop. */
   #turn(): void {
     const { route, reads, outbox, maintenance, state, applyBarrier } = this.#parts;
     if (!applyBarrier.isWhole) {

@@ -5,7 +5,7 @@ import { Durations } from "./durations.js";
  */
 const COUNTED_MS = 10_000;
 
-/** What is known of the heartbeats to one member. */
+/** The state of the heartbeats to one member. */
 interface Exchange {
   /** Heartbeats that were sent and not answered yet. */
   open: number;

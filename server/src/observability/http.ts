@@ -8,8 +8,8 @@ import {
 } from "node:http";
 
 /**
- * Milliseconds that the head of a request may take to arrive, and all of it: the largest value over a slow
- * line.
+ * Timeouts in milliseconds for a request's headers and for the whole request. The latter allows the largest
+ * value on a slow link.
  */
 const HEAD_MAX_MS = 5_000;
 const REQUEST_MAX_MS = 300_000;

@@ -5,7 +5,7 @@ import type { Key } from "../state-machine/index.js";
 // cluster itself (users, roles, tokens), so that those of clients which begin with a byte of 0 or 1 get one
 // byte more in front. That keeps the order of all keys, and with it every range.
 
-/** In place of the first byte: 0 becomes 1, 1, and 1 becomes 1, 2. */
+/** Replacements for the first byte: 0x00 becomes 0x01 0x01, and 0x01 becomes 0x01 0x02. */
 const shifted = ["\x01\x01", "\x01\x02"] as const;
 
 /** No key of a client sorts before this one, and none of the cluster's own after it. */

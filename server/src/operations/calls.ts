@@ -33,7 +33,7 @@ export interface Call {
 /** A call that is not an operation. Its name comes from its position in the table. */
 export type Row = Omit<Call, "method">;
 
-/** A call that changes nothing. One for every user counts against the user's limits. */
+/** A read-only call. With the `user` policy, it counts against the user's limits. */
 export const reads = (policy: Policy): Row => ({ policy, changes: false, isLimited: policy === "user" });
 /** A call that changes state or returns a secret. */
 export const changes = (policy: Policy): Row => ({ policy, changes: true, isLimited: policy === "user" });

@@ -53,9 +53,7 @@ export type OperationRequest =
   | { readonly kind: "leases" }
   | Untranslated;
 
-/**
- * A request that its protocol's part could not translate: these are the paths in it, none of them checked.
- */
+/** A request that its API could not translate, with its unvalidated paths. */
 export interface Untranslated {
   readonly kind: "untranslated";
   readonly paths: readonly string[];

@@ -262,7 +262,7 @@ export class Operations {
 
   /** Ends a session, on behalf of the stream that opened or resumed it, after that stream's writes. */
   closeSession(client: Client, id: number, done: Submitted): void {
-    // Even if it has waited too long: the end of a session frees locks.
+    // Submit the close even after the queue timeout, because ending a session releases locks.
     const close = (): void => this.#node.submit(sessionless({ kind: "revoke", lease: id }), done);
     if (this.scheduler.admits("write")) close();
     else this.scheduler.append("write", client, 0, close);

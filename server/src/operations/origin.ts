@@ -43,7 +43,7 @@ export interface Origin {
   readonly after?: number | undefined;
   readonly lowestPending?: number;
   /**
-   * What the client showed as the session's secret. Absent on a session stream, which showed it when it was
+   * The session secret that the client presented. Absent on a session stream, which presented it when it
    * opened.
    */
   readonly secret?: PresentedSecret | undefined;

@@ -17,7 +17,7 @@ export function keyRange(key: Key, revision = 0): Range {
   };
 }
 
-/** What to list of a directory. */
+/** The options of a directory listing. */
 export interface Listing {
   /** The key of the directory; "" for the root. */
   readonly directory: Key;

@@ -48,7 +48,7 @@ export function readConfigurationFile(path: string, known: readonly string[]): R
   );
 }
 
-/** What the file holds. JSON is YAML, too. */
+/** Parses the file as YAML, which includes JSON. */
 function parsed(path: string, known: readonly string[]): unknown {
   let text = "";
   try {

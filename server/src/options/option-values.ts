@@ -5,7 +5,7 @@ import { type OperatorOptions, optionDefinitions } from "./server-options.js";
 /** The raw value of an option, and its source. */
 export interface Given {
   readonly text: string;
-  /** Where it was given, unless on the command line. */
+  /** The value's source; absent for the command line. */
   readonly source?: string;
 }
 

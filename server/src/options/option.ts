@@ -7,7 +7,7 @@ import { ConfigurationError } from "./configuration-error.js";
 export interface DerivedDefault {
   /** The default, as the help shows it. */
   readonly description: string;
-  /** Derives it. `textOf` returns the text of another option as given, or its default. */
+  /** Computes the default. `textOf` returns another option's given or default text. */
   readonly derive: (textOf: (name: string) => string) => string;
 }
 
@@ -15,9 +15,7 @@ export interface DerivedDefault {
 interface Description {
   /** A one-line description for the help, without a final period. */
   readonly help: string;
-  /**
-   * What to know when choosing it, and why its default and bounds are what they are. For the documentation.
-   */
+  /** Guidance for the documentation: how to choose a value, and the reasons for the default and bounds. */
   readonly advice?: string;
   /** The default value; undefined if the option is required. */
   readonly default: string | DerivedDefault | undefined;

@@ -52,8 +52,8 @@ function slipIn(name: string, text: string, given: (name: string) => Given | und
 }
 
 /**
- * What is lacking without an option, or without that TLS file of a port. A certificate without its key is
- * refused.
+ * The protection that is lost when an option or TLS file is empty. A certificate without its key is rejected
+ * instead.
  */
 const lackingWithout: Readonly<Record<string, string>> = {
   "audit-log": "nothing is recorded",

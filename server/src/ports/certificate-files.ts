@@ -20,7 +20,7 @@ export interface CertificatePaths {
 
 /** The contents of a port's files, all from the same moment. */
 export interface Certificates {
-  /** For connections of either direction. */
+  /** The TLS context for both incoming and outgoing connections. */
   readonly context: SecureContextOptions;
   readonly revocations: RevocationLists;
   /**
@@ -30,7 +30,7 @@ export interface Certificates {
   readonly expiresMs: number;
 }
 
-/** What an operator should know of the files of a port, besides the expiry. What does not apply is absent. */
+/** The status of a port's TLS files, besides their expiry. Fields that do not apply are absent. */
 export interface FilesCondition {
   /** It has revocation lists, but none of a CA that it trusts. */
   readonly foreignRevocationLists?: true;

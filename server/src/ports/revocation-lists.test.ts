@@ -26,7 +26,7 @@ it("a certificate is revoked if its issuer is", () => {
 });
 
 it("a certificate is valid if any of its possible issuers is not revoked", () => {
-  // As an authority that was renewed with the same key.
+  // Simulates a CA that was renewed with the same key.
   const renewed = new Proxy(certificate(between.signer), {
     get: (target, key) => (key === "raw" ? certificate(two.ann).raw : Reflect.get(target, key, target)),
   });

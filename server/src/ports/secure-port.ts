@@ -88,7 +88,7 @@ export class SecurePort implements Port {
       socket.setNoDelay();
       if (this.#connections.admit(socket, this.#files.current.revocations) === undefined) accept(socket);
     });
-    // For example, the system failed to accept a connection. The others go on.
+    // An error such as a failed accept does not affect other connections.
     secured.on("error", (error) => this.#logger.warn({ problem: error.message }, "error on a TLS port"));
     secured.on("tlsClientError", (error, socket) => {
       const { remoteAddress: caller } = socket;
@@ -112,7 +112,10 @@ export class SecurePort implements Port {
     };
   };
 
-  /** What is written to the socket waits until the server's certificate is verified, and not revoked. */
+  /**
+   * Opens a TLS connection. Writes are buffered until the server's certificate is verified and checked for
+   * revocation.
+   */
   #connect(
     { host, port }: ListenAddress,
     name: string,

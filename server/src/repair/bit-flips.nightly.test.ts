@@ -21,7 +21,7 @@ import { restoreSnapshot } from "./snapshot-restore.js";
 const SEED = Number(process.env.QUORATE_SEED ?? 1);
 const FLAGS = ["--txn-operations-max", "2000"];
 const PAGE_BYTES = 8_192;
-/** For each kind of page of each table and index. */
+/** The regions to corrupt, in each kind of page of each table and index. */
 const REGIONS = ["row count", "header", "row pointers", "content", "content", "content"] as const;
 
 /** Fills every table. The last value is large, so a restarted node has no history in memory. */

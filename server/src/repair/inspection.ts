@@ -73,7 +73,7 @@ export function inspectLocked(path: string, inUse: boolean): Inspection {
 
 const NOTHING: LogPosition = { term: 0, index: 0 };
 
-/** Where a snapshot is newer than the log, a start drops the log. */
+/** The last entry position. If the state is newer than the log, a starting node drops the log. */
 function lastOf(log: InspectedLog | undefined, state: InspectedState | undefined): LogPosition {
   const logged = log === undefined ? NOTHING : { term: log.report.lastTerm, index: log.report.lastIndex };
   const applied =

@@ -14,7 +14,7 @@ export interface InspectedLog {
   readonly image: LogImage;
   /** The newest configuration in it, encoded; undefined when it holds none. */
   readonly configuration: { readonly index: number; readonly encoded: Uint8Array } | undefined;
-  /** What is damaged, with the file and the place in it; undefined when all of it is as it was written. */
+  /** Describes the corruption, with its file and offset; undefined if the log is intact. */
   readonly damage: string | undefined;
 }
 

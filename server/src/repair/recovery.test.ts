@@ -23,7 +23,7 @@ async function recovered(
   return await recover({ from: survivor.path, to, name: "n9", peerAddress: "10.0.0.9:7401", force }, yes);
 }
 
-/** One of everything that a state holds. */
+/** Commands that create one of each kind of state. */
 const everything = [
   put("/a", "first"),
   { kind: "grant", ttlMs: 60_000, lease: 0, session: false },
@@ -116,7 +116,7 @@ it("recovery creates a startable directory for a new cluster, and records its or
   ]);
   expect(found.identity?.clusterId).not.toBe(old.identity?.clusterId);
   expect(found.identity?.incarnation).not.toBe(old.identity?.incarnation);
-  // At a place in the log that the old cluster never had.
+  // The new log starts at a position that the old cluster never had.
   expect(found.log).toMatchObject({ term: TERM + 1, lastTerm: TERM + 1, lastIndex: 11, firstIndex: 12 });
   expect(found.recovered).toMatchObject({
     from: survivor.path,

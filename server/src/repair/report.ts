@@ -37,7 +37,7 @@ export interface SegmentReport {
   readonly entries: number;
 }
 
-/** What the log of a directory holds; of a damaged one, what is before the damage. */
+/** The content of a directory's log, up to the first corruption. */
 export interface LogReport {
   /** The term that the node was in, and the member it voted for in it; null for nobody. */
   readonly term: number;
@@ -73,7 +73,7 @@ export interface StateReport {
   readonly history: string | null;
 }
 
-/** What `quorate recover` made a data directory from. */
+/** The origin of a data directory created by `quorate recover`. */
 export interface RecoveryRecord {
   /** When, in ISO 8601. */
   readonly time: string;
@@ -86,11 +86,11 @@ export interface RecoveryRecord {
   readonly history: string | null;
   /** The last entry that it held. */
   readonly last: { readonly term: number; readonly index: number };
-  /** The members that were given up, by name. */
+  /** The names of the abandoned members. */
   readonly members: readonly string[];
 }
 
-/** All that is found in a data directory. */
+/** The result of inspecting a data directory. */
 export interface Inspection {
   readonly directory: string;
   /** Whether a process uses it. Then nothing but its identity is read. */
@@ -112,7 +112,7 @@ export interface Inspection {
   readonly problems: readonly string[];
 }
 
-/** What a new cluster is made from, and its only member. */
+/** The source of a recovery, and the new cluster's only member. */
 export interface RecoveryOptions {
   /** The data directory of a survivor, which stays as it is. */
   readonly from: string;
@@ -134,7 +134,7 @@ export interface RestoreOptions extends Pick<RecoveryOptions, "to" | "name" | "p
   readonly raisedBy: number | undefined;
 }
 
-/** What `quorate recover` or `quorate snapshot restore` made. */
+/** The result of `quorate recover` or `quorate snapshot restore`. */
 export interface Recovered {
   readonly directory: string;
   readonly name: string;
@@ -148,7 +148,7 @@ export interface Recovered {
   readonly from: RecoveryRecord;
 }
 
-/** What `regain` made. */
+/** The result of `regain`. */
 export interface Regained {
   readonly user: string;
   /** Valid once the node has been started. It is not shown again. */

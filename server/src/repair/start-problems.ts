@@ -9,7 +9,7 @@ import { KnownPeers } from "../storage/identity/known-peers.js";
 import type { InspectedLog } from "./log-inspection.js";
 import type { InspectedState } from "./state-inspection.js";
 
-/** What was read of a directory that no process uses. */
+/** The data read from a directory that is not in use. */
 export interface ReadDirectory {
   readonly path: string;
   readonly identity: Identity | undefined;

@@ -340,7 +340,7 @@ export class Applier {
   }
 
   #checkpoint(checkpoint: Checkpoint): Result {
-    // As with an expiry: another leader may have renewed them since.
+    // Like an expiry, a checkpoint is valid only in its term: another leader may have renewed the leases.
     if (checkpoint.term !== this.#term) return this.#done();
     for (const { id, remainingMs } of checkpoint.leases) {
       const lease = this.#leases.get(id);

@@ -23,7 +23,7 @@ function queue() {
       Array.from({ length: t.machine.revision }, (_, at) => at + 1).filter(
         (token) => t.run(del("/nothing"), { key, token, owner: "firstContender" }).kind !== "error",
       ),
-    /** What happens to a client that would not wait for etcd clients. */
+    /** The outcome for a client that does not wait for etcd clients. */
     unaware: (key: string) =>
       t.run(txn([], [put(key, "", { sequential: true, lease: t.session(), unlessEtcdQueued: true })])),
   };

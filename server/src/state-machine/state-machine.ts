@@ -103,7 +103,7 @@ export class StateMachine {
   #appliedTerm = 0;
   #takenSeq = 0;
   #takenBytes = 0;
-  /** As of the last delta. */
+  /** The settings hash of the last delta. */
   #settingsHash: string | undefined;
 
   constructor(history: HistoryReader, bounds: LeaseBounds = leaseBounds) {

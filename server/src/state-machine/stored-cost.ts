@@ -11,7 +11,7 @@ const SAMPLED_KEYS_MIN = 4;
 
 /** Bytes of stored values that applying a command reads. */
 export interface StoredCost {
-  /** For compares, and for puts that keep the value. */
+  /** Bytes read by compares, and by puts that keep the value. */
   readonly usedBytes: number;
   /** Bytes read for the command's result. */
   readonly returnedBytes: number;

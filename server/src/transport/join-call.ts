@@ -23,7 +23,7 @@ export type JoinOutcome =
   /** No node was reached, or none that could decide. A retry may succeed. */
   | { readonly kind: "failed"; readonly reason: string };
 
-/** Asks one member, at its client endpoint, which member this node is, or claims it. */
+/** Calls Join on a member's client endpoint, to look up or claim this node's member. */
 export async function requestJoin(
   endpoint: string,
   request: {

@@ -45,7 +45,7 @@ export function judgeCertificate(
   isLetIn = false,
 ): Verdict {
   const names = known.namesOf(claim.id);
-  // A leader that moved is known by then, but may still be sending the entry that says that it moved.
+  // A leader whose address changed is already known, but may still be replicating that change.
   const hearsOfMembers = known.knownLeader !== 0 && !(isLetIn && known.knownLeader === claim.id);
   if (names?.some((name) => isFor(certificate, name)) === true) return "its own";
   const mayLackEntry = (names === undefined || claim.readdressed) && !hearsOfMembers;

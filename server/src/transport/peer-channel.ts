@@ -36,7 +36,7 @@ export interface SingleCall<Request, Response> {
   >;
   readonly request: Request;
   readonly metadata: Metadata;
-  /** For each IP address. The DNS lookup does not count. */
+  /** The timeout per IP address, excluding the DNS lookup. */
   readonly timeoutMs: number;
 }
 

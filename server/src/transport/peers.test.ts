@@ -123,7 +123,7 @@ it("redials all peers once this node learns its own address", () => {
   expect(before.map((link) => link?.handshake.address)).toEqual(["", ""]);
   peers.update([member(2)], "h:1");
   expect([peers.link(2), peers.link(5)].map((link) => link?.handshake.address)).toEqual(["h:1", "h:1"]);
-  // A node that is no member any more can still be answered.
+  // Peers can still reply to a node that is no longer a member.
   peers.update([member(2)], "");
   expect(peers.link(2)?.handshake.address).toBe("h:1");
 });

@@ -11,7 +11,7 @@ export interface PeerAddress {
   readonly id: number;
   readonly name: string;
   readonly address: string;
-  /** Where it was before a configuration change, and may still be. */
+  /** The peer's addresses before a configuration change, at which it may still run. */
   readonly before?: readonly string[];
 }
 
@@ -182,7 +182,10 @@ export class Peers {
     this.#dial(id, [address]);
   }
 
-  /** Where a member may be: at `first`, then where the configuration, the member itself or `others` say. */
+  /**
+   * A member's candidate addresses: `first`, then those from the configuration, the member itself and
+   * `others`.
+   */
   #addressesOf(id: number, first: string, ...others: readonly string[]): Addresses {
     const claim = this.#claims.get(id);
     const rest = [...(this.#configured.get(id) ?? []), ...(claim === undefined ? [] : [claim]), ...others];

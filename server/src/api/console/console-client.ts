@@ -35,7 +35,7 @@ export interface ConsoleCaller extends Credentials {
   readonly address: string;
 }
 
-/** What the console calls. */
+/** The server components that the console calls. */
 export interface ConsoleBackend {
   readonly operations: Operations;
   readonly guard: Guard;

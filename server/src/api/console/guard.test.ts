@@ -5,7 +5,7 @@ import { admit, hostOf, PAGE_HEADER } from "./guard.js";
 const hosts = new Set(["quorate.example.com"]);
 const fromPage = { [PAGE_HEADER]: "1", "sec-fetch-site": "same-origin" };
 
-/** What a request with these headers is refused with; undefined if it is served. */
+/** The error for a request with these headers; undefined if it is accepted. */
 function refusal(
   headers: Readonly<Record<string, string>>,
   { isSecured = false, clientsNeedCertificates = false, clientsAreLocal = false, socket = {} } = {},

@@ -84,7 +84,7 @@ export function sendProblem(response: ServerResponse, thrown: unknown): void {
   });
 }
 
-/** The object that a page sent, or a field of one. */
+/** Reads a request body, or one of its fields, as a JSON object. */
 export function objectIn(value: JsonValue | undefined): JsonObject {
   if (typeof value === "object" && value !== null && !Array.isArray(value)) return value;
   throw new RequestError("INVALID_ARGUMENT", "the request must be a JSON object");

@@ -54,7 +54,7 @@ async function groupAt(path: string, reader: Reader): Promise<JsonObject> {
   };
 }
 
-/** The partitions that each worker owns: the first in the queue of its lock has its name. */
+/** The partitions that each worker owns. The first entry in a partition's lock queue names the owner. */
 async function owners(paths: GroupPaths, reader: Reader): Promise<ReadonlyMap<string, number[]>> {
   const owned = new Map<string, number[]>();
   const seen = new Set<string>();

@@ -32,7 +32,7 @@ const {
 
 type KnownError = readonly [code: status, text: string, outcome?: WireErrorCode];
 
-/** The errors that etcd's clients know by their texts. */
+/** The errors that etcd clients recognize by their messages. */
 export const etcdErrors = {
   emptyKey: [INVALID_ARGUMENT, "etcdserver: key is not provided"],
   keyNotFound: [INVALID_ARGUMENT, "etcdserver: key not found", "KEY_NOT_FOUND"],
@@ -96,7 +96,7 @@ export const etcdErrors = {
   badLeaderTransferee: [FAILED_PRECONDITION, "etcdserver: bad leader transferee", "MEMBERSHIP_REFUSED"],
 } as const satisfies Readonly<Record<string, KnownError>>;
 
-/** One of the errors that etcd's clients know. */
+/** Creates one of etcd's well-known errors. */
 export function etcdError(name: keyof typeof etcdErrors): EtcdError {
   const [code, text, outcome]: KnownError = etcdErrors[name];
   return new EtcdError(code, text, outcome);
@@ -124,7 +124,7 @@ export function appliedButTooLarge(): EtcdError {
   );
 }
 
-/** With the status of a wrong password: after UNAUTHENTICATED, clients would log in again and again. */
+/** Uses the status of a wrong password, because UNAUTHENTICATED would make clients log in repeatedly. */
 export function tooManyPasswords({ message }: { readonly message: string }): EtcdError {
   return new EtcdError(INVALID_ARGUMENT, `etcdserver: authentication failed, ${message}`, "UNAUTHENTICATED");
 }

@@ -12,5 +12,5 @@ export function endFromEtcd(bytes: Uint8Array): Key | undefined {
   return bytes.length === 1 && bytes[0] === 0 ? "" : keyFromEtcd(bytes);
 }
 
-/** The bytes that etcd's clients know a key by, as a string of one character per byte. */
+/** Converts a stored key to its etcd bytes, as a string of one character per byte. */
 export const keyToEtcd = bytesOfKey;

@@ -19,7 +19,7 @@ export interface UnaryMethod {
   readonly desc: DescMethodUnary;
   /** The method's access rules. */
   readonly call: Call;
-  /** What this throws, or rejects with, is the call's error. */
+  /** Handles the call. An exception or rejection becomes the call's error. */
   readonly serve: (request: Message, client: Client) => Promise<Written<Message> | LongResponse>;
 }
 

@@ -7,7 +7,7 @@ import { RequestError } from "../../operations/errors.js";
 /** Levels of nested messages at which protobuf's decoders give up. */
 const DEPTH_MAX = 100;
 
-/** What a request is decoded to if it exceeds the limit. */
+/** The decoder's result for a request that exceeds the limit. */
 export const tooManyFields = new RequestError(
   "TOO_LARGE",
   `the request has more than ${bounds.requestFieldsMax} fields and list items, including nested ones: split it`,

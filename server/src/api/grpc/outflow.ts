@@ -31,7 +31,8 @@ export class Outflow<Reply> {
   #stallTimer: NodeJS.Timeout | undefined;
 
   /**
-   * `drained` is called when it is no longer blocked. Without `stallTimeout`, a client may stay blocked for ever.
+   * `drained` is called when it is no longer blocked. Without `stallTimeout`, a client may stay blocked for
+   * ever.
    */
   constructor(stream: ReplyStream<Reply>, drained: () => void, stallTimeout?: StallTimeout) {
     this.#stream = stream;
@@ -69,7 +70,7 @@ export class Outflow<Reply> {
     this.#unsentBytes -= bytes;
     if (!this.#isBlocked) return;
     this.#progressMs = performance.now();
-    // At half the limit, so that a client as fast as the server is not stopped at every reply.
+    // Resume at half the limit, so that a client as fast as the server is not paused at every reply.
     if (this.#unsentBytes > bounds.streamUnsentBytesMax / 2) return;
     this.#isBlocked = false;
     this.close();

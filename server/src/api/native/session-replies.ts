@@ -7,7 +7,7 @@ import type { History } from "./history-binding.js";
 import { responseBytes } from "./responses/response-bytes.js";
 import type { Answer } from "./responses/responses.js";
 
-/** What a session stream carries to its client. */
+/** A message from the server on a session stream. */
 export type Reply = Written<SessionReply>;
 
 /**

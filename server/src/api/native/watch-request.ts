@@ -3,7 +3,7 @@ import type { WatchSpec } from "../../node/watches/watch.js";
 import { BYTE_KEYS, firstKey } from "../../operations/byte-keys.js";
 import { directoryKeyOf, keyOf } from "../../operations/path.js";
 
-/** What a request asks to watch. */
+/** Converts a create request to a watch spec. */
 export function toSpec(request: WatchCreate): WatchSpec {
   const delivery = {
     previous: request.previous,

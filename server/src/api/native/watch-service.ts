@@ -161,7 +161,7 @@ class WatchConnection implements WatchStream {
 
 /** Sends what one watch delivers. */
 class WatchReplies implements ClientWatchSink {
-  /** Undefined until it begins. */
+  /** Undefined until the watch starts. */
   watch: ClientWatch | undefined;
   readonly #outflow: WatchOutflow;
   readonly #watchId: bigint;

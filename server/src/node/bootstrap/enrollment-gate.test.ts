@@ -11,7 +11,7 @@ const incarnations = new Map([
   [7, "77"],
 ]);
 
-/** What the leader does when an empty "n2" calls it, and it finds `found` at the address of member `id`. */
+/** The leader's action when an empty node "n2" enrolls, and member `id`'s address responds with `found`. */
 async function outcome({ id = 2, autoReplace = true, request = {}, found = {} }): Promise<string> {
   let done = "";
   const caller = { name: "n2", incarnation: "bb" };

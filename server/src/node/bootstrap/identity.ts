@@ -52,7 +52,7 @@ export function knownIdentity(directory: DataDirectory, options: ServerOptions):
     identity.standing === "fresh"
       ? "; the node never joined that cluster, so you can also empty the directory"
       : "";
-  // A member that was added later learnt its cluster when it joined: to it, the flag is only an address book.
+  // A member added later learned its cluster when it joined, and uses the flag only as an address book.
   if (initialCluster.length > 0 && identity.founders.length > 0) {
     const clusterId = clusterIdOf(clusterToken, initialCluster);
     if (clusterId !== identity.clusterId) {

@@ -8,7 +8,7 @@ export class IndexTimes {
     if (this.#marks.at(-1)?.index !== index) this.#marks.push({ index, atMs });
   }
 
-  /** When it first exceeded `index`, if it has. Forgets the earlier marks. */
+  /** When the log index first exceeded `index`, if it has. Drops the earlier marks. */
   passedMs(index: number): number | undefined {
     while (this.#marks[0] !== undefined && this.#marks[0].index <= index) this.#marks.shift();
     return this.#marks[0]?.atMs;

@@ -4,7 +4,7 @@ import type { Settlement } from "../requests/requests.js";
 import { PendingRenewals } from "./pending-renewals.js";
 import { type Queued, TimerQueue } from "./timer-queue.js";
 
-/** What the clock needs to know about a lease. */
+/** The lease fields that the timers need. */
 export interface TimedLease {
   readonly id: LeaseId;
   readonly ttlMs: number;
@@ -425,7 +425,7 @@ export class LeaseTimers {
   }
 }
 
-/** What one tick returns. */
+/** The expiries and checkpoints collected in one tick. */
 class DueBatch implements DueLeases {
   readonly expired: LeaseId[] = [];
   readonly unrenewed: { readonly id: LeaseId; readonly remainingMs: number }[] = [];

@@ -1,4 +1,4 @@
-/** Something that a node can run out of. */
+/** A resource that a node can run out of. */
 interface Supply {
   /** Whether too little is left. */
   readonly isLow: boolean;

@@ -4,7 +4,7 @@ import { HistoryAges } from "./history-ages.js";
 /** History is compacted once it is this many times as long as what is kept. */
 const SLACK = 1.1;
 
-/** What compaction depends on. */
+/** The inputs of the compaction decision. */
 export interface HistoryState {
   readonly revision: number;
   readonly compactedRevision: number;

@@ -1,6 +1,6 @@
 import type { CommandBody } from "../../state-machine/index.js";
 
-/** Something that the leader adds to the replicated state. */
+/** Describes a setting that the leader must add to the replicated state. */
 export interface RepeatedProposalParts {
   /** Whether the state still lacks the command's effect. */
   readonly isMissing: () => boolean;

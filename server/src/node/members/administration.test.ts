@@ -22,7 +22,7 @@ const without = (name: string): Configuration => ({
  */
 interface World {
   readonly olderMember: string | undefined;
-  /** The formats that the leader knows members to understand, by id; of others it has no record. */
+  /** The format of each member for which the leader has a record, by id. */
   readonly formats: Readonly<Record<number, number>>;
   /** The member that does not respond to the leader. */
   readonly unheard: number | undefined;

@@ -42,7 +42,7 @@ interface Wait {
 
 /** A requested change that is not decided yet. */
 interface PendingChange {
-  /** Whether it removes this very node. */
+  /** Whether the change removes this node. */
   readonly removesSelf: boolean;
   readonly done: AdministeredDone;
 }

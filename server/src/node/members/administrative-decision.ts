@@ -241,8 +241,8 @@ export function unknown(named: string): Failure {
 }
 
 /**
- * For a member that is in the committed configuration, but not in the leader's newest one, which may be
- * rolled back.
+ * The error for a member that is in the committed configuration, but not in the leader's newest one, which
+ * may be rolled back.
  */
 export function unsettled(named: string): Failure {
   return membershipRefused(

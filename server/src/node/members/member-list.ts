@@ -93,8 +93,8 @@ export class MemberList {
    *
    * An initial member without a record is ignored if it never registered its incarnation here, because then
    * it has not participated. A node that joined later cannot know that, and waits for it. Also ignored are
-   * the unreachable member `unreachableId`, learners that have not announced a format, and learners too old for
-   * the state. A voter that joined was promoted because it had the log, so it will announce its format
+   * the unreachable member `unreachableId`, learners that have not announced a format, and learners too old
+   * for the state. A voter that joined was promoted because it had the log, so it will announce its format
    * eventually.
    */
   lacking(format: number, unreachableId?: number): Member | undefined {

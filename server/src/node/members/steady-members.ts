@@ -1,6 +1,6 @@
 /**
- * Longest gap between two calls of `observe`, in milliseconds. After a longer one the process had stalled, and
- * what happened in between is unknown. More than a tick at the slowest heartbeat that can be set.
+ * Longest gap between two calls of `observe`, in milliseconds. After a longer one the process had stalled,
+ * and what happened in between is unknown. More than a tick at the slowest heartbeat that can be set.
  */
 const GAP_MS_MAX = 5_000;
 

@@ -28,7 +28,7 @@ export type Done = (outcome: Result | Failure) => void;
 export interface Batch {
   readonly id: number;
   readonly bytes: Uint8Array;
-  /** Whether it is about leases, and must be accepted regardless of load. */
+  /** Whether the batch holds lease commands, which must be accepted regardless of load. */
   readonly ofLeases: boolean;
   /** The traces of its traced commands; undefined for none. */
   readonly traces: readonly OperationTrace[] | undefined;

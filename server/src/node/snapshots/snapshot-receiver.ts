@@ -188,7 +188,7 @@ export class SnapshotReceiver {
       await target.install({ term, lastIndex, lastTerm });
     } catch (cause) {
       this.#drop();
-      // For example, a full disk: the file is good, and the sender needs no new copy.
+      // After a system error, such as a full disk, the file is still valid and the sender needs no new copy.
       if (refusalBehind(cause) !== undefined) throw cause;
       throw new DamagedSnapshot(`the snapshot cannot be installed: ${String(cause)}`, { cause });
     }

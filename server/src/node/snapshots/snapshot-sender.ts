@@ -75,7 +75,7 @@ export class SnapshotSender {
   readonly #logger: Logger;
   readonly #limits: SnapshotLimits;
   readonly #onProgress: SnapshotSenderParts["onProgress"];
-  /** The first one is being served. */
+  /** Pending transfers. The first is in progress. */
   readonly #jobs: Job[] = [];
   #copy: SnapshotCopy | undefined;
   /** Followers whose transfer of the current copy is incomplete. */

@@ -1,6 +1,6 @@
 import type { Change } from "../../state-machine/index.js";
 
-/** What a change takes besides its key and value, in bytes. */
+/** The memory overhead of a change beyond its key and value, in bytes. */
 const OVERHEAD_BYTES = 400;
 
 /**

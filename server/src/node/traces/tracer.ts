@@ -9,7 +9,7 @@ export interface Span {
   readonly context: TraceContext;
   /** Begins a child span. */
   begin(name: string): Span;
-  /** Ends it, as failed if there is an error. */
+  /** Ends the span, marking it as failed if there is an error. */
   end(error?: WireErrorCode): void;
 }
 

@@ -239,7 +239,10 @@ export class Watch {
     if (this.#takesMark(revision)) this.#mark(revision, nowMs);
   }
 
-  /** A watch that starts in the future gets no mark before its start, which would move it back. */
+  /**
+   * A watch that starts in the future gets no progress notification before then, which would move its
+   * position back.
+   */
   #takesMark(revision: number): boolean {
     return this.spec.progress && !this.#sink.blocked && revision >= this.#next - 1;
   }

@@ -60,7 +60,7 @@ export async function carryOut(claim: Claim, surroundings: ClaimSurroundings): P
         break;
       }
     } catch (err) {
-      // For example, there is no leader.
+      // The attempt can fail temporarily, for example without a leader.
       const message = String(err);
       if (message !== told)
         logger.warn(

@@ -154,7 +154,7 @@ export class AuthAdministration {
     });
   }
 
-  /** Also takes the role from its users: else a later role of the same name would be theirs. */
+  /** Also removes the role from its users, who would otherwise inherit a later role with the same name. */
   async deleteRole(caller: Caller, role: string): Promise<void> {
     const name = checkedName(role, "a role");
     await this.#changing(async () => {

@@ -32,7 +32,7 @@ export function isCaller(found: Caller | Problem): found is Caller {
   return "user" in found;
 }
 
-/** For a caller that was treated as anonymous because this node did not know the user yet. */
+/** The error for a caller that was treated as anonymous because this node did not know the user yet. */
 const knownByNow = new RequestError(
   "UNAVAILABLE",
   "this node could not identify the caller when the call arrived: retry it",
@@ -50,7 +50,7 @@ export const enabledMeanwhile = new RequestError(
   "authentication has been enabled: reconnect with credentials",
 );
 
-/** For a call whose token and certificate are of different users: a new token does not help. */
+/** The token and the certificate belong to different users. A new token does not help. */
 export class DifferentUsers extends RequestError {
   constructor(ofToken: string, ofCertificate: string) {
     super(
@@ -240,8 +240,8 @@ export class Callers {
   }
 
   /**
-   * For a stream: calls `recheck` periodically, since permissions change and tokens expire, until the returned
-   * function is called.
+   * For a stream: calls `recheck` periodically, since permissions change and tokens expire, until the
+   * returned function is called.
    */
   whileOpen(recheck: () => void): () => void {
     this.#lasting.add(recheck);

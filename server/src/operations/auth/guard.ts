@@ -47,7 +47,7 @@ export class Guard {
       (caller) => {
         const problem = isCaller(caller) ? this.#refusalOf(call, caller) : caller;
         if (problem === undefined) {
-          // At its beginning: the client has the secrets of a stream even if it never reads the end.
+          // Audit a stream when it starts: the client receives its secrets even if it never reads to the end.
           if (lasts && isCaller(caller))
             this.audit?.call(call, { user: caller.user, address }, [], undefined);
           done(caller);

@@ -16,8 +16,7 @@ export interface KeptAlive {
 }
 
 /**
- * What became of some leases: the TTL of each, 0 for one that is gone or not the caller's, and the first
- * refusal.
+ * The outcome of a renewal: each lease's TTL (0 if it is gone or not the caller's), and the first rejection.
  */
 interface Renewal {
   readonly ttlsMs: readonly number[];

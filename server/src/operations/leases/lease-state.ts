@@ -8,7 +8,7 @@ import { isOwnerless, refusalOfKeys } from "./ownerless-leases.js";
 /** Bytes that a path takes in a message besides its own, for its tag and length. */
 const PATH_OVERHEAD_BYTES = 8;
 
-/** What is known of a lease. */
+/** The remaining time and keys of a lease. */
 export interface LeaseState {
   readonly kind: "lease";
   /** Milliseconds until it expires; 0 if there is no such lease. */

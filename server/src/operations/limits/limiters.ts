@@ -101,7 +101,7 @@ export class Limiter {
   readonly #waiting: (() => void)[] = [];
   #isWaking = false;
   #inFlight = 0;
-  /** Requests that may come now; undefined before the first rate-limited one. */
+  /** The tokens in the bucket; undefined before the first rate-limited request. */
   #tokens: number | undefined;
   #filledAtMs = 0;
 

@@ -49,10 +49,10 @@ export interface AuditRecord {
   readonly leftOut?: number;
 }
 
-/** What a call that succeeded gave to a user or role. */
+/** The rights that a successful call granted to a user or role. */
 export type GivenRights = Pick<AuditRecord, "roles" | "administrator">;
 
-/** Where records go. */
+/** The destination of audit records. */
 export interface AuditSink {
   note(record: AuditRecord): void;
   /** Records that were lost since any were last written. */

@@ -126,7 +126,7 @@ describe("a read in steps", () => {
   });
 
   it("counting a large directory's children in steps matches a single read", () => {
-    // Only the size of a step may end it.
+    // Freeze the clock, so that only the size limit ends a step.
     vi.spyOn(performance, "now").mockReturnValue(0);
     const test = machineOf(6_000, 1);
     for (const key of ["/d/00001/x", "/d/00001/x/y", "/e/a/1", "/e/a/2", "/e/b"]) test.run(put(key));

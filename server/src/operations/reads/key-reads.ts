@@ -27,7 +27,7 @@ export interface KeyReadsParts {
   readonly minRevisionWaitMs: number;
 }
 
-/** For a list that is read completely, whatever its size. */
+/** The options of a list that is read completely, whatever its size. */
 export interface WholeRead {
   readonly selection: Selection | undefined;
 }

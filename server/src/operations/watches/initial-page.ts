@@ -35,7 +35,7 @@ function rangeOf(spec: WatchSpec, at: number, from: Key): Range {
   return { ...keyRange(from, at), end: endOf(spec), limit: bounds.watchInitialPageEntriesMax };
 }
 
-/** As `Range.end` says it: "" for all keys from the first on. */
+/** The end of the watched range, encoded as in `Range.end`: "" means unbounded. */
 function endOf(spec: WatchSpec): Key | undefined {
   if (spec.kind === "range") return spec.end ?? "";
   return spec.recursive ? `${spec.key}0` : undefined;

@@ -34,8 +34,8 @@ export class WatchAccess {
   }
 
   /**
-   * Calls `recheck` when permissions or the caller's credentials may have changed, until the returned function
-   * is called.
+   * Calls `recheck` when permissions or the caller's credentials may have changed, until the returned
+   * function is called.
    */
   whileOpen(recheck: () => void): () => void {
     return this.#guard.callers.whileOpen(recheck);

@@ -3,7 +3,7 @@ import { CHANGE_LOG_BYTES_MAX, CHANGE_LOG_COUNT_MAX } from "../limits.js";
 import type { Change } from "./entry.js";
 import { StoredEntry } from "./stored-entry.js";
 
-/** What a change takes besides its key and values, in bytes: the objects that hold it. */
+/** The memory overhead of a change beyond its key and values, in bytes. */
 const OVERHEAD_BYTES = 200;
 
 /**

@@ -85,7 +85,9 @@ export class Mvcc {
     return this.#compactedRevision;
   }
 
-  /** The lowest revision whose compaction removes at least `versions` versions; Infinity if there are fewer. */
+  /**
+   * The lowest revision whose compaction removes at least `versions` versions; Infinity if there are fewer.
+   */
   revisionCompacting(versions: number): number {
     return (this.#superseded.revisionAt(versions - 1) ?? Number.POSITIVE_INFINITY) + 1;
   }
@@ -345,7 +347,7 @@ export class Mvcc {
     return this.#onLeases(onLease);
   }
 
-  /** Of these records, those whose keys are on a lease now. */
+  /** Yields the keys of these records that are currently attached to a lease. */
   *#onLeases(ids: Iterable<number>): Generator<KeyOnLease> {
     for (const id of ids) {
       const record = this.#records.at(id);

@@ -3,7 +3,7 @@ import { valueLength, withValue } from "../keys/stored-entry.js";
 import { RESULT_BYTES_MAX } from "../limits.js";
 import type { DeleteResult, RangeEntry, Result } from "./result.js";
 
-/** What a result takes besides keys, values and texts, in bytes: its numbers and the objects that hold it. */
+/** The overhead of a result beyond its keys, values and strings, in bytes. */
 const OVERHEAD_BYTES = 64;
 /** The size charged for an error result, including its message. */
 const ERROR_BYTES = 256;

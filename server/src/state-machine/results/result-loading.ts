@@ -68,7 +68,10 @@ export class ResultLoader {
     return this.#loading(result, { leftBytes: Number.POSITIVE_INFINITY });
   }
 
-  /** A result that does not fit gets the values of one response, and leaves the rest to later results. */
+  /**
+   * An oversized result loads only one response's worth of values, leaving the remaining budget to later
+   * results.
+   */
   *loadingBounded(result: Result): Steps<Result> {
     const fits = storedBytes(result) <= this.#leftBytes;
     const allowed = fits ? this.#leftBytes : Math.min(this.#leftBytes, RESULT_BYTES_MAX);

@@ -69,7 +69,7 @@ describe("the space of the store", () => {
     t.flush();
     t.restart();
     expect(t.run(put("/f"))).toMatchObject({ kind: "put" });
-    // Now it counts again, until it is compacted.
+    // The deleted data now counts against the limit again, until it is compacted.
     expect(t.run(put("/g"))).toMatchObject(exceeded);
     t.run({ kind: "compact", revision: t.machine.revision });
     expect(t.machine.spaceBytes).toBe(bytesOf(0));

@@ -99,7 +99,7 @@ export class Comparer {
   }
 }
 
-/** What a compare reads of a value of this length: nothing if the lengths decide it. */
+/** The bytes that a compare reads from a value of this length; 0 if the lengths decide it. */
 export function comparedBytes(length: number, { target, relation }: Compare): number {
   if (target.kind !== "value" || target.value.length === 0) return 0;
   if ((relation === "equal" || relation === "notEqual") && length !== target.value.length) return 0;

@@ -2,7 +2,7 @@ import type { DeleteRange, Txn, TxnOperation } from "../command.js";
 import { type Key, subtreeEnd, subtreeStart } from "../keys/key.js";
 import { SEQUENTIAL_DIGITS, TXN_DEPTH_MAX, TXN_OPERATIONS_MAX_DEFAULT } from "../limits.js";
 
-/** What is wrong with a transaction, whatever the state. */
+/** A defect of a transaction that does not depend on the state. */
 export type TxnDefect =
   | { readonly kind: "tooManyOperations"; readonly operationsMax: number }
   | { readonly kind: "tooDeep"; readonly depthMax: number }

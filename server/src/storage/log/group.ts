@@ -67,7 +67,7 @@ export class GroupWriter {
   }
 }
 
-/** What is found where a group may begin. */
+/** The content of a sector at which a group may begin. */
 export type Found =
   | { readonly kind: "group"; readonly header: GroupHeader; readonly extent: number; readonly body: Buffer }
   /** A sound header whose body does not match it. */

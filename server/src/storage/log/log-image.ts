@@ -22,7 +22,7 @@ export class LogImage {
     return Math.max(this.start.index, this.entries.last);
   }
 
-  /** What the next segment begins with. */
+  /** The checkpoint that starts the next segment. */
   get checkpoint(): Checkpoint {
     const { hardState, start, last, announced, owner } = this;
     return { hardState, start, last, announced, owner };

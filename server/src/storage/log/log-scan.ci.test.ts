@@ -40,7 +40,7 @@ function plain({ hardState, start, owner, announced, entries }: Content): Conten
   return { hardState, start, owner, announced, entries };
 }
 
-/** What the files hold after some damage; undefined when they are refused. */
+/** The log's content after `damage` is applied; undefined if the log is rejected. */
 function after(files: Files, damage: (files: Files) => void): ReturnType<typeof contentOf> | undefined {
   return foundIn(changed(files, damage));
 }

@@ -22,13 +22,13 @@ export interface StoredGroup {
   readonly bytes: Buffer;
 }
 
-/** What was found in the files of a log. */
+/** The result of scanning a log's files. */
 export interface Scanned {
   readonly image: LogImage;
   readonly salt: string;
   /** The sequence number of the last group. */
   readonly sequence: number;
-  /** May never have been synced: the process that wrote it may have died before. */
+  /** The last group. It may be unsynced, if its writer crashed. */
   readonly lastGroup: StoredGroup;
   /** Where the next group goes. */
   readonly segment: number;

@@ -24,7 +24,7 @@ export class TemporaryFolder {
   /** Closes its logs, and removes it. */
   async [Symbol.asyncDispose](): Promise<void> {
     for (const log of this.#logs) log.close();
-    // Otherwise a segment that is being made in the background would come back.
+    // Wait for background preallocation, which would otherwise recreate a segment.
     await Promise.all(this.#logs.map(({ idle }) => idle));
     rmSync(this.path, { recursive: true, force: true });
   }
@@ -61,7 +61,7 @@ export interface Content {
   readonly entries: readonly string[];
 }
 
-/** What is found in the files of a log. */
+/** Scans a log's files and returns their content. */
 export function contentOf(files: Files): Content & { readonly scanned: Scanned } {
   const data = new Map<number, LogEntry>();
   const told = (record: LogRecord): void => {

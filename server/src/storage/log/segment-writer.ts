@@ -18,7 +18,7 @@ const CHECKPOINT_BYTES = SECTOR_BYTES;
 /** What one sync makes durable. */
 export interface LogChange {
   readonly hardState?: HardState | undefined;
-  /** They replace whatever the log holds from the first one on. */
+  /** Entries to append. They overwrite the log from the first one's index on. */
   readonly entries: readonly LogEntry[];
   /** The new start of the log: an entry that is durable already. */
   readonly cut?: LogPosition | undefined;
@@ -229,7 +229,7 @@ function begin(folder: SegmentFolder, segmentBytes: number): void {
 
 function newSalt(): string {
   const salt = randomBytes(SALT_BYTES);
-  // Without zero bytes, so that a header can be told from a few flipped bits.
+  // The salt has no zero bytes, so that a header is distinguishable from a few flipped bits.
   for (let at = 0; at < salt.length; at += 1) salt[at] ||= 0xff;
   return salt.toString("hex");
 }

@@ -248,7 +248,7 @@ describe("state store", () => {
     t.by("bert", del("/a"));
     t.by("anna", put("/a", "x".repeat(5_000)));
     t.by("bert", put("/a", "3"));
-    // One at a time, and many at once.
+    // Covers both single-row and multi-row inserts.
     store.write(t.machine.takeDelta());
     for (let at = 0; at < 50; at += 1) t.by("anna", put(`/b/${at}`));
     t.run({ kind: "historyId", id: "0123456789abcdef" });

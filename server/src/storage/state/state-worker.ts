@@ -62,7 +62,7 @@ const calls: {
   },
   close: () => {
     if (opened === undefined) return;
-    // A delta that was handed over only in part.
+    // Roll back a partly received delta.
     if (opened.db.inTransaction) opened.db.exec("ROLLBACK");
     opened.writer.deletePending(bounds.shutdownGraceMs);
     opened.writer.sync();

@@ -104,7 +104,7 @@ it("rejects a copy that would contain a damaged value", async () => {
 
 it("aborts a copy when the disk reaches its reserve after the copy has begun", async () => {
   await write(withLargeValues(1));
-  // Only the check on this thread, which precedes the copy.
+  // Disables only the check on this thread, which precedes the copy.
   vi.spyOn(freeSpace, "checkFreeSpace").mockReturnValue();
   await expect(store.backup(copy, 2 ** 60)).rejects.toThrow(NotEnoughSpace);
   expect(await store.sync()).toBe(true);

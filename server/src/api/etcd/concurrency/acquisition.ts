@@ -120,7 +120,7 @@ class Acquisition {
       if (client.isGone) throw cancelled();
       return acquired;
     } catch (thrown) {
-      // Otherwise the lease would own the lock later without its client knowing.
+      // Leave the queue, or the lease would later own the lock without its client knowing.
       await cleanUp(client, (cleaner) => this.#leave(cleaner));
       throw thrown;
     }

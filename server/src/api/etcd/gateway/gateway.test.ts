@@ -66,7 +66,7 @@ it("the gateway ends a stream only once when more data follows a malformed reque
     streaming(Watch.method.watch, open, ({ write }) => ({
       request: (request) => {
         requests.push(request);
-        // The client has yet to read this when its next requests come.
+        // A response large enough to be still unread when the next requests arrive.
         const cancelReason = "x".repeat(16 * 1024 * 1024);
         write(
           toWatchResponse(0n, new Headers(node, { revision: 1 }, 1).at(1), { cancelReason }),

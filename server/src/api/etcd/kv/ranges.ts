@@ -51,8 +51,8 @@ function limitOf(request: RangeRequest): number {
 }
 
 /**
- * The range to read for a request. {@link buildingRangeResponse} builds the response from its result, because the
- * state machine does not sort or filter.
+ * The range to read for a request. {@link buildingRangeResponse} builds the response from its result, because
+ * the state machine does not sort or filter.
  * @throws EtcdError for a request that etcd rejects.
  */
 export function toRange(request: RangeRequest): Range {
@@ -79,7 +79,7 @@ export function toRange(request: RangeRequest): Range {
 /** The selection that discards unneeded entries while the range is read; undefined if all are needed. */
 export function selectionOf(request: RangeRequest): Selection | undefined {
   if (!needsAll(request)) return undefined;
-  // One more than the limit shows whether there are more.
+  // Keep one entry beyond the limit, to determine `more`.
   const limit = limitOf(request) && limitOf(request) + 1;
   const { sortTarget, sortOrder } = request;
   const sign = sortOrder === Order.DESCEND ? -1 : 1;

@@ -229,7 +229,7 @@ class KeepAlives implements StreamHandler<LeaseKeepAliveRequest> {
     this.#isOver = true;
   }
 
-  /** Renews all leases that wait at once: a busy client has hundreds of them on one stream. */
+  /** Renews all pending leases in one call: a busy client has hundreds on one stream. */
   #renew(): void {
     if (this.#isRenewing || this.#isOver || this.#outflow.blocked) return;
     const ids = this.#waiting.splice(0);

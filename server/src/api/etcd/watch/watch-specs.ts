@@ -5,7 +5,7 @@ import { endFromEtcd, keyFromEtcd } from "../keys.js";
 /** The key, or range start, of a watch whose key is empty. */
 const SMALLEST = Uint8Array.of(0);
 
-/** What a request asks to watch; undefined for a range without keys. */
+/** Converts a create request to a watch spec; undefined for an empty range. */
 export function toSpec(request: WatchCreateRequest): WatchSpec | undefined {
   const delivery = {
     previous: request.prevKv,

@@ -101,7 +101,7 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
     this.#serve();
   }
 
-  /** A client that has no more requests still wants its events. */
+  /** A client that has half-closed the stream still receives events. */
   finished(): void {}
 
   closed(): void {
