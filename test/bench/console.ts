@@ -7,19 +7,19 @@ import { filledCluster } from "./turns/filled-cluster.js";
 import { LongTurns } from "./turns/long-turns.js";
 
 const TIMES = 10;
-/** Answers that are scrolled through: more keys than the page keeps. */
+/** Number of pages to scroll through: more keys than the console keeps in memory. */
 const SCROLLED = 60;
-/** For the meter of long turns, which tells of one some looks later. */
+/** Time for the event-loop meter, which reports a long iteration a few samples later. */
 const AFTERWARDS_MS = 1_000;
 
-/** Notes when the first row of the tree is drawn, from the moment that the page was asked for. */
+/** Records the time from navigation until the tree's first row is drawn. */
 const noteFirstRow = `new MutationObserver((_, changes) => {
   if (document.querySelector("[role=treeitem]") === null) return;
   changes.disconnect();
   requestAnimationFrame(() => { globalThis.drawnMs = performance.now(); });
 }).observe(document, { childList: true, subtree: true })`;
 
-/** Milliseconds in the browser from `act` until `isDone`, both pieces of its code. */
+/** Milliseconds from `act` until `isDone`. Both are JavaScript source that runs in the browser. */
 function timed(page: Page, act: string, isDone: string): Promise<number> {
   return page.evaluate<number>(`new Promise((resolve) => {
     const began = performance.now();
@@ -48,7 +48,7 @@ async function expandAnew(page: Page, directory: string): Promise<number> {
   return expand(page, directory, `${directory}/0`);
 }
 
-/** Goes to the end of what the page has read, where it reads on. */
+/** Scrolls to the end of the loaded rows, which loads the next page. */
 function readOn(page: Page): Promise<number> {
   const active = 'document.querySelector(".row.active")?.title';
   const end = 'new KeyboardEvent("keydown", { key: "End", bubbles: true })';
@@ -57,8 +57,8 @@ function readOn(page: Page): Promise<number> {
 }
 
 /**
- * Measures the console's tree of a million keys: how soon it is there, how long it holds the nodes, and what
- * the page keeps.
+ * Measures the console's tree with a million keys: time to first render, event-loop blocking on the nodes,
+ * and the page's memory.
  */
 export async function benchConsole(): Promise<void> {
   const program = browserProgram();

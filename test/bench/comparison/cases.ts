@@ -5,7 +5,7 @@ export interface Case {
   /** What `sizes` counts. */
   readonly unit: "in flight" | "connections" | "watches" | "contenders";
   readonly sizes: readonly number[];
-  /** By how much an operation raises the store's revision, at least: proves that it was done. */
+  /** The minimum revision increase per operation, used to verify that it was applied. */
   readonly revisions: number;
   /** Operations before the measurement, if not the default. JIT compilers count calls, not time. */
   readonly warmUp?: number;
@@ -36,7 +36,7 @@ export const cases = {
   "fan-out": { ...read, title: "delivery to a watch", unit: "watches", sizes: [1_000] },
   "etcd-put": { ...write, title: "etcd API: put", sizes: [100] },
   "etcd-get": { ...read, title: "etcd API: linearizable get", sizes: [100] },
-  // Last, because its leases stay.
+  // Runs last, because its leases remain afterwards.
   "lease-grant": { ...read, title: "lease grant", sizes: [100] },
 } as const satisfies Readonly<Record<string, Case>>;
 

@@ -13,7 +13,7 @@ export interface Run extends Latencies {
   readonly perSecond: number;
   /** CPU time per operation in microseconds, all servers together. */
   readonly serversMicros: number;
-  /** The same for the load generator. */
+  /** CPU time per operation of the load generator, in microseconds. */
   readonly loadMicros: number;
   /** Peak resident memory of the servers, added up. */
   readonly peakBytes: number;

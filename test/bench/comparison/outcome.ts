@@ -3,7 +3,7 @@ import type { NoWay } from "../drivers/driver.js";
 /** The figures that a trial found, by name. */
 export type Figures = Readonly<Record<string, number>>;
 
-/** What one system did, once per round, or why there is nothing. */
+/** One system's result for each round, or the reason why it was not measured. */
 export type Outcome<Of> = Measured<Of> | NoWay;
 
 export interface Measured<Of> {

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from "vitest";
 import { Progress } from "./progress.js";
 
-it("leaves each step the share of its time that there is, by the pace so far", () => {
+it("gives each step its share of the remaining time, based on the pace so far", () => {
   vi.useFakeTimers();
   const written = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   onTestFinished(() => {

@@ -45,7 +45,7 @@ const results: Results = {
   ],
 };
 
-it("judges the median of each round's ratio, and of what trials found", () => {
+it("verdicts use the median of the per-round ratios, and of each trial's figures", () => {
   const [, ...rows] = verdicts(results);
   expect(rows.map(([, ...rest]) => rest)).toEqual([
     ["at least 3 × etcd", "–", "not measured"],
@@ -59,6 +59,6 @@ it.each([
   ["at least", 2, 1.5, "missed by 25.0 %"],
   ["at most", 300, 450, "missed by 50.0 %"],
   ["at most", 0, 3, "missed by 3.00"],
-] as const)("%s %d, of which there is %d: %s", (bound, limit, measured, expected) => {
+] as const)("a target of %s %d with a measured %d gives: %s", (bound, limit, measured, expected) => {
   expect(verdict({ bound, limit }, measured)).toBe(expected);
 });

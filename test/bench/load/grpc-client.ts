@@ -2,7 +2,7 @@ import type { Message } from "@bufbuild/protobuf";
 import { Client, type ClientDuplexStream, credentials, Metadata } from "@grpc/grpc-js";
 import type { GrpcMethod } from "@quorate/proto";
 
-/** Maximum bytes of a message: by etcd's API, one answer has everything. */
+/** Maximum message size in bytes. etcd's API returns a whole range in one response. */
 const MESSAGE_BYTES_MAX = 268_435_456;
 
 /**
@@ -20,7 +20,7 @@ export class GrpcClient {
     });
   }
 
-  /** Rejects when there is no answer within `patienceMs`. */
+  /** Rejects if no response arrives within the timeout. */
   call<Request extends Message, Response extends Message>(
     { path, requestSerialize, responseDeserialize }: GrpcMethod<Request, Response>,
     request: Request,

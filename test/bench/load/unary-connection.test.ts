@@ -29,7 +29,7 @@ function succeed(stream: ServerHttp2Stream): void {
   stream.end("answer");
 }
 
-it("sends each call its own message, and waits for its answer", async () => {
+it("sends a separate message for each call, and waits for its response", async () => {
   const received: string[] = [];
   const endpoint = await serve((stream, body) => {
     received.push(body.subarray(5).toString());

@@ -48,7 +48,7 @@ export class UnaryConnection {
     this.#socket = connect(Number(port), host);
     this.#socket.setNoDelay(true);
     this.#socket.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
-    // Answers never wait for flow control.
+    // Use a window large enough that responses never wait for flow control.
     const settings = Buffer.alloc(6);
     settings.writeUInt16BE(4, 0);
     settings.writeUInt32BE(WINDOW_MAX, 2);

@@ -9,7 +9,7 @@ import { launched } from "../trials/growth.js";
 
 /** Milliseconds one way, as within a region, a continent, and around the world. */
 const DELAYS_MS = [25, 50, 100, 200];
-/** Bytes of a value, by what the table calls it. */
+/** Value sizes in bytes, by their label in the table. */
 const SIZES = { "1 kB": 1_000, "100 kB": 100_000, "1 MB": 1_000_000 };
 const ROUNDS = 5;
 /** Keys of 1 MB in a list. */
@@ -19,7 +19,7 @@ const SNAPSHOT_KEYS = 30;
 const LOG_BYTES_KEPT = 2_000_000;
 const MEGABYTE = new Uint8Array(1_000_000).fill(0x76);
 
-/** Large and small requests over long ways. Fails if the cluster elects another leader meanwhile. */
+/** Measures large and small requests over high-latency links. Fails if the leader changes meanwhile. */
 export async function distance(): Promise<string> {
   const rows: string[][] = [];
   for (const delayMs of DELAYS_MS) {

@@ -16,7 +16,7 @@ export function processorSeconds(pids: readonly number[]): number {
   return sum(pids, (pid) => statSeconds(pid, 14));
 }
 
-/** The same for all children of this process that have ended. */
+/** Total CPU time of this process's exited children, in seconds. */
 export function endedChildrenSeconds(): number {
   return statSeconds(process.pid, 16);
 }

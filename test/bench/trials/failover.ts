@@ -57,7 +57,7 @@ export function failover(name: keyof typeof faults): Trial {
   };
 }
 
-/** The same when the leader is cut off. */
+/** The longest time without an acknowledged write when the leader is partitioned. */
 export const partitioned: Trial = {
   title: `failover: ${partition.title}`,
   figures,

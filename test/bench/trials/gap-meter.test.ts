@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { GapMeter, lengthMs } from "./gap-meter.js";
 
-it("knows the longest gap since it was last asked", () => {
+it("reports the longest gap since the previous query", () => {
   const meter = new GapMeter();
   const from = meter.last;
   for (const after of [10, 15, 40, 45]) meter.acknowledged(from + after);
@@ -10,7 +10,7 @@ it("knows the longest gap since it was last asked", () => {
   expect(lengthMs(meter.takeLongest())).toBe(5);
 });
 
-it("counts no gap where it is only told late", () => {
+it("a late report of an acknowledgement does not count as a gap", () => {
   const meter = new GapMeter();
   meter.acknowledged(meter.last + 100, meter.last + 98);
   expect(lengthMs(meter.takeLongest())).toBe(2);

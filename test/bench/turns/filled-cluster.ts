@@ -8,7 +8,7 @@ import { root, withBundleFolder } from "../../simulator/build/bundle.js";
 import type { Store } from "./stores.js";
 
 const LOADED_WITHIN_MS = 600_000;
-/** Such that a node that was away for a while needs a snapshot. */
+/** Small enough that a node needs a snapshot after a short downtime. */
 const LOG_ENTRIES_KEPT = 100;
 
 /**
@@ -18,7 +18,7 @@ const LOG_ENTRIES_KEPT = 100;
 export async function filledCluster(store: Store): Promise<LocalCluster> {
   const cluster = await LocalCluster.start({
     etcd: true,
-    // Every long turn is a line of the log at this level.
+    // At this level, every long event-loop iteration is logged.
     flags: ["--log-level", "debug", "--log-entries-kept", String(LOG_ENTRIES_KEPT)],
     env: { NODE_OPTIONS: "--max-old-space-size=4096" },
   });

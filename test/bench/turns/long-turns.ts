@@ -1,12 +1,12 @@
 import type { LocalCluster } from "../../cluster/local-cluster.js";
 
 /**
- * The longest turn of a node's event loop, and the longest that the collector of garbage took of one, in
- * milliseconds of processor time.
+ * A node's longest event-loop iteration, and the longest garbage collection within one, in milliseconds of
+ * CPU time.
  */
 export interface LongestTurn {
   readonly cpuMs: number;
-  /** What took most of it, such as `apply`; undefined if no turn was long enough to be told. */
+  /** The dominant activity, such as `apply`; undefined if no iteration was long enough to be logged. */
   readonly cause: string | undefined;
   readonly collectorMs: number;
 }
@@ -18,7 +18,7 @@ interface LogLine {
   readonly collectorMs?: number;
 }
 
-/** Reads from the nodes' logs how long their turns are: at the level `debug` they name each that is long. */
+/** Reads long event-loop iterations from the nodes' debug logs. */
 export class LongTurns {
   readonly #cluster: LocalCluster;
   /** How much of each log is read. */

@@ -9,23 +9,23 @@ import { EtcdClient } from "../../etcd/etcd-client.js";
 import { GrpcClient } from "../load/grpc-client.js";
 import type { Store } from "./stores.js";
 
-/** What a question may use: a filled cluster, and a client of it. */
+/** The context of a measured request: a filled cluster, and a client of it. */
 export interface Asked {
   readonly cluster: LocalCluster;
   readonly client: Quorate;
 }
 
-/** Something that a client, an operator or a peer can ask for. */
+/** A request to measure, from a client, an operator or a peer. */
 export interface Question {
   readonly title: string;
-  /** The stores where it matters; all of them by default. */
+  /** The stores on which to run the request; all by default. */
   readonly of?: readonly Store[];
   readonly ask: (asked: Asked) => Promise<unknown>;
 }
 
 const BACK_WITHIN_MS = 300_000;
 
-/** Takes so many items, or all if there are fewer. */
+/** Consumes up to the given number of items. */
 async function take(items: AsyncIterable<unknown>, count: number): Promise<void> {
   let taken = 0;
   for await (const _ of items) if (++taken === count) return;
@@ -44,7 +44,7 @@ async function statuses({ cluster, client }: Asked): Promise<void> {
   }
 }
 
-/** Asks the leader by etcd's API. */
+/** Sends a request to the leader through etcd's API. */
 async function byEtcd(cluster: LocalCluster, ask: (etcd: EtcdClient) => Promise<unknown>): Promise<void> {
   const etcd = new EtcdClient(cluster.etcdEndpoint(await cluster.waitForLeader()));
   try {
@@ -77,7 +77,7 @@ async function snapshot({ cluster, client }: Asked): Promise<void> {
   const { appliedIndex } = await cluster.answer(away);
   await cluster.shutDown(away);
   for (let at = 0; (await cluster.answer(leader)).logFirstIndex <= appliedIndex + 1; at += 1) {
-    // One after the other: each is an entry.
+    // Sequential, so that each put is a separate log entry.
     for (let put = 0; put < 50; put += 1) await client.put(`/new/${at}`, "v");
   }
   cluster.launch(away);
@@ -86,7 +86,7 @@ async function snapshot({ cluster, client }: Asked): Promise<void> {
   await eventually(isBack, "the follower to be back", BACK_WITHIN_MS);
 }
 
-/** Everything that is asked, in this order: first what only reads. */
+/** All measured requests, in order, with the read-only ones first. */
 export const questions: readonly Question[] = [
   { title: "nothing, for five seconds", ask: () => sleep(5_000) },
   { title: "status and report", ask: statuses },
@@ -164,7 +164,7 @@ export const questions: readonly Question[] = [
   { title: "a backup", of: ["keys", "values"], ask: backup },
   { title: "another leader", ask: ({ client }) => client.transferLeadership().then(() => sleep(5_000)) },
   { title: "a snapshot for a follower", ask: snapshot },
-  // Where there are as many leases as there may be, no client gets a session.
+  // A store with the maximum number of leases cannot open a session.
   { title: "the first change by a user", of: ["keys", "versions", "sessions", "values"], ask: changeByUser },
   { title: "the end of a lease with 100,000 keys", of: ["keys"], ask: endOfLease },
   {
@@ -178,7 +178,7 @@ export const questions: readonly Question[] = [
 /** Tokens of the clusters on which authentication was turned on. */
 const tokens = new WeakMap<LocalCluster, string>();
 
-/** Asks as an administrator, after {@link changeByUser}. */
+/** Sends a request as an administrator, after {@link changeByUser}. */
 async function asRoot(cluster: LocalCluster, ask: (root: Quorate) => Promise<unknown>): Promise<void> {
   const token = tokens.get(cluster);
   await using root = await cluster.connect({
@@ -221,7 +221,7 @@ async function backup({ cluster }: Asked): Promise<void> {
   if (code !== 0) throw new Error(stderr);
 }
 
-/** Turns authentication on, with a role of as many rules as there may be. */
+/** Enables authentication, with a role that has the maximum number of rules. */
 async function changeByUser({ cluster, client }: Asked): Promise<void> {
   const { token } = await client.auth.enable("root");
   tokens.set(cluster, token);

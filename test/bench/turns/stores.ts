@@ -1,4 +1,4 @@
-/** How much nodes store when they are asked. `micro/fill.ts` writes it. */
+/** The stores to measure. `fill/fill.ts` writes them. */
 export const stores = {
   keys: "1,000,000 keys",
   leases: "1,000,000 leases",

@@ -8,9 +8,12 @@ import { isStore, type Store, stores } from "./stores.js";
 
 /** Shown for a node without a long iteration. */
 const SHORT = "under 10";
-/** How long a question may take: on a busy machine, to count a million keys in parts takes a while. */
+/** Timeout of a request. Counting a million keys in steps is slow on a busy machine. */
 const PATIENCE_MS = 180_000;
-/** For the meter, which tells of a turn some looks later, and for what a question sets off. */
+/**
+ * Time for a request's background work, and for the meter, which reports a long iteration a few samples
+ * later.
+ */
 const AFTERWARDS_MS = 1_000;
 
 const USAGE = `npm run bench -- turns [stores..] [options]
@@ -19,7 +22,7 @@ ${Object.entries(stores)
   .join("\n")}
   --asked TEXT        only questions with this text in their title`;
 
-/** Fills nodes, asks them all kinds of things, and tells the longest turn of each node's event loop. */
+/** Fills the nodes, sends many kinds of requests, and reports each node's longest event-loop iteration. */
 export async function benchTurns(args: string[]): Promise<void> {
   const { values, positionals } = parseArgs({
     args,
@@ -44,8 +47,8 @@ export async function benchTurns(args: string[]): Promise<void> {
 }
 
 /**
- * Asks the questions of a store. A row has a question, the longest turn of each node, the leader's first, and
- * the collector's longest part.
+ * Runs a store's requests. Each row has a request, each node's longest iteration (the leader's first), and
+ * the longest garbage collection.
  */
 async function measured(store: Store, asked: string): Promise<string[][]> {
   await using cluster = await filledCluster(store);

@@ -19,7 +19,7 @@ function* times<Body>(count: number, body: (at: number) => Body): Generator<Body
   for (let at = 0; at < count; at += 1) yield body(at);
 }
 
-/** What each store holds; `turns/stores.ts` says it in words. */
+/** The contents of each store, which `turns/stores.ts` describes. */
 const stores: Readonly<Record<string, () => Iterable<CommandBody>>> = {
   *keys() {
     yield* times(500_000, (at) => put(`/stored/flat/${at}`, 64));
