@@ -1,4 +1,4 @@
-import type { NoWay } from "../drivers/driver.js";
+import type { Unsupported } from "../drivers/driver.js";
 import { type Case, type CaseName, cases } from "./cases.js";
 import type { Contender } from "./contender.js";
 import { LoadGenerator, type Run } from "./measure.js";
@@ -13,7 +13,7 @@ const WARM_UP_EACH = 100;
 const WARM_UP_MS_MAX = 20_000;
 const COLD = { rounds: 3, count: 500 };
 
-const unsupported: NoWay = { unmeasured: "no equivalent in this system or its load generator" };
+const unsupported: Unsupported = { unmeasured: "no equivalent in this system or its load generator" };
 
 /** Puts each system under the same load in alternating slices, so that a slow machine affects all alike. */
 export async function compareLoads(

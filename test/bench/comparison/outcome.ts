@@ -1,10 +1,10 @@
-import type { NoWay } from "../drivers/driver.js";
+import type { Unsupported } from "../drivers/driver.js";
 
 /** The figures that a trial found, by name. */
 export type Figures = Readonly<Record<string, number>>;
 
 /** One system's result for each round, or the reason why it was not measured. */
-export type Outcome<Of> = Measured<Of> | NoWay;
+export type Outcome<Of> = Measured<Of> | Unsupported;
 
 export interface Measured<Of> {
   readonly client: string;

@@ -15,7 +15,7 @@ export interface Way {
 }
 
 /** Why a system cannot be driven in a case. */
-export interface NoWay {
+export interface Unsupported {
   readonly unmeasured: string;
 }
 

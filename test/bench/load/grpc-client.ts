@@ -24,13 +24,13 @@ export class GrpcClient {
   call<Request extends Message, Response extends Message>(
     { path, requestSerialize, responseDeserialize }: GrpcMethod<Request, Response>,
     request: Request,
-    patienceMs = Number.POSITIVE_INFINITY,
+    timeoutMs = Number.POSITIVE_INFINITY,
     metadata = new Metadata(),
   ): Promise<Response> {
     return new Promise((resolve, reject) => {
       this.#client.makeUnaryRequest<Request, Response>(
         ...[path, requestSerialize, responseDeserialize, request, metadata],
-        { deadline: patienceMs === Number.POSITIVE_INFINITY ? patienceMs : Date.now() + patienceMs },
+        { deadline: timeoutMs === Number.POSITIVE_INFINITY ? timeoutMs : Date.now() + timeoutMs },
         (error, response) => (response === undefined ? reject(error) : resolve(response)),
       );
     });

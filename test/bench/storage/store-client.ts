@@ -20,7 +20,7 @@ const kv = grpcServiceDefinition(KV);
 const leases = grpcServiceDefinition(Lease);
 const maintenance = grpcServiceDefinition(Maintenance);
 /** Milliseconds after which a call fails, so that a hung server does not hang the benchmark. */
-const PATIENCE_MS = 120_000;
+const REQUEST_TIMEOUT_MS = 120_000;
 const LEASE_TTL_SECONDS = 600n;
 
 /** One connection to etcd's API: both systems get their load through it. */
@@ -32,9 +32,9 @@ export class StoreClient implements Disposable {
   }
 
   /** Returns the revision. */
-  async put(key: string, value: Uint8Array, patienceMs = PATIENCE_MS): Promise<bigint> {
+  async put(key: string, value: Uint8Array, timeoutMs = REQUEST_TIMEOUT_MS): Promise<bigint> {
     const request = create(PutRequestSchema, { key: Buffer.from(key), value });
-    return (await this.#grpc.call(kv.put, request, patienceMs)).header?.revision ?? 0n;
+    return (await this.#grpc.call(kv.put, request, timeoutMs)).header?.revision ?? 0n;
   }
 
   /** Puts the keys in one transaction. */
@@ -42,17 +42,17 @@ export class StoreClient implements Disposable {
     const success = pairs.map(([key, value]) => ({
       request: { case: "requestPut" as const, value: { key: Buffer.from(key), value } },
     }));
-    await this.#grpc.call(kv.txn, create(TxnRequestSchema, { success }), PATIENCE_MS);
+    await this.#grpc.call(kv.txn, create(TxnRequestSchema, { success }), REQUEST_TIMEOUT_MS);
   }
 
   range(key: string, more: MessageInitShape<typeof RangeRequestSchema> = {}): Promise<RangeResponse> {
     const request = { ...create(RangeRequestSchema, more), key: Buffer.from(key) };
-    return this.#grpc.call(kv.range, request, PATIENCE_MS);
+    return this.#grpc.call(kv.range, request, REQUEST_TIMEOUT_MS);
   }
 
   async compact(revision: bigint): Promise<void> {
     await this.#grpc
-      .call(kv.compact, create(CompactionRequestSchema, { revision, physical: true }), PATIENCE_MS)
+      .call(kv.compact, create(CompactionRequestSchema, { revision, physical: true }), REQUEST_TIMEOUT_MS)
       .catch((error: unknown) => {
         // Quorate also compacts by itself, and may be ahead.
         if (!String(error).includes("has been compacted")) throw error;
@@ -61,13 +61,13 @@ export class StoreClient implements Disposable {
 
   async grant(): Promise<bigint> {
     const request = create(LeaseGrantRequestSchema, { TTL: LEASE_TTL_SECONDS });
-    return (await this.#grpc.call(leases.leaseGrant, request, PATIENCE_MS)).ID;
+    return (await this.#grpc.call(leases.leaseGrant, request, REQUEST_TIMEOUT_MS)).ID;
   }
 
   async keepAlive(lease: bigint): Promise<void> {
     const stream = this.#grpc.stream(leases.leaseKeepAlive).on("error", () => undefined);
     stream.write(create(LeaseKeepAliveRequestSchema, { ID: lease }));
-    await once(stream, "data", { signal: AbortSignal.timeout(PATIENCE_MS) });
+    await once(stream, "data", { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
     stream.end();
   }
 
@@ -75,7 +75,7 @@ export class StoreClient implements Disposable {
     const { leader, header } = await this.#grpc.call(
       maintenance.status,
       create(StatusRequestSchema),
-      PATIENCE_MS,
+      REQUEST_TIMEOUT_MS,
     );
     return leader === header?.memberId;
   }

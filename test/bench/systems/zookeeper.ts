@@ -10,7 +10,7 @@ import type { Installed } from "./system.js";
 
 const INSTALL = "apt-get install zookeeper default-jdk-headless";
 /** Milliseconds without an answer after which a node counts as hung. */
-const ANSWER_MS_MAX = 2_000;
+const RESPONSE_TIMEOUT_MS = 2_000;
 const SYSTEM_JARS = "/usr/share/java";
 const JARS = [
   // Jute first: the manifest of zookeeper.jar names the one in /usr/share/java.
@@ -82,7 +82,7 @@ export async function findZooKeeper(): Promise<Installed> {
 async function ask(endpoint: string, word: string): Promise<string> {
   const [host, port] = endpoint.split(":");
   const socket = connect(Number(port), host);
-  socket.setTimeout(ANSWER_MS_MAX, () => socket.destroy(new Error("no answer")));
+  socket.setTimeout(RESPONSE_TIMEOUT_MS, () => socket.destroy(new Error("no answer")));
   socket.end(word);
   return await text(socket);
 }

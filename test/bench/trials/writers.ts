@@ -27,10 +27,10 @@ export interface Writer {
 }
 
 /** Timeout for a put of Quorate's client in milliseconds: the client retries by itself. */
-const PATIENCE_MS = 60_000;
+const REQUEST_TIMEOUT_MS = 60_000;
 /** Writers per etcd node, and how long each waits for an answer: together they send a request every 25 ms. */
 const ETCD_WRITERS = 8;
-const ETCD_PATIENCE_MS = 200;
+const ETCD_TIMEOUT_MS = 200;
 /** Milliseconds until a failed write is retried. */
 const RETRY_MS = 5;
 /**
@@ -46,7 +46,7 @@ export const writers: Readonly<Record<SystemName, Writer>> = {
     begin: async (endpoints, meter, _dir, sdk) => {
       const client = await (await sdkOf({ sdk })).connect(endpoints, { connectTimeoutMs: 15_000 });
       const stop = repeat(async (i) => {
-        await client.put("/bench/failover", String(i), { timeoutMs: PATIENCE_MS });
+        await client.put("/bench/failover", String(i), { timeoutMs: REQUEST_TIMEOUT_MS });
         meter.acknowledged();
       });
       return {
@@ -67,7 +67,7 @@ export const writers: Readonly<Record<SystemName, Writer>> = {
         Array.from({ length: ETCD_WRITERS }, () =>
           repeat(async (i) => {
             const request = create(PutRequestSchema, { key, value: Buffer.from(String(i)) });
-            await client.call(put, request, ETCD_PATIENCE_MS).then(
+            await client.call(put, request, ETCD_TIMEOUT_MS).then(
               () => meter.acknowledged(),
               () => sleep(RETRY_MS),
             );

@@ -10,17 +10,17 @@ import { GrpcClient } from "../load/grpc-client.js";
 import type { Store } from "./stores.js";
 
 /** The context of a measured request: a filled cluster, and a client of it. */
-export interface Asked {
+export interface RequestContext {
   readonly cluster: LocalCluster;
   readonly client: Quorate;
 }
 
 /** A request to measure, from a client, an operator or a peer. */
-export interface Question {
+export interface MeasuredRequest {
   readonly title: string;
   /** The stores on which to run the request; all by default. */
   readonly of?: readonly Store[];
-  readonly ask: (asked: Asked) => Promise<unknown>;
+  readonly ask: (asked: RequestContext) => Promise<unknown>;
 }
 
 const BACK_WITHIN_MS = 300_000;
@@ -31,13 +31,13 @@ async function take(items: AsyncIterable<unknown>, count: number): Promise<void>
   for await (const _ of items) if (++taken === count) return;
 }
 
-async function metrics({ cluster }: Asked): Promise<void> {
+async function metrics({ cluster }: RequestContext): Promise<void> {
   for (let index = 0; index < cluster.size; index += 1) {
     await (await fetch(`http://127.0.0.1:${cluster.node(index).httpPort}/metrics`)).text();
   }
 }
 
-async function statuses({ cluster, client }: Asked): Promise<void> {
+async function statuses({ cluster, client }: RequestContext): Promise<void> {
   for (const endpoint of cluster.endpoints) {
     await client.status(endpoint);
     await client.report(endpoint);
@@ -62,7 +62,7 @@ function newestFirst(from: string, to: string): (etcd: EtcdClient) => Promise<un
 }
 
 /** Renews as many leases as one call may name, from the first on. */
-async function keepManyAlive({ cluster }: Asked): Promise<void> {
+async function keepManyAlive({ cluster }: RequestContext): Promise<void> {
   const { keepAlive } = grpcServiceDefinition(LeaseService);
   const direct = new GrpcClient(cluster.endpoints[await cluster.waitForLeader()] ?? "");
   const leaseIds = Array.from({ length: 65_536 }, (_, at) => BigInt(at + 1));
@@ -71,7 +71,7 @@ async function keepManyAlive({ cluster }: Asked): Promise<void> {
 }
 
 /** Stops a follower until the others have dropped the entries that it lacks, and starts it again. */
-async function snapshot({ cluster, client }: Asked): Promise<void> {
+async function snapshot({ cluster, client }: RequestContext): Promise<void> {
   const leader = await cluster.waitForLeader();
   const away = (leader + 1) % cluster.size;
   const { appliedIndex } = await cluster.answer(away);
@@ -87,7 +87,7 @@ async function snapshot({ cluster, client }: Asked): Promise<void> {
 }
 
 /** All measured requests, in order, with the read-only ones first. */
-export const questions: readonly Question[] = [
+export const questions: readonly MeasuredRequest[] = [
   { title: "nothing, for five seconds", ask: () => sleep(5_000) },
   { title: "status and report", ask: statuses },
   { title: "/metrics", ask: metrics },
@@ -188,7 +188,7 @@ async function asRoot(cluster: LocalCluster, ask: (root: Quorate) => Promise<unk
   await ask(root);
 }
 
-async function endOfLease({ cluster }: Asked): Promise<void> {
+async function endOfLease({ cluster }: RequestContext): Promise<void> {
   await asRoot(cluster, async (root) => {
     const lease = await root.lease(60_000);
     for (let from = 0; from < 100_000; from += 1_000) {
@@ -199,7 +199,7 @@ async function endOfLease({ cluster }: Asked): Promise<void> {
   });
 }
 
-async function watchFromAfar({ client }: Asked): Promise<void> {
+async function watchFromAfar({ client }: RequestContext): Promise<void> {
   const { revision } = await client.status();
   await take(
     client.watch("/stored", { recursive: true, fromRevision: Math.max(1, revision - 90_000) }),
@@ -207,14 +207,14 @@ async function watchFromAfar({ client }: Asked): Promise<void> {
   );
 }
 
-async function watchLastRevision({ cluster }: Asked): Promise<void> {
+async function watchLastRevision({ cluster }: RequestContext): Promise<void> {
   await asRoot(cluster, async (root) => {
     const { revision: fromRevision } = await root.list("/new", { limit: 1 });
     await take(root.watch("/stored/deep", { recursive: true, fromRevision }), 500_000);
   });
 }
 
-async function backup({ cluster }: Asked): Promise<void> {
+async function backup({ cluster }: RequestContext): Promise<void> {
   const { code, stderr } = await cliProcess(["backup", "create", `${cluster.dir}/backup`], {
     endpoints: cluster.endpoints,
   });
@@ -222,7 +222,7 @@ async function backup({ cluster }: Asked): Promise<void> {
 }
 
 /** Enables authentication, with a role that has the maximum number of rules. */
-async function changeByUser({ cluster, client }: Asked): Promise<void> {
+async function changeByUser({ cluster, client }: RequestContext): Promise<void> {
   const { token } = await client.auth.enable("root");
   tokens.set(cluster, token);
   await using root = await cluster.connect({ token });

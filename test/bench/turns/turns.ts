@@ -9,7 +9,7 @@ import { isStore, type Store, stores } from "./stores.js";
 /** Shown for a node without a long iteration. */
 const SHORT = "under 10";
 /** Timeout of a request. Counting a million keys in steps is slow on a busy machine. */
-const PATIENCE_MS = 180_000;
+const REQUEST_TIMEOUT_MS = 180_000;
 /**
  * Time for a request's background work, and for the meter, which reports a long iteration a few samples
  * later.
@@ -52,7 +52,7 @@ export async function benchTurns(args: string[]): Promise<void> {
  */
 async function measured(store: Store, asked: string): Promise<string[][]> {
   await using cluster = await filledCluster(store);
-  const client = await cluster.connect({ session: false, requestTimeoutMs: PATIENCE_MS });
+  const client = await cluster.connect({ session: false, requestTimeoutMs: REQUEST_TIMEOUT_MS });
   const turns = new LongTurns(cluster);
   const rows: string[][] = [];
   for (const { title, of, ask } of questions) {
