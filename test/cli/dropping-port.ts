@@ -6,7 +6,7 @@ import { sleep } from "../cluster/eventually.js";
 /** Enough connections to fill the queue of those waiting to be accepted. */
 const CONNECTIONS = 8;
 
-/** A port that seems to drop every packet: whoever connects gets no answer at all. Its process is stopped. */
+/** A port that appears to drop every packet, because its process is stopped and its accept queue is full. */
 export async function droppingPort(): Promise<{ readonly port: number } & AsyncDisposable> {
   const program = `const s = require("node:net").createServer().listen({ host: "127.0.0.1", port: 0, backlog: 1 }, () => console.log(s.address().port))`;
   const child = spawn(process.execPath, ["-e", program], { stdio: ["ignore", "pipe", "inherit"] });

@@ -173,7 +173,7 @@ describe("find", () => {
     expect(await run("find", "/find", "--name", "x")).toMatchObject({ code: 1, stdout: "" });
   });
 
-  it.each(["ls", "get", "tree", "del", "find"])("is suggested by %s for a path with *", async (command) => {
+  it.each(["ls", "get", "tree", "del", "find"])("%s suggests find for a path with *", async (command) => {
     expect((await run(command, "/find/*/db")).stderr).toContain("`quorate find /find --name '/find/*/db'`");
   });
 

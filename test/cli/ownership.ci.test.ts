@@ -262,7 +262,7 @@ describe("lock KEY -- command", () => {
     await cluster.kill(1);
     await cluster.kill(2);
     try {
-      // It ignores SIGTERM, so that only SIGKILL after the grace ends it.
+      // The command ignores SIGTERM, so only SIGKILL after the grace period ends it.
       const { code, stderr } = await held.end();
       expect(code).toBe(5);
       expect(stderr).toMatch(/may have been lost/);

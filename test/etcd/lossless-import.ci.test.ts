@@ -150,7 +150,7 @@ it("copies roles and users, and says which need a password", async () => {
   expect((await here.call("authenticate", { name: "root", password: "password1" })).token).not.toBe("");
 });
 
-it("writes keys anew into a cluster that is in use, keeps long TTLs and reused leases, and says so", async () => {
+it("an import into a cluster in use assigns new revisions, keeps long TTLs and reused leases, and says so", async () => {
   await here.call("put", { key: bytes("/mine") });
   const [month, short] = [await grant(MONTH), await grant(600n)];
   await put("/app/month", month);

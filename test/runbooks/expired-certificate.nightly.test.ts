@@ -54,7 +54,7 @@ it("an expired certificate: the node is refused until it has a new one, and is n
   expect(machine.pid).toBe(pid);
 }, 240_000);
 
-it("expired CAs: nobody connects until there are new ones, and no node is restarted", async () => {
+it("expired CAs: connections fail until the CAs are replaced, which needs no restart", async () => {
   await using machines = await Machines.start(options, issueAll);
   const all = names.map((name) => machines.machine(name));
   await Promise.all(all.map((machine) => machine.end("SIGTERM")));

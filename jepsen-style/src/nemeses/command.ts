@@ -23,7 +23,7 @@ export function commandNemesis(command: string): Nemesis<Subject> {
       try {
         await run(command, "strike");
       } catch (error) {
-        // It may have done part of its work.
+        // The failed command may have injected part of the fault.
         await heal().catch(() => undefined);
         throw error;
       }

@@ -116,7 +116,7 @@ const ATTEMPTS: Readonly<Record<string, Attempt>> = {
         await administrator.put(key, "", { timeoutMs });
       }
     } catch (error) {
-      // It may also stay silent until the timeout.
+      // The watch may also deliver nothing until the timeout.
       if (!(error instanceof QuorateError) || revokedAt === Number.POSITIVE_INFINITY) throw error;
     }
     return [];

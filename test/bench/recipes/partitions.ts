@@ -14,7 +14,7 @@ interface Worker {
   readonly worker: PartitionWorker;
 }
 
-/** Who works on which partition, as the work itself sees it. */
+/** Tracks each partition's worker, as observed by the work callbacks. */
 class Ownership {
   readonly owners = new Map<number, number>();
   /** When work on each partition last began. */
