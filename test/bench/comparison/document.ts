@@ -72,7 +72,7 @@ function aboutLatency(results: Results): string {
   ].join("\n\n");
 }
 
-/** What became of faults, many clients and many keys, in Markdown. */
+/** The results of the fault, fleet and store-size trials, in Markdown. */
 function aboutTrials(results: Results): string {
   return [
     `${measuredOn(results)}.`,
