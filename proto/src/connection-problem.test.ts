@@ -35,7 +35,7 @@ it.each([
     "No connection established. Last error: closed unanswered without TLS (2026-01-02T03:04:05.678Z). Resolution note: ",
     "the server closed the connection without responding: it is stopping, is down behind a proxy, or requires TLS. To use TLS, pass --tls-ca (`tls` in the SDK, --peer-tls-ca between nodes)",
   ],
-  ["Connection dropped", "Connection dropped"],
+  ["Connection dropped", "the connection was lost"],
   ["a node said ECONNREFUSED", "a node said ECONNREFUSED"],
 ])("explains the connection error %j as %j", (details, told) => {
   expect(connectionProblem(details)).toBe(told);

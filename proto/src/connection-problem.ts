@@ -32,6 +32,7 @@ export function connectionProblem(details: string): string {
   if (/^No connection established|^Name resolution failed/.test(details)) {
     for (const [found, meaning] of meanings) if (found.test(details)) return meaning;
   }
+  if (details === "Connection dropped") return "the connection was lost";
   const reason = details
     .replace(/^No connection established\. Last error: (?:Error: )?/, "")
     .replace(/\.? ?Resolution note: .*$/, "")

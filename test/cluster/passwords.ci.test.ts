@@ -46,8 +46,12 @@ it("a password works on every node until it is changed, and is never stored in p
 
   current = "another one";
   await root.auth.setPassword("anna", current);
-  await using late = await cluster.connect({ ...single, token });
-  await expect(late.get("/x")).rejects.toThrow("invalid token");
+  for (const node of [0, 1, 2]) {
+    await using late = await cluster.connectTo(node, { ...single, token });
+    // A node checks tokens against its own state. A linearizable read waits until it has applied the change.
+    await late.get("/x").catch(() => undefined);
+    await expect(late.get("/x")).rejects.toThrow("invalid token");
+  }
   await expect(cluster.connect({ ...longTimeout, user: "anna", password: secret })).rejects.toThrow(
     Unauthenticated,
   );

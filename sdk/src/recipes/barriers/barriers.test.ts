@@ -207,7 +207,7 @@ describe("a barrier", () => {
     await Promise.all(entering);
   });
 
-  it("leave() resolves once all parties have left or expired", async () => {
+  it("leave() resolves once all parties have left or closed", async () => {
     const [first, second, third] = await open(3);
     const rounds = await Promise.all([first, second, third].map((each) => each?.barrier("/b", 3)));
     const left = rounds[0]?.leave() ?? Promise.reject(new Error("no round"));

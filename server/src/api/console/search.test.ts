@@ -42,7 +42,7 @@ it("search matches a path substring case-insensitively, in bounded pages", async
   expect(many.found).toHaveLength(numbered.filter((key) => key.includes("0000")).length + 1);
 });
 
-it("a prefix search reads only the matching keys", async () => {
+it("a prefix search returns only the matching keys", async () => {
   const reader = nodeWith([...numbered, "/data", "/dat", "/other/a"]);
   expect((await all({ text: "/data/00001" }, reader)).found).toHaveLength(10);
   expect((await all({ text: "/dat" }, reader)).found).toHaveLength(45_002);
