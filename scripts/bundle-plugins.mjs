@@ -1,5 +1,5 @@
-// Plugins for the bundle of the command line, which every command loads anew: they keep code that few
-// commands need out of it.
+// Bundler plugins that keep rarely used code out of the CLI's main bundle, which is loaded on every
+// invocation.
 import * as etcd from "../proto/dist/etcd.js";
 import * as proto from "../proto/dist/index.js";
 
@@ -36,7 +36,7 @@ export const descriptorsApart = {
   },
 };
 
-/** The part of a service's descriptor that calls need, as code. */
+/** Generates source code for the subset of a service descriptor that RPCs need. */
 function outlineOf({ typeName, methods }) {
   const outlines = methods.map(({ name, localName, methodKind, input, output }) => ({
     ...{ name, localName, methodKind },

@@ -52,12 +52,12 @@ const server = {
     "config-check-worker": "api/console/config-check-worker.js",
     "state-worker": "storage/state/state-worker.js",
   },
-  /** Entry points that are one file: their chunks would replace those of `main` with the same names. */
+  /** Entry points built without code splitting, because their chunks would overwrite those of `main`. */
   unsplit: ["config-check-worker", "state-worker"],
   // Native code, installed as a dependency.
   external: ["better-sqlite3"],
   plugins: [],
-  // Not minified, so that stack traces show the real names. Comments would only be read at each start.
+  // Not minified, so that stack traces show the real names. Comments are stripped to speed up startup.
   output: { format: "esm", comments: false },
 };
 
@@ -77,7 +77,7 @@ const testing = {
   input: { "in-process": "in-process.js" },
   external: [],
   plugins: [],
-  // Its leases run on a clock that only a test can advance.
+  // Inject a manual clock, so that leases expire only when a test advances time.
   inject: Object.fromEntries(
     [
       ...["performance", "setTimeout", "setInterval", "setImmediate"],
@@ -94,7 +94,7 @@ const page = {
     from: join(root, "server/console", name),
     to: name,
   })),
-  /** One file, in this order: later rules prevail. */
+  /** The stylesheets are concatenated in this order, so later rules take precedence. */
   joined: {
     from: "base controls texts frame lists cluster keys coordination dialogs phones"
       .split(" ")
@@ -110,7 +110,9 @@ const page = {
   output: { format: "esm", minify: true },
 };
 
-/** Next to the compiled checks, where it finds their worker and the report's assets. */
+/**
+ * This bundle goes next to the compiled checkers, so that it can find their worker and the report's assets.
+ */
 const plainCheck = {
   dir: join(root, "jepsen-style/dist/checks"),
   isBeside: true,
@@ -122,7 +124,7 @@ const plainCheck = {
   output: { format: "cjs", codeSplitting: false, comments: false, entryFileNames: "plain-check.cjs" },
 };
 
-// The image is built without the checker.
+// The Docker image is built without the checker.
 const checkers = existsSync(plainCheck.dir) ? [plainCheck] : [];
 for (const program of [cli, server, memory, testing, page, ...checkers]) {
   const [first] = Object.keys(program.input);
@@ -134,15 +136,16 @@ async function write(program, main) {
   const { dir, compiled, copied = [], joined, input, external, plugins, inject, isBeside, output } = program;
   if (!isBeside) rmSync(dir, { recursive: true, force: true });
   const moduleIds = [];
-  // One at a time: entry points bundled together may share code by importing, and so starting, each other.
+  // Bundle each entry point separately. Otherwise one could import another for shared code, and thereby run
+  // it.
   for (const [name, path] of Object.entries(input)) {
     const bundle = await rolldown({
       input: { [name]: join(compiled, path) },
       platform: program.platform ?? "node",
-      // gRPC loads it for a debugging service that is not offered here.
+      // grpc-js loads proto-loader only for a debugging service that Quorate does not expose.
       external: ["@grpc/proto-loader", ...external],
       plugins,
-      // For a feature of yargs that is not used here.
+      // yargs needs `import.meta.resolve` only for a feature that the CLI does not use.
       transform: {
         define: { "import.meta.resolve": "undefined" },
         ...(inject === undefined ? {} : { inject }),

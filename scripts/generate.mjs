@@ -17,7 +17,7 @@ generate("test/traces/otlp", "protoc-gen-es");
 function generate(folder, ...generators) {
   rmSync(join(root, folder, "src/gen"), { recursive: true, force: true });
   const plugins = generators.map((local) => ({
-    // One call for all folders, since some files are about all definitions.
+    // Run each plugin once for all directories, since some generated files cover all definitions.
     ...{ local, out: "src/gen", strategy: "all" },
     opt: ["target=ts", "import_extension=js"],
   }));

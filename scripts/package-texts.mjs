@@ -1,6 +1,5 @@
-// Writes into the package in the current folder the texts that a registry shows and a licence requires:
-// README.md, made of sections of the repository's documents, CHANGELOG.md and LICENSE. npm runs it before
-// packing.
+// Writes README.md, CHANGELOG.md and LICENSE into the package in the current directory. The README is
+// assembled from sections of the repository's docs. npm runs this before packing.
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -30,8 +29,8 @@ const own = (sections[name] ?? []).map((heading) => {
   if (found === undefined) throw new Error(`there is no section "${heading}", which ${name} shows`);
   return found;
 });
-// The documents import from `quorate`, which has the packages inside. The targets of relative links are not
-// in the package.
+// Adapt the docs to a standalone package: their examples import from `quorate`, and their relative links
+// point outside the package.
 const text = [`# ${name}\n\n${description}\n\nQuorate is a ${about.slice(2)}\n\n`, ...own]
   .join("")
   .replaceAll('from "quorate/testing"', 'from "@quorate/testing"')

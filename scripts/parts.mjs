@@ -1,4 +1,4 @@
-// The packages that are inside the package `quorate`: their folders, by their names without the scope.
+// The directories of the packages included in `quorate`, keyed by unscoped package name.
 import { lstatSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 

@@ -38,11 +38,11 @@ function checkNode() {
 }
 
 /**
- * Whether node_modules holds what `lock` asks for, by our own stamp or else by npm's record of what it
- * installed.
+ * Whether node_modules matches the lock file, according to this script's stamp file or npm's installation
+ * record.
  */
 function installed(lock) {
-  // After `npm install` the stamp belongs to an older lock, though everything may be installed.
+  // After a manual `npm install`, the stamp file may be stale although everything is installed.
   if (existsSync(stamp) && readFileSync(stamp, "utf8") === sha256(lock)) return true;
   const record = join(modules, ".package-lock.json");
   if (!existsSync(record)) return false;
@@ -87,8 +87,8 @@ function compile() {
 }
 
 /**
- * npm links only commands that exist when it installs; ours exist once compiled. `npx quorate` needs the
- * link.
+ * Creates the links that `npx quorate` needs. npm skips them at install time, because the commands are not
+ * compiled yet.
  */
 function linkCommands() {
   for (const workspace of ["cli", "server", "jepsen-style"]) {

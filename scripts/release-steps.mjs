@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readPackages } from "./workspaces.mjs";
 
-/** The packages that are published, each after those that it needs. */
+/** The published packages, in dependency order. */
 export function publicPackages(root) {
   const packages = readPackages(root);
   const { version } = packages[0].manifest;

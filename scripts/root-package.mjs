@@ -10,7 +10,7 @@ import { parts } from "./parts.mjs";
 const root = join(dirname(fileURLToPath(import.meta.url)), "..");
 const target = join(root, "packages");
 
-// npm sets the variable only for packages that go into somebody's node_modules, or into an archive.
+// npm sets this variable only when it installs the package as a dependency or packs it.
 if (process.env.npm_lifecycle_event !== "prepare" || process.env.npm_package_resolved !== undefined) {
   build();
   rmSync(target, { recursive: true, force: true });
@@ -20,8 +20,8 @@ if (process.env.npm_lifecycle_event !== "prepare" || process.env.npm_package_res
 function build() {
   const compiler = join(root, "node_modules/typescript/bin/tsc");
   if (!existsSync(compiler)) {
-    // npm passes `--global` on when it prepares a git dependency. It then installs no dependencies there, and
-    // links to a folder that it deletes.
+    // npm passes `--global` on when it prepares a git dependency. It then skips the clone's dependencies, and
+    // links to a temporary directory that it deletes.
     const fromGit =
       "run `npm pack` with the git URL, then `npm install --global` with the file that it makes";
     const isGlobal = process.env.npm_config_global === "true";

@@ -10,14 +10,14 @@ const NUMBER = "(?:0|[1-9]\\d*)";
 const IDENTIFIER = `(?:${NUMBER}|\\d*[A-Za-z-][\\dA-Za-z-]*)`;
 const VERSION = new RegExp(`^${NUMBER}(?:\\.${NUMBER}){2}(?:-${IDENTIFIER}(?:\\.${IDENTIFIER})*)?$`);
 
-/** The text before the version, in files that must name it. */
+/** The files that must contain the version, each with the pattern that precedes it. */
 const required = [
   ["Dockerfile", 'image\\.version="'],
   ["deploy/helm/quorate/Chart.yaml", "^version: "],
   ["deploy/helm/quorate/Chart.yaml", "^appVersion: "],
   ["deploy/kubernetes/base/kustomization.yaml", "newTag: "],
 ];
-/** The text before the version in the name of the image or of an archive, in any document or YAML file. */
+/** The pattern that precedes the version in image and archive names, in any document or YAML file. */
 const IMAGE_OR_ARCHIVE = "\\bquorate(?::|(?:-[a-z]+)*-)";
 const DOCUMENTS = ["*.md", "*.yaml", ":!CHANGELOG.md", ":!test/promises/released"];
 

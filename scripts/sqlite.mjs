@@ -1,5 +1,5 @@
-// Compiles better-sqlite3 unless it loads: `npm install` does not do so in this repository, as
-// `.prebuild-installrc` says.
+// Compiles better-sqlite3 if it cannot be loaded. In this repository `npm install` skips that step; see
+// `.prebuild-installrc`.
 import { spawnSync } from "node:child_process";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
@@ -26,7 +26,7 @@ export function ensureSqlite(say) {
   return loads();
 }
 
-/** Tried in a process of its own, since a native module that failed to load stays failed. */
+/** Loads SQLite in a child process, because a process cannot retry a native module that failed to load. */
 function loads() {
   const probe = 'new (require("better-sqlite3"))(":memory:").close()';
   return (

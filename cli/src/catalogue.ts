@@ -1,8 +1,8 @@
 import type { Catalogue, Command, CommandGroup } from "./command.js";
 
 /**
- * Every command by its name, or the first word of its group, in the order of the help. They are loaded on
- * demand: loading all of them takes longer than most of them run.
+ * Loaders for all commands in help order, keyed by command or group name. Commands are loaded on demand,
+ * because loading all of them takes longer than running a typical one.
  */
 const loaders: Readonly<Record<string, () => Promise<Command | CommandGroup>>> = {
   get: async () => (await import("./commands/keys/get.js")).get,

@@ -4,7 +4,7 @@ import { basename, dirname, join } from "node:path";
 import { Script } from "node:vm";
 import { crc32 } from "node:zlib";
 
-/** Smaller chunks compile faster than their cache file is read. */
+/** Minimum size of a cached chunk. Compiling a smaller chunk is faster than reading its cache file. */
 const CHUNK_BYTES_MIN = 8_192;
 const CHECKSUM_BYTES = 4;
 
@@ -34,19 +34,22 @@ export function cacheChunks(folder: string): void {
       dirname(filename),
     );
   };
-  // At exit, so that the code includes the functions that were compiled lazily.
+  // Save the cache at exit, so that it includes lazily compiled functions.
   process.once("exit", () => {
     for (const save of saves) save();
   });
 }
 
-/** Compiles a CommonJS module. `save` writes the cache file; it is undefined if that was up to date. */
+/**
+ * Compiles a CommonJS module. The returned `save` writes the cache file, and is undefined if the file is
+ * already up to date.
+ */
 export function compileCached(
   source: Buffer,
   filename: string,
   cacheFile: string,
 ): { readonly script: Script; readonly save: (() => void) | undefined } {
-  // V8 checks only the length of the source, and crashes on damaged code.
+  // A checksum is needed because V8 validates only the source's length, and crashes on corrupt cached code.
   const checksumOf = (code: Buffer): Buffer => Buffer.from(Uint32Array.of(crc32(code, crc32(source))).buffer);
   const stored = attempt(() => readFileSync(cacheFile)) ?? Buffer.alloc(0);
   const cachedData = stored.subarray(CHECKSUM_BYTES);

@@ -7,11 +7,11 @@ import type { Terminal } from "./terminal.js";
 
 /** The environment in which a command runs. */
 export interface CommandContext {
-  /** Its input and output. */
+  /** The command's input and output streams. */
   readonly terminal: Terminal;
-  /** Where its results go, in the requested format. */
+  /** Prints results in the requested format. */
   readonly output: Output;
-  /** Every command there is, in the order of the help. */
+  /** Loads all commands, in help order. */
   loadCatalogue(): Promise<Catalogue>;
   /** How to reach the cluster. */
   readonly options: GlobalOptions;
@@ -39,9 +39,12 @@ export interface Command {
   readonly options?: Options;
   /** What may follow `--`, as shown in the usage; if absent, nothing may. */
   readonly afterDashes?: string;
-  /** Talks to no cluster: takes no global options, or (`prints`) only those for output. */
+  /**
+   * Set if the command does not connect to a cluster. With `true` it takes no global options; with `prints`,
+   * only the output options.
+   */
   readonly local?: true | "prints";
-  /** Manages contexts, and so ignores the one that the environment names. */
+  /** Set if the command manages contexts. It then ignores the context selected in the environment. */
   readonly keepsContexts?: true;
   /** Whether the command is internal, and omitted from the help. */
   readonly hidden?: true;
@@ -56,7 +59,7 @@ export interface Command {
   run(input: Readonly<Record<string, ArgumentValue>>, context: CommandContext): Promise<void>;
 }
 
-/** Commands called by two words, such as `lease grant`. */
+/** A group of subcommands, such as `lease` with `lease grant`. */
 export interface CommandGroup {
   readonly name: string;
   readonly summary: string;

@@ -16,7 +16,7 @@ afterEach(() => {
   rmSync(home, { recursive: true, force: true });
 });
 
-/** The folder that Node.js is given in this environment. */
+/** Returns the cache directory that is passed to Node.js for these environment variables. */
 function folderIn(env: NodeJS.ProcessEnv): string | undefined {
   const enable = vi.fn<(folder: string) => void>();
   enableCompileCache(env, { enableCompileCache: enable });

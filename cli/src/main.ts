@@ -16,7 +16,7 @@ async function main(argv: readonly string[]): Promise<void> {
     import("./process-terminal.js"),
   ]);
   process.exitCode = await runCli(argv, processTerminal());
-  // An unreachable node would delay the exit by two minutes: closing a gRPC client does not abort a
-  // connection attempt. The server keeps running.
+  // Force the exit, except for `quorate server`. Closing a gRPC client does not abort a connection attempt,
+  // so an unreachable node would delay the exit by two minutes.
   if (argv[0] !== "server") setTimeout(() => process.exit(), LINGER_MS).unref();
 }

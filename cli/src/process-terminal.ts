@@ -8,7 +8,7 @@ import type { Terminal } from "./terminal.js";
 export function processTerminal(): Terminal {
   const closing = new AbortController();
   let failure: CommandFailure | undefined;
-  // A full device and a closed terminal refuse even an empty write.
+  // Tracks whether there is output to flush: even an empty write fails on a full device or a closed terminal.
   let printed = false;
   process.stdout.on("error", (error: NodeJS.ErrnoException) => {
     failure ??= outputFailure(error);
@@ -25,7 +25,7 @@ export function processTerminal(): Terminal {
     },
     async flush() {
       if (!printed) return;
-      // The callback comes after the error event of whatever was written before.
+      // This write's callback runs after any error events from earlier writes.
       await new Promise<void>((resolve) => process.stdout.write("", () => setImmediate(resolve)));
       if (failure !== undefined) throw failure;
     },
@@ -33,14 +33,14 @@ export function processTerminal(): Terminal {
     error: (line) => void process.stderr.write(`${line}\n`),
     input: () => process.stdin,
     readInput: () => wholeInput(process.stdin, "stdin"),
-    // Not process.stdin.isTTY: that would create a stream that hardly any command reads.
+    // Avoid process.stdin.isTTY, which would create a stream that few commands read.
     canPrompt: isatty(0),
     confirm: async (question) => {
       if (!isatty(0)) return undefined;
       const { createInterface } = await import("node:readline/promises");
       const reader = createInterface({ input: process.stdin, output: process.stderr });
       try {
-        // Ctrl-D closes it without an answer, which does not count as yes.
+        // Ctrl-D closes the prompt without an answer, which counts as no.
         const closed = new Promise<string>((resolve) => reader.once("close", () => resolve("")));
         return /^\s*y(es)?\s*$/i.test(await Promise.race([reader.question(`${question} [y/N] `), closed]));
       } finally {
@@ -51,12 +51,12 @@ export function processTerminal(): Terminal {
       if (!isatty(0)) return undefined;
       const { createInterface } = await import("node:readline/promises");
       const { Writable } = await import("node:stream");
-      // In raw mode the program echoes what is typed: here it is discarded.
+      // Discard readline's echo, so that the secret is not displayed.
       const output = new Writable({ write: (_chunk, _encoding, done) => done() });
       const reader = createInterface({ input: process.stdin, output, terminal: true });
       process.stderr.write(`${question}: `);
       try {
-        // Ctrl-C and Ctrl-D close it without an answer.
+        // Ctrl-C and Ctrl-D close the prompt without an answer.
         const closed = new Promise<undefined>((resolve) => reader.once("close", () => resolve(undefined)));
         return await Promise.race([reader.question(""), closed]);
       } finally {

@@ -43,7 +43,8 @@ export async function loadRepair(): Promise<typeof Repair> {
 }
 
 function pathOf(door: "main" | "memory" | "repair"): string {
-  // In the package `quorate`, the server is beside the command line, and has no name of its own.
+  // In the `quorate` package, the server's directory is next to the CLI's and cannot be resolved by package
+  // name.
   const beside = fileURLToPath(new URL(`../../server/bundle/${door}.js`, import.meta.url));
   if (existsSync(beside)) return beside;
   try {

@@ -6,15 +6,15 @@ export interface Terminal {
    */
   out(data: string | Uint8Array): void;
   /**
-   * Waits until stdout has taken everything.
-   * @throws CommandFailure when it did not.
+   * Waits until all output has been written to stdout.
+   * @throws CommandFailure if a write failed.
    */
   flush(): Promise<void>;
-  /** Aborted when stdout accepts no more; its reason is the CommandFailure. */
+  /** Aborted when stdout is closed or fails, with the CommandFailure as its reason. */
   readonly closed: AbortSignal;
   /** Writes one line to stderr. */
   error(line: string): void;
-  /** Stdin, in chunks. @throws CommandFailure when it does not belong to the command. */
+  /** Reads stdin in chunks. @throws CommandFailure if stdin is unavailable, as inside `quorate shell`. */
   input(): AsyncIterable<Uint8Array>;
   /** Reads stdin to its end. @throws CommandFailure (usage) when it is longer than any request could be. */
   readInput(): Promise<Uint8Array>;
@@ -30,7 +30,7 @@ export interface Terminal {
   readonly interactive: boolean;
   /** How many characters fit on a line of stdout; undefined when it is no terminal. */
   readonly columns: number | undefined;
-  /** How many lines fit on the screen; undefined if stdout is no terminal, or not the command's own. */
+  /** The screen height in lines; undefined if stdout is not a terminal, or inside `quorate shell`. */
   readonly rows: number | undefined;
   /** The environment. */
   readonly env: Readonly<Record<string, string | undefined>>;

@@ -1,5 +1,5 @@
-// Imported first. Node.js restores the terminal when it exits, and aborts if the terminal is gone: that would
-// leave a core dump with all secrets in memory. So the process ends like others whose terminal is closed.
+// Must be imported first. On exit, Node.js restores the terminal settings, and aborts if the terminal is
+// gone, leaving a core dump with all secrets in memory. This module ends the process with SIGHUP instead.
 import { isatty } from "node:tty";
 
 const terminals = [0, 1, 2].filter(isatty);
@@ -8,6 +8,6 @@ process.on("exit", () => {
   if (terminals.every(isatty)) return;
   process.removeAllListeners("SIGHUP");
   process.kill(process.pid, "SIGHUP");
-  // The parent process may have set that signal to be ignored.
+  // Fall back to SIGKILL, since the parent process may have set SIGHUP to be ignored.
   process.kill(process.pid, "SIGKILL");
 });

@@ -14,8 +14,8 @@ export function timeOfRevision(marks: readonly TimelineMark[], revision: number)
 }
 
 /**
- * The last revision that is known to have been applied by a time. `isExact` is false if the node was down or
- * behind at that time, so that later revisions may also be older than it.
+ * The last revision known to have been applied by the given time. `isExact` is false if the node was down or
+ * lagging then, in which case later revisions may also predate that time.
  */
 export function revisionAtTime(
   marks: readonly TimelineMark[],

@@ -16,7 +16,7 @@ const meanings: readonly (readonly [found: RegExp, meaning: string])[] = [
   [/Protocol error/, "the server does not speak gRPC: check that this is the right port"],
   [/alert certificate required/, "the server requires a client certificate, but none was presented"],
   [
-    // The same close appears as a reset if the server had unread data, such as the first bytes after a
+    // A closed connection appears as a reset if the server had unread data, such as the first bytes after a
     // handshake.
     /Failed to connect|ECONNRESET|EPIPE/,
     "the connection was closed immediately: the server rejected the client certificate, which may be revoked, or it is stopping",

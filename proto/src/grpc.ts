@@ -12,7 +12,7 @@ export interface GrpcMethod<Request extends Message = Message, Response extends 
   readonly requestType: DescMessage;
   readonly requestSerialize: (message: Written<Request>) => Buffer;
   readonly requestDeserialize: (bytes: Buffer) => Request;
-  /** Like `Codec.lend`: grpc-js copies the bytes into its frame at once. */
+  /** Returns a reused buffer (see `Codec.lend`), which is safe because grpc-js copies it immediately. */
   readonly responseSerialize: (message: Written<Response>) => Buffer;
   readonly responseDeserialize: (bytes: Buffer) => Response;
 }
@@ -26,8 +26,8 @@ export type GrpcServiceDefinition<Service extends DescService> = {
 };
 
 /**
- * Describes a generated service to grpc-js, for its servers and for its clients. `functions` write and read
- * its messages: Quorate's own unless others are given.
+ * Builds the grpc-js definition of a generated service, for servers and clients. `functions` encode and
+ * decode its messages, and default to those of Quorate's protocol.
  */
 export function grpcServiceDefinition<Service extends DescService>(
   service: Service,

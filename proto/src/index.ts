@@ -1,5 +1,5 @@
-// Everything generated from the definitions here, its binding to grpc-js, and what error codes and failed
-// connections mean.
+// Exports the generated protocol code, its grpc-js binding, and descriptions of error codes and connection
+// failures.
 export { connectionProblem, unansweredWithoutTls } from "./connection-problem.js";
 export {
   type ErrorDefinition,

@@ -6,6 +6,6 @@ export const metadataNames = {
   revision: "quorate-revision",
   /** In a request, the history ID that the client expects; in a response, the node's history ID. */
   history: "quorate-history",
-  /** Proves that the caller is the client whose session it names. */
+  /** Proves that the caller owns the session named in the request. */
   sessionSecret: "quorate-session-secret",
 } as const;

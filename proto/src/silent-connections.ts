@@ -18,7 +18,8 @@ interface Credentials<Made extends Connector> {
  * server never sent anything. grpc-js (1.14) closes a connection only after the server's first HTTP/2 frame.
  * A hung process sends none, but the kernel still accepts connections for it, one for each dial.
  *
- * With `nextDial`, which is awaited before each dial and tells its socket, it also ends connection attempts.
+ * If `nextDial` is given, pending connection attempts are aborted too. It is awaited before each dial, and
+ * provides that dial's socket.
  *
  * @throws Error if the credentials lack the internal method of grpc-js that this wraps.
  */

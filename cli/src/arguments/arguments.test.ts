@@ -177,7 +177,7 @@ describe("a context", () => {
     });
   });
 
-  it("uses the token of a context without endpoints anywhere, and treats localhost as 127.0.0.1", async () => {
+  it("uses a context's token for any endpoint if the context has none, and treats localhost as 127.0.0.1", async () => {
     await writeContexts(env, { current: "me", contexts: { me: { token: "secret" } } });
     expect(readGlobalOptions({}, { ...env, QUORATE_ENDPOINTS: "far" }).token).toBe("secret");
     await writeContexts(env, {

@@ -7,10 +7,10 @@ import { textIn } from "../files/text.js";
 import { writeWhole } from "../files/whole-file.js";
 import type { Terminal } from "../terminal.js";
 
-/** A set of global options, usually for one cluster, by their names on the command line. */
+/** Values of global options, usually for one cluster, keyed by their command-line names. */
 export type Settings = Readonly<Record<string, string>>;
 
-/** The named settings, and which of them is used by default. */
+/** The saved contexts by name, and the name of the default context. */
 export interface Contexts {
   readonly current: string | undefined;
   readonly contexts: Readonly<Record<string, Settings>>;

@@ -92,7 +92,7 @@ export function globalOptionsOf({ local }: { readonly local?: true | "prints" })
   return local === undefined ? globalOptions : local === "prints" ? { output, color } : {};
 }
 
-/** The global options, checked. */
+/** The validated global options. */
 export interface GlobalOptions {
   /** Where to connect, `host:port` each. */
   readonly endpoints: string[];
@@ -100,7 +100,7 @@ export interface GlobalOptions {
   readonly timeoutMs: number;
   /** How results are printed. */
   readonly output: OutputFormat;
-  /** The id of the history that the cluster must have; undefined for any. */
+  /** The history ID that the cluster must report; undefined to accept any. */
   readonly history: string | undefined;
   /** When to colour text. */
   readonly color: ColorChoice;

@@ -8,11 +8,11 @@ export type Completes = "key" | "member" | "lease" | "context" | "file";
 export interface Positional {
   /** A short description for the help. */
   readonly describe: string;
-  /** Whether the command needs it. */
+  /** Whether the argument is required. */
   readonly required?: true;
   /** Whether it consumes all remaining words. Only the last positional argument may do so. */
   readonly repeated?: true;
-  /** Its value when it is absent. */
+  /** The value used when the argument is omitted. */
   readonly default?: string;
   /** The allowed values. If omitted, any value is allowed. */
   readonly choices?: readonly string[];
@@ -22,8 +22,7 @@ export interface Positional {
 }
 
 /**
- * An option. Its key in the command, `ifModRevision` say, is its name on the command line:
- * `--if-mod-revision`.
+ * The definition of an option. The flag is derived from its key: `ifModRevision` becomes `--if-mod-revision`.
  */
 export interface Option {
   readonly type: "boolean" | "string";

@@ -5,7 +5,7 @@ export class ClientPool implements AsyncDisposable {
   readonly #clients = new Map<string, Promise<Quorate>>();
   #connecting = new AbortController();
 
-  /** The client for `key`, or a new one if there is none or its session is over. */
+  /** Returns the pooled client for `key`. Opens a new one if there is none or its session has ended. */
   async take(key: string, open: (signal: AbortSignal) => Promise<Quorate>): Promise<Quorate> {
     const known = await this.#clients.get(key)?.catch(() => undefined);
     if (known !== undefined && known.state !== "expired" && known.state !== "closed") return known;

@@ -8,9 +8,11 @@ import { admitted, explain } from "./reserved.js";
 /** Which kind of client a command needs. */
 export interface ClientNeeds {
   /**
-   * `none`: single requests, for reads and status; works without a quorum. `brief`: a session for one
-   * mutation, which makes it exactly-once across retries and leader changes for two more commits; it stays at
-   * the node it reached. `lasting`: a session for locks and leaderships, which moves along with the leader.
+   * The kind of session to open.
+   * - `none`: for reads and status requests. Works without a quorum.
+   * - `brief`: makes one mutation exactly-once across retries and leader changes, at the cost of two more
+   *   commits. The client stays connected to the first node it reaches.
+   * - `lasting`: for locks and elections. The client follows the leader.
    */
   readonly session: "none" | "brief" | "lasting";
   /** TTL of the session in milliseconds; the SDK's default when absent. */

@@ -5,7 +5,8 @@ import { type ClusterView, isStatus, type StatusResult, viewOf } from "./cluster
 /** The status collected from a cluster's nodes. */
 export interface ClusterStatus extends ClusterView {
   /**
-   * Why the member list is missing, so that only configured endpoints are known; undefined if it is there.
+   * Why the member list could not be read, in which case only configured endpoints are known; undefined on
+   * success.
    */
   readonly membersProblem: string | undefined;
 }
@@ -70,8 +71,8 @@ export async function fetchStatuses(
 }
 
 /**
- * The problem with an endpoint, without its name, which is shown beside it. For a call that timed out, the
- * last attempt's error.
+ * Describes why a request to an endpoint failed, omitting the endpoint, which is displayed separately. After
+ * a timeout, describes the last attempt's error.
  */
 function problemOf(endpoint: string, error: unknown): string {
   const reason = error instanceof Error && error.cause instanceof Error ? error.cause : error;

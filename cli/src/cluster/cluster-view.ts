@@ -15,7 +15,7 @@ export interface NodeLine {
   readonly term: number | null;
   readonly revision: number | null;
   readonly appliedIndex: number | null;
-  /** Id of the history that its state belongs to; null also while it has none. */
+  /** The node's history ID; null if the node is unreachable or has no ID yet. */
   readonly history: string | null;
   /** Whether the disk of its data directory is below the minimum of free space. */
   readonly diskLow: boolean | null;
@@ -101,8 +101,8 @@ function strangers(members: readonly Member[], responses: ReadonlyMap<string, St
 }
 
 /**
- * Why a member was not found, given the answer from its advertised endpoint. Behind mapped ports, that
- * endpoint may lead to another node.
+ * Explains why a member is unreachable, given the response from its advertised endpoint. With port mapping,
+ * that endpoint may lead to another node.
  */
 export function whyUnreachable(response: StatusResult | undefined): string {
   if (response === undefined) return "it has never joined, or is still receiving the data";

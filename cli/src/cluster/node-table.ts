@@ -4,7 +4,7 @@ import type { NodeLine } from "./cluster-view.js";
 
 /** The properties of the terminal that a table is printed on. */
 export interface Screen {
-  /** Characters that fit on a line; unlimited if absent. */
+  /** The terminal width in characters; unlimited if absent. */
   readonly columns?: number | undefined;
   readonly colors?: Colors;
 }

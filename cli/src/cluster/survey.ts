@@ -13,10 +13,10 @@ export interface SurveyedNode extends NodeSurvey, Pick<NodeLine, "role"> {
 
 /** The state of a cluster's nodes, collected in one round of requests. */
 export interface Survey extends Omit<ClusterView, "nodes"> {
-  /** In monotonic milliseconds. */
+  /** The time of the survey on the monotonic clock, in milliseconds. */
   readonly atMs: number;
   readonly time: Date;
-  /** Empty if no node listed them. */
+  /** Empty if no node returned the member list. */
   readonly members: readonly Member[];
   readonly nodes: readonly SurveyedNode[];
 }

@@ -24,7 +24,7 @@ const synonyms: readonly (readonly string[])[] = [
   ["put", "set"],
 ];
 
-/** The options that a topic accepts. */
+/** The options that a command or group accepts. */
 export function optionsOf(topic: Topic): Options {
   const help = { type: "boolean", short: "h", describe: "Show this help" } as const;
   if (topic === undefined) {
@@ -40,7 +40,7 @@ export function optionsOf(topic: Topic): Options {
  * name of the command.
  */
 export function parserOf(args: readonly string[], options: Options = {}): Argv {
-  // The default for the second argument, the working directory, may have been deleted.
+  // Pass a directory explicitly: yargs defaults to the working directory, which may have been deleted.
   const parser = yargs([...args], import.meta.dirname)
     .scriptName("quorate")
     .detectLocale(false)
@@ -57,7 +57,7 @@ export function parserOf(args: readonly string[], options: Options = {}): Argv {
       alias: short,
       describe: value === undefined ? describe : `${value}: ${describe}`,
       choices,
-      // With 0, a boolean does not take a following `true` as its value.
+      // `nargs: 0` stops a boolean flag from consuming a following `true` as its value.
       nargs: type === "boolean" ? 0 : 1,
       ...(option.default === undefined ? {} : { default: option.default }),
       defaultDescription: option.usual,
@@ -95,7 +95,10 @@ export function withCommands(
   return parser;
 }
 
-/** Ends parsing. After a handler that returns, yargs would lay out the help, which is slow. */
+/**
+ * Thrown from a command handler to end parsing. If the handler returned, yargs would format the help, which
+ * is slow.
+ */
 class Dispatched {
   readonly argv: Arguments;
 
@@ -114,12 +117,14 @@ export function dispatch(parser: Argv): Arguments {
   }
 }
 
-/** The positional arguments of a topic, in order. */
+/** The positional arguments of a command, in order. */
 export function positionalsOf(topic: Topic): [key: string, positional: Positional][] {
   return topic === undefined || "commands" in topic ? [] : Object.entries(topic.positionals ?? {});
 }
 
-/** Declares the positional arguments of the selected topic. A subcommand would inherit them. */
+/**
+ * Declares positional arguments. Call it only for the selected command, since subcommands would inherit them.
+ */
 export function declarePositionals(parser: Argv, topic: Topic): void {
   for (const [key, { describe, choices, repeated, ...positional }] of positionalsOf(topic)) {
     const name = flagOf(key);
@@ -136,7 +141,7 @@ function placeholdersOf(topic: Command | CommandGroup): string[] {
   );
 }
 
-/** The usage line of a topic: `quorate put <key> [value] [options] [-- value]`. */
+/** The usage line of a command or group: `quorate put <key> [value] [options] [-- value]`. */
 export function usageLine(topic: Topic): string {
   if (topic === undefined) return "quorate <command> [options]";
   if ("commands" in topic) return `quorate ${topic.name} <command> [options]`;

@@ -31,7 +31,7 @@ export function completionOf(words: readonly string[], catalogue: Catalogue): Co
   return { kind: "words", words: choices.map((choice) => [prefix + choice, ""]) };
 }
 
-/** The topic's commands or, for a dash, its options. */
+/** Lists the subcommands of `topic`, or its options if `start` is a dash. */
 function namesIn(topic: Topic, start: "" | "-", catalogue: Catalogue): Word[] {
   const request = "get-yargs-completions";
   let lines: string[] = [];
@@ -40,7 +40,7 @@ function namesIn(topic: Topic, start: "" | "-", catalogue: Catalogue): Word[] {
     .parseSync([`--${request}`, ...(topic?.name.split(" ") ?? []), start], {}, (_error, _argv, output) => {
       lines = output.split("\n");
     });
-  // yargs has descriptions only if $SHELL is zsh or fish.
+  // Look up the descriptions here, because yargs includes them only if $SHELL is zsh or fish.
   const meanings = new Map<string, string>();
   for (const [key, { describe, short }] of Object.entries(optionsOf(topic))) {
     meanings.set(`--${flagOf(key)}`, describe);

@@ -58,7 +58,7 @@ export const environment: readonly Row[] = [
   ["NODE_DISABLE_COMPILE_CACHE=1", "do not cache compiled code"],
 ];
 
-/** The help of a topic, for a terminal of that many columns. */
+/** Formats the help of a command or group for the given terminal width. */
 export async function helpOf(topic: Topic, catalogue: Catalogue, columns = WIDTH_MAX): Promise<string> {
   // The last column stays free: some terminals wrap as soon as it is filled.
   const width = Math.max(WIDTH_MIN, Math.min(WIDTH_MAX, columns - 1));

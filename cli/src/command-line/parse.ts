@@ -58,7 +58,7 @@ export function parseCommandLine(argv: readonly string[], catalogue: Catalogue):
 export interface ParsedArguments {
   readonly topic: Topic;
   readonly input: Input;
-  /** The first option that the topic does not have, as it was typed. */
+  /** The first unknown option, as it was typed. */
   readonly unknown: string | undefined;
   /** Why yargs rejected the arguments. */
   readonly problem: string | undefined;
@@ -125,8 +125,8 @@ export function plainWords(args: readonly string[]): string[] {
 }
 
 /**
- * Rewrites the spellings that yargs lacks: the options of other tools, `--long=false` to `--no-long`, and
- * `-ojson` to `--output=json`.
+ * Rewrites option syntax that yargs does not support: other tools' option names, `--long=false` to
+ * `--no-long`, and `-ojson` to `--output=json`.
  */
 function normalized(args: readonly string[], options: Options): string[] {
   const known = Object.entries(options).map(([key, option]) => ({ ...option, flag: `--${flagOf(key)}` }));

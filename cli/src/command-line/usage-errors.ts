@@ -62,7 +62,7 @@ export function unknownCommand(
   return failure(group, `there is no command "${word}"; ${hint}`);
 }
 
-/** The error for an option that the topic does not have. */
+/** Builds the error for an unknown option. */
 export function unknownOption(name: string, topic: Topic): CommandFailure {
   const problem = `there is no option ${name}`;
   const near = nearest(name.replace(/^-+/, ""), Object.keys(optionsOf(topic)).map(flagOf));

@@ -37,7 +37,8 @@ export async function candidatesFor(
     completion.kind === "words" ? completion.words : await liveWords(completion, typed, context);
   const fitting = candidates.filter(([each]) => each.startsWith(typed));
   if (fitting.length <= CANDIDATES_MAX) return fitting;
-  // A shell inserts the common prefix of all candidates, which those left out may not share.
+  // Include the typed word in a truncated list. Otherwise the shell would insert the candidates' common
+  // prefix, which the omitted ones may not share.
   const others = fitting.filter(([each]) => each !== typed);
   return [[typed, ""], ...others.slice(0, CANDIDATES_MAX - 1)];
 }
@@ -85,7 +86,7 @@ async function liveWords(
   }
 }
 
-/** The keys that begin with what was typed, at most one more than is shown. */
+/** Lists the keys with the typed prefix, up to the display limit plus one. */
 async function keysLike(client: Quorate, typed: string): Promise<readonly Word[]> {
   const options = { keysOnly: true, consistency: "serializable", limit: CANDIDATES_MAX + 1 } as const;
   const directory = typed.slice(0, typed.lastIndexOf("/")) || "/";

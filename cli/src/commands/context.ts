@@ -145,7 +145,7 @@ function keptValue(option: (typeof contextualOptions)[number], value: string): s
   return isFile ? resolve(value) : value;
 }
 
-/** The settings without secrets, for the screen. The file holds the token itself. */
+/** The settings with secrets hidden, for display. The contexts file stores the real token. */
 function withoutSecret(settings: Settings): Settings {
   return settings.token === undefined ? settings : { ...settings, token: "(hidden)" };
 }

@@ -44,7 +44,8 @@ async function inBatch(session: Session, keepGoing: boolean): Promise<ExitCode> 
 
 async function atPrompt(session: Session): Promise<ExitCode> {
   let history: string[] = [];
-  // Ctrl-C keeps the prompt. A command that does not handle it ends because its connection closes.
+  // Ctrl-C must not exit the shell. Closing the connections ends a running command that does not handle the
+  // signal.
   const interrupt = (): void => void session.clients[Symbol.asyncDispose]();
   process.on("SIGINT", interrupt);
   try {

@@ -8,10 +8,7 @@ export function exitCodeOf(error: unknown): ExitCode {
   return error instanceof QuorateError ? errorDefinitions[error.code].exitCode : exitCode.failed;
 }
 
-/**
- * What to do about an error, as the second half of its one line on stderr; undefined when the message says it
- * all.
- */
+/** Advice to append to an error's message on stderr; undefined if the message needs none. */
 export function adviceFor(error: unknown): string | undefined {
   return error instanceof QuorateError ? errorDefinitions[error.code].remedy : undefined;
 }

@@ -1,8 +1,8 @@
 import type { QuorateErrorCode } from "@quorate/sdk";
 
 /**
- * Whether an error comes from the cluster with this code. Does without the error's class, so as not to load
- * the SDK.
+ * Whether an error is a cluster error with this code. Avoids `instanceof`, which would require loading the
+ * SDK.
  */
 export function hasCode(error: unknown, code: QuorateErrorCode): error is Error {
   return error instanceof Error && "code" in error && error.code === code && "outcome" in error;

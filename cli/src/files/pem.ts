@@ -6,9 +6,9 @@ import { exitCode } from "../errors/exit-code.js";
 export type { PemKind };
 
 /**
- * Reads a TLS file with the server's reader.
+ * Reads a TLS file with the same parser as the server.
  *
- * @throws CommandFailure (usage), which begins with `prefix`; its cause is that of the system, if any.
+ * @throws CommandFailure (usage) prefixed with `prefix`, with the system error, if any, as its cause.
  */
 export function readPem(path: string, kind: PemKind, prefix = ""): string {
   try {

@@ -5,11 +5,11 @@ import { exitCode } from "../errors/exit-code.js";
 import { temporaryPath } from "../signals/temporary-path.js";
 
 /**
- * Writes a file atomically, and syncs it before resolving: `write` gets the path of a draft, which then
- * replaces the file. A symbolic link is kept, and its target replaced. Anything but a regular file (a device,
- * a pipe) is written to directly.
+ * Writes a file atomically, and syncs it before resolving. `write` gets the path of a temporary file, which
+ * then replaces the destination. A symbolic link is kept, and its target replaced. Anything but a regular
+ * file (a device, a pipe) is written to directly.
  *
- * @throws CommandFailure when the path is a folder, or in none.
+ * @throws CommandFailure when the path is a directory, or its parent directory does not exist.
  */
 export async function writeWhole<Result>(
   path: string,
@@ -26,7 +26,7 @@ export async function writeWhole<Result>(
       `${path} cannot be written: there is no directory ${dirname(file)}`,
     );
   }
-  // Other processes may be writing it, too.
+  // Include the PID, since other processes may be writing the same file.
   const draft = `${file}.${process.pid}.part`;
   using _ = temporaryPath(draft);
   const result = await write(draft);

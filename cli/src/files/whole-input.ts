@@ -2,16 +2,18 @@ import { createReadStream } from "node:fs";
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
 
-/** The most bytes of a file, of stdin or of one line to read into memory: more than any request can carry. */
+/**
+ * The maximum size of a file, stdin or a line that is read into memory. It exceeds the size of any request.
+ */
 export const INPUT_BYTES_MAX = 16_777_216;
 
-/** The most bytes of a value: the highest `--value-bytes-max` of a server. */
+/** The maximum size of a value: the highest `--value-bytes-max` that a server accepts. */
 export const VALUE_BYTES_MAX = 10_485_760;
 
 /**
  * Reads an input to its end.
- * @throws CommandFailure (usage), which begins with `what`, when it has more than `inputBytesMax` bytes; it
- * might never end.
+ * @throws CommandFailure (usage), prefixed with `what`, as soon as it exceeds `inputBytesMax` bytes, since
+ * the input may be endless.
  */
 export async function wholeInput(input: AsyncIterable<Uint8Array>, what: string): Promise<Uint8Array> {
   const chunks: Uint8Array[] = [];
@@ -25,8 +27,7 @@ export async function wholeInput(input: AsyncIterable<Uint8Array>, what: string)
 }
 
 /**
- * Reads a file to its end. @throws CommandFailure (usage), which begins with `what`, also when it cannot be
- * read.
+ * Reads a whole file. @throws CommandFailure (usage), prefixed with `what`, if it is too large or unreadable.
  */
 export async function wholeFile(path: string, what: string): Promise<Uint8Array> {
   try {

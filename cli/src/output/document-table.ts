@@ -29,7 +29,7 @@ export class GrowingTable {
   #names: readonly string[] = [];
   #widths: readonly number[] = [];
 
-  /** The lines of one more row. */
+  /** Formats the next row, preceded by headings if needed. */
   row(row: object): string {
     const names = [...new Set([...this.#names, ...Object.keys(row)])];
     const cells = names.map((name) => cell(fieldOf(row, name)));

@@ -3,7 +3,7 @@ import type { ClientInfo, ServiceInstance } from "@quorate/sdk";
 import { valueLine } from "./entry.js";
 import { type Column, tableLines } from "./table.js";
 
-/** An instance, with its service if a table has several, and its process if that is known. */
+/** A service instance, with the service's name if several are listed, and its client process if known. */
 export interface ListedInstance extends ServiceInstance {
   readonly service?: string;
   readonly client?: ClientInfo | undefined;

@@ -1,4 +1,4 @@
-/** The history that a document's revisions belong to, if known, for use with `--history`. */
+/** The JSON field with the cluster's history ID, if known. Scripts can pass it to `--history`. */
 export function historyJson(history: string | undefined): { readonly history?: string } {
   return history === undefined ? {} : { history };
 }

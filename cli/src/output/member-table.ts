@@ -11,7 +11,7 @@ const columns: readonly Column[] = [
   { heading: "ZONE", align: "left" },
   { heading: "PRIORITY", align: "right" },
 ];
-/** The number of last columns, shown only if zones or priorities are set. */
+/** The number of trailing columns that are shown only if zones or priorities are set. */
 const PLACEMENT_COLUMNS = 2;
 
 /**

@@ -14,7 +14,7 @@ export type OutputFormats = readonly [OutputFormat, ...OutputFormat[]];
 /** The formats of a command that has no raw value to print. */
 export const documentFormats: OutputFormats = ["text", "json", "jsonl", "yaml", "table"];
 
-/** What programs can rely on for every command, as worded in the help and the reference. */
+/** The guarantees of each output format, as worded in the help and the reference. */
 export const formatRules: readonly (readonly [format: OutputFormat, rule: string])[] = [
   ["text", "for people"],
   ["json", "one JSON document, even for an empty list; streaming commands print one line per event"],
@@ -37,7 +37,7 @@ export interface Output {
    * documents print a list's `elements` one by one.
    */
   document(document: object, text: () => string, elements?: readonly object[]): void;
-  /** Begins the only result of a command that streams a list of any length. */
+  /** Starts streaming a list of any length as the command's only result. */
   list(name: string): ListOutput;
   /** Prints one event of a command that follows changes, or `text`, immediately. */
   event(event: () => object, text: () => string): void;
@@ -50,7 +50,7 @@ export interface Output {
 export interface ListOutput {
   /** Prints one element, or `text` in the text format. */
   add(element: () => object, text: () => string): void;
-  /** Ends the list. An empty one is a document, too. */
+  /** Ends the list. An empty list still produces a valid document. */
   end(): void;
 }
 

@@ -4,7 +4,7 @@ import { bytes, count } from "./quantity.js";
 const INTERVAL_MS = 1_000;
 
 /**
- * Reports progress to a person every second. Call the result after each key, with the number of keys so far.
+ * Prints progress every second. Call the returned function after each key, with the number of keys so far.
  */
 export function keyProgress(terminal: Terminal, verb: string): (keys: number) => void {
   const report = everySecond(terminal);

@@ -12,10 +12,10 @@ export interface Followed {
 }
 
 /**
- * Calls `use` for the present state and after every change, one call at a time, until `signal` is aborted.
+ * Calls `use` for the current state and after every change, one call at a time, until `signal` is aborted.
  * Changes during a call lead to one further call.
  *
- * @throws the reason why there will be no further changes.
+ * @throws the abort reason if the watched object stops updating.
  */
 export async function forEachState(
   followed: Followed,
@@ -36,7 +36,10 @@ export async function forEachState(
   }
 }
 
-/** Runs a program for a state, and reports if it fails; it runs again after the next change. */
+/**
+ * Runs a program for the current state. A failure is only reported, and the program runs again after the next
+ * change.
+ */
 export async function runForState(
   command: ProgramLine,
   input: ProgramInput,

@@ -3,17 +3,17 @@ import { type ExitCode, signalExitCode } from "../errors/exit-code.js";
 import type { Terminal } from "../terminal.js";
 import { type EndingSignal, endingSignals } from "./signals.js";
 
-/** Listens for ending signals until `stop` is called. */
+/** Listens for termination signals until `stop` is called. */
 export interface Interruption {
-  /** Aborted at the first ending signal; its reason is the {@link EndingSignal}. */
+  /** Aborted on the first termination signal, with the {@link EndingSignal} as its reason. */
   readonly signal: AbortSignal;
-  /** The first ending signal; undefined until then. */
+  /** The first termination signal received, if any. */
   readonly by: EndingSignal | undefined;
   /** Restores the signals' default effect. */
   stop(): void;
 }
 
-/** Starts listening: from now on, ending signals no longer end the process by themselves. */
+/** Installs handlers for the termination signals, which then no longer kill the process. */
 export function listenForInterruption(onSignal: (count: number) => void = () => {}): Interruption {
   const controller = new AbortController();
   let by: EndingSignal | undefined;

@@ -6,7 +6,7 @@ export const endingSignals = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT"] as const
 /** A signal of the operating system that ends a command. */
 export type EndingSignal = (typeof endingSignals)[number];
 
-/** Signals with a meaning only for the command, which would end a process without a listener. */
+/** Signals that are only forwarded to the child command. Without a listener they would kill this process. */
 const otherSignals = [
   ...(["SIGUSR1", "SIGUSR2", "SIGALRM", "SIGVTALRM", "SIGWINCH"] as const),
   ...(["SIGXCPU", "SIGXFSZ", "SIGPWR", "SIGIO", "SIGURG"] as const),

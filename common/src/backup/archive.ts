@@ -32,7 +32,7 @@ export interface BackupHeader {
 
 /** A lease in the header. */
 export interface BackupLease {
-  /** As decimal text if it is negative or above 2^53 - 1. */
+  /** The lease ID, as a decimal string if it is negative or above 2^53 - 1. */
   readonly id: number | `${bigint}`;
   readonly ttlMs: number;
   readonly remainingMs: number;

@@ -40,12 +40,12 @@ interface Records {
   };
 }
 
-/** A saved record. The name of a token is its SHA-256; that of a password is its user's. */
+/** A saved auth record. A token record is named by its SHA-256, and a password record by its user's name. */
 export type SavedAuthRecord = {
   [Kind in keyof Records]: { readonly kind: Kind; readonly name: string; readonly record: Records[Kind] };
 }[keyof Records];
 
-/** The names of the saved users whom the saved roles make administrators. */
+/** The names of the users in a backup who have an administrator role. */
 export function administratorsIn(saved: readonly SavedAuthRecord[]): ReadonlySet<string> {
   const roles = new Set(
     saved.flatMap((each) => (each.kind === "role" && each.record.administrator ? each.name : [])),
@@ -62,7 +62,7 @@ export function isEtcdRole({ rules, isImplicit }: Records["role"]): boolean {
   return isImplicit === true || rules.some(({ end }) => end !== undefined);
 }
 
-/** Bytes in the name of a user or role. Every version of a key stores its user's name. */
+/** The maximum length of a user or role name in bytes. Every version of a key stores its writer's name. */
 export const NAME_BYTES_MAX = 512;
 
 /** Whether a user or role can have this name. Control characters would corrupt logs and terminal output. */
@@ -136,7 +136,7 @@ const shapes: {
   },
 };
 
-/** The record in a line that a server saved; undefined for anything else. */
+/** Parses a line of a backup as an auth record; undefined if it is not a valid one. */
 export function savedAuthRecord(line: string): SavedAuthRecord | undefined {
   let given: unknown;
   try {

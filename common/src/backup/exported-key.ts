@@ -16,7 +16,7 @@ export interface ExportedMetadata {
   readonly lease: number | `${bigint}`;
   /** The user who wrote this version; absent if unknown. */
   readonly user?: string;
-  /** Present on an entry in the queue of a lock that is no longer attached to the lease in its name. */
+  /** Set on a lock queue entry whose current lease differs from the lease ID in its key. */
   readonly queued?: true;
 }
 

@@ -36,7 +36,7 @@ export function snapshotBytes({ stateBytes }: SnapshotHeader): number {
   return HEADER_BYTES + stateBytes + CHECKSUM_BYTES;
 }
 
-/** The pieces of a snapshot file, hashed on the way. */
+/** Yields the chunks of a snapshot file, computing the checksum as it goes. */
 export async function* snapshotPieces(
   header: SnapshotHeader,
   state: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
@@ -60,7 +60,7 @@ export class SnapshotReader {
   #stateBytes = 0;
   #checksum = Buffer.alloc(0);
 
-  /** Undefined until it has been read. Only `end` confirms it. */
+  /** Undefined until the header has been read. Its integrity is not verified until `end`. */
   get header(): SnapshotHeader | undefined {
     return this.#header;
   }

@@ -25,7 +25,8 @@ export function tlsFiles({ certificates }: ReportInfo, nodes: readonly NodeSurve
   const all = nodes.flatMap(({ report }) => report?.certificates ?? []);
   return certificates.flatMap(({ port, foreignRevocationLists, revoked, filesProblem }) => {
     const found: (readonly [problem: string, advice: string])[] = [];
-    // Only a risk: the lists may be those of intermediate CAs, which only callers know.
+    // Only a warning: the lists may belong to intermediate CAs, which the node sees only in callers'
+    // certificate chains.
     if (foreignRevocationLists) {
       found.push([
         `its ${port} port has no revocation list from a CA that it trusts, so it rejects no revoked certificates`,

@@ -14,7 +14,7 @@ import {
  * How far clocks may differ, in milliseconds: people compare log timestamps, and tokens expire by the clock.
  */
 const CLOCKS_APART_MS = 1_000;
-/** How many log entries a node may be behind: a busy cluster writes as many in a second. */
+/** The maximum acceptable lag in log entries: about one second of writes on a busy cluster. */
 const LAG_ENTRIES = 10_000;
 /** The threshold for frequent leader changes: a count, and a time window in milliseconds. */
 const LEADER_CHANGES_MAX = 3;
@@ -130,7 +130,7 @@ function leaderless({ leadership, members, nodes }: ClusterSurvey): Finding[] {
   ];
 }
 
-/** Whether it runs but has not joined the others yet. */
+/** Whether the node is running but has not joined the cluster yet. */
 function isWaiting({ status }: NodeSurvey): boolean {
   return status?.term === 0;
 }
@@ -223,7 +223,7 @@ function margin(working: readonly NodeSurvey[], members: readonly MemberInfo[], 
   return [{ ...about, severity: "note", problem, advice: "Add or remove a voter." }];
 }
 
-/** Whether the cluster would lose its quorum with one zone. */
+/** Checks whether the loss of one zone would break the quorum. */
 function zones(members: readonly MemberInfo[]): Finding[] {
   const problem = decisiveZone(members);
   if (problem === undefined) return [];
@@ -353,7 +353,10 @@ function clocks(reachable: readonly NodeSurvey[]): Finding[] {
   ];
 }
 
-/** The node with the shortest election timeout would replace a leader that the others still wait for. */
+/**
+ * Checks that the nodes' timing settings agree. A node with a shorter election timeout would start an
+ * election while the others still consider the leader alive.
+ */
 function timings(reachable: readonly NodeSurvey[]): Finding[] {
   const reported = reachable.flatMap((node) => {
     const { heartbeatMs, electionTimeoutMs } = node.report ?? {};
@@ -375,7 +378,7 @@ function timings(reachable: readonly NodeSurvey[]): Finding[] {
 
 /** Whether a change of leader followed a transfer or a restart, rather than a failure. */
 function isPlanned({ cause, reason }: ReportInfo["leaderships"][number]): boolean {
-  // Older servers send only the sentence.
+  // Older servers send only the message, without a cause code.
   if (cause === undefined) return /handed over|has just started/.test(reason);
   return cause === "transfer" || cause === "start";
 }

@@ -7,7 +7,7 @@ export function linkFindings({ nodes }: ClusterSurvey): Finding[] {
     (node.report?.linkProblems ?? []).map(({ peer, address, problem }): Finding => {
       const isRunning = nodes.some(({ name, status }) => name === peer && status !== undefined);
       return {
-        // A node that is down has a finding of its own.
+        // A node that is down is reported separately.
         severity: isRunning ? "risky" : "note",
         check: "link",
         node: nameOf(node),

@@ -22,7 +22,7 @@ it.each<[string, string[], RegExp]>([
   expect(decisiveZone(members(zones))).toMatch(sentence);
 });
 
-it("does not warn if any zone can fail, no zones are set, or no failure is tolerated anyway", () => {
+it("gives no zone warning if the quorum survives any zone's loss, no zones are set, or there are only two voters", () => {
   for (const zones of [
     ["a", "b", "c"],
     ["a", "a", "b", "b", "c"],

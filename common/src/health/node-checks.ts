@@ -14,13 +14,16 @@ import {
 /** The fractions of a limit at which a resource counts as nearly full, and as full. */
 const NEARLY_FULL = 0.8;
 const FULL = 0.95;
-/** Share of the heap from which memory is running out: at four fifths puts are rejected. */
+/** The fraction of the heap at which low memory is reported. Puts are rejected at 0.8. */
 const HEAP_NEARLY_FULL = 0.7;
 /** The longest acceptable 99th percentile of log writes, in milliseconds. */
 const SLOW_WRITE_MS = 250;
 /** Milliseconds after which an unfinished log write counts as stalled: several default election timeouts. */
 const STALLED_WRITE_MS = 3_000;
-/** Milliseconds without a checkpoint of the state that are worth a warning; one is due twice a second. */
+/**
+ * The time without a state checkpoint that triggers a warning, in milliseconds. Checkpoints are normally due
+ * twice a second.
+ */
 const LATE_CHECKPOINT_MS = 60_000;
 /** The CPU time of one event-loop iteration, in milliseconds, beyond which clients try another node. */
 const BLOCKED_MS = 250;
@@ -80,7 +83,10 @@ export function blockedEventLoop(turns: ReportInfo["turns"]): NodeFinding[] {
     }));
 }
 
-/** The status shows a shortage to every caller; only the report has the figures. */
+/**
+ * Checks for low disk space and memory. Any caller can see a shortage in the node's status, but the exact
+ * figures require its report.
+ */
 export function diskAndMemory(
   report: ReportInfo | undefined,
   { diskLow, memoryLow }: Pick<StatusInfo, "diskLow" | "memoryLow">,
@@ -155,7 +161,7 @@ function stalledState({
   applyPendingMs = 0,
   checkpointPendingMs = 0,
 }: ReportInfo): NodeFinding[] {
-  // A stalled log delays entries too, and has its own finding.
+  // A stalled log write also delays applying entries, but is reported separately.
   if (applyPendingMs >= STALLED_WRITE_MS && logPendingMs < STALLED_WRITE_MS) {
     return [
       {
@@ -222,7 +228,7 @@ function watches({ clientWatches, clientWatchesMax }: ReportInfo): NodeFinding[]
   ];
 }
 
-/** The leader makes the backups, so every node must be able to. */
+/** Checks the backup settings of all nodes: the leader takes the backups, and any node may become leader. */
 function backups(nodes: readonly NodeSurvey[]): Finding[] {
   const leader = nodes.find(isLeader);
   if (leader?.report === undefined) return [];

@@ -85,7 +85,7 @@ export interface NodeSurvey {
   readonly problem: string | null;
   /** Undefined if the node is unreachable. */
   readonly status: StatusInfo | undefined;
-  /** Also undefined if the caller lacks permission, or the node is too old to report. */
+  /** Undefined if the node is unreachable or too old to support reports, or the caller lacks permission. */
   readonly report: ReportInfo | undefined;
   readonly clock: ClockOffset | undefined;
   /** Why the node rejected the caller's token; undefined if it did not. */
@@ -94,7 +94,7 @@ export interface NodeSurvey {
 
 /** The responses of all nodes at one moment. */
 export interface ClusterSurvey {
-  /** Empty if no node listed them. */
+  /** Empty if no node returned the member list. */
   readonly members: readonly MemberInfo[];
   readonly nodes: readonly NodeSurvey[];
   readonly leadership: Leadership;

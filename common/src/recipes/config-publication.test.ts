@@ -5,14 +5,14 @@ import { ConfigPaths } from "./configurations.js";
 
 const paths = new ConfigPaths("/c");
 
-/** The keys that publishing the document `a` writes, if it was put by other means with this text. */
+/** Returns the keys written by publishing the document `a`, after `text` was put directly into its key. */
 function writtenOver(text: string): unknown {
   const entry = { path: "/c/a", modRevision: 7, text: () => text, json: () => JSON.parse(text) };
   const planned = publication(paths, readStoredState(paths, [entry]), new Map([["a", 2]]), undefined);
   return "writes" in planned ? planned.writes.map(([path]) => path) : planned;
 }
 
-it("keeps an unpublished state as a version, unless a document is not JSON", () => {
+it("publishing saves directly written documents as a version, unless one is invalid JSON", () => {
   expect(writtenOver("1")).toEqual(["/c/a", paths.successor(7), paths.version(7)]);
   expect(writtenOver("{")).toEqual(["/c/a", paths.successor(7)]);
 });

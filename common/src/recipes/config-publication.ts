@@ -87,7 +87,7 @@ function unchanged(
   ];
 }
 
-/** Indented, for people who read, edit and compare it. */
+/** Serializes a document as indented JSON, which is easier to read, edit and diff. */
 function documentText(value: unknown): string | undefined {
   return value === undefined ? undefined : `${JSON.stringify(value, undefined, 2)}\n`;
 }

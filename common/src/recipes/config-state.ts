@@ -25,7 +25,7 @@ export interface StoredDocument {
   readonly modRevision: number;
 }
 
-/** Everything stored of a configuration, at one revision. */
+/** All stored data of a configuration at one revision. */
 export interface StoredState {
   /** The revision of its last change. */
   readonly revision: number;
@@ -90,7 +90,7 @@ function versionOf(entry: ConfigEntry, revision: number | undefined): ConfigVers
     if (!isStoredVersion(stored)) return undefined;
     return { revision, note: stored.note, documents: stored.documents };
   } catch {
-    // Written by hand, and of no use for a rollback.
+    // Ignore a malformed version, which was written manually and cannot be used for a rollback.
     return undefined;
   }
 }

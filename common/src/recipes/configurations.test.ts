@@ -12,7 +12,7 @@ function revisionsAt(modRevisions: readonly number[]): (number | undefined)[] {
   return versions.map((path) => revisions.get(path));
 }
 
-it("numbers a published version by its mod revision, and a saved one by its name", () => {
+it("takes a configuration version's revision from its mod revision if published, or from its key if saved later", () => {
   expect(revisionsAt([9, 15, 30, 30])).toEqual([9, 15, 20, 30]);
 });
 

@@ -47,26 +47,26 @@ export class ConfigPaths {
     return name === "" || name.includes("/") ? undefined : name;
   }
 
-  /** The path for a version that is saved after its revision. */
+  /** The path under which the state at an earlier `revision` is saved as a version. */
   version(revision: number): string {
     return `${this.versions}/${String(revision).padStart(16, "0")}`;
   }
 
   /**
-   * The path for the version that follows `revision`, written in the transaction that publishes it: the
-   * entry's mod revision is the version's revision. A sequential put would have that in its name, but a
-   * transaction with one may not delete other sequential keys of the same directory.
+   * The path for the version that follows `revision`. It is written in the publishing transaction, so the
+   * entry's mod revision is the new version's revision. A sequential put would include that revision in the
+   * key, but cannot share a transaction with deletes of other sequential keys in the same directory.
    */
   successor(revision: number): string {
     return `${this.versions}/${successorPrefix}${revision}`;
   }
 
   /**
-   * The revision of each version among the entries, by path.
+   * Maps the path of each version among the entries to its revision.
    *
-   * A published version has its entry's mod revision, which is at most the revision that the next one
-   * follows. A restore or an import writes the entries again, possibly at one revision. Then the name of the
-   * next version shows the original number.
+   * A published version's revision is normally its entry's mod revision. A restore or an import rewrites the
+   * entries, possibly all at one revision. The original revision is then recovered from the key of the next
+   * version, which names its predecessor.
    */
   versionRevisions(
     entries: readonly { readonly path: string; readonly modRevision: number }[],

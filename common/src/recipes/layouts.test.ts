@@ -21,7 +21,7 @@ it.each([
   expect(locks.releaseRequestTarget(locks.releaseRequestPath(path))).toBe(path);
 });
 
-it("parses the lanes and claims of a message queue", () => {
+it("parses the paths of a message queue's directories and message locks", () => {
   const paths = new QueuePaths("/q");
   const lane = { priority: 3, dueMs: 1_800_000_000_000, deliveries: 2 };
   const [ready, later] = [`${paths.readyLane(7)}/${sequence}`, `${paths.laterLane(lane)}/${sequence}`];

@@ -13,9 +13,11 @@ export interface QueuedEntry {
 }
 
 /**
- * How a contender queues. `exclusive`: for a mutex or election, by a sequential put. `etcd`: for the same, as
- * etcd clients do. `read`, `write`: for a read-write lock. `turn`, `held`: for a permit of a semaphore, and
- * with one.
+ * The kind of a lock queue entry.
+ * - `exclusive`: a mutex or election entry created by a sequential put.
+ * - `etcd`: a mutex or election entry created by an etcd client.
+ * - `read`, `write`: an entry of a read-write lock.
+ * - `turn`, `held`: a semaphore entry that waits for a permit, or holds one.
  */
 export type QueueKind = "exclusive" | "etcd" | "read" | "write" | "turn" | "held";
 
@@ -61,8 +63,8 @@ export function queueAt(directory: string): QueuePosition {
 }
 
 /**
- * Whether an etcd client queues for `key` with this entry: `<key>/<lease id in hex>`, from when it is written
- * with that lease until it is deleted.
+ * Whether this is an etcd client's entry in the lock queue of `key`. A key named `<key>/<lease id in hex>`
+ * counts from the time it is written with that lease until it is deleted.
  */
 export function isEtcdContender(key: string, entry: Omit<QueuedEntry, "createRevision">): boolean {
   if (entry.queued) return entry.path.slice(0, entry.path.lastIndexOf("/")) === key;
@@ -79,7 +81,9 @@ export function isSequentialEntry(key: string, { path, createRevision }: QueuedE
   return parsed?.directory === key && parsed.revision === createRevision;
 }
 
-/** Whether an entry of either API is in the queue for `key`. The oldest one's token passes the fence. */
+/**
+ * Whether a native or etcd entry is in the lock queue of `key`. The oldest entry has the valid fencing token.
+ */
 export function isInQueue(key: string, entry: QueuedEntry): boolean {
   return isSequentialEntry(key, entry) || isEtcdContender(key, entry);
 }
@@ -107,12 +111,12 @@ export function etcdEnd(key: string): string {
   return `${key}/g`;
 }
 
-/** What an entry queues for; undefined if it is ordinary data. */
+/** The lock and queue that an entry belongs to; undefined if it is ordinary data. */
 export function queuePositionOf(entry: QueuedEntry): QueuePosition | undefined {
   const directory = entry.path.slice(0, Math.max(0, entry.path.lastIndexOf("/")));
   if (directory === "") return undefined;
   if (isEtcdContender(directory, entry)) return { key: directory, kind: "etcd" };
-  // Without a lease, it is an item of a sequence.
+  // A sequential key without a lease is ordinary data, not a lock entry.
   return Number(entry.lease) !== 0 && isSequentialEntry(directory, entry) ? queueAt(directory) : undefined;
 }
 
@@ -125,7 +129,7 @@ const waitsFor: Readonly<Record<Exclude<QueueKind, "turn">, readonly QueueKind[]
   held: [],
 };
 
-/** For the contenders for one key, oldest first: whether each one holds it. */
+/** Given the kinds of a lock's queue entries, oldest first, returns whether each entry holds the lock. */
 export function holdersAmong(kinds: readonly QueueKind[]): boolean[] {
   const ahead = new Set<QueueKind>();
   return kinds.map((kind) => {

@@ -10,12 +10,12 @@ export const PRIORITY_MAX = 9;
 const ready = "ready";
 const lanePattern = /^(?:ready-([0-9])|later-([0-9]{16})-([0-9])-([0-9]+))$/;
 
-/** The properties that all messages of a lane share, which its name encodes. */
+/** A lane is a directory of messages that share these properties, which are encoded in its name. */
 export interface Lane {
   readonly priority: number;
-  /** When it may be delivered, in milliseconds since 1970 by the clocks of the servers. */
+  /** The earliest delivery time, in Unix milliseconds on the servers' clocks. */
   readonly dueMs: number;
-  /** How often it was delivered before it entered this lane. */
+  /** How many times each message was delivered before it was moved to this directory. */
   readonly deliveries: number;
 }
 
@@ -44,7 +44,7 @@ export class QueuePaths {
     this.root = root;
   }
 
-  /** Every message is below it, and a message's claim is below the message. */
+  /** The directory of all messages. The receiver's lock on a message is stored below that message. */
   get messages(): string {
     return `${this.root}/${queueDirectories.messages}`;
   }
@@ -53,17 +53,17 @@ export class QueuePaths {
     return `${this.root}/${queueDirectories.dead}`;
   }
 
-  /** Sorts after all `later` lanes, and before all `ready` ones. */
+  /** A path that sorts after all directories of delayed messages, and before those of ready messages. */
   get ready(): string {
     return `${this.messages}/${ready}`;
   }
 
-  /** For sequential puts of messages to be delivered at once: the greatest priority comes first. */
+  /** The directory for immediately deliverable messages of this priority. Higher priorities sort first. */
   readyLane(priority: number): string {
     return `${this.ready}-${PRIORITY_MAX - priority}`;
   }
 
-  /** The lane for delayed messages. Lanes sort by due time, earliest first. */
+  /** The directory for delayed messages. These directories sort by due time, earliest first. */
   laterLane({ dueMs, priority, deliveries }: Lane): string {
     return `${this.messages}/later-${String(Math.ceil(dueMs)).padStart(16, "0")}-${priority}-${deliveries}`;
   }
@@ -73,7 +73,7 @@ export class QueuePaths {
     return `${this.dead}/${path.slice(this.messages.length + 1).replace("/", "-")}`;
   }
 
-  /** Whether a dead letter is at that path; its reason is below it. */
+  /** Whether the path is a dead letter itself, rather than the child key that stores its failure reason. */
   isDeadLetter(path: string): boolean {
     return path.startsWith(`${this.dead}/`) && !path.includes("/", this.dead.length + 1);
   }
@@ -84,7 +84,7 @@ export class QueuePaths {
     return this.place(`${this.messages}/${name}`)?.priority ?? 0;
   }
 
-  /** The message at a path; undefined if there can be none. */
+  /** Parses the path of a message; undefined for any other path. */
   place(path: string): MessageLocation | undefined {
     const name = parseSequentialPath(path)?.directory.slice(this.messages.length + 1);
     const lane = parseLane(name ?? "");
@@ -92,12 +92,15 @@ export class QueuePaths {
   }
 }
 
-/** The lock of a message: its only entry is on the receiver's session. */
+/**
+ * The path of the lock that a receiver holds on a message. Its only entry is attached to the receiver's
+ * session.
+ */
 export function claimOf(message: string): string {
   return `${message}/claim`;
 }
 
-/** Whether a lock is the claim of a message, in any queue. */
+/** Whether the path is a receiver's lock on a message, in any queue. */
 export function isClaim(lock: string): boolean {
   return parseLane(/.\/messages\/([^/]+)\/\d{16}\/claim$/.exec(lock)?.[1] ?? "") !== undefined;
 }
@@ -107,7 +110,7 @@ export function deliveriesOf(message: string): string {
   return `${message}/deliveries`;
 }
 
-/** The message that a claim belongs to; undefined for any other key. */
+/** The message that a receiver's lock belongs to; undefined for any other key. */
 export function messageOfClaim(path: string): string | undefined {
   return /^(.*)\/claim\/[0-9]{16}$/.exec(path)?.[1];
 }

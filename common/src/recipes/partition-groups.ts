@@ -13,7 +13,7 @@ export class GroupPaths {
     this.root = root;
   }
 
-  /** The key of the assignment, below which every worker has its own key. */
+  /** The key that stores the partition assignment. Each worker registers a key below it. */
   get workers(): string {
     return `${this.root}/${groupDirectories.workers}`;
   }

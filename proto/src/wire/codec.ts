@@ -7,26 +7,23 @@ import type { Written } from "./written.js";
 
 /** Turns messages of one type into bytes and back. */
 export interface Codec<Shape extends Message> {
-  /** Throws what the library throws for a message that cannot be encoded. */
+  /** Throws the protobuf library's error if the message cannot be encoded. */
   readonly encode: (message: Written<Shape>) => Buffer;
   /**
    * Like `encode`, but the bytes are valid only until the next message of any type is encoded, so copy them
    * at once.
    */
   readonly lend: (message: Written<Shape>) => Buffer;
-  /**
-   * Bytes fields are views of the input. Throws what the library throws for bytes that are not such a
-   * message.
-   */
+  /** Bytes fields are views of the input. Throws the protobuf library's error for malformed input. */
   readonly decode: (bytes: Buffer) => Shape;
 }
 
 const writer = new WireWriter();
 
 /**
- * The codec of a message type. Quorate's own types have generated functions, which do the same as the library
- * in a fraction of the time. Messages that these do not expect are left to the library, and so are all other
- * types.
+ * Returns the codec of a message type. Quorate's own types use generated functions, which match the protobuf
+ * library but are much faster. Other types, and messages that the generated functions cannot handle, fall
+ * back to the library.
  */
 export function codecOf<Desc extends DescMessage>(
   desc: Desc,

@@ -1,4 +1,4 @@
-/** Thrown for messages that only the library can handle, or report as invalid. */
+/** Thrown to fall back to the protobuf library, which then handles the message or reports it as invalid. */
 export class Unusual extends Error {
   override readonly name = "Unusual";
 }

@@ -6,11 +6,9 @@ import type { Written } from "./written.js";
 const INITIAL_BUFFER_BYTES = 65_536;
 /** A buffer with more bytes than this is not kept for the next message. */
 const RETAINED_BUFFER_BYTES_MAX = 4_194_304;
-/**
- * Strings of up to this many characters are written here; for longer ones, a call into the engine pays off.
- */
+/** Strings up to this length are encoded in JavaScript. For longer ones, the native encoder is faster. */
 const SHORT_TEXT = 48;
-/** Most bytes that a number and its tag can take. */
+/** The maximum encoded size of a number and its tag, in bytes. */
 const NUMBERS_BYTES_MAX = 16;
 
 /**
@@ -35,7 +33,7 @@ export class WireWriter {
     return this.#bytes.length - this.#at;
   }
 
-  /** Forgets what was written. */
+  /** Discards the written bytes. */
   restart(): void {
     if (this.#bytes.length > RETAINED_BUFFER_BYTES_MAX)
       this.#bytes = Buffer.allocUnsafeSlow(INITIAL_BUFFER_BYTES);
@@ -47,7 +45,7 @@ export class WireWriter {
     return this.#bytes.subarray(this.#at);
   }
 
-  /** Writes the length of everything written since the writer's `length` was `end`. */
+  /** Writes a length prefix for the bytes written since `this.length` was equal to `end`. */
   lengthFrom(end: number, tag: number): void {
     this.#number(this.length - end, tag);
   }
@@ -134,7 +132,7 @@ export class WireWriter {
     return true;
   }
 
-  /** Writes an integer from 0 to below 2^53, as nearly all are; returns false for others. */
+  /** Fast path for integers in [0, 2^53). Returns false for any other value. */
   #whole(value: bigint | number, tag: number): boolean {
     const number = typeof value === "bigint" ? Number(value) : value;
     if (!(Number.isSafeInteger(number) && number >= 0)) return false;
@@ -162,7 +160,7 @@ export class WireWriter {
     this.#at = tag === 0 ? at : this.#groups(tag, at);
   }
 
-  /** Writes a number in groups of seven bits that end before `end`, and returns where they begin. */
+  /** Writes a varint that ends just before offset `end`, and returns its start offset. */
   #groups(value: number, end: number): number {
     const bytes = this.#bytes;
     if (value < 128) {

@@ -10,7 +10,7 @@ import { rightNames, ruleText } from "./rules.js";
 
 const single = { session: "none" } as const;
 
-/** Random bytes in a token. */
+/** The number of random bytes in a token. */
 const TOKEN_BYTES = 32;
 
 const enable = defineCommand({

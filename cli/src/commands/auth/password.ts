@@ -45,8 +45,8 @@ export async function readPassword(
 }
 
 /**
- * Reads the password to be changed; stdin is for the new one. @throws CommandFailure (usage) also when there
- * is no terminal.
+ * Reads the current password, never from piped stdin, which carries the new one.
+ * @throws CommandFailure (usage) if there is no password, or no terminal to prompt on.
  */
 export async function readCurrentPassword(terminal: Terminal, file: string | undefined): Promise<string> {
   if (file !== undefined || terminal.canPrompt)
@@ -73,7 +73,10 @@ export async function readNewPassword(
   throw new CommandFailure(exitCode.usage, "the passwords do not match; the password was not changed");
 }
 
-/** Throws the error of a call that checked a password: the usual advice, to give a token, would mislead. */
+/**
+ * Rethrows the error of a password check without the default advice to pass a token, which would be
+ * misleading.
+ */
 export function adviseOnPassword(error: unknown): never {
   if (!hasCode(error, "UNAUTHENTICATED")) throw error;
   const advice = "if you have forgotten yours, an administrator can set a new one with `quorate user passwd`";

@@ -16,7 +16,10 @@ import { entryJson } from "../../output/entry.js";
 import type { Terminal } from "../../terminal.js";
 import { type ExportedKey, exportedRecord, parsedLine } from "../keys/exported-key.js";
 
-/** Characters that are hashed and compressed at once: each call of zlib is a trip to another thread. */
+/**
+ * The number of characters hashed and compressed at once. It is large because each zlib call goes through the
+ * thread pool.
+ */
 export const PIECE_LENGTH = 65_536;
 
 const FOR_SNAPSHOTS = "use `quorate snapshot verify` or `quorate snapshot restore`";
@@ -148,11 +151,11 @@ async function* keysOf(
   for (const line of begin) checksum.add(`${line}\n`);
   let keys = 0;
   for await (const line of lines) {
-    // The lines of keys are parsed only once.
+    // Skip key lines here, to avoid parsing them twice.
     const trailer = line.startsWith('{"key":') ? undefined : parseBackupTrailer(line);
     if (trailer !== undefined) {
       if (!checksum.matches(trailer, keys)) throw broken("its checksum is wrong");
-      // Reads to the last byte: truncation there shows only now.
+      // Read to the end of the stream, to detect truncation of its last bytes.
       for await (const _ of lines) throw broken("it has unexpected trailing data");
       return;
     }

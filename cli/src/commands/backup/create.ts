@@ -70,8 +70,8 @@ async function save(
   const walk = client.walk(root, { revision: as.revision ?? now });
   const first = await walk.next();
   const { revision = 0 } = walk;
-  // Even with --revision, users are saved as of now: back then the data may have been open to everybody, or
-  // to users who are gone.
+  // Save the current users even with --revision. At that revision, authentication may have been disabled, or
+  // users may have existed who were deleted since.
   const usersAsOf = as.revision === undefined ? revision : now;
   try {
     return await saveAll(client, file, { ...as, revision, usersAsOf }, whole(first, walk), context);
@@ -96,7 +96,8 @@ async function saveAll(
     bytesMax,
   }));
   const auth = await savedAuth(client, as.withoutUsers, as.usersAsOf, terminal);
-  // Leases have no history. Read after the revision was chosen, they include all that its keys still have.
+  // Leases cannot be read at a past revision. Reading them after choosing the revision returns every
+  // unexpired lease of the saved keys.
   const leases = await client.saveLeases();
   const head = {
     created: new Date().toISOString(),

@@ -6,18 +6,18 @@ import { batches } from "../keys/batches.js";
 import { Importer } from "../keys/importer.js";
 import type { SavedKey } from "./archive.js";
 
-/** Leases that are restored at a time: well below a session's limit of pending requests. */
+/** The number of leases restored concurrently, well below a session's limit of pending requests. */
 const LEASES_AT_ONCE = 256;
 
 /** A key of a backup that has a lease. */
 export type LeasedKey = Omit<SavedKey, "line">;
 
 /**
- * Restores leases, then their keys, and returns how many of each. It omits a lease whose id another lease has
- * in this cluster, and the keys of such a lease or of one that expires meanwhile.
+ * Restores leases, then their keys, and returns both counts. Skips a lease and its keys if its ID is already
+ * in use in this cluster. Also skips the keys of a lease that expires during the restore.
  *
- * Invariant: a restored key has the revisions that it had in the backup. Its create revision is its place in
- * the queue of a lock, and the token by which its client writes and resigns.
+ * Invariant: a restored key keeps the revisions from the backup. The create revision of a lock entry is both
+ * its queue position and the token that its client uses to write and resign.
  */
 export async function restoreLeases(
   client: Quorate,
@@ -48,8 +48,9 @@ export async function restoreLeases(
 }
 
 /**
- * The leases that queue for a lock which other clients use in this cluster. Their old entries would get ahead
- * of its holder. Without the lease, their clients learn that they have lost the lock.
+ * Finds the saved leases that hold or wait for a lock that is already in use in this cluster. If restored,
+ * their older entries would displace the current holder. Skipping these leases shows their clients that they
+ * have lost the lock.
  */
 async function contestedLeases(client: Quorate, keys: readonly LeasedKey[]): Promise<Set<LeaseId>> {
   const queues = new Map<string, Map<string, LeasedKey>>();
@@ -97,7 +98,7 @@ async function keyWriter(client: Quorate, all: readonly LeasedKey[]): Promise<Wr
   };
 }
 
-/** Returns how many of the keys were written: all whose lease has not expired. */
+/** Writes the keys whose lease has not expired, and returns their count. */
 async function writeUnexpired(keys: readonly LeasedKey[], write: WriteKeys): Promise<number> {
   try {
     await write(keys);

@@ -15,9 +15,9 @@ export function requiredLevel(records: readonly string[]): number {
 }
 
 /**
- * The users and roles of a backup, in a form that the cluster supports.
+ * Converts a backup's users and roles to a form that the cluster supports.
  *
- * @throws CommandFailure that names those for which the cluster is too old.
+ * @throws CommandFailure listing the users and roles that require a newer cluster.
  */
 export async function supportedRecords(
   client: Quorate,
@@ -48,7 +48,9 @@ function newerAccounts(records: readonly string[]): string[] {
   });
 }
 
-/** A role as an older cluster stores it when etcd clients grant the prefixes of directories. */
+/**
+ * Converts a role's etcd prefix permissions on directories to subtree rules, as an older cluster stores them.
+ */
 function withSubtreeRules(line: string): string {
   const saved = savedAuthRecord(line);
   if (saved?.kind !== "role") return line;

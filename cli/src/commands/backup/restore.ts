@@ -78,7 +78,8 @@ export const backupRestore = defineCommand({
       const authRecords = hasUsers
         ? await supportedRecords(client, backup.authRecords ?? [], widenPrefixes)
         : [];
-      // First, so that no client sees a revision reused that had other contents in the old cluster.
+      // Raise the revision first, so that clients never see a revision of the old cluster with different
+      // contents.
       if (raisedBy > 0) await raiseRevision(client, backup.head.revision + raisedBy, context.terminal);
       // Restore users before keys, so that the keys are never readable without permission.
       return hasUsers ? await beginUsers(client, { ...backup, authRecords }) : undefined;
@@ -151,8 +152,8 @@ async function write(
       }
     }
   }
-  // A cluster accepts a new quota only for a subtree that is still small, and a subtree may exceed its quota.
-  // So the quotas come before the keys, and their limits after them.
+  // A quota can be created only while its subtree is small, but a saved subtree may exceed its quota. So
+  // create unlimited quotas before writing the keys, and set the real limits afterwards.
   for (const { path } of head.quotas) await client.quota.set(path, { keysMax: Number.MAX_SAFE_INTEGER });
   await putAll(client, lasting());
   // Restore leases last, because their TTLs start counting down immediately.

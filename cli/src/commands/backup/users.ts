@@ -5,10 +5,7 @@ import { count } from "../../output/quantity.js";
 import { hasFeature } from "../cluster/feature-level.js";
 import type { OpenBackup } from "./archive.js";
 
-/**
- * The most records and characters the cluster accepts at a time, so that a request stays within its size
- * limit.
- */
+/** The maximum number of records and characters per request, to stay within the request size limit. */
 const RECORDS_MAX = 256;
 const LENGTH_MAX = 524_288;
 
@@ -84,8 +81,8 @@ export async function beginUsers(
 }
 
 /**
- * Puts administrators first, with their credentials: after an interrupted restore somebody must be able to
- * start again.
+ * Sorts administrators and their credentials first, so that an administrator can rerun an interrupted
+ * restore.
  */
 function administratorsFirst(lines: readonly string[]): string[] {
   const records = lines.map((line) => ({ line, ...readRecord(line) }));

@@ -9,16 +9,16 @@ export interface Issued {
 
 /** The contents of a certificate to issue. */
 export interface CertificateRequest {
-  /** The name of its owner. */
+  /** The name of the certificate's subject. */
   readonly name: string;
-  /** Host names and IP addresses of its owner. */
+  /** The host names and IP addresses that the certificate covers. */
   readonly hosts: readonly string[];
-  /** Whether its owner uses it as a server, as a client, or both. */
+  /** Whether the certificate authenticates a server, a client, or both. */
   readonly uses: readonly ("serverAuth" | "clientAuth")[];
   readonly days: number;
 }
 
-/** The signature algorithm for everything. */
+/** The algorithm for all keys and signatures. */
 export const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as const;
 /** A day in milliseconds. */
 export const DAY_MS = 24 * 60 * 60 * 1_000;

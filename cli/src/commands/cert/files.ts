@@ -72,7 +72,7 @@ export function writeIssued(
   return paths;
 }
 
-/** The owner of the certificate in a file; undefined when there is none. */
+/** The subject of the certificate in a file; undefined if the file has no certificate. */
 function ownerOf(file: string): string | undefined {
   try {
     return readCertificate(file).subject;
@@ -81,7 +81,7 @@ function ownerOf(file: string): string | undefined {
   }
 }
 
-/** An authority that `cert init` made. @throws CommandFailure (usage). */
+/** Reads a CA created by `cert init`. @throws CommandFailure (usage). */
 export function readAuthority(dir: string, name: string): Issued {
   const paths = { cert: join(dir, `${name}.crt`), key: join(dir, `${name}.key`) };
   if (!existsSync(paths.cert)) {

@@ -9,8 +9,8 @@ import { algorithm, type Issued, library, pemText, signingKeyOf } from "./author
 import { parsed } from "./files.js";
 
 /**
- * The library rejects more than 10,000 ASN.1 nodes as an attack, and each revoked certificate takes three.
- * Servers read 40,000.
+ * Raises the library's limit of 10,000 ASN.1 nodes. Each revoked certificate takes three nodes, and servers
+ * accept lists of 40,000 certificates.
  */
 const longList = { berOptions: { maxNodes: 200_000 } };
 
@@ -71,13 +71,15 @@ export async function revoke(
   return path;
 }
 
-/** The number of a list; 0 if there is none. */
+/** The CRL number of a revocation list; 0 if there is none. */
 function numberOf(list: X509Crl | undefined): number {
   const der = list?.getExtension(listNumber)?.value;
   return der === undefined ? 0 : Number(`0x${Buffer.from(der).subarray(2).toString("hex")}`);
 }
 
-/** A positive integer in DER. A first byte from 0x80 on would make it negative. */
+/**
+ * Encodes a positive integer in DER, in which a first byte of 0x80 or more would denote a negative number.
+ */
 function derInteger(value: number): Uint8Array<ArrayBuffer> {
   const digits = value.toString(16);
   const even = digits.padStart(digits.length + (digits.length % 2), "0");

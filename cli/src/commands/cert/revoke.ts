@@ -59,7 +59,10 @@ export const certRevoke = defineCommand({
   },
 });
 
-/** The certificates of a node or a client. @throws CommandFailure when there are none, or some of both. */
+/**
+ * The certificate files of the named node or client. @throws CommandFailure if the name matches neither, or
+ * both.
+ */
 function filesOf(dir: string, name: string): readonly string[] {
   const ofNode = [`${name}.crt`, `${name}-peer.crt`].map((file) => join(dir, file)).filter(existsSync);
   const ofClient = join(dir, `client-${name}.crt`);

@@ -8,9 +8,9 @@ export interface FeatureLevel {
   readonly level: number;
   /** The highest level that any member supports. */
   readonly newest: number;
-  /** Names of the members that do not support that level. */
+  /** Names of the members that do not support the `newest` level. */
   readonly heldBackBy: readonly string[];
-  /** The features that are unavailable until those members are upgraded. */
+  /** The features that are unavailable until the members in `heldBackBy` are upgraded. */
   readonly waiting: readonly LevelDescription[];
 }
 

@@ -4,7 +4,7 @@ import { defineCommand } from "../../command.js";
 
 import { type FeatureLevel, featureLevelOf } from "./feature-level.js";
 
-/** `quorate cluster level`: which features all members support, and who holds back the others. */
+/** `quorate cluster level`: shows the feature level, and which members prevent it from rising. */
 export const clusterLevel = defineCommand({
   name: "cluster level",
   summary: "Show the feature level that all members support, and which members limit it",

@@ -5,7 +5,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { openConfig } from "./documents.js";
 
-/** `quorate config diff PATH [FROM] [TO]`: the values in which two states differ. */
+/** `quorate config diff PATH [FROM] [TO]`: compares two versions of a configuration. */
 export const configDiff = defineCommand({
   name: "config diff",
   summary: "Show which values of a configuration changed",

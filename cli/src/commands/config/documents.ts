@@ -13,7 +13,7 @@ const anyDocument: Schemas[string] = {
 /** A configuration whose documents may be anything. */
 export type AnyConfig = Config<Record<string, typeof anyDocument>>;
 
-/** Opens a configuration with its present documents and the named ones. */
+/** Opens a configuration that includes all existing documents, plus those with the given names. */
 export async function openConfig(
   client: Quorate,
   path: string,
@@ -22,7 +22,7 @@ export async function openConfig(
   const { nodes } = await listAll(client, path, { keysOnly: true });
   const present = nodes.filter(({ entry }) => entry !== undefined).map((node) => nameOf(node.path));
   const wanted = [...present, ...names];
-  // The SDK needs at least one name. The document need not exist, and then it does not show up.
+  // The SDK requires at least one document name. A placeholder that does not exist is omitted from results.
   if (wanted.length === 0) wanted.push("document");
   const schemas = Object.fromEntries(wanted.map((name) => [name, anyDocument]));
   return client.config(path, schemas);

@@ -3,7 +3,7 @@ import { defineCommand } from "../../command.js";
 import { tableLines } from "../../output/table.js";
 import { openConfig } from "./documents.js";
 
-/** `quorate config versions PATH`: the states of a configuration that history keeps. */
+/** `quorate config versions PATH`: lists the retained versions of a configuration. */
 export const configVersions = defineCommand({
   name: "config versions",
   summary: "List the versions of a configuration that `config rollback` can restore",

@@ -38,7 +38,7 @@ export const configWatch = defineCommand({
     };
     await untilInterrupted(terminal, (signal) =>
       withClient(context, { session: "none", signal }, async (client) => {
-        // Not a Config, which follows only the documents that existed when it was opened.
+        // Use a cache, because a Config watches only the documents that existed when it was opened.
         const cache = await client.cache(path, { signal });
         const next = async (): Promise<void> => {
           const state = presentState(path, cache.entries());
@@ -63,7 +63,7 @@ interface PresentState {
   readonly problems: readonly string[];
 }
 
-/** The documents are directly below the path; deeper down are earlier states. */
+/** Builds the current state from the direct children of the path. Deeper keys hold earlier versions. */
 function presentState(path: string, entries: readonly Entry[]): PresentState {
   const directory = path === "/" ? path : `${path}/`;
   const documents: [name: string, document: unknown][] = [];

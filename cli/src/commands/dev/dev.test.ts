@@ -79,7 +79,7 @@ describe("a local cluster", () => {
       writeFileSync(join(bin, "quorate"), "");
       expect(commandCall(env, script)).toBe("node_modules/.bin/quorate");
       expect(commandCall({ ...env, PATH: bin }, script)).toBe("quorate");
-      // npm has it on the PATH only while it runs.
+      // npm adds the command to the PATH only while a script runs.
       expect(commandCall({ ...env, PATH: bin, npm_lifecycle_event: "start" }, script)).toBe(
         "node_modules/.bin/quorate",
       );

@@ -63,7 +63,7 @@ export const dev = defineCommand({
     ["quorate dev --etcd", "Also serve etcdctl and other etcd clients, on ports 7403, 7413 and 7423"],
   ],
   async run(argv, { terminal, output }) {
-    // First of all, so that a missing server is reported before any other problem.
+    // Check this first, so that a missing server is reported before any other problem.
     serverMainPath(argv.memory ? "memory" : "main");
     if (argv.memory) checkMemory(argv.nodes, argv.dataDir);
     const nodes = Number(argv.nodes ?? (argv.memory ? "1" : "3"));
@@ -104,7 +104,7 @@ async function runCluster(plan: ClusterPlan, terminal: Terminal, colors: Colors)
   let requests = 0;
   const quit = (): void => {
     requests += 1;
-    // A second Ctrl-C means: do not wait.
+    // A second Ctrl-C kills the nodes without waiting for a graceful shutdown.
     if (requests > 1) cluster.kill();
     stopped ??= announceStop(cluster, display, plan.inMemory);
   };

@@ -82,7 +82,7 @@ export class ChangeLines implements Display {
       const key = node.name ?? node.endpoint;
       const state =
         node.term === null ? node.role : `${node.role}, term ${node.term}, revision ${node.revision}`;
-      // Revisions change all the time: only role and term make a line.
+      // Print a line only when the role or term changes, since the revision changes constantly.
       const mark = `${node.role} ${node.term}`;
       if (this.#last.get(key) === mark) continue;
       this.#last.set(key, mark);

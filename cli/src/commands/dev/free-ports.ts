@@ -30,7 +30,7 @@ export async function freePort(nodes: number, etcd = false): Promise<number> {
       await checkPortsFree(planCluster({ nodes, port, dataDir: ".", etcd }));
       return port;
     } catch {
-      // Something listens in the range.
+      // A port in this range is in use.
     }
   }
   throw new CommandFailure(
@@ -40,9 +40,9 @@ export async function freePort(nodes: number, etcd = false): Promise<number> {
 }
 
 /**
- * Makes sure that every port of the plan can be listened on, before anything is started.
+ * Checks that all planned ports are free before any node starts.
  *
- * @throws CommandFailure (usage) naming the first port that cannot, and `portOption`, how to choose others.
+ * @throws CommandFailure (usage) naming the first unavailable port, and suggesting `portOption`.
  */
 export async function checkPortsFree(plan: ClusterPlan, portOption = "--port"): Promise<void> {
   for (const { name, ports } of plan.nodes) {

@@ -27,8 +27,8 @@ export class LocalCluster {
   #refused: CommandFailure | undefined;
 
   /**
-   * `call` is how to call this command line, for the printed advice. `onReady` is called before the cluster
-   * is said to be ready.
+   * `call` is the CLI invocation shown in printed advice. `onReady` is called before the cluster is reported
+   * as ready.
    */
   constructor(plan: ClusterPlan, display: Display, call: string, onReady: () => void) {
     this.#plan = plan;

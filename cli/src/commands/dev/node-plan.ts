@@ -21,7 +21,7 @@ export interface NodePlan {
   readonly ports: readonly PlannedPort[];
   /** The server's command line. */
   readonly flags: readonly string[];
-  /** Where its log goes. */
+  /** The path of the node's log file. */
   readonly logPath: string;
 }
 
@@ -93,8 +93,8 @@ export function planCluster(request: {
 }
 
 /**
- * Makes sure that a data directory is new or belongs to a cluster of this size: a cluster may need the nodes
- * left out.
+ * Checks that a data directory is new or belongs to a cluster of this size. Starting only some of the nodes
+ * could leave the cluster without a quorum.
  *
  * @throws CommandFailure (usage) when it holds a different number of nodes.
  */

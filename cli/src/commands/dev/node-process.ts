@@ -18,7 +18,7 @@ const LOG_TAIL_CHARACTERS = 4_096;
 /** One node of a local cluster: a server process whose output goes to its log. */
 export class NodeProcess {
   readonly plan: NodePlan;
-  /** Resolves when it has ended. */
+  /** Resolves when the process has exited. */
   readonly ended: Promise<NodeExit>;
   readonly #child: ChildProcess;
   #exit: NodeExit | undefined;
@@ -50,12 +50,12 @@ export class NodeProcess {
     this.#child.stdin?.on("error", () => {});
   }
 
-  /** How it ended; undefined while it runs. */
+  /** The exit status; undefined while the process runs. */
   get exit(): NodeExit | undefined {
     return this.#exit;
   }
 
-  /** Asks it to stop, and kills it after {@link STOP_GRACE_MS}. Resolves when it has ended. */
+  /** Sends SIGTERM, then SIGKILL after {@link STOP_GRACE_MS}. Resolves when the process has exited. */
   async stop(): Promise<void> {
     if (this.#exit !== undefined) return;
     this.#child.kill("SIGTERM");
@@ -64,7 +64,7 @@ export class NodeProcess {
     clearTimeout(timer);
   }
 
-  /** Kills it at once. */
+  /** Kills the process immediately. */
   kill(): void {
     if (this.#exit === undefined) this.#child.kill("SIGKILL");
   }

@@ -11,7 +11,7 @@ import type { Colors } from "../../output/colors.js";
 import { count } from "../../output/quantity.js";
 import { workFindings } from "./work-checks.js";
 
-/** The width of text without a terminal. */
+/** The line width used when stdout is not a terminal. */
 const COLUMNS_USUAL = 100;
 
 /** What was checked, and what was found. */

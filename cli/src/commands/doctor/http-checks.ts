@@ -15,7 +15,7 @@ interface Answer {
   readonly text: string;
 }
 
-/** Findings from a node's HTTP port: whether it is ready, and what its metrics show to be running out. */
+/** Checks a node through its HTTP port: readiness, and metrics that show a resource shortage. */
 export async function httpFindings(url: URL, tls: TlsOptions | undefined): Promise<Finding[]> {
   const found = (severity: Severity, check: string, problem: string, advice: string): Finding => {
     return { severity, check, node: url.host, problem, advice };
@@ -76,7 +76,7 @@ export async function httpFindings(url: URL, tls: TlsOptions | undefined): Promi
 function get(url: URL, tls: TlsOptions | undefined): Promise<Answer> {
   const { ca, cert, key, serverName: servername } = tls ?? {};
   const pem = { ca, cert, key, servername };
-  // Leave out what is not given: an empty CA would trust nobody.
+  // Omit unset TLS options: with an empty CA, no certificate would be trusted.
   const given = Object.entries(pem).filter(([, value]) => value !== undefined);
   const secured = Object.fromEntries(
     given.map(([name, value]) => [name, typeof value === "string" ? value : Buffer.from(value ?? "")]),

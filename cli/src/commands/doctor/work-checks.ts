@@ -12,7 +12,7 @@ import { wholeStore } from "../keys/foreign-names.js";
 const DIRECTORIES_MAX = 1_000;
 /** The maximum number of children examined per directory. Larger directories are assumed to hold data. */
 const CHILDREN_MAX = 200;
-/** Requests spent on finding the top-level directories of keys without a leading slash. */
+/** The maximum number of requests made to find the top-level directories of keys without a leading slash. */
 const TOP_LEVEL_PAGES_MAX = 100;
 /** The number of directories listed concurrently. */
 const AT_ONCE = 16;
@@ -74,7 +74,7 @@ function finding({ root, partitions, workers }: SharedWork, free: readonly numbe
   };
 }
 
-/** Finds shared work, breadth first. */
+/** Searches breadth first for partition sets of the `partitions` recipe. */
 async function sharedWork(client: Reader): Promise<SharedWork[]> {
   const found: SharedWork[] = [];
   const directories = ["/", ...(await unslashedDirectories(client))];

@@ -28,7 +28,9 @@ export class AccountCopy {
     this.#own = { roles: namesOf(roles), users: namesOf(users) };
   }
 
-  /** `login`: the user as whom the import reads etcd, the only one whose password is known. */
+  /**
+   * `login` holds the etcd credentials of the import. Only this user's password is known and can be copied.
+   */
   static async begin(client: Quorate, login: EtcdAccess["user"]): Promise<AccountCopy> {
     return new AccountCopy(client, login, await accountsOf(client));
   }
@@ -105,7 +107,7 @@ function namesOf(all: readonly Named[]): Set<string> {
   return new Set(all.map(({ name }) => name));
 }
 
-/** The items of `after` that are not the same in `before`. */
+/** The items of `after` that are new or differ from those in `before`. */
 function changed<Item extends Named>(before: readonly Item[], after: readonly Item[]): Item[] {
   const byName = new Map(before.map((item) => [item.name, item]));
   return after.filter((item) => !isDeepStrictEqual(item, byName.get(item.name)));

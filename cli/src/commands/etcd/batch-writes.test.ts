@@ -10,7 +10,10 @@ const change = (key: string, bytes: number): EtcdChange => ({
   ...{ revision: 1, createRevision: 1, version: 1 },
 });
 
-/** An etcd with this `--max-request-bytes`. Records the keys of each request, and "|" after the last part. */
+/**
+ * A fake etcd whose `--max-request-bytes` is `bytesMax`. Records the keys of each request, and "|" after the
+ * last request of a batch.
+ */
 function limitedTo(bytesMax: number, written: string[]) {
   return async (part: readonly EtcdChange[], isLast: boolean): Promise<void> => {
     if (bytesOf(part) > bytesMax)
@@ -25,7 +28,7 @@ it("reserves space for framing in a batch", () => {
   expect(changeBatches(changes, 2).map(({ length }) => length)).toEqual([119, 11]);
 });
 
-it("halves a batch until the store accepts it, and marks only the last part", async () => {
+it("splits a batch in half until the store accepts it, and flags only the final part as last", async () => {
   const written: string[] = [];
   await writeBatch(
     ["/a", "/b", "/c", "/d"].map((key) => change(key, 400)),
@@ -34,7 +37,7 @@ it("halves a batch until the store accepts it, and marks only the last part", as
   expect(written).toEqual(["/a/b", "/c/d|"]);
 });
 
-it("names the key that is too large by itself", async () => {
+it("reports the key that alone exceeds the request size limit", async () => {
   const batch = [change("/small", 1), change("/large", 2_000)];
   await expect(writeBatch(batch, limitedTo(1_000, []))).rejects.toThrow(
     "cannot copy /large (2000 bytes): etcdserver: request is too large",

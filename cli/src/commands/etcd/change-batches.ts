@@ -1,14 +1,15 @@
 import { PARTS_MAX, TXN_BYTES_MAX } from "../keys/bounds.js";
 import type { EtcdChange } from "./etcd-watch.js";
 
-/** Bytes that a change takes in a request besides its key and value. etcd's limit includes them. */
+/** The encoding overhead of one change in bytes, which counts towards etcd's request size limit. */
 const FRAMING_BYTES = 32;
-/** Bytes of a request that are left for its header, and for the operations that the caller adds. */
+/** The number of bytes reserved in each request for its header and the caller's extra operations. */
 const RESERVED_BYTES = 8_192;
 
 /**
- * Groups changes into as few transactions as their limits allow, each with the last change of a key. What was
- * changed at one revision stays together where it fits. `partsFree`: operations that the caller adds to each.
+ * Groups changes into as few transactions as the limits allow. A transaction includes only the last change to
+ * each key. Changes of one revision stay together if they fit. `partsFree` is the number of operations
+ * reserved for the caller in each transaction.
  */
 export function changeBatches(changes: readonly EtcdChange[], partsFree = 0): EtcdChange[][] {
   const batches: EtcdChange[][] = [];

@@ -20,7 +20,7 @@ export class ChangeInbox<Watch extends AsyncIterable<EtcdChanges>> {
     void this.#read();
   }
 
-  /** What was received since the last call. @throws what the watch has failed with. */
+  /** Returns the changes received since the last call. @throws the watch's error if it has failed. */
   take(): EtcdChanges[] {
     if (this.#failure !== undefined) throw this.#failure.error;
     const received = this.#received;

@@ -14,19 +14,19 @@ export interface Differing {
 
 /** The result of comparing two stores. */
 export interface Comparison {
-  /** Keys that are equal in both. */
+  /** The number of keys that are equal in both stores. */
   same: number;
-  /** Keys that etcd has, and that are missing here or differ. */
+  /** Keys of etcd that are missing or different in this cluster. */
   readonly different: Differing;
-  /** Keys below the same path that only this store has. */
+  /** Keys below the compared path that exist only in this cluster. */
   readonly surplus: Differing;
 }
 
 /** The keys, revision and fields to compare. */
 export interface ComparisonScope {
-  /** Undefined for all keys. */
+  /** The directory to compare; undefined for all keys. */
   readonly path: string | undefined;
-  /** The revision of etcd. */
+  /** The etcd revision at which to compare. */
   readonly revision: number;
   /** Whether revisions, versions and lease ids must be equal, too. */
   readonly isPreserved: boolean;
@@ -36,8 +36,8 @@ export interface ComparisonScope {
 export const EXAMPLES_MAX = 5;
 
 /**
- * Compares all keys below a path, or all there are, with those that etcd had at a revision.
- * @throws CommandFailure if etcd has compacted the revision before the end.
+ * Compares the keys below a path, or the whole store, with etcd's keys at a revision.
+ * @throws CommandFailure if etcd compacts that revision during the comparison.
  */
 export async function compareWithEtcd(
   client: Quorate,

@@ -1,10 +1,10 @@
-/** Milliseconds for which the copies of leased keys outlive a mirror that was killed or cut off. */
+/** How long copies of leased keys survive after the mirror is killed or disconnected, in milliseconds. */
 export const COPY_LEASE_TTL_MS = 15_000;
 
 /** A lease that is kept alive until `stop` is called. */
 export interface KeptLease {
   readonly id: bigint;
-  /** Whether it is no longer kept alive. */
+  /** Whether renewal of the lease has stopped. */
   isLost(): boolean;
   stop(): void;
 }
@@ -14,17 +14,18 @@ export interface LeaseStore {
   grant(): Promise<KeptLease>;
   /** Succeeds if the lease is gone already. */
   revoke(id: bigint): Promise<void>;
-  /** The lease that the marker key is on, 0 for none. */
+  /** Returns the ID of the lease attached to the marker key (see `CopyLease`); 0 for none. */
   marked(): Promise<bigint>;
   isLeaseNotFound(error: unknown): boolean;
 }
 
 /**
- * The mirror's lease on one side. It holds the copies of the keys that have a lease on the other side, so
- * that no copy of a lock outlives the mirror. It is granted when it is first needed.
+ * The mirror's lease in one of the two stores, granted on first use. Copies of the other store's leased keys
+ * are attached to it, so that no copy of a lock outlives the mirror.
  *
- * Invariant: the marker key is on the same lease as the copies, and is deleted in the same revision. That
- * distinguishes the end of this lease from deletes by programs, also in the history of an earlier run.
+ * Invariant: a marker key is attached to the same lease, and so is deleted in the same revision as the
+ * copies. This distinguishes lease expiry from deletes by applications, even in the history of an earlier
+ * run.
  */
 export class CopyLease implements AsyncDisposable {
   readonly #store: LeaseStore;
@@ -35,8 +36,8 @@ export class CopyLease implements AsyncDisposable {
   }
 
   /**
-   * Calls `write` with the lease, and again with a new one if it has expired. Passes 0 if there is no lease
-   * and none is needed; otherwise `write` must put the marker on it.
+   * Calls `write` with the lease ID, and retries with a new lease if it has expired. The ID is 0 if no lease
+   * exists or is needed. For any other ID, `write` must attach the marker key to the lease.
    */
   async use(isNeeded: boolean, write: (lease: bigint) => Promise<void>): Promise<void> {
     if (this.#lease?.isLost() === true) this.#drop();
@@ -51,7 +52,7 @@ export class CopyLease implements AsyncDisposable {
 
   async #id(isNeeded: boolean): Promise<bigint> {
     if (this.#lease === undefined && isNeeded) {
-      // The marker must not move away from a lease that still has copies.
+      // Revoke the previous lease first, so that its copies are deleted together with the marker key.
       const previous = await this.#store.marked();
       if (previous !== 0n) await this.#store.revoke(previous);
       this.#lease = await this.#store.grant();

@@ -17,7 +17,7 @@ export function clientOf(endpoint: string, tls: EtcdAccess["tls"]): Client {
   const secured = credentials.createSsl(tls.ca ?? null, tls.key ?? null, tls.cert ?? null, {
     checkServerIdentity: (_, certificate) => checkServerIdentity(host, certificate),
   });
-  // RFC 6066 allows no address as the name of a server, and Node.js warns of one.
+  // RFC 6066 forbids an IP address as the TLS server name, and Node.js warns if one is used.
   const name = isIP(host) === 0 ? host : "etcd";
   return new Client(endpoint, secured, { ...options, "grpc.ssl_target_name_override": name });
 }

@@ -42,7 +42,7 @@ export interface Page {
 /** A lease in etcd. */
 export interface EtcdLease {
   readonly ttlMs: number;
-  /** When it expires without a keepalive, by `performance.now()`. */
+  /** When the lease expires unless renewed, on the `performance.now()` clock. */
   readonly deadlineMs: number;
 }
 
@@ -59,7 +59,7 @@ export class EtcdClient implements Disposable {
     this.connection = new EtcdConnection(access, timeoutMs);
   }
 
-  /** The current revision. `range` is one that the user may read. */
+  /** Returns etcd's current revision. The user must have read permission on `range`. */
   async revision(range: KeyRange): Promise<number> {
     const { header } = await this.connection.call(kv.range, revisionRequest(range));
     this.clusterId = String(header?.clusterId ?? 0n);
@@ -71,7 +71,7 @@ export class EtcdClient implements Disposable {
     return (await this.connection.call(kv.range, wholeRange(key))).kvs[0];
   }
 
-  /** Reads a range in pages: as of `revision` or, without one, each page as of when it is read. */
+  /** Reads a range in pages at `revision`. If omitted, each page is read at the latest revision. */
   async *pages({ key, end }: KeyRange, revision = 0): AsyncGenerator<Page, void, undefined> {
     let from = key;
     let limit = FIRST_PAGE_ENTRIES;
@@ -139,12 +139,15 @@ export function leaseIdOf(id: bigint): LeaseId {
   return id >= 0n && Number.isSafeInteger(Number(id)) ? Number(id) : `${id}`;
 }
 
-/** A page times out when large values follow the small ones that its limit was computed from. */
+/**
+ * Reduces the page size for a retry. The size is estimated from earlier values, so a page of larger values
+ * can time out.
+ */
 function smallerPage(request: RangeRequest): RangeRequest {
   return { ...request, limit: request.limit / 16n + 1n };
 }
 
-/** The cheapest linearizable read: etcd would count all keys of a range. */
+/** Builds the cheapest linearizable read. It requests one key, because for a range etcd counts all keys. */
 function revisionRequest({ key }: KeyRange): RangeRequest {
   return { ...wholeRange(single(key)), countOnly: true };
 }

@@ -12,7 +12,7 @@ const { authenticate } = etcdServiceDefinition(Auth);
 const RETRY_MS = 30_000;
 /** Milliseconds between two attempts. */
 const PAUSE_MS = 250;
-/** Milliseconds between two probes of the member that serves a stream, and the most that one may take. */
+/** The interval and timeout of health probes to the member that serves a stream, in milliseconds. */
 const PROBE_INTERVAL_MS = 2_000;
 const PROBE_TIMEOUT_MS = 5_000;
 
@@ -133,7 +133,7 @@ export class EtcdConnection implements Disposable {
     if (!(needsLogin || isTransient(failure)) || performance.now() - sinceMs > retryMs) {
       throw this.#failure(failure);
     }
-    // Concurrent failures at one member must not skip the next one.
+    // Advance only once if several requests fail on the same member, so that the next member is not skipped.
     if (!needsLogin && member === this.#member) this.#member = (member + 1) % this.#clients.length;
     await sleep(PAUSE_MS);
   }
@@ -207,7 +207,7 @@ export class EtcdConnection implements Disposable {
 
 function metadataOf(token: string): Metadata {
   const metadata = new Metadata();
-  // A member without a leader then rejects the call instead of waiting.
+  // With this header, a member without a leader rejects the call instead of waiting.
   metadata.set("hasleader", "true");
   if (token !== "") metadata.set("token", token);
   return metadata;

@@ -6,9 +6,9 @@ import type { KeyRange } from "./key-range.js";
 /** Milliseconds between two requests for progress. */
 const POLL_MS = 500;
 
-/** Keys of etcd that were read together. */
+/** A range of etcd's keys that was read at one revision. */
 interface ReadPart {
-  /** The last key; undefined when there are no others. */
+  /** The last key of the range; undefined for the final range. */
   readonly last: Buffer | undefined;
   readonly revision: number;
 }
@@ -83,7 +83,8 @@ export class EtcdCopy implements Disposable {
     this.changes += due.length;
     this.revision = received.at(-1)?.revision ?? this.revision;
     const last = this.#parts.at(-1);
-    // An event, unlike a progress response, proves that no earlier one is still to come.
+    // Once an event is newer than the final page, all later events are too, so the page revisions can be
+    // dropped. A progress response would not prove this, since it can arrive ahead of events.
     if (last !== undefined && last.last === undefined && (due.at(-1)?.revision ?? 0) > last.revision) {
       this.#parts = [{ last: undefined, revision: 0 }];
     }

@@ -26,18 +26,21 @@ export interface ImportPlan {
   readonly etcd: EtcdClient;
   readonly login: EtcdAccess["user"];
   readonly terminal: Terminal;
-  /** Undefined for the whole store, with its roles, users and leases without keys. */
+  /**
+   * The directory to import. Undefined imports the whole store, including roles, users and leases that have
+   * no keys.
+   */
   readonly path: string | undefined;
   readonly untilCaughtUp: boolean;
   readonly force: boolean;
-  /** Whether revisions must be preserved, also below a path. */
+  /** Whether revisions must be preserved even when only a subtree is imported. */
   readonly preserve: boolean;
   readonly raisedBy: number;
 }
 
-/** The outcome of an import, as its JSON output has it. */
+/** The result of an import, in the form of its JSON output. */
 export interface ImportReport {
-  /** Keys that are equal on both sides. */
+  /** The number of keys that are equal in both stores. */
   readonly keys: number;
   readonly copied: number;
   readonly changes: number;
@@ -53,7 +56,7 @@ export interface ImportReport {
 }
 
 /**
- * Copies etcd, follows it until the cut-over, and compares.
+ * Copies etcd's data, applies its changes until the cut-over, then compares both stores.
  * @throws CommandFailure if anything differs.
  */
 export async function runImport(plan: ImportPlan): Promise<ImportReport> {
@@ -95,7 +98,7 @@ export async function runImport(plan: ImportPlan): Promise<ImportReport> {
     await accounts.update((await readAccounts(etcd.connection)) ?? accounts.copied);
     check(await accounts.differences(), "account");
   }
-  // Not below etcd's revision even with --raise-by 0, so that no fencing token repeats.
+  // Raise the revision to at least etcd's even with --raise-by 0, so that no fencing token repeats.
   if (preserving !== undefined) await withRetry(() => client.raiseRevision(revision + raisedBy));
   else await raise(revision);
   if (preserving !== undefined) {
@@ -174,7 +177,7 @@ async function warnIfOpen({ client, etcd, terminal }: ImportPlan): Promise<void>
   );
 }
 
-/** etcd's clients think in prefixes, but the argument is a directory. */
+/** Warns that the argument is a directory, since etcd users may expect it to match keys by prefix. */
 async function warnOfPrefix(path: string, { etcd, terminal }: ImportPlan): Promise<void> {
   const prefix = bytesOfName(path);
   const pages = etcd.pages({ key: prefix, end: Buffer.concat([prefix, Buffer.from([0xff])]) });

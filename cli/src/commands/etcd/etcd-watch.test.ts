@@ -91,7 +91,7 @@ async function clientOf(...members: readonly Member[]): Promise<EtcdClient> {
   return client;
 }
 
-/** Returns a function that resolves to the next delivery: its revision and its number of changes. */
+/** Starts a watch. Returns a function that resolves to the revision and size of the next batch of changes. */
 async function watching(...members: readonly Member[]): Promise<() => Promise<unknown>> {
   const watch = new EtcdWatch(await clientOf(...members), all, 1);
   ends.push(() => watch.end());

@@ -17,15 +17,15 @@ export interface EtcdChange {
   readonly key: Uint8Array;
   /** Undefined for a delete. */
   readonly value: Uint8Array | undefined;
-  /** 0 for none. */
+  /** The lease ID; 0 for none. */
   readonly lease: bigint;
   readonly revision: number;
-  /** Both are 0 for a delete. */
+  /** `createRevision` and `version` are 0 for a delete. */
   readonly createRevision: number;
   readonly version: number;
 }
 
-/** Whole revisions: everything up to `revision` has been delivered. */
+/** A batch of complete revisions. All changes up to `revision` have been delivered. */
 export interface EtcdChanges {
   readonly changes: readonly EtcdChange[];
   readonly revision: number;
@@ -38,11 +38,12 @@ export interface EtcdChanges {
 const QUIET_MS = 400;
 
 /**
- * A watch that resumes at another member when its own fails.
+ * A watch that fails over to another member.
  *
- * Invariant: every event is delivered once, whatever progress was reported before it. etcd before 3.4.25 and
- * 3.5.8 sends progress responses ahead of events, so one counts only when another follows it after a quiet
- * time, and the watch resumes after its last event unless etcd has compacted that revision.
+ * Invariant: every event is delivered once, regardless of earlier progress responses. etcd before 3.4.25 and
+ * 3.5.8 can send progress ahead of events. A progress response is therefore trusted only when a second one
+ * follows after a period without events, and the watch resumes after its last event unless etcd has compacted
+ * that revision.
  */
 export class EtcdWatch implements AsyncIterable<EtcdChanges> {
   readonly #client: EtcdClient;
@@ -63,7 +64,10 @@ export class EtcdWatch implements AsyncIterable<EtcdChanges> {
     this.#next = from;
   }
 
-  /** Requests the current revision. It is delivered after a later request, even if nothing changes. */
+  /**
+   * Requests a progress response. Its revision is delivered once a later request confirms it, even if no key
+   * changes.
+   */
   requestProgress(): void {
     const $typeName = "etcdserverpb.WatchProgressRequest";
     this.#send({ case: "progressRequest", value: { $typeName } });
@@ -76,7 +80,8 @@ export class EtcdWatch implements AsyncIterable<EtcdChanges> {
 
   async *[Symbol.asyncIterator](): AsyncGenerator<EtcdChanges, void, undefined> {
     const { connection } = this.#client;
-    // Not the time of the last response: a watch may be quiet for minutes.
+    // Measure the retry timeout from the first failure, not the last response: a watch may be idle for
+    // minutes.
     let failingSinceMs: number | undefined;
     while (!this.#isOver) {
       const { member } = connection;
@@ -109,7 +114,7 @@ export class EtcdWatch implements AsyncIterable<EtcdChanges> {
 
   #changesIn({ header, events }: WatchResponse): EtcdChanges | undefined {
     const changes = events.flatMap((event) => changeOf(event) ?? []);
-    // A response with events may be older than its header says.
+    // Use the last event's revision, because the header's revision may be ahead of the delivered events.
     const revision = changes.at(-1)?.revision;
     if (revision === undefined) return this.#progress(Number(header?.revision));
     this.#unconfirmed = undefined;
@@ -128,7 +133,7 @@ export class EtcdWatch implements AsyncIterable<EtcdChanges> {
     return { changes: [], revision: earlier.revision };
   }
 
-  /** Returns if the watch can resume on a new stream. */
+  /** Handles a cancellation by etcd. Throws unless the watch can resume on a new stream. */
   #cancelled(compacted: number, reason: string): void {
     if (isStaleToken(reason)) {
       throw Object.assign(new Error(reason), { code: status.UNAUTHENTICATED, details: reason });
@@ -173,7 +178,7 @@ function changeOf({ type, kv }: Event): EtcdChange | undefined {
   return type === Event_EventType.DELETE ? { ...putOf(kv), value: undefined } : putOf(kv);
 }
 
-/** The change that wrote an entry. */
+/** Converts an entry to the put that wrote it. */
 export function putOf({ key, value, lease, modRevision, createRevision, version }: KeyValue): EtcdChange {
   const revisions = { revision: Number(modRevision), createRevision: Number(createRevision) };
   return { key, value, lease, ...revisions, version: Number(version) };

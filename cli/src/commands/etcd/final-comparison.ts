@@ -7,7 +7,10 @@ import type { EtcdClient } from "./etcd-client.js";
 import type { EtcdCopy } from "./etcd-copy.js";
 import { rangeBelow } from "./key-range.js";
 
-/** Attempts at the comparison when etcd compacts its revision, or delivers an event of it late. */
+/**
+ * The maximum number of comparison attempts. A comparison is retried if etcd compacts the compared revision
+ * or delivers an event late.
+ */
 const COMPARISONS_MAX = 3;
 
 /** Compares both stores at etcd's current revision, once all changes up to it have been copied. */

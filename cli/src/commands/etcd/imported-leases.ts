@@ -4,26 +4,26 @@ import { span } from "../../output/quantity.js";
 import { type EtcdClient, leaseIdOf } from "./etcd-client.js";
 import { withRetry } from "./retry.js";
 
-/** Milliseconds: the least TTL of a lease while the import runs, and the time between its renewals. */
+/** The minimum TTL of a lease while the import runs, and the renewal interval, in milliseconds. */
 const HELD_MS = 3_600_000;
 const RENEWAL_MS = 600_000;
 
-/** Leases that are read from etcd at once and written in one batch. */
+/** The number of leases read from etcd concurrently and written in one batch. */
 const BATCH_LEASES = 128;
 
-/** Milliseconds by which a remaining time may differ: etcd reports whole seconds. */
+/** The tolerance when comparing remaining TTLs, in milliseconds, since etcd reports whole seconds. */
 const TOLERANCE_MS = 1_000;
 
-/** A lease as it was handed over, and when the request for that was sent. */
+/** A lease as written by `handOver`, and the time at which that request was sent. */
 interface HandedOver extends ImportedLease {
   readonly sentMs: number;
 }
 
 /**
- * The leases of etcd in this cluster, under their own ids.
+ * Copies of etcd's leases in this cluster, with their original IDs.
  *
- * Invariant: a lease ends here only after it has ended in etcd. Its clients renew it in etcd until the
- * cut-over, so until then it has a long TTL here; `handOver` gives it its own TTL and remaining time.
+ * Invariant: a copy expires only after the original has. Until the cut-over, clients renew only the original,
+ * so the copy has a long TTL. `handOver` then sets the original TTL and remaining time.
  */
 export class ImportedLeases {
   readonly #client: Quorate;
@@ -43,7 +43,7 @@ export class ImportedLeases {
     this.#write = write;
   }
 
-  /** How many leases were handed over. */
+  /** The number of leases written by `handOver`. */
   get count(): number {
     return this.#handedOver.length;
   }
@@ -67,7 +67,7 @@ export class ImportedLeases {
     for await (const alive of this.#alive()) await this.#write(alive.map(({ id, ttlMs }) => held(id, ttlMs)));
   }
 
-  /** Gives the held leases, and `others`, the TTL and remaining time that they have in etcd now. */
+  /** Sets the leases created by `hold`, and `others`, to their current TTL and remaining time in etcd. */
   async handOver(others: readonly bigint[]): Promise<void> {
     for (const id of others) this.#held.add(id);
     for await (const alive of this.#alive()) {
@@ -98,7 +98,7 @@ export class ImportedLeases {
     });
   }
 
-  /** The held leases that etcd still has, in batches. Revokes the others. */
+  /** Yields, in batches, the leases created by `hold` that still exist in etcd. Revokes the others. */
   async *#alive() {
     const ids = [...this.#held];
     for (let at = 0; at < ids.length; at += BATCH_LEASES) {

@@ -1,9 +1,9 @@
 import { bytesOfName, nameOfBytes } from "../keys/foreign-names.js";
 
-/** Keys from `key` up to but not including `end`, as etcd has them: any bytes. */
+/** A range of raw etcd keys, from `key` (inclusive) to `end` (exclusive). */
 export interface KeyRange {
   readonly key: Buffer;
-  /** One zero byte for every key from `key` on. */
+  /** A single zero byte means that the range has no upper bound. */
   readonly end: Buffer;
 }
 
@@ -28,12 +28,12 @@ export function rangeBelow(path: string | undefined): KeyRange {
   return { key: Buffer.concat([directory, slash]), end: Buffer.concat([directory, Buffer.from("0")]) };
 }
 
-/** One key. */
+/** The range that contains only this key. */
 export function single(key: Uint8Array): KeyRange {
   return { key: Buffer.from(key), end: Buffer.alloc(0) };
 }
 
-/** The key that follows right after one. */
+/** The smallest key that sorts after `key`. */
 export function keyAfter(key: Uint8Array): Buffer {
   return Buffer.concat([key, zero]);
 }

@@ -9,7 +9,7 @@ import type { EtcdChange } from "./etcd-watch.js";
 import { withRetry } from "./retry.js";
 import type { CopyLeases } from "./rewriting-target.js";
 
-/** Milliseconds: the longest TTL that Quorate's own API grants. */
+/** The maximum TTL that Quorate's own API grants, in milliseconds. */
 const TTL_MAX_MS = 86_400_000;
 
 interface LeaseCopy {
@@ -25,7 +25,7 @@ export class LeaseCopies implements CopyLeases {
   readonly #client: Quorate;
   readonly #etcd: Pick<EtcdClient, "lease">;
   readonly #leases = new Map<bigint, Promise<LeaseCopy | undefined>>();
-  /** The lease in etcd of each key that has one. */
+  /** Maps each leased key to its etcd lease ID. */
   readonly #ofKeys = new Map<string, bigint>();
   readonly #keyCounts = new Map<bigint, number>();
 
@@ -38,17 +38,20 @@ export class LeaseCopies implements CopyLeases {
     return this.#leases.size;
   }
 
-  /** Undefined if the lease has ended in etcd: the deletes of its keys follow. */
+  /**
+   * Returns the substitute for an etcd lease. Undefined if the lease has expired in etcd; the watch then
+   * delivers the deletes of its keys.
+   */
   async of(id: bigint, key: string): Promise<LeaseId | undefined> {
     const known = this.#leases.get(id) ?? this.#grant(id, key);
     this.#leases.set(id, known);
     const copy = await known;
-    // A program may grant the id again.
+    // Do not cache a missing lease: a client may grant a new one with the same ID.
     if (copy === undefined) this.#leases.delete(id);
     return copy?.id;
   }
 
-  /** Revokes the leases that have no key after all of the changes. */
+  /** Revokes the leases that these changes have left without keys. */
   async written(changes: readonly EtcdChange[]): Promise<void> {
     const left = new Set<bigint>();
     for (const { key, value, lease } of changes) {
@@ -68,7 +71,7 @@ export class LeaseCopies implements CopyLeases {
       const lease = await this.#leases.get(id);
       this.#leases.delete(id);
       this.#keyCounts.delete(id);
-      // It has no keys: if it cannot be revoked now, it expires.
+      // Ignore a failure: the lease has no keys and will expire.
       await lease?.revoke().catch(() => undefined);
     }
   }

@@ -13,7 +13,7 @@ export function clusterLeases(client: Quorate, markerKey: Buffer): LeaseStore {
     isLeaseNotFound,
     async grant() {
       const lease = await withRetry(() => client.lease(COPY_LEASE_TTL_MS));
-      // The SDK keeps it alive until it finds it revoked, or the client is closed.
+      // The SDK renews the lease until it is revoked or the client is closed.
       return { id: BigInt(lease.id), isLost: () => lease.signal.aborted, stop: () => undefined };
     },
     async revoke(id) {
@@ -32,7 +32,7 @@ export function etcdLeases(etcd: EtcdClient, markerKey: Buffer): LeaseStore {
     isLeaseNotFound,
     async grant() {
       const id = await etcd.grantLease(COPY_LEASE_TTL_MS / 1_000);
-      // After a failure the next keepalive follows, and the next write finds out if the lease has expired.
+      // Ignore a failed keepalive: another follows, and the next write detects an expired lease.
       const renew = (): void => void etcd.keepAlive(id).catch(() => undefined);
       const timer = setInterval(renew, COPY_LEASE_TTL_MS / 5);
       return { id, isLost: () => false, stop: () => clearInterval(timer) };

@@ -43,7 +43,7 @@ function markerKey(path: string | undefined): Buffer {
   return Buffer.concat([checkpointKey(path), Buffer.from("-lease")]);
 }
 
-/** The keys of the mirror itself. */
+/** The keys in which the mirror stores its own state. */
 export interface MirrorKeys {
   readonly checkpoint: Buffer;
   readonly marker: Buffer;

@@ -135,7 +135,7 @@ async function startOf(
   return { etcdFrom: copy.revision + 1, storeFrom: revision + 1 };
 }
 
-/** Puts the first copies of all leased keys on the mirror's lease. */
+/** Attaches all leased keys of the initial copy to the mirror's lease. */
 function onOneLease({ client, keys, lease }: Mirrored): CopyLeases {
   let marked: Promise<number> | undefined;
   const mark = async (): Promise<number> => {

@@ -9,7 +9,7 @@ import { isMirrorKey, type MirrorKeys, type MirrorSide } from "./mirror-side.js"
  */
 const CHECKPOINT_INTERVAL_MS = 30_000;
 
-/** Operations that the mirror adds to each transaction: its checkpoint and its lease marker. */
+/** The number of operations that the mirror adds to each transaction: its checkpoint and its lease marker. */
 const OWN_PARTS = 2;
 
 /** One direction: where changes come from, and where they go. */
@@ -20,7 +20,7 @@ export interface Direction {
   readonly to: MirrorSide;
   /** Everything up to this revision of `from` was copied. */
   revision: number;
-  /** Changes that were copied. */
+  /** The number of changes copied. */
   copied: number;
 }
 
@@ -93,8 +93,8 @@ async function newestOf(side: MirrorSide, changes: readonly EtcdChange[]): Promi
 }
 
 /**
- * The revisions in which the mirror's lease ended. Unlike that, a delete of the whole range also removes the
- * checkpoint.
+ * Finds the revisions at which the mirror's lease ended: those that delete the marker key but not the
+ * checkpoint. A delete of the whole range removes both.
  */
 function leaseEnds(changes: readonly EtcdChange[], { checkpoint, marker }: MirrorKeys): ReadonlySet<number> {
   const deletesOf = (own: Buffer): number[] =>
@@ -104,9 +104,9 @@ function leaseEnds(changes: readonly EtcdChange[], { checkpoint, marker }: Mirro
 }
 
 /**
- * Sorts out the keys that were deleted when the mirror's lease ended. Their `originals` on the other side are
- * copied again. Leases of programs may have expired in the same revision: the other side has only copies of
- * their keys, and those `deletes` are mirrored.
+ * Classifies the keys deleted in a revision at which the mirror's lease ended. For expired copies, the
+ * `originals` in the other store are copied again. Keys of application leases that expired in the same
+ * revision are returned as `deletes`, to be mirrored.
  */
 async function sortOutLapsed(
   lapsed: readonly EtcdChange[],

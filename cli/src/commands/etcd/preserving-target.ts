@@ -40,8 +40,9 @@ export class PreservingTarget implements CopyTarget {
 }
 
 /**
- * Whether a key looks like that of an election that was resumed on a new lease: etcd does not record which
- * lease a key was created with, but the ids that it generates have 15 or 16 digits.
+ * Guesses whether a key is an election entry that was resumed with a new lease. etcd does not record a key's
+ * original lease, so this checks whether the name ends in a different generated lease ID (15 or 16 hex
+ * digits).
  */
 function isResumedEntry({ key, lease, version }: EtcdChange): boolean {
   const name = /\/([1-7]?[0-9a-f]{15})$/.exec(Buffer.from(key).toString("latin1"))?.[1];

@@ -8,13 +8,13 @@ import { withRetry } from "./retry.js";
 
 /** Chooses the leases of the copies. */
 export interface CopyLeases {
-  /** The lease here for a key that is on the lease `id` in etcd; undefined for none. */
+  /** Returns this cluster's lease for a key attached to the etcd lease `id`; undefined for none. */
   of(id: bigint, key: string): Promise<LeaseId | undefined>;
   /** Called after each transaction, with its changes. */
   written(changes: readonly EtcdChange[]): Promise<void>;
 }
 
-/** Copies with ordinary puts, which give keys new revisions and versions and disturb no other client. */
+/** Copies keys with ordinary puts. They get new revisions and versions, and other clients are unaffected. */
 export class RewritingTarget implements CopyTarget {
   readonly #client: Quorate;
   readonly #op: typeof op;

@@ -125,7 +125,7 @@ function changeOf(key: Uint8Array, revision: number, entry: Entry | undefined): 
 
 /** The scope of the mirror's watch. */
 export interface Watched {
-  /** Undefined for everything. */
+  /** The watched directory; undefined for all keys. */
   readonly path: string | undefined;
   readonly keys: MirrorKeys;
   readonly lease: CopyLease;

@@ -28,7 +28,7 @@ export async function checkOther(
   );
 }
 
-/** @throws CommandFailure if there is a key below the path, or any at all. */
+/** @throws CommandFailure if the subtree is not empty or, without a path, if the store is not empty. */
 export async function checkEmpty(client: Quorate, path: string | undefined): Promise<void> {
   const key = await firstKey(client, path);
   if (key === undefined) return;

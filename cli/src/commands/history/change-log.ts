@@ -8,7 +8,7 @@ import { entryJson, userJson, valueJson, valueLine, valueOnScreen } from "../../
 import { historyJson } from "../../output/json.js";
 import { pastChanges, type RevisionRange } from "./subtree-history.js";
 
-/** Follows an empty result for a single key, which could be mistaken for the result for its subtree. */
+/** A hint appended when a single key has no changes, since the user may have meant its subtree. */
 export const RECURSIVE_HINT = "; add --recursive to include the keys below it";
 
 /** Which changes to print, and how. */
@@ -64,7 +64,7 @@ export async function printChanges(
   throw new CommandFailure(exitCode.failed, `${path}: no change in that range${hint}`);
 }
 
-/** The first revision to print. Warns if the list is not exactly the changes since that time. */
+/** Finds the first revision after the `--since` time. Warns if it can only be approximated. */
 async function firstSince(
   client: Quorate,
   marks: readonly TimelineMark[],
@@ -89,7 +89,7 @@ function changeJson({ kind, revision, path, entry, previous, user }: WatchEvent)
   return { kind, revision, ...what, previous: previous === undefined ? null : valueJson(previous.value) };
 }
 
-/** A value as lines that are safe to print. */
+/** Formats a value as lines that are safe to print. */
 function comparable(entry: Entry | undefined): string {
   if (entry === undefined || decodeValue(entry.value) === "") return "";
   return valueOnScreen(entry.value) ?? `${valueLine(entry.value)}\n`;

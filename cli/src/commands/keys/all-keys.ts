@@ -4,7 +4,7 @@ import { hasCode } from "../../errors/has-code.js";
 import type { Terminal } from "../../terminal.js";
 import { wholeStore } from "./foreign-names.js";
 
-/** Keys in one request. The first page usually holds only paths, which are discarded. */
+/** The number of keys per request. The first page usually holds only paths, which are discarded. */
 const PAGE_KEYS = 200;
 
 /** The root and revision for a command that reads all keys. */
@@ -17,8 +17,8 @@ export interface AllKeys {
 }
 
 /**
- * Finds the root of all keys. That is "/" on a server from before the etcd API, which has only paths, and for
- * a user who is not an administrator, who gets a warning.
+ * Finds the root that covers all keys. Falls back to "/" on servers that predate the etcd API and so have
+ * only paths, and, with a warning, for users who are not administrators.
  */
 export async function allKeys(
   client: Quorate,

@@ -1,13 +1,17 @@
-/** The most compares and operations in one transaction: the server's limit, also that of older servers. */
+/**
+ * The maximum number of compares and operations per transaction that both current and older servers accept.
+ */
 export const PARTS_MAX = 128;
 
 /**
- * The most bytes of keys and values in one transaction: three quarters of a request's 2 MiB, to leave room
- * for the rest.
+ * The maximum size of the keys and values in one transaction: three quarters of the 2 MiB request limit, to
+ * allow for overhead.
  */
 export const TXN_BYTES_MAX = 1_572_864;
 
-/** The most transactions that a restore has in flight: enough to hide round trips and share syncs. */
+/**
+ * The maximum number of transactions in flight during a restore: enough to hide round trips and share fsyncs.
+ */
 export const RESTORE_TXNS_MAX = 8;
 
 /**

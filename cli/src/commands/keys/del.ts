@@ -11,7 +11,7 @@ import type { Terminal } from "../../terminal.js";
 import { hasKeysBelow, warnOfEtcdPrefix } from "./listing.js";
 import { notFound } from "./not-found.js";
 
-/** The most paths to show before asking for confirmation: they fit on a screen of 24 lines. */
+/** The maximum number of paths shown before the confirmation prompt, chosen to fit a 24-line screen. */
 const SHOWN_PATHS_MAX = 15;
 
 /** `quorate del KEY`: deletes a key, or with --recursive the key and everything below it. */

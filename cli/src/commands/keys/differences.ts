@@ -8,7 +8,7 @@ export interface Difference extends ExportedKey {
   readonly present: Entry | undefined;
 }
 
-/** The keys whose value differs in the cluster, or that live on a lease there. */
+/** Finds the exported keys that have a different value in the cluster, or are attached to a lease in it. */
 export async function differences(client: Quorate, keys: readonly ExportedKey[]): Promise<Difference[]> {
   const found = await Promise.all(
     keys.map(async (key): Promise<Difference> => ({ ...key, present: await client.get(key.key) })),

@@ -44,7 +44,7 @@ export const exportCommand = defineCommand({
       }
       return keys;
     });
-    // A typo must not pass for an empty export.
+    // Report a path without keys, so that a typo does not silently produce an empty export.
     if (exported > 0 || argv.path === undefined || argv.path === "/") return;
     const nothing = `${argv.path}: no keys at or below this path`;
     if (context.output.format === "yaml") throw new CommandFailure(exitCode.failed, nothing);

@@ -7,7 +7,7 @@ import { strayCharacterHint } from "../../files/text.js";
 export interface ExportedKey {
   readonly key: string;
   readonly value: Uint8Array;
-  /** Whether it lived on a lease. */
+  /** Whether the key was attached to a lease. */
   readonly leased: boolean;
 }
 
@@ -25,9 +25,9 @@ export function parsedLine(line: string, number: number): unknown {
 }
 
 /**
- * The key in a record of an export that is on this line, or starts there.
+ * Validates an export record and returns its key.
  *
- * @throws CommandFailure (usage) that names the line.
+ * @throws CommandFailure (usage) that names the line on which the record starts.
  */
 export function exportedRecord(record: unknown, number: number): ExportedKey {
   const parsed = parseExportRecord(record);

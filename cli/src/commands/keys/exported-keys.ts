@@ -25,7 +25,8 @@ export async function* exportedKeys(lines: AsyncIterable<string>): AsyncGenerato
     number += 1;
     if (document === undefined) {
       if (line.trim() === "") continue;
-      // Every line of JSON Lines begins like this; a YAML document that does so has to be on one line.
+      // Treat a line with text after its opening brace as JSON Lines. A YAML document that starts this way
+      // must fit on one line.
       if (/^\{./.test(line)) {
         yield* keysIn(parsedLine(line, number), number);
         continue;
@@ -37,7 +38,7 @@ export async function* exportedKeys(lines: AsyncIterable<string>): AsyncGenerato
       document = new Document(number);
     }
     document.add(line);
-    // The end of an object of JSON that is spread over lines. Another may follow.
+    // The end of a multi-line JSON object. Another object may follow.
     if (line === "}" && document.isObject) {
       yield* document.keys();
       document = undefined;
@@ -67,7 +68,7 @@ class Document {
     return this.#lines[0]?.startsWith("{") === true;
   }
 
-  /** @throws CommandFailure (usage) when there are too many to hold in memory. */
+  /** @throws CommandFailure (usage) when the document is too large to hold in memory. */
   add(line: string): void {
     this.#length += line.length + 1;
     if (this.#length > INPUT_BYTES_MAX) throw tooLong(`import: the document at line ${this.#firstLine}`);
@@ -99,7 +100,8 @@ async function parsedYaml(text: string, line: number): Promise<unknown> {
   const document = yaml.parseDocument(text.replace(/^\.\.\./, "---"));
   const [problem] = [...document.errors, ...document.warnings];
   if (problem === undefined) {
-    // Values are texts, so only a document in the syntax of JSON can be misread.
+    // All exported values are strings, so only JSON-style documents need the check for typos that YAML
+    // accepts.
     const misread = /^\s*[[{]/.test(text) ? misreadJson(yaml, document, false) : undefined;
     if (misread !== undefined) throw refused(line, `begins a document in which ${misread}`);
     return document.toJS();

@@ -4,7 +4,7 @@ import { nameOfBytes } from "./foreign-names.js";
 /** A record converted to the format of `quorate export`, but not yet validated. */
 export interface NormalizedRecord {
   readonly record: unknown;
-  /** Whether the key had flags, which only Consul has, so that they are lost. */
+  /** Whether the key had Consul flags, which the import discards. */
   readonly flagged: boolean;
 }
 
@@ -41,7 +41,8 @@ function lowerCase(fields: object): Readonly<Record<string, unknown>> {
 
 function bytesIn(base64: string, line: number): Buffer {
   const bytes = Buffer.from(base64, "base64");
-  // Node.js skips invalid characters, so that two keys might become one.
+  // Validate by re-encoding: Node.js skips invalid base64 characters, so two different keys could decode to
+  // the same bytes.
   if (bytes.length > 0 && bytes.toString("base64") === base64) return bytes;
   throw refused(line, `has the key ${JSON.stringify(base64)}, which is not valid base64`);
 }

@@ -89,15 +89,15 @@ export const importCommand = defineCommand({
 interface Read {
   keys: number;
   leftOut: number;
-  /** Keys that had flags in Consul. */
+  /** The number of keys that had flags in Consul. */
   flagged: number;
-  /** Keys of etcd that --slash would make paths. */
+  /** The number of etcd keys that --slash would turn into paths. */
   slashless: number;
 }
 
 /**
- * Writes the keys; with `changed` only those that differ in the cluster, and counts them. A dry run prints
- * them and writes nothing.
+ * Writes and counts the keys. With `changed`, skips those that are identical in the cluster. A dry run prints
+ * the keys instead of writing them.
  */
 async function importKeys(
   keys: AsyncIterable<ExportedKey>,
@@ -165,7 +165,8 @@ async function opened(file: string): Promise<AsyncIterable<Uint8Array>> {
 }
 
 /**
- * The keys of an export to write, counted as they are read. `check` throws for one that cannot be written.
+ * Yields the keys to import, and updates the counters in `read`. `check` throws for a key that cannot be
+ * written.
  */
 async function* wanted(
   keys: AsyncIterable<PlacedKey>,

@@ -2,7 +2,7 @@ import type { ListOptions, Quorate } from "@quorate/sdk";
 import { expect, it } from "vitest";
 import { listAll } from "./listing.js";
 
-/** The options of each request, when a store that changes all the time is listed in two pages. */
+/** Lists a constantly changing store in two pages, and returns the options of each request. */
 async function requestsOf(options: ListOptions): Promise<ListOptions[]> {
   const asked: ListOptions[] = [];
   const list = async (_: string, given: ListOptions) => {
@@ -13,7 +13,7 @@ async function requestsOf(options: ListOptions): Promise<ListOptions[]> {
   return asked;
 }
 
-it("reads later pages at the revision of the first page", async () =>
+it("a listing reads later pages at the revision of the first page", async () =>
   expect(await requestsOf({})).toEqual([{ limit: 1_000 }, { limit: 1_000, revision: 11, after: "/1" }]));
 
 it("makes a lagging node wait for the first page's revision in a serializable listing", async () => {

@@ -2,12 +2,12 @@ import type { Listing, ListOptions, Quorate } from "@quorate/sdk";
 import type { Terminal } from "../../terminal.js";
 import { bytesOfName, nameOfBytes, wholeStore } from "./foreign-names.js";
 
-/** Nodes fetched per request: enough to be quick, few enough for their values to fit into one message. */
+/** The maximum number of nodes per request, small enough for their values to fit in one message. */
 const PAGE_NODES_MAX = 1_000;
 
 /** A listing of all pages, as of one revision. */
 export interface WholeListing {
-  /** The revision that it shows. */
+  /** The revision at which the listing was read. */
   readonly revision: number;
   /** The nodes, in path order. */
   readonly nodes: Listing["nodes"];

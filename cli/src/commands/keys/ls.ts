@@ -119,7 +119,7 @@ interface BelowFormat {
   /** Selects the keys to print; by default all. */
   readonly matches?: (entry: Entry) => boolean;
   readonly limit: number | undefined;
-  /** Whether the keys without a leading slash follow. */
+  /** Whether to also list the keys without a leading slash. */
   readonly isAll?: boolean;
 }
 

@@ -2,7 +2,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { shellWord } from "../../output/shell-word.js";
 
-/** The failure for a path that names nothing. If the path looks like a pattern, it suggests `find`. */
+/** Builds the error for a path that does not exist. Suggests `find` if the path looks like a pattern. */
 export function notFound(path: string, problem: string): CommandFailure {
   return new CommandFailure(exitCode.failed, `${path}: ${problem}${patternHint(path)}`);
 }

@@ -18,7 +18,10 @@ export const stat = defineCommand({
   },
 });
 
-/** The space limit, in bytes, that the server reports when it refuses growth. */
+/**
+ * The value that the server reports as its space limit while it rejects puts for lack of disk space or
+ * memory.
+ */
 const GROWTH_STOPPED = 1;
 
 function statText(path: string, found: SubtreeStat): string {

@@ -69,7 +69,7 @@ function below(path: string): Buffer {
 async function entriesAt(client: Quorate, from: string): Promise<Entry[]> {
   const entries: Entry[] = [];
   let bytes = 0;
-  // Two parts for each key, and up to three for the whole transaction.
+  // Each key uses two of the transaction's compares and operations, and up to three more are needed overall.
   const entriesMax = Math.floor((PARTS_MAX - 3) / 2);
   for await (const entry of client.walk(from)) {
     entries.push(entry);

@@ -55,13 +55,13 @@ export const cron = defineCommand({
         ),
       ).catch(rethrowAsUsage),
     );
-    // It ends by itself only if the pattern has no further times.
+    // Without a signal, the schedule ends only when the pattern matches no future time.
     if (interruptedBy === undefined)
       throw new CommandFailure(exitCode.usage, `cron: "${argv.pattern}" matches no future time`);
   },
 });
 
-/** The SDK names its own call when it rejects an argument, but the user ran this command. */
+/** Rethrows the SDK's argument error with the name of this command in place of the SDK method. */
 function rethrowAsUsage(error: unknown): never {
   if (!hasCode(error, "INVALID_ARGUMENT")) throw error;
   throw new CommandFailure(exitCode.usage, error.message.replace(/^everyCron:/, "cron:"));

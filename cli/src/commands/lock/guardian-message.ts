@@ -1,4 +1,4 @@
-/** A message from the guardian of a command to the process that started it. */
+/** A message from the guardian process (see guardian.ts) to its parent. */
 export type GuardianMessage =
   | { readonly kind: "started"; readonly pid: number }
   /** The command could not be started; `code` is the operating system's, such as ENOENT. */

@@ -1,10 +1,9 @@
-// This process starts a command that may run only under an ownership, and outlives `quorate` until the
-// command has ended. It exists because `quorate` may be killed without notice (SIGKILL, the OOM killer), and
-// the command must not go on without the lock. The IPC channel closes whenever `quorate` ends, for whatever
-// reason.
+// The guardian process starts a command that may run only while a lock is held, and stays alive until the
+// command exits. If `quorate` is killed without notice (SIGKILL, the OOM killer), the IPC channel closes and
+// the guardian stops the command, which must not continue without the lock.
 //
-// Arguments: the grace in milliseconds, whether the command leads its own process group ("group") or stays in
-// the foreground group of a terminal ("terminal"), then the command.
+// Arguments: the grace period in milliseconds; "group" to give the command its own process group, or
+// "terminal" to keep it in the terminal's foreground group; then the command.
 import "@quorate/common/debugger-signal";
 import { spawn } from "node:child_process";
 import { forwardedSignals } from "../../signals/signals.js";
@@ -14,8 +13,8 @@ const [graceMs, place, program, ...args] = process.argv.slice(2);
 if (program === undefined) throw new Error("the guardian needs a command");
 const ownGroup = place === "group";
 
-// Signals to the group are for the command. Without a listener they would end this process, and nobody would
-// watch the command.
+// Ignore signals sent to the process group, which are meant for the command. By default they would kill this
+// process and leave the command unsupervised.
 for (const signal of forwardedSignals) process.on(signal, () => {});
 
 function sendToParent(message: GuardianMessage): Promise<void> {
@@ -37,7 +36,7 @@ function signalCommand(signal: NodeJS.Signals): void {
   try {
     process.kill(ownGroup ? -child.pid : child.pid, signal);
   } catch {
-    // It has already ended.
+    // The command has already exited.
   }
 }
 
@@ -51,7 +50,7 @@ child.once("error", (error: NodeJS.ErrnoException) => {
     process.exit(0),
   );
 });
-// At once: `quorate` needs the pid to kill the command should this guardian be killed.
+// Send the PID immediately: `quorate` needs it to kill the command if this process is killed.
 if (child.pid !== undefined) void sendToParent({ kind: "started", pid: child.pid });
 child.once("exit", (code, signal) => {
   void sendToParent({ kind: "ended", code, signal }).then(() => {

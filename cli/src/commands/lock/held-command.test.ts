@@ -25,7 +25,7 @@ async function written(file: string): Promise<string> {
       const text = readFileSync(file, "utf8");
       if (text.endsWith("\n")) return text.trim();
     } catch {
-      // Not there yet.
+      // The file does not exist yet.
     }
     await new Promise((resolve) => setTimeout(resolve, 10));
   }

@@ -10,7 +10,7 @@ import type { GuardianMessage } from "./guardian-message.js";
 export interface HeldCommand {
   /** The program and its arguments. */
   readonly command: readonly [program: string, ...args: string[]];
-  /** Added to its environment. */
+  /** Variables added to the command's environment. */
   readonly env: Readonly<Record<string, string>>;
   /** Aborted when the ownership may have been lost. */
   readonly ownership: AbortSignal;
@@ -23,7 +23,7 @@ export interface HeldCommand {
 /** How a held command ended. */
 export type HeldOutcome =
   | { readonly kind: "ended"; readonly exitCode: ExitCode }
-  /** The ownership was lost while it ran; it was told to stop and has ended. */
+  /** Ownership was lost while the command ran, so the command was stopped. */
   | { readonly kind: "lost" };
 
 const guardianUrl = new URL("./guardian.js", import.meta.url);
@@ -31,11 +31,12 @@ const guardianUrl = new URL("./guardian.js", import.meta.url);
 const terminalSignals: ReadonlySet<NodeJS.Signals> = new Set(["SIGINT", "SIGQUIT", "SIGWINCH"]);
 
 /**
- * Runs a command while its ownership lasts: forwards signals to it, and kills it when the ownership may have
- * been lost. Resolves only once it has ended, so that the caller never releases while it runs.
+ * Runs a command while a lock, permit or leadership is held. Forwards signals to the command, and kills it if
+ * ownership may have been lost. Resolves only after the command exits, so that the caller never releases too
+ * early.
  *
- * Invariant: the command does not outlive this process by more than the grace, however this process ends. A
- * guardian starts the command and ends it when the channel to this process breaks.
+ * Invariant: however this process ends, the command outlives it by at most the grace period. A guardian
+ * process starts the command, and stops it when the IPC channel to this process closes.
  *
  * @param guardian the guardian's program.
  * @throws CommandFailure when the command cannot be started, or its guardian was killed.
@@ -66,7 +67,7 @@ export async function runHeldCommand(held: HeldCommand, guardian = guardianUrl):
   }
 }
 
-/** A command and its guardian. */
+/** A command and the guardian process that supervises it. */
 class GuardedCommand {
   /** Resolves with the command's exit code. */
   readonly ended: Promise<ExitCode>;
@@ -80,10 +81,9 @@ class GuardedCommand {
   constructor({ command, env, killGraceMs, onTerminal }: HeldCommand, guardian: URL) {
     const [program] = command;
     this.#onTerminal = onTerminal;
-    // Without a terminal the command gets its own process group, so that its children are stopped with it,
-    // and the guardian another, so that it survives a signal that kills this process's group, and can end the
-    // command. On a terminal the command must stay in the foreground group, or it could not read the
-    // keyboard.
+    // Without a terminal, the command gets its own process group, so that its children are stopped with it.
+    // The guardian also gets its own, so that it survives a signal to this process's group and can stop the
+    // command. On a terminal, the command must stay in the foreground group to read the keyboard.
     this.#guardian = fork(
       fileURLToPath(guardian),
       [String(killGraceMs), onTerminal ? "terminal" : "group", ...command],
@@ -115,7 +115,7 @@ class GuardedCommand {
       // Emitted after the last message.
       this.#guardian.once("close", () => {
         if (this.#ended) return;
-        // Without the guardian nobody else would end the command.
+        // The guardian has exited, so this process must kill the command.
         this.signal("SIGKILL");
         const words = "its supervisor process was killed, so the command was killed too";
         reject(new CommandFailure(exitCode.failed, `${program}: ${words}`));
@@ -137,7 +137,7 @@ class GuardedCommand {
     try {
       process.kill(this.#onTerminal ? this.#commandPid : -this.#commandPid, signal);
     } catch {
-      // It has already ended.
+      // The command has already exited.
     }
   }
 }

@@ -49,10 +49,10 @@ function waitMsOf(wait: string): number {
 }
 
 /**
- * The command after `--`; undefined without a `--`, which means holding until Ctrl-C.
+ * Returns the command after `--`. Without `--`, returns undefined, which means holding until Ctrl-C.
  *
- * @throws CommandFailure (usage) when nothing follows, or the program is an empty string: that comes from an
- * unset variable, and does not mean holding forever.
+ * @throws CommandFailure (usage) when the command is missing or empty, which usually comes from an unset
+ * shell variable.
  */
 export function readHeldCommand(
   afterDashes: readonly string[] | undefined,

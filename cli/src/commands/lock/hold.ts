@@ -16,13 +16,13 @@ import type { HoldTimes } from "./hold-options.js";
 
 /** A lock, permit or leadership that is held for a while. */
 export interface Held extends Ownership {
-  /** Aborted when it may have been lost. */
+  /** Aborted when ownership may have been lost. */
   readonly signal: AbortSignal;
   /**
    * Aborted when another client requests the release. The abort reason identifies that client and its reason.
    */
   readonly releaseRequested: AbortSignal;
-  /** Releases it. */
+  /** Releases the lock or permit, or resigns the leadership. */
   giveUp(): Promise<void>;
 }
 
@@ -34,30 +34,30 @@ export interface Queueing {
 
 /** Describes what to acquire, and the command to run while holding it. */
 export interface HoldRequest {
-  /** Its name in messages: "lock", "permit" or "leadership". */
+  /** The noun used in messages: "lock", "permit" or "leadership". */
   readonly noun: string;
   /** The environment variable that passes the key to the command. */
   readonly keyVariable: string;
   /**
-   * Waits to acquire it, and rejects if the signal aborts first. `onWait` is called if another client holds
-   * it.
+   * Waits for ownership, and rejects if the signal aborts first. `onWait` is called if another client is the
+   * holder.
    */
   acquire(client: Quorate, queueing: Queueing): Promise<Held>;
   /** The command to run while holding; undefined to hold until Ctrl-C. */
   readonly command: HeldCommand["command"] | undefined;
   /** Whether somebody else has already done the work, so that there is nothing to run. */
   isDone?(client: Quorate): Promise<boolean>;
-  /** Called when the command has exited with 0, while this is still held. */
+  /** Called after the command exits with 0, before ownership is released. */
   succeeded?(client: Quorate, held: Ownership): Promise<void>;
 }
 
 type TimedRequest = HoldRequest & Pick<HoldTimes, "waitMs" | "killGraceMs">;
 
 /**
- * Acquires, runs the command (or waits for Ctrl-C without one), and releases. `quorate` then exits with the
- * command's exit code.
+ * Acquires ownership, runs the command (or waits for Ctrl-C if there is none), and releases ownership.
+ * `quorate` then exits with the command's exit code.
  *
- * @throws CommandFailure when it was not acquired in time, was interrupted before, or was lost.
+ * @throws CommandFailure if acquisition times out or is interrupted, or ownership is lost.
  */
 export async function holdWhileRunning(
   context: CommandContext,
@@ -91,7 +91,7 @@ async function acquireAndRun(
       );
     }
     if (!isDone && outcome === exitCode.ok) await request.succeeded?.(client, held);
-    // If releasing fails, the end of the session releases it, after its TTL at the latest; the work is done.
+    // Ignore a failed release: the work is done, and ownership ends when the session closes or expires.
     await held.giveUp().catch(() => undefined);
     return outcome;
   } finally {

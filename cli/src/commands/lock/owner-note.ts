@@ -7,7 +7,7 @@ export function ownerNote(): string {
   return `${userName()}@${hostname()} (process ${process.pid}) since ${new Date().toISOString()}`;
 }
 
-/** A user may have a number and no name, as in a container. */
+/** A user may have a UID but no name, as in a container. */
 function userName(): string {
   try {
     return userInfo().username;

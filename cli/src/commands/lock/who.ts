@@ -18,7 +18,7 @@ import { lockKeyOf } from "./lock-name.js";
 /** A holder or waiter of a lock, semaphore or election. */
 export interface Contender {
   readonly state: "holds" | "waits";
-  /** The name that it gave; "" for none. */
+  /** The name that the client supplied; "" for none. */
   readonly name: string;
   readonly token: number;
   /** For a client of the etcd API: its lease ID in hexadecimal, as etcdctl prints it. */
@@ -30,8 +30,9 @@ export function contendersOf(key: string, entries: Iterable<Entry>): Contender[]
   const found = [...entries].flatMap((entry) => {
     const position = queuePositionOf(entry);
     if (position?.key === key) return [{ entry, kind: position.kind }];
-    // A plain lock whose own name is that of an inner queue, such as `/jobs/write`, or an entry that has
-    // lost its lease. One that never had a lease is an item of a sequence.
+    // Also accept the entries of a plain lock that is named like a read-write or semaphore queue
+    // (`/jobs/write`), and entries detached from their lease. An entry that never had a lease is ordinary
+    // sequential data.
     return isInQueue(key, entry) && (entry.lease !== 0 || entry.version > 1)
       ? [{ entry, kind: "exclusive" as const }]
       : [];

@@ -49,7 +49,7 @@ export const queueConsume = defineCommand({
       };
       const code = await runProgram(command, { environment, input: message.value }, signal).catch(
         (error: unknown) => {
-          // It would fail to start for every other message, too.
+          // Stop consuming: the command would fail to start for every other message too.
           unusable.abort(error);
           throw error;
         },

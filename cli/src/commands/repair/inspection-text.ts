@@ -27,8 +27,8 @@ const conditions: Readonly<Record<SegmentReport["condition"], string>> = {
 };
 
 /**
- * Formats the inspection of a data directory. It starts with the last log entry, by which survivors are
- * compared, and ends with the verdict.
+ * Formats the inspection of a data directory. It starts with the last log entry, which operators use to
+ * choose a node to recover from, and ends with the verdict.
  */
 export function inspectionText(inspection: Inspection, widthMax?: number): string {
   const { inUse, members, log, problems } = inspection;

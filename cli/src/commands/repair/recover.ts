@@ -7,7 +7,7 @@ import type { Terminal } from "../../terminal.js";
 import { missingFlags, newClusterOptions, newClusterText } from "./new-cluster.js";
 import { translateErrors } from "./server-errors.js";
 
-/** `quorate recover`: makes a new cluster from the data of one survivor of an old one. */
+/** `quorate recover`: creates a new cluster from the data of one surviving node. */
 export const recover = defineCommand({
   name: "recover",
   summary: "Create a one-member cluster from a surviving member's data, after the quorum is permanently lost",

@@ -4,7 +4,7 @@ import { defineCommand } from "../../command.js";
 import { tableLines } from "../../output/table.js";
 import { runbooksFolder } from "../../runbooks-folder.js";
 
-/** The pages, in the order of `docs/troubleshooting.md`. */
+/** The runbook pages, in the order of `docs/troubleshooting.md`. */
 export const runbookPages = [
   "quorum-lost",
   "deleted-keys",
@@ -54,7 +54,7 @@ export const runbook = defineCommand({
 function pageText(name: string): string {
   return (
     readFileSync(join(runbooksFolder, `${name}.md`), "utf8")
-      // A terminal has no links to follow.
+      // Rewrite Markdown links, which cannot be followed in a terminal.
       .replace(/\[([^\]]+)\]\(([a-z-]+)\.md\)/g, "$1 (`quorate runbook $2`)")
       .replace(/\[([^\]]+)\]\(\.\.\/([^)#]+)[^)]*\)/g, "$1 (docs/$2)")
   );

@@ -101,7 +101,10 @@ function readMetadata(text: string): [name: string, value: string] {
   return [text.slice(0, at), text.slice(at + 1)];
 }
 
-/** Throws the reason that the instance publishes. It omits the command, which may contain a secret. */
+/**
+ * Runs the health check. The error message is published with the instance, so it omits the command, which may
+ * contain a secret.
+ */
 async function runCheck(command: string, signal: AbortSignal): Promise<void> {
   const code = await runProgram(["sh", "-c", command], { environment: {}, input: undefined }, signal);
   if (code !== exitCode.ok) throw new Error(`the check exited with code ${code}`);

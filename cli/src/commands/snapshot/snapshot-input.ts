@@ -4,7 +4,7 @@ import { exitCode } from "../../errors/exit-code.js";
 import { byteProgress } from "../../output/progress.js";
 import type { Terminal } from "../../terminal.js";
 
-/** Bytes that are read at once: few system calls, and still within the processor's cache. */
+/** The read size in bytes: large enough for few system calls, and small enough for the CPU cache. */
 const PIECE_BYTES = 262_144;
 
 /** Reads a file, or stdin for -, and shows the progress. Each piece is valid until the next is requested. */
@@ -39,7 +39,7 @@ export async function checking<Result>(source: string, work: () => Promise<Resul
   try {
     return await work();
   } catch (cause) {
-    // By name: the server's bundle has its own copy of the class.
+    // Match the error by name, because the server's bundle has its own copy of the class.
     if (!(cause instanceof Error && cause.name === "InvalidSnapshot")) throw cause;
     throw new CommandFailure(exitCode.failed, `${source} is not a valid snapshot: ${cause.message}`, {
       cause,

@@ -8,8 +8,8 @@ import { temporaryPath } from "../../signals/temporary-path.js";
 const MEMBER = { name: "verify", peerAddress: "127.0.0.1:7401", raisedBy: undefined };
 
 /**
- * Restores a snapshot into a temporary directory, and deletes that. If this machine cannot, because it lacks
- * the server, SQLite or temporary space, returns the reason and leaves the remaining pieces unread.
+ * Restores a snapshot into a temporary directory, then deletes the directory. If the server, SQLite or
+ * temporary space is unavailable, returns the reason and leaves the remaining input unread.
  * @throws what `snapshot restore` throws for an invalid snapshot.
  */
 export async function tryRestore(
@@ -21,7 +21,7 @@ export async function tryRestore(
     const repair = await loadRepair();
     to = mkdtempSync(join(tmpdir(), "quorate-verify-"));
     using _ = temporaryPath(to);
-    // Without `return`, so that a failure does not close the input.
+    // This iterator has no `return` method, so that a failure does not close the input.
     const borrowed = { [Symbol.asyncIterator]: () => ({ next: () => pieces.next() }) };
     await repair.restoreSnapshot({ from, to, ...MEMBER }, borrowed);
     return undefined;
@@ -31,7 +31,7 @@ export async function tryRestore(
   }
 }
 
-/** By name: the server's bundle has its own classes. */
+/** Matches errors by name, because the server's bundle has its own copies of the classes. */
 function isLimitOfMachine({ name, code, cause }: NodeJS.ErrnoException): boolean {
   if (name === "SqliteMissing" || code === "ENOSPC" || code === "SQLITE_FULL") return true;
   return cause instanceof Error && cause.name === "NotEnoughSpace";

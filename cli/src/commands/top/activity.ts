@@ -3,7 +3,7 @@ import type { DurationCounts, LeadershipChange, NodeReport } from "@quorate/sdk"
 import type { NodeRole } from "../../cluster/cluster-view.js";
 import type { Survey, SurveyedNode } from "../../cluster/survey.js";
 
-/** What a node did between two surveys; null for what it did not report. */
+/** A node's activity between two polls. Fields that the node did not report are null. */
 export interface NodeActivity {
   readonly name: string | null;
   readonly endpoint: string;
@@ -13,9 +13,9 @@ export interface NodeActivity {
   /** Median and 99th percentile of its operations' durations, in milliseconds. */
   readonly p50Ms: number | null;
   readonly p99Ms: number | null;
-  /** The 99th percentile of its log writes, in milliseconds. */
+  /** The 99th percentile of log write latency, in milliseconds. */
   readonly logWriteP99Ms: number | null;
-  /** Log entries that it has yet to apply. */
+  /** The number of log entries that the node has not applied yet. */
   readonly lag: number | null;
   readonly sessions: number | null;
   readonly watches: number | null;
@@ -24,7 +24,7 @@ export interface NodeActivity {
   readonly memoryBytes: number | null;
 }
 
-/** What a cluster did between two surveys. */
+/** A cluster's activity between two polls. */
 export interface Activity {
   /** In ISO 8601. */
   readonly time: string;
@@ -45,7 +45,7 @@ export interface Activity {
     readonly p50Ms: number | null;
     readonly p99Ms: number | null;
   }[];
-  /** Shares of the latest changes, from 0 to 1, the busiest subtree first. */
+  /** Each subtree's fraction of the recent changes, from 0 to 1, busiest first. */
   readonly subtrees: readonly { readonly path: string; readonly share: number }[];
   /** The latest leader changes, newest first. */
   readonly leaderships: readonly {

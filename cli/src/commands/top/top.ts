@@ -8,10 +8,10 @@ import { activityBetween } from "./activity.js";
 import { activityLines } from "./activity-text.js";
 import { FullScreen } from "./full-screen.js";
 
-/** The width of text without a terminal. */
+/** The line width used when stdout is not a terminal. */
 const COLUMNS_USUAL = 80;
 const INTERVAL_MS_USUAL = 2_000;
-/** Time until the first figures, in milliseconds: they need two surveys. */
+/** The delay before the first display, in milliseconds. Computing rates takes two polls. */
 const FIRST_MS = 500;
 
 /** `quorate top`: what the nodes are doing, refreshed until Ctrl-C or `q`. */

@@ -89,7 +89,7 @@ function textOf(text: string, clause: string): string {
     const value: unknown = JSON.parse(text);
     if (typeof value === "string") return value;
   } catch {
-    // Refused below.
+    // Invalid JSON is reported below.
   }
   throw badClause(clause, 'a JSON string after the quote, as "two\\nlines"');
 }

@@ -122,7 +122,7 @@ export const watch = defineCommand({
   },
 });
 
-/** The event as input for the command. */
+/** Converts an event to the input of the command that runs for it. */
 function inputOf({ kind, path, revision, user, entry }: WatchEvent): ProgramInput {
   const environment = {
     QUORATE_EVENT_KIND: kind,
