@@ -239,7 +239,7 @@ it("the console measures sizes even when that takes more calls than the user's r
   expect(await sizes.json()).toMatchObject({ keys: 1, parts: [{ path: "/sized/a", keys: 1 }] });
 });
 
-it("errors distinguish a full quota from a full store, and login throttling from a wrong password", async () => {
+it("a quota error names its path, and login throttling has a different error than a wrong password", async () => {
   await root.put("/small/a", "");
   await root.quota.set("/small", { keysMax: 1 });
   const put = etcd.withToken(rootToken).call("put", { key: Buffer.from("/small/b") });

@@ -11,6 +11,7 @@ const WARM_UP = 10_000;
 const WARM_UP_EACH = 100;
 /** Ends the warm-up of a system that is very slow in a case. */
 const WARM_UP_MS_MAX = 20_000;
+const WARM_UP_SLICE_MS = { cold: 1_000, warm: 100 };
 const COLD = { rounds: 3, count: 500 };
 
 const unsupported: Unsupported = { unmeasured: "no equivalent in this system or its load generator" };
@@ -33,8 +34,7 @@ export async function compareLoads(
       }
     }
   } else {
-    for (const entrant of entrants)
-      await entrant.attempt((load) => load.run({ count: warmUp, ms: WARM_UP_MS_MAX }, revisions));
+    await warmUpAll(entrants, warmUp, revisions);
     for (let round = 0; round < rounds; round++) {
       // A system's background work spills into the next slice, so the order changes.
       for (const entrant of round % 2 === 0 ? entrants : entrants.toReversed()) {
@@ -44,6 +44,29 @@ export async function compareLoads(
     for (const entrant of entrants) await entrant.stopLoad();
   }
   return { case: name, size, outcomes: entrants.map(({ outcome }) => outcome) };
+}
+
+/**
+ * Gives each system at least `count` operations, in alternating slices. A system that has reached the count
+ * still gets short slices, because a process that was idle for a minute is slow again.
+ */
+async function warmUpAll(entrants: readonly Entrant[], count: number, revisions: number): Promise<void> {
+  const done = new Map<Entrant, number>();
+  for (let spentMs = 0; spentMs < WARM_UP_MS_MAX; spentMs += WARM_UP_SLICE_MS.cold) {
+    let areAllWarm = true;
+    for (const entrant of entrants) {
+      await entrant.attempt(async (load) => {
+        const before = done.get(entrant) ?? 0;
+        const { acknowledged } = await load.run(
+          { ms: WARM_UP_SLICE_MS[before < count ? "cold" : "warm"] },
+          revisions,
+        );
+        done.set(entrant, before + acknowledged);
+        if (before + acknowledged < count) areAllWarm = false;
+      });
+    }
+    if (areAllWarm) return;
+  }
 }
 
 /** One system in one case. After a failure it takes no further part, and reports the reason. */

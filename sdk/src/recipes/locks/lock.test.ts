@@ -302,7 +302,7 @@ describe("a lock", () => {
     await expect(owner.lock("/l", { timeoutMs: 50 })).rejects.not.toThrow(/itself/);
   });
 
-  it("leaves no queue entry behind when the response to its put arrives after the timeout", async () => {
+  it("leaves no queue entry behind when the response to its put is lost and the call times out", async () => {
     const node = await startNode();
     const client = await open(node);
     let silent = true;
