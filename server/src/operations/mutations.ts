@@ -157,12 +157,15 @@ export class Mutations {
     const work = cost(body, bytes);
     const isMostlyStored = bytes > 2 * (mutation.bytes + bounds.costUnitBytes);
     this.#scheduler.proposed(work, isMostlyStored);
+    const isRetryable = tooMuch?.code === "SESSION_FULL";
     const done = (outcome: Result | Failure): void => {
       this.#scheduler.settled(work, isMostlyStored);
       if (isNumbered) this.#sessionWrites.end(sessionId);
       if (keys > 0) this.#txnScanBudget.end(keys);
       const isItself = body.kind === "revoke" && body.lease === 0;
       if (outcome.kind === "error" && isWithdrawn(outcome) && !isItself) operation.end(tooMuch ?? withdrawn);
+      else if (isRetryable && outcome.kind === "error" && outcome.code === "OVERLOADED")
+        operation.end(tooMuch);
       else if (isProblem(outcome) || outcome.kind === resultKinds[body.kind]) operation.end(outcome);
       else operation.end(new RequestError("INTERNAL", `a command returned ${outcome.kind}`));
     };
@@ -171,11 +174,22 @@ export class Mutations {
       return;
     }
     // This may be a retry of a mutation that was already applied. So a withdrawal is submitted under its
-    // number: it returns the earlier result or, if there is none, takes the mutation's place.
+    // number: it returns the earlier result or, if there is none, takes the mutation's place. If the client
+    // is to retry under that number, the withdrawal names itself as its predecessor. It is then rejected with
+    // OVERLOADED, which the session does not store.
+    const predecessor = isRetryable ? sequence : undefined;
     const command: WeighedCommand =
       tooMuch === undefined
         ? { user, sessionId, sequence, lowestPending, after, fence, body, bytes }
-        : { user, sessionId, sequence, lowestPending, fence: undefined, body: withdrawal };
+        : {
+            user,
+            sessionId,
+            sequence,
+            lowestPending,
+            after: predecessor,
+            fence: undefined,
+            body: withdrawal,
+          };
     this.#node.submit(command, done, operation.trace);
   }
 }

@@ -169,6 +169,23 @@ describe("a user who has used half of a cluster-wide limit", () => {
     expect(ask("anna", { sessionId, sequence: 4, lowestPending: 4 }, large)).toBe("SESSION_FULL");
     expect(ask("anna", { sessionId, sequence: 5, lowestPending: 5 }, large)).toBe("put");
   });
+
+  it("pipelined writes that were rejected at the retained-result limit succeed under their own numbers", () => {
+    const { ask, sessionOf } = asked();
+    const value = create(PutRequestSchema, { path: "/a", value: Buffer.alloc(3_000), returnPrevious: true });
+    const sessionId = sessionOf("anna");
+    const write = (sequence: number, lowestPending: number) =>
+      ask("anna", { sessionId, sequence, lowestPending, after: sequence - 1 }, { case: "put", value });
+    expect([1, 2, 3, 4].map((sequence) => write(sequence, 1))).toEqual([
+      "put",
+      "put",
+      "SESSION_FULL",
+      "SESSION_FULL",
+    ]);
+    // The first retry of each delivers the acknowledgement.
+    expect([write(3, 3), write(3, 3)]).toEqual(["SESSION_FULL", "put"]);
+    expect([write(4, 4), write(4, 4)]).toEqual(["SESSION_FULL", "put"]);
+  });
 });
 
 it("limits concurrent transactions that scan many keys, without blocking other transactions", () => {

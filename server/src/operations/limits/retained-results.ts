@@ -11,8 +11,7 @@ interface RetainingNode {
 
 /**
  * Rejects a session's write that returns stored values while retained results take much of the free memory.
- * Their replicated limit is the same for every cluster, and more than a small node has. The code is not
- * SESSION_FULL, which the SDK retries under a sequence that this rejection has used up.
+ * Their replicated limit is the same for every cluster, and more than a small node has.
  */
 export function refusalOfRetaining(
   node: RetainingNode,
