@@ -2,9 +2,7 @@ import type { Operation, OperationResult } from "@quorate/proto";
 import { isMutation, type OperationRequest, type OperationResponse, responseOf } from "../calls/operation.js";
 import { presentTrace } from "../calls/trace-context.js";
 import { callName } from "../errors/call-name.js";
-import { isAmbiguous, isDecided, isTransient, retryAfterMsOf } from "../errors/classification.js";
-import { duration } from "../errors/duration.js";
-import { gaveUp } from "../errors/give-up.js";
+import { isTransient, retryAfterMsOf } from "../errors/classification.js";
 import {
   type MutationId,
   OutcomeUnknown,
@@ -13,6 +11,7 @@ import {
   Unavailable,
 } from "../errors/quorate-error.js";
 import { type BackoffOptions, backoffMs } from "../process/backoff.js";
+import { abandonedError, deadlineError, finalError } from "./operation-errors.js";
 import type { PendingOperation, StreamId } from "./pending-operation.js";
 import { predecessorOf, WritePipeline } from "./write-pipeline.js";
 
@@ -263,7 +262,7 @@ export class OperationQueue {
         this.#retryLater(operation, stream, response, nowMs);
       } else {
         if (response.code === "SESSION_EXPIRED") expired = response;
-        this.#fail(operation, this.#finalError(operation, response));
+        this.#fail(operation, finalError(operation, response, this.#options.mutationId));
         settled += 1;
       }
     }
@@ -386,7 +385,7 @@ export class OperationQueue {
    */
   giveUp(operation: PendingOperation, reason: QuorateError): void {
     if (operation.settled) return;
-    this.#fail(operation, this.#givenUpError(operation, reason));
+    this.#fail(operation, abandonedError(operation, reason, this.#options.mutationId));
   }
 
   #fail(operation: PendingOperation, error: QuorateError): void {
@@ -414,30 +413,6 @@ export class OperationQueue {
     this.#pending.delete(operation.sequence);
     if (operation.isPipelined) this.#writes.remove(operation);
   }
-
-  #givenUpError(operation: PendingOperation, reason: QuorateError): QuorateError {
-    const mayHaveHappened = operation.uncertain || operation.stream !== undefined;
-    if (!mayHaveHappened || !isMutation(operation.request)) return reason;
-    return this.#unknown(operation, "the request was sent, but its outcome is unknown", reason);
-  }
-
-  /**
-   * The error for a final response. If an earlier attempt has an unknown outcome, only a state machine
-   * rejection is conclusive, because the session stores it with the sequence. Any other rejection applies
-   * only to its own attempt.
-   */
-  #finalError(operation: PendingOperation, error: QuorateError): QuorateError {
-    if (!isMutation(operation.request)) return error;
-    if (isAmbiguous(error))
-      return this.#unknown(operation, "the response does not say whether the request was applied", error);
-    if (!operation.uncertain || isDecided(error)) return error;
-    return this.#unknown(operation, "an earlier attempt may have been applied", error);
-  }
-
-  #unknown({ request, sequence }: PendingOperation, why: string, cause: QuorateError): OutcomeUnknown {
-    const mutation = this.#options.mutationId(sequence);
-    return new OutcomeUnknown(`${callName(request.case)}: ${why}: ${cause.message}`, { cause, mutation });
-  }
 }
 
 /**
@@ -448,11 +423,4 @@ function isTooLate(operation: PendingOperation, atMs: number, latencyMs: number)
   if (operation.uncertain || !isMutation(operation.request)) return false;
   const marginMs = Math.min(LAST_RETRY_MARGIN_MS, operation.timeoutMs / 4);
   return atMs + 2 * latencyMs + marginMs > operation.deadlineMs;
-}
-
-function deadlineError(operation: PendingOperation, lastError: QuorateError | undefined): QuorateError {
-  const timeout = `gave up after ${duration(operation.timeoutMs)}`;
-  // An in-flight operation is late rather than rejected, so only a session-wide error explains its timeout.
-  const reason = operation.stream === undefined ? (operation.lastError ?? lastError) : lastError;
-  return gaveUp(`${callName(operation.request.case)}: ${timeout}`, reason);
 }
