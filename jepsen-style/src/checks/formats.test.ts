@@ -105,6 +105,13 @@ describe("operations with call and return times", () => {
     expect(merged({ f: "read", output: null, call: start, return: 30 }, record).verdict).toBe(verdict);
   });
 
+  it("finds a stale read within one millisecond of ISO 8601 times", () => {
+    const at = (fraction: string) => `2030-01-31T14:00:00.${fraction}Z`;
+    const read = { f: "read", output: null, call: at("0013"), return: at("002") };
+    expect(merged({ ...write, call: at("001"), return: at("001299") }, read).verdict).toBe("illegal");
+    expect(merged({ ...write, call: at("001"), return: at("001300") }, read).verdict).toBe("ok");
+  });
+
   it.each([
     { ...write, return: 9 },
     { ...write, f: "swap" },

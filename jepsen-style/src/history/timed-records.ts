@@ -56,10 +56,16 @@ export class TimedRecords {
 function timeOf(name: string, value: unknown, line: number): number {
   const text = String(value);
   const time = /^\d{4}-\d\d-\d\d[T ]/.test(text)
-    ? Date.parse(text)
+    ? isoTimeMs(text)
     : text.trim() === ""
       ? Number.NaN
       : Number(text);
   if (Number.isFinite(time)) return time;
   throw new HistoryError(line, `expected "${name}" as a number or an ISO 8601 time, found ${textOf(value)}`);
+}
+
+/** Keeps the microseconds that `Date.parse` drops. Without them, fast operations would all be concurrent. */
+function isoTimeMs(text: string): number {
+  const [, fraction = "0"] = /:\d\d\.\d{3}(\d+)/.exec(text) ?? [];
+  return Date.parse(text) + Number(`0.${fraction}`);
 }

@@ -55,3 +55,17 @@ it("rejects a model whose read-only function changes the state", async () => {
   const recorder = await pushTwiceAndPop("a");
   expect(() => check(recorder, { ...stack, readOnly: ["pop"] })).toThrow("pop is listed in readOnly");
 });
+
+it.each([
+  [new Set([1, 2]), new Set([2, 1]), "ok"],
+  [{ members: new Set([1, 2]) }, { members: [2, 1] }, "ok"],
+  [new Map(Object.entries({ a: 1, b: 2 })), new Map(Object.entries({ b: 2, a: 1 })), "ok"],
+  [new Set([1, 2]), [1, 1], "illegal"],
+  [new Set([1, 2]), [2, 1, 1], "illegal"],
+  [[1, 2], [2, 1], "illegal"],
+  [{ a: null }, { b: null }, "illegal"],
+])("compares a model's output %o with the recorded %o: %s", async (output, recorded, verdict) => {
+  const recorder = new Recorder();
+  await recorder.record({ f: "read" }, () => recorded);
+  expect(check(recorder, { init: () => 0, step: (state) => ({ state, output }) }).verdict).toBe(verdict);
+});

@@ -20,7 +20,7 @@ export interface CustomModel<State = unknown, Input = unknown> {
   /**
    * Returns the next state, and the output that the operation must have had; without `output`, any is
    * accepted. Returns undefined if the operation is impossible in this state. `state` is a copy, and may be
-   * modified.
+   * modified. A Set or Map in the output matches its entries in any order.
    */
   step(
     state: State,
@@ -49,6 +49,30 @@ export function jsonOf(value: unknown): string {
   });
 }
 
+/** Whether a model's output equals a recorded one, apart from the order within its sets and maps. */
+function matches(expected: unknown, recorded: unknown): boolean {
+  if (expected === recorded) return true;
+  if (typeof expected === "string" || Number.isFinite(expected)) return false;
+  const json: unknown = JSON.parse(jsonOf(expected));
+  if (isDeepStrictEqual(json, recorded)) return true;
+  if (!isObject(expected) || !isObject(json) || !isObject(recorded) || "toJSON" in expected) return false;
+  const names = Object.keys(json);
+  const unmatched = Object.values(recorded);
+  if (Array.isArray(json) !== Array.isArray(recorded) || names.length !== unmatched.length) return false;
+  if (!(expected instanceof Set || expected instanceof Map))
+    return names.every((name) => matches(expected[name], recorded[name]));
+  for (const entry of expected) {
+    const at = unmatched.findIndex((other) => matches(entry, other));
+    if (at < 0) return false;
+    unmatched.splice(at, 1);
+  }
+  return true;
+}
+
+function isObject(value: unknown): value is Record<string, unknown> {
+  return typeof value === "object" && value !== null;
+}
+
 // Equal texts imply equal states, which is all that the search needs to be correct.
 const textOf = (state: unknown): string => serialize(state).toString("latin1");
 const stateOf = (text: string): unknown => deserialize(Buffer.from(text, "latin1"));
@@ -67,7 +91,7 @@ export function customModel(custom: CustomModel): Model<CustomCall> {
     if (!("state" in Object(next)))
       throw new Error(`expected { state, output } or undefined, found ${inspect(next)}`);
     const isCompared = output !== undefined && "output" in next;
-    if (isCompared && !isDeepStrictEqual(JSON.parse(jsonOf(next.output)), output)) return undefined;
+    if (isCompared && !matches(next.output, output)) return undefined;
     if (!readsOnly(call)) return textOf(next.state);
     if (isDeepStrictEqual(next.state, stateOf(before))) return before;
     throw new Error(`${f} is listed in readOnly, but changed the state`);
