@@ -30,11 +30,11 @@ export interface NodeView {
   configuration(): Membership;
   /** Index of that configuration's entry; 0 for the initial configuration. */
   readonly configurationIndex: number;
-  /** Whether the log still holds that entry, or has dropped it after it was applied. */
+  /** Whether the configuration's entry is still in the log, rather than compacted away. */
   readonly configurationHeld: boolean;
 }
 
-/** What a message from one node to another promises about the sender's disk. */
+/** State that must be durable on a node's disk before it sends a message. */
 export type NodePromise =
   /** The sender has entered this term. */
   | { readonly kind: "term"; readonly term: number }
@@ -62,8 +62,8 @@ export type NodePromise =
  */
 export interface Observer {
   /**
-   * A node has loaded its state from disk, before its first event. `hash` is that of its state at its applied
-   * index, undefined when it was not computed. The node died before, unless this is its first start.
+   * Called when a node has loaded its state from disk, before its first event. `hash` is the state hash at
+   * its applied index, if computed. Follows a call of `died`, except on the first start.
    */
   booted(node: NodeView, hash: string | undefined, trueMs: number): void;
   /** A node's process has ended; with `power`, data that its disk had not synced are lost too. */
@@ -71,8 +71,8 @@ export interface Observer {
   /** The node's process has finished handling an event. */
   stepped(node: NodeView, trueMs: number): void;
   /**
-   * This is now on the node's disk and survives any crash. The entries replace everything in the log from the
-   * first one's index on. Must be called before the node itself learns of it.
+   * Called when a log write becomes durable, before the node is notified. The entries replace the log from
+   * the first entry's index on.
    */
   persisted(
     nodeId: number,
@@ -80,7 +80,7 @@ export interface Observer {
     entries: readonly LogEntry[],
     trueMs: number,
   ): void;
-  /** A node sends a message that promises something about its disk. */
+  /** Called when a node sends a message that requires some of its state to be durable. */
   promised(nodeId: number, promise: NodePromise, trueMs: number): void;
   /** The node's disk now holds the state at this applied index, and it survives any crash. */
   statePersisted(nodeId: number, appliedIndex: number, trueMs: number): void;
@@ -88,7 +88,7 @@ export interface Observer {
   logCut(nodeId: number, start: LogPosition, trueMs: number): void;
   /** A snapshot replaced the node's log and state, on disk and in memory. `hash` is that of the new state. */
   snapshotInstalled(nodeId: number, position: LogPosition, hash: string | undefined, trueMs: number): void;
-  /** A fault destroyed durable data: the entries from this index on, or with 0 the whole disk. */
+  /** Called when a fault destroys the durable entries from `fromIndex` on. 0 means the whole disk. */
   lost(nodeId: number, fromIndex: number, trueMs: number): void;
   /**
    * A node applied an entry, for the first time or again after a restart. `commands` is empty for a no-op or
@@ -118,7 +118,7 @@ export interface Observer {
   termReceived(node: NodeView, term: number, trueMs: number): void;
   /** The node's removal was acknowledged to an administrator. */
   removalAcknowledged(nodeId: number, trueMs: number): void;
-  /** Something happened at a client. */
+  /** Called for every client event. */
   clientEvent(event: ClientEvent): void;
 }
 
@@ -141,9 +141,9 @@ export interface FenceSeen {
 }
 
 /**
- * A client's call. Paths are ASCII. Each value is written by only one operation of a run, so that the
- * checkers can tell which. A path is either a string, for get, put, delete and append, or a register, for
- * get, put, delete, cas and txn.
+ * A client's call. Paths are ASCII. Every written value is unique in a run, so that it identifies its
+ * operation. Each path is used either as a string (get, put, delete, append) or as a register (get, put,
+ * delete, cas, txn).
  */
 export type Call =
   | {
@@ -184,8 +184,8 @@ export type Call =
       readonly compares: readonly { readonly path: string; readonly modRevision: number }[];
       readonly reads: readonly string[];
       /**
-       * Puts, and deletes where the value is undefined. Either empty or with at least one put, so that the
-       * revision in the answer is the transaction's own. No path occurs twice, or is also read.
+       * The writes; an undefined value means a delete. A non-empty list must include a put, so that the
+       * response has the transaction's own revision. No path is written twice, or both read and written.
        */
       readonly writes: readonly { readonly path: string; readonly value: string | undefined }[];
       readonly fence: FenceSeen | undefined;
@@ -199,7 +199,7 @@ export type Answer =
       /** The store's revision at the read; undefined where the client cannot know it. */
       readonly revision: number | undefined;
     }
-  /** The children that are entries, as of the revision. */
+  /** The direct children that have a value at `revision`. Pure directories are omitted. */
   | { readonly f: "list"; readonly revision: number; readonly entries: readonly EntrySeen[] }
   | {
       readonly f: "put";
@@ -248,7 +248,7 @@ interface OfWatch extends AtClient {
 }
 
 interface OfCopy extends AtClient {
-  /** Id of the local copy, unique in the run, even among watches. */
+  /** ID of the cache or configuration. It is unique in the run, and distinct from all watch IDs. */
   readonly copy: number;
 }
 
@@ -294,11 +294,11 @@ export type ClientEvent =
       readonly initial: boolean;
       /** The first revision requested; undefined for "from now on". */
       readonly fromRevision: number | undefined;
-      /** Whether it requested the previous entries. */
+      /** Whether the watch requested each key's previous entry. */
       readonly previous: boolean;
       /** The kinds of events requested; undefined for all. */
       readonly events: readonly WatchEventSeen["kind"][] | undefined;
-      /** Whether it asked for a relist to the current state after compaction, instead of an error. */
+      /** Whether the watch resynchronizes with the current state after compaction, instead of failing. */
       readonly relist: boolean;
       /** The paths that the client says existed at the revision before `fromRevision`. */
       readonly knownPaths: readonly string[] | undefined;
@@ -311,9 +311,9 @@ export type ClientEvent =
   | (OfWatch & { readonly kind: "watchDelivered"; readonly events: readonly WatchEventSeen[] })
   /** The client was told that everything up to the revision was delivered. */
   | (OfWatch & { readonly kind: "watchProgress"; readonly revision: number })
-  /** The watch's bookmark was read: another watch could continue from there. */
+  /** The client read the revision from which a new watch could resume. */
   | (OfWatch & { readonly kind: "watchBookmark"; readonly revision: number | undefined })
-  /** The iteration ended, with an error of this code, or by the client if undefined. */
+  /** The watch failed with this error code, or was cancelled by the client if `code` is undefined. */
   | (OfWatch & { readonly kind: "watchEnded"; readonly code: string | undefined })
   /** The content of a cache when its owner read it. */
   | (OfCopy & {
@@ -331,7 +331,8 @@ export type ClientEvent =
       readonly documents: Readonly<Record<string, unknown>>;
     })
   /**
-   * Documents were published in place of the state of `ifRevision`, the newest that their publisher had seen.
+   * A configuration was published, replacing the version at `ifRevision`, the newest that the publisher had
+   * seen.
    */
   | (OfCopy & {
       readonly kind: "configPublished";
@@ -343,7 +344,10 @@ export type ClientEvent =
   /** A watch with progress marks was opened. It ends when no node has served it for `unservedMs`. */
   | (OfSentinel & { readonly kind: "sentinelOpened"; readonly unservedMs: number })
   | (OfSentinel & { readonly kind: "sentinelHeard" })
-  /** The sentinel watch failed with this error code, or was cancelled by the client if it is undefined. */
+  /**
+   * The liveness-probe watch failed with this error code, or was cancelled by the client if `code` is
+   * undefined.
+   */
   | (OfSentinel & { readonly kind: "sentinelEnded"; readonly code: string | undefined })
   /** A lease was granted, or a session opened. `sentMs` is the true time of the request. */
   | (OfLease & { readonly kind: "leaseGranted"; readonly ttlMs: number; readonly sentMs: number })
@@ -377,13 +381,13 @@ export type ClientEvent =
   | (AtClient & {
       readonly kind: "etcdGranted";
       readonly path: string;
-      /** The key of its entry. */
+      /** The key of the client's queue entry. */
       readonly key: string;
-      /** Undefined if the response has none. */
+      /** The fencing token; undefined if the response has none. */
       readonly token: number | undefined;
       readonly sentMs: number;
     })
-  /** An etcd client is about to release what it was granted with the entry at this key. */
+  /** An etcd client is about to release the lock or leadership that it holds through this key. */
   | (AtClient & { readonly kind: "etcdReleasing"; readonly key: string })
   /** A request of an etcd client, sent at `sentMs` in true time, returned the leader with this token. */
   | (AtClient & {
@@ -394,25 +398,28 @@ export type ClientEvent =
     })
   /** The SDK confirmed that the client is still the exclusive owner. */
   | (AtClient & { readonly kind: "stillOwned"; readonly path: string; readonly token: number })
-  /** A shared ownership was granted: the path of its queue, and its token. */
+  /** A read-write lock or semaphore permit was granted, with this queue path and token. */
   | (AtClient & { readonly kind: "sharedGranted"; readonly path: string; readonly token: number })
   /** The instance is registered, and must be found until its client dies or the instance leaves. */
   | (OfInstance & { readonly kind: "instanceRegistered" })
   | (OfInstance & { readonly kind: "instanceLeaves" })
   /**
-   * The instance has left, or its registration failed: nothing may remain of it. `deleted` says whether the
-   * client was told that its key is gone.
+   * The instance deregistered or failed to register, so its key must be removed. `deleted`: the deletion was
+   * acknowledged to the client.
    */
   | (OfInstance & { readonly kind: "instanceLeft"; readonly deleted: boolean })
   /** The instances that the client currently sees. */
   | (AtClient & { readonly kind: "instancesFound"; readonly paths: readonly string[] })
   /** The client works on a partition, given by the path of its lock, and was not told to stop. */
   | (OfPartition & { readonly kind: "partitionHeld" })
-  /** The work has ended. The code tells how the partition was lost; undefined if it is still owned. */
+  /**
+   * Work on the partition has ended. `code` is the reason for losing ownership; undefined if it is still
+   * owned.
+   */
   | (OfPartition & { readonly kind: "partitionLeft"; readonly code: string | undefined })
   | (AtClient & { readonly kind: "workerJoined" })
   | (AtClient & { readonly kind: "workerLeaves" })
-  /** The worker was told that it has left, and that all of its work has ended. */
+  /** The worker finished leaving the group, so all of its work must have ended. */
   | (AtClient & { readonly kind: "workerLeft" })
   /** The job that was scheduled for this wall-clock time began. */
   | (AtClient & { readonly kind: "jobBegun"; readonly atMs: number })
@@ -437,13 +444,11 @@ export type ClientEvent =
   | (AtClient & { readonly kind: "balancesRead"; readonly total: number })
   /** The client passed the barrier, in this round. */
   | (AtClient & { readonly kind: "roundEntered"; readonly round: number })
-  /** The client was told that everybody has left the round. */
+  /** The client was notified that all parties have left the barrier round. */
   | (AtClient & { readonly kind: "roundLeft"; readonly round: number })
-  /**
-   * The client was given a number, which must be unique, and above the earlier ones of the same allocator.
-   */
+  /** The client allocated an ID, which must be unique and greater than the allocator's earlier IDs. */
   | (AtClient & { readonly kind: "idTaken"; readonly id: number; readonly allocator: number })
-  /** A call failed that is not one of the operations, such as opening a session. */
+  /** A call other than a key-value operation failed, such as opening a session. */
   | (AtClient & { readonly kind: "callFailed"; readonly what: string; readonly code: string })
   | (AtClient & {
       readonly kind: "sessionState";

@@ -21,7 +21,7 @@ const SESSION = "/quorate.v1.SessionService/Connect";
 const WATCH = "/quorate.v1.WatchService/Watch";
 const GET = "/quorate.v1.KVService/Get";
 
-/** A server on which the only permission is anna's, to read and watch "/a". */
+/** A fake server with a single permission: the user anna may read and watch "/a". */
 class Server {
   readonly process = new Process("n1", new Random(1), 0, () => undefined);
   revision = 0;
@@ -39,7 +39,7 @@ class Server {
     this.check.poll(this.nowMs);
   }
 
-  /** The next revision writes a key, or deletes it. */
+  /** Writes or deletes a key at the next revision. */
   change(key: string, value: Value | undefined): void {
     this.revision += 1;
     const { revision } = this;

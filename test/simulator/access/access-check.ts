@@ -188,8 +188,8 @@ export class AccessCheck {
   }
 
   /**
-   * Checks that the user had permission, in the server's state, at some time since the latest of these
-   * changes.
+   * Checks that the user had permission, according to the server's state, at some time since the newest of
+   * the delivered events.
    */
   #checkEvents(open: OpenCall, { need }: OpenWatch, { events }: WatchEvents, nowMs: number): void {
     const changed = Number(events.at(-1)?.entry?.modRevision ?? 0n);
@@ -214,8 +214,8 @@ export class AccessCheck {
   }
 
   /**
-   * Whether the server has had a second to react: not if it was blocked, or if the call or watch is newer
-   * than that.
+   * Whether the server has had a full second to react to a revocation. False if it was blocked, or the call
+   * or watch started, within the last second.
    */
   #isDue(process: Process, sinceMs: number, nowMs: number): boolean {
     const lastBlockedMs = this.#lastBlockedMs.get(process) ?? Number.NEGATIVE_INFINITY;

@@ -1,7 +1,9 @@
 import type { Process } from "../world/process.js";
 import type { PermissionHistory, RightsState } from "./permission-history.js";
 
-/** The permissions that a server process has applied, and since when, in true milliseconds. */
+/**
+ * A version of the permissions on a server, and the global simulation time at which the server applied it.
+ */
 interface Known {
   readonly state: RightsState;
   readonly sinceMs: number;

@@ -20,7 +20,7 @@ export interface RightsState {
     string,
     { readonly administrator: boolean; readonly rules: readonly RuleSeen[] }
   >;
-  /** By the SHA-256 of the token. */
+  /** The tokens, keyed by their SHA-256. */
   readonly tokens: ReadonlyMap<string, { readonly user: string; readonly userId: string }>;
 }
 

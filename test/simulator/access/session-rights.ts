@@ -5,8 +5,8 @@ import { violated } from "../invariants/violation.js";
 import type { PermissionHistory } from "./permission-history.js";
 
 /**
- * AUTH, checked on the log: a session can only be used by its owner, and each change names its user if
- * authentication was on and every member stores names.
+ * The AUTH invariant, checked on the log: only its owner can use a session. Each change records its user if
+ * authentication is on and all members support recording users.
  */
 export class SessionRights {
   readonly #book: PermissionHistory;
@@ -24,7 +24,7 @@ export class SessionRights {
     return users.get(user)?.roles.some((role) => roles.get(role)?.administrator === true) !== true;
   }
 
-  /** A command was applied for the first time. */
+  /** Checks a command when it is first applied on any node. */
   applied({ command, result, changes }: CommandEffect): void {
     const { user = "", attributed } = command;
     if (result.kind === "grant") this.#owners.set(Number(result.lease), user);

@@ -23,7 +23,7 @@ import { RevisionOrder } from "./revision-order.js";
 import { WatchCheck } from "./watch-check.js";
 import { checkWrittenValues } from "./written-values.js";
 
-/** What the clients did. */
+/** Counts of client activity in a run. */
 export interface ClientSummary {
   readonly operationsOk: number;
   readonly operationsFailed: number;
@@ -38,28 +38,28 @@ export interface ClientSummary {
   readonly locksGranted: number;
   /** Locks and leaderships granted to etcd clients. */
   readonly etcdGranted: number;
-  /** Waits that ended with FENCED because their entries were deleted. */
+  /** Number of lock waits that failed with FENCED because their queue entries were deleted. */
   readonly lockWaitsFenced: number;
-  /** How often a working client received confirmation that it was still the owner. */
+  /** How often the SDK confirmed to a lock holder that it was still the owner. */
   readonly stillOwned: number;
   readonly sharedGranted: number;
   /** Service instances that re-registered after losing their registration unintentionally. */
   readonly instancesRestored: number;
-  /** Transactions that began with reads. */
+  /** Number of read-modify-write transactions. */
   readonly transactions: number;
   /** How often work on a partition ended. */
   readonly partitionsTaken: number;
   /** Number of message redeliveries. */
   readonly messagesRedelivered: number;
   readonly jobsBegun: number;
-  /** Rounds of barriers whose end a client saw. */
+  /** Number of barrier rounds that a client saw complete. */
   readonly roundsEnded: number;
   readonly idsTaken: number;
   readonly proclamations: number;
   readonly sessionsExpired: number;
   /** Undefined before the end of the run. */
   readonly linearizability: LinearizabilitySummary | undefined;
-  /** Paths that the linearizability search covered, and those on which it gave up. */
+  /** Number of keys checked for linearizability, and of those for which the search hit its step limit. */
   readonly paths: number;
   readonly pathsUndecided: number;
 }
@@ -260,7 +260,7 @@ export class ClientChecks {
     for (const [id, watch] of this.#watches) if (watch.client === client) this.#watches.delete(id);
   }
 
-  /** The checks that need the whole run. The search, which takes longest, comes last. */
+  /** Runs the end-of-run checks. The linearizability search is the slowest, so it comes last. */
   finish({ partitionStepsMax, watchServedMsMax }: ClientBounds, settledMs: number, trueMs: number): void {
     for (const watch of this.#watches.values()) watch.checkComplete(settledMs, watchServedMsMax);
     this.#copies.checkComplete();

@@ -203,7 +203,7 @@ describe("written values", () => {
 });
 
 describe("LIN by search", () => {
-  // The reference history is made to agree with what the clients saw, so that only the search can object.
+  // The responses match the reference history, so only the linearizability search can detect the violation.
   it("reports register and string histories that are not linearizable", () => {
     const run = new HandMadeRun();
     const later = run.invoke(put("/r", "b"));

@@ -29,7 +29,7 @@ export class Copies {
     this.#history = history;
   }
 
-  /** How often a copy was checked. */
+  /** How often a cache or configuration was checked. */
   get count(): number {
     return this.#count;
   }
@@ -89,7 +89,7 @@ export class Copies {
     this.#seen.delete(copy);
   }
 
-  /** The client can no longer receive anything. */
+  /** Records that the client can no longer receive updates. */
   outOfReach(client: string): void {
     for (const [copy, seen] of this.#seen) if (seen.client === client) this.#seen.delete(copy);
   }

@@ -3,8 +3,9 @@ import { violated } from "../invariants/violation.js";
 import type { ClientEvent } from "../observation.js";
 
 /**
- * The errors that a simulated client may get. No workload sends anything invalid or too large, does
- * administration or chooses the id of a lease, and no client requests a result again after confirming it.
+ * The error codes that a simulated client may receive. Others cannot occur, because workloads never send
+ * invalid, oversized or administrative requests, choose lease IDs, or request a result after acknowledging
+ * it.
  */
 const expected: ReadonlySet<string> = new Set<QuorateErrorCode>([
   "LEASE_NOT_FOUND",

@@ -20,7 +20,7 @@ export interface LinearizabilitySummary {
   readonly operations: number;
   /** Number of paths that the operations accessed. */
   readonly paths: number;
-  /** Paths on which the search was given up. */
+  /** Paths for which the search hit its step limit without a verdict. */
   readonly undecided: readonly string[];
 }
 
@@ -77,7 +77,7 @@ function answerOf({ ending }: OperationRecord): Answer | undefined {
   return ending.kind === "ok" ? ending.answer : undefined;
 }
 
-/** The calls on strings in a record; a missing string counts as empty. */
+/** Converts an operation to calls of the string-append model. A missing key counts as an empty string. */
 function appendCalls(record: OperationRecord, strings: ReadonlySet<string>): AppendCall[] {
   const { call } = record;
   if (call.f === "txn" || call.f === "cas") {
@@ -104,7 +104,9 @@ function appendCalls(record: OperationRecord, strings: ReadonlySet<string>): App
   }
 }
 
-/** The calls on registers in a record. A transaction counts as a separate operation on each of its paths. */
+/**
+ * Converts an operation to calls of the register model. A transaction becomes one call for each of its paths.
+ */
 function registerCalls(record: OperationRecord, strings: ReadonlySet<string>): RegisterCall[] {
   const { call } = record;
   if (call.f === "append" || pathsOf(call).some((path) => strings.has(path))) return [];
@@ -113,7 +115,7 @@ function registerCalls(record: OperationRecord, strings: ReadonlySet<string>): R
     case "get":
       if (!isCurrentRead(call) || answer?.f !== "get") return [];
       return [read(call.path, answer.entry)];
-    // A list does not mention absent paths; the check by revision covers all of them.
+    // Only the listed keys count as reads here. Keys absent from a list are checked in revision-order.ts.
     case "list":
       return [];
     case "put":

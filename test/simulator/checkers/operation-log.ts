@@ -13,9 +13,9 @@ export interface OperationRecord {
   readonly id: number;
   readonly client: string;
   readonly call: Call;
-  /** Position of its invocation among the events of all operations. */
+  /** The sequence number of the invocation in the global order of operation events. */
   readonly invokedAt: number;
-  /** The highest revision of any node when it was invoked. */
+  /** The highest revision on any node when the operation was invoked. */
   readonly floor: number;
   ending: Ending;
 }

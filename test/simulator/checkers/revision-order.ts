@@ -163,7 +163,7 @@ export class RevisionOrder {
     }
   }
 
-  /** A read found `entry` as of a revision. */
+  /** Checks that `entry` was the key's current version at the revision of the read. */
   #checkAt(record: OperationRecord, path: string, entry: EntrySeen | undefined, revision: number): void {
     if (revision > this.#history.revision)
       wrong(record, `read ${path} at revision ${revision}, still to come`);
@@ -181,7 +181,10 @@ export class RevisionOrder {
     wrong(record, `read at revision ${revision}, when ${floor} had been reached`, { revision, floor });
   }
 
-  /** A read found nothing: at some revision since `floor`, the key must not have existed. */
+  /**
+   * Checks a read that found no key: the key must have been absent at some revision since the read was
+   * invoked.
+   */
   #checkAbsentSince(record: OperationRecord, path: string, floor: number): void {
     if (this.#history.entryAt(path, floor) === undefined) return;
     const versions = this.#history.versions(path);

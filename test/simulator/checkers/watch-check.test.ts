@@ -262,7 +262,7 @@ describe("WATCH for progress marks and bookmarks", () => {
     },
   );
 
-  it("a bookmark may precede a partly consumed revision, but a progress mark may not", () => {
+  it("a watch's resume revision may lag behind a partly consumed revision, but a progress notification may not", () => {
     for (const [kind, expected] of [
       ["watchBookmark", undefined],
       ["watchProgress", "WATCH"],
@@ -280,7 +280,7 @@ describe("WATCH for progress marks and bookmarks", () => {
     );
   });
 
-  it("a progress mark never decreases, and fixes the start of a watch without a start revision", () => {
+  it("a watch's progress revision never decreases, and determines the start of a watch without a start revision", () => {
     const run = new WatchRun();
     run.open({ fromRevision: undefined });
     run.put("/other", "6");

@@ -5,10 +5,13 @@ import type { WatchEventSeen } from "../observation.js";
 import { type RelistBase, RelistCheck } from "./watch-relist.js";
 import { kindOf, type Opened, Watched } from "./watched.js";
 
-/** All changes up to `reached` were delivered; of that revision itself, perhaps only some. */
+/**
+ * A watch that is streaming changes. It has delivered all changes before revision `reached`, and some or all
+ * of that revision.
+ */
 interface Changes {
   readonly kind: "changes";
-  /** Position in the history from which the next wanted change is due. */
+  /** The index in the history from which to search for the next expected change. */
   readonly position: number;
   readonly reached: number;
 }
@@ -22,24 +25,28 @@ type Stage =
   | Changes;
 
 /**
- * WATCH, for one watch:
+ * The WATCH invariant, for one watch:
  *
- * - It delivers every change of the watched keys from its start on, of the kinds requested, once, in order
- *   and with the right values; the changes of one revision together; and before them, if requested, the state
- *   that they build on. Each event is compared with the next wanted change in the reference history, so gaps,
- *   repetitions and reordering look the same.
- * - A progress mark of R: all wanted changes up to R were delivered before it. R is not below what was
- *   delivered, nor above the current revision.
- * - A bookmark of R: the same. It may be one revision behind the last delivery only while that revision, or a
- *   relist, is incomplete; and it exists once a change was delivered.
- * - Only a watch with relists may leave changes out, within the rules of RelistCheck; and it never ends
- *   because of compaction.
+ * - It delivers every requested change of the watched keys from its start revision on, once, in order and
+ *   with the right values. The changes of one revision arrive together. The initial snapshot, if requested,
+ *   comes first. Each event is compared with the next expected change in the reference history, so gaps,
+ *   duplicates and reordering fail the same check.
+ * - A progress mark at revision R follows all requested changes up to R. R is neither below a delivered
+ *   revision nor above the current one.
+ * - The same holds for a bookmark (the revision to resume from), which must exist once a change was
+ *   delivered. It may lag one revision behind the last event only while that revision, or a relist, is
+ *   incomplete.
+ * - Only a watch that relists after compaction may skip changes, as RelistCheck allows. Such a watch never
+ *   fails because of compaction.
  */
 export class WatchCheck {
   readonly #watched: Watched;
   readonly #history: ReferenceHistory;
   readonly #relist: RelistCheck;
-  /** The highest revision of any node when the watch was opened: it cannot start earlier. */
+  /**
+   * The highest revision on any node when the watch was opened. A watch without a start revision cannot start
+   * earlier.
+   */
   readonly #openedRevision: number;
   #stage: Stage;
   /** Whether the watch has received history from its start revision. */
@@ -116,8 +123,8 @@ export class WatchCheck {
   }
 
   /**
-   * At the end, with all faults healed and all events received: nothing that should have been delivered is
-   * missing.
+   * Checks that no event is missing. Called at the end of a run, after all faults are healed and all events
+   * received.
    */
   checkComplete(settledMs: number, servedMsMax: number): void {
     const { eager } = this.#watched.opened;

@@ -78,7 +78,7 @@ describe("a legal relist", () => {
     expect(run.finish()).toBeUndefined();
   });
 
-  it("accepts consecutive relists while the bookmark stays at the first one's revision", () => {
+  it("accepts consecutive relists while the watch's resume revision stays at that of the first relist", () => {
     const run = new RelistRun().delivered();
     run.deliver(...run.missed());
     run.put("/w/d", "8");
@@ -106,14 +106,14 @@ describe("a legal relist", () => {
     }
   });
 
-  it("accepts a bookmark that reveals a watch's unknown start during a relist", () => {
+  it("accepts a resume revision reported during a relist by a watch whose start revision is unknown", () => {
     const run = new RelistRun({ fromRevision: undefined });
     run.deliver(run.synthesized("put", "/w/d"));
     run.client({ kind: "watchBookmark", watch: 1, revision: 6 });
     expect(run.finish()).toBeUndefined();
   });
 
-  it("lets a relist from a compacted start omit deletes, unless the client supplied its keys", () => {
+  it("lets a watch that starts at a compacted revision omit deletes, unless the client supplied its known keys", () => {
     const start = { fromRevision: 4 };
     for (const knows of [true, false]) {
       const run = new RelistRun(start);
@@ -172,7 +172,7 @@ describe("WATCH for relists", () => {
     }
   });
 
-  it("reports a gap, a stale mark or bookmark, or a compaction error after a relist", () => {
+  it("reports a gap, a stale progress or resume revision, or a compaction error after a relist", () => {
     const relisted = (): RelistRun => {
       const run = new RelistRun().delivered();
       run.deliver(...run.missed());

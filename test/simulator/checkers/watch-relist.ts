@@ -14,11 +14,11 @@ export interface RelistBase {
   readonly knowledge: "keys" | "keys, perhaps" | "unknown";
 }
 
-/** A relist that has delivered something. */
+/** A relist that has delivered at least one event. */
 interface Begun extends RelistBase {
   /** The revision of the last event. */
   at: number;
-  /** By path, oldest first: what was delivered, and as of which revision; a delete has mod revision 0. */
+  /** The delivered events and their revisions, by path, oldest first. A delete has mod revision 0. */
   readonly delivered: Map<string, Delivery[]>;
 }
 
@@ -28,21 +28,20 @@ interface Delivery {
 }
 
 /**
- * WATCH, for relists: the synthesized events are the difference between what the watch has delivered and the
- * state at one revision.
+ * The WATCH invariant for relists. A relist replaces compacted changes with synthesized events: the
+ * difference between what the watch has delivered and the state at one revision.
  *
- * - There is a reason: history was compacted beyond the next revision due.
- * - A put is the entry of its key at the revision of the event; it is newer than everything delivered, and
- *   comes once.
- * - A delete is for a key that existed as of the last delivery (or, for a watch of deletes only, since then)
- *   and is gone.
- * - At the end of the relist nothing is missing: every newer watched entry was put, and every known key that
- *   is gone was deleted, as far as these kinds are wanted. Compaction may overtake a read; the next one is
- *   then of a newer revision.
+ * - A relist happens only if the watch's next revision was compacted.
+ * - A put carries the key's entry at the event's revision. It is newer than everything delivered, and is sent
+ *   once.
+ * - A delete is for a key that is gone, but existed at the last delivered revision (or, for a delete-only
+ *   watch, since then).
+ * - A finished relist has a put for every newer entry and a delete for every known key that is gone, subject
+ *   to the event filter. If another compaction interrupts it, it continues at a newer revision.
  *
- * If the watch starts before the remaining history, the state is compared with the keys that the client said
- * it holds. If it did not say, the servers may be unable to tell which keys are gone: then deletes may be
- * missing, but none may be wrong.
+ * If the watch starts at a compacted revision, the state is compared with the keys that the client supplied.
+ * Without them, the servers may not know which keys are gone, so deletes may be missing, but must not be
+ * wrong.
  */
 export class RelistCheck {
   readonly #watched: Watched;
@@ -60,21 +59,21 @@ export class RelistCheck {
       knownPaths === undefined ? undefined : { paths: new Set(knownPaths), revision: fromRevision - 1 };
   }
 
-  /** The revision of the difference being delivered; undefined outside a relist. */
+  /** The revision of the relist in progress; undefined if there is none. */
   get at(): number | undefined {
     return this.#begun?.at;
   }
 
   /**
-   * Whether the watch may still be at `revision` while it delivers a difference as of a later one: an earlier
-   * relist may have ended there, even without an event, or the watch may have started there.
+   * Whether `revision` is a valid position for the watch during a relist to a later revision. The watch may
+   * have started at `revision`, or an earlier, possibly empty, relist may have ended at it.
    */
   mayBeSince(revision: number): boolean {
     const begun = this.#begun;
     return begun !== undefined && revision < begun.at && this.#missing(revision, begun) === undefined;
   }
 
-  /** Whether a watch at that revision may find its next changes compacted. */
+  /** Whether compaction justifies a relist for a watch at this revision. */
   explained({ revision }: RelistBase): boolean {
     return this.#watched.opened.relist && revision + 1 < this.#watched.history.compactedRevision;
   }
@@ -129,7 +128,7 @@ export class RelistCheck {
     this.#said = undefined;
   }
 
-  /** A key missing from the difference up to that revision. */
+  /** Finds a key for which a relist to `upTo` should have delivered an event, but has not. */
   #missing(upTo: number, begun: Begun): string | undefined {
     if (begun.knowledge === "unknown") return undefined;
     for (const path of this.#watched.keys()) if (this.#misses(path, upTo, begun)) return path;
@@ -149,12 +148,15 @@ export class RelistCheck {
     return begun.knowledge === "keys" && this.#isKnown(path, begun.revision);
   }
 
-  /** Whether the watch may have known a key that is gone at a revision. */
+  /**
+   * Whether the client could have known of a key that no longer exists at `revision`, which justifies a
+   * delete event.
+   */
   #existed(path: string, revision: number, begun: Begun): boolean {
     const before = lastOf(begun, path);
     if (before === undefined ? this.#isKnown(path, begun.revision) : before.modRevision > 0) return true;
-    // Puts that the watch does not want are never delivered, and before an unknown start there may have been
-    // any.
+    // The key may have been created without a delivered event, if the watch filters out puts or its start
+    // revision is unknown.
     if (this.#watched.wants("put") && begun.knowledge !== "unknown") return false;
     const since = before?.at ?? begun.revision;
     return this.#watched.history

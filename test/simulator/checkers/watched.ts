@@ -38,7 +38,7 @@ export class Watched {
   /** The first change to deliver at this position of the history or later. */
   nextFrom(position: number): { readonly change: Change; readonly position: number } | undefined {
     const { changes } = this.history;
-    // A start in the future is not in the history yet, and has no position of its own.
+    // Filter by revision too, because a future start revision has no position in the history yet.
     const { fromRevision = 0 } = this.opened;
     for (let at = position; at < changes.length; at += 1) {
       const change = changes[at];

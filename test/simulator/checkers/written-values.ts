@@ -61,7 +61,10 @@ function countValues(path: string, history: ReferenceHistory, counts: Map<string
   }
 }
 
-/** Counts the tags in the versions of a string that are not a prefix of the next one. */
+/**
+ * Counts each appended tag of a key. Skips versions that are a prefix of the next version, so that an append
+ * is counted once.
+ */
 function countTags(path: string, history: ReferenceHistory, counts: Map<string, number>): void {
   const versions = history.versions(path);
   for (const [at, { entry }] of versions.entries()) {

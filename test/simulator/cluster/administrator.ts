@@ -11,18 +11,24 @@ import { clientAddress, nextPeerPort, peerAddress, type SimulatedNode } from "./
 /** Minimum number of voters for a removal, and maximum for an addition. */
 const VOTERS_MIN = 3;
 const VOTERS_MAX = 5;
-/** Minimum number of voters left by contested removals: each of two sides may remove some of the other. */
+/**
+ * Minimum number of voters that must remain when both sides of a partition try to remove members of the
+ * other.
+ */
 const CONTESTED_VOTERS_MIN = 2;
 /**
- * Share of address changes that another member misses: it is down meanwhile, and when it returns the moved
- * node may be the leader.
+ * Fraction of address changes during which another member is down. That member may restart to find the leader
+ * at an unknown address.
  */
 const MISSED_SHARE = 0.5;
 /** Maximum downtime of the member that misses an address change, in milliseconds. */
 const MISSED_MAX_MS = 10_000;
-/** Maximum milliseconds between telling the cluster about a move and restarting the node. */
+/** Maximum delay in milliseconds between updating a member's address and restarting its node. */
 const RESTART_MAX_MS = 2_000;
-/** Maximum milliseconds between that restart and a leadership transfer to the node. */
+/**
+ * Maximum delay in milliseconds between restarting a node at its new address and transferring leadership to
+ * it.
+ */
 const LEADS_MAX_MS = 4_000;
 
 /** Chooses administrative actions. Client programs in a separate process execute them. */
@@ -37,7 +43,7 @@ export class Administrator implements Administration {
   /** The second program is only used when changes may be requested concurrently. */
   readonly #programs: readonly AdministrationProgram[];
   #added = 0;
-  /** Number of moved nodes that are still to be restarted. */
+  /** Number of nodes that await a restart at their new address. */
   #restarts = 0;
   #healed = false;
   /** If set, requests go only to this node. */
@@ -106,7 +112,7 @@ export class Administrator implements Administration {
     );
   }
 
-  /** Asks the leader to hand over to any other voter, unless something is in progress. */
+  /** Requests a leadership transfer to any other voter, unless another administrative task is in progress. */
   handOver(): boolean {
     return !this.busy && this.#transfer(undefined);
   }

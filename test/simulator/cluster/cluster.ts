@@ -139,7 +139,7 @@ export class SimulatedCluster {
     this.#failed(new InvariantViolated("LEASE", message, { lease, node: name, underWayMs }));
   }
 
-  /** Whether the process runs on a node's own directory, not on a copy. */
+  /** Whether the process uses a member's original data directory rather than a copy. */
   isMember(process: Process): boolean {
     return this.#owners.has(process);
   }
@@ -189,7 +189,9 @@ export class SimulatedCluster {
     return node;
   }
 
-  /** No zones when all nodes have the same priority. */
+  /**
+   * Picks a node's zone and leader priority. Zones are unset in runs where all nodes have the same priority.
+   */
   #placement(random: Random): Pick<SimulatedNode, "zone" | "leaderPriority"> {
     const { leaderPriorities } = this.#options;
     const zone = leaderPriorities.length === 1 ? "" : random.pick(["", "east", "west"]);
@@ -228,13 +230,17 @@ export class SimulatedCluster {
     return process;
   }
 
-  /** The options for a node, on its own host or on that of a copy. */
+  /**
+   * The server options for a node. `host` differs from the node's own for a process on a copied data
+   * directory.
+   */
   #serverOptions(node: SimulatedNode, host: string): ServerOptions {
     return serverOptions(node, host, this.#options, this.endpoints);
   }
 
   /**
-   * The process ended by itself: at a crash point, because of a failed disk, or for a reason that is a bug.
+   * Handles a process that exited without being killed: at an injected crash point, after a disk failure, or
+   * because of a bug.
    */
   #ended(node: SimulatedNode, process: Process, error: unknown): void {
     if (!process.alive) return;
@@ -265,8 +271,8 @@ export class SimulatedCluster {
   }
 
   /**
-   * A non-voter stopped because only a newer version can read the log: it must not get a vote before it runs
-   * again.
+   * Handles a non-voter that stopped because its version cannot read the log. It must not be promoted while
+   * it is down.
    */
   #upgradeRefused(node: SimulatedNode, error: unknown): void {
     this.upgrade(node, this.#random.between(RESTART_MIN_MS, UPGRADE_MAX_MS), () => {
@@ -311,7 +317,7 @@ export class SimulatedCluster {
     for (const node of live) this.boot(node);
   }
 
-  /** Destroys the node's data for good, using `ruin`. */
+  /** Permanently destroys the node's data by calling `ruin`. */
   destroy(node: SimulatedNode, ruin: (node: SimulatedNode) => void): void {
     this.kill(node, true);
     ruin(node);

@@ -11,9 +11,9 @@ import { Knowledge } from "./knowledge.js";
 /** The dependencies of the checks on servers' automatic decisions. */
 export interface DecisionChecker {
   readonly decisions: Decisions;
-  /** Whether a node of the current process's cluster has the data of that member. */
+  /** Whether any node in the current process's cluster still has the data of member `id`. */
   readonly hasData: (id: number) => boolean;
-  /** Called with a violation, which must not reach the code under observation. */
+  /** Reports a violation. Throwing it instead would affect the code under test. */
   readonly failed: (error: unknown) => void;
 }
 

@@ -48,7 +48,7 @@ export class DirectoryCopies {
     });
   }
 
-  /** Whether a process on a copy is running on a host. */
+  /** Whether a process with a copied data directory is running on the host. */
   has(host: string): boolean {
     return this.#processes.has(host);
   }

@@ -12,7 +12,7 @@ const ECHO_HEARTBEATS = 2;
 /** Tolerance for clock drift and event-loop delays. */
 const SLACK = 1.5;
 const SLACK_MS = 500;
-/** Milliseconds between two checks: short enough to see a node before it can be silent for too long. */
+/** Polling interval in milliseconds, well below the time allowed without leader contact. */
 const POLL_INTERVAL_MS = 100;
 
 const nodes = new WeakMap<Process, Node>();
@@ -49,13 +49,13 @@ export class LeaderContactCheck {
   readonly #silentMsMax: number;
   /** When each member was last heard by a leader, was the leader itself, or was unable to run. */
   readonly #since = new Map<number, number>();
-  /** How often a node without contact had to end its watches: shows whether a run tested this at all. */
+  /** How often a node without leader contact was required to cancel its watches. Used to measure coverage. */
   unheard = 0;
   readonly #counted = new Set<number>();
 
   constructor({ electionTimeoutMs, heartbeatMs }: SimulationOptions) {
-    // An election timeout and two heartbeats until the node notices, and two election timeouts until it ends
-    // its watches.
+    // A node detects lost contact within one election timeout and two heartbeats, and cancels its watches two
+    // election timeouts later.
     this.#silentMsMax = (3 * electionTimeoutMs + ECHO_HEARTBEATS * heartbeatMs) * SLACK + SLACK_MS;
     heard = (from) => this.#since.set(from, currentWorld().nowMs);
   }

@@ -14,7 +14,7 @@ interface InFlight {
 /** The in-flight renewals of a server process, by lease. */
 class Renewals {
   readonly #underWay = new Map<number, InFlight>();
-  /** Leases in each request forwarded by a peer, by peer and context. */
+  /** The lease IDs in each forwarded keepalive request, keyed by peer and request ID. */
   readonly #passedOn = new Map<string, readonly number[]>();
 
   begin(ids: readonly number[], nowMs: number): void {
@@ -52,15 +52,15 @@ class Renewals {
 }
 
 /**
- * Called when a leader proposes to expire a lease that has had a pending renewal for so many local
- * milliseconds.
+ * Called when a leader proposes to expire a lease whose renewal has been pending for `underWayMs` on the
+ * leader's clock.
  */
 type ExpiryListener = (process: Process, lease: number, underWayMs: number) => void;
 
 let renewals = new WeakMap<Process, Renewals>();
 let told: ExpiryListener = () => undefined;
 
-/** From now on, reports leases that are to expire while a renewal is pending. */
+/** Registers a listener for expiries that are proposed while a renewal is pending. */
 export function observeExpiries(then: ExpiryListener): void {
   renewals = new WeakMap();
   told = then;
@@ -103,7 +103,7 @@ PeerOutbox.prototype.queue = function (this: PeerOutbox, to, message): void {
 
 const plainLeaderChanged = Lessor.prototype.leaderChanged;
 Lessor.prototype.leaderChanged = function (this: Lessor): void {
-  // A new leadership resets the leases' time, and fails all renewals pending from before.
+  // A new leader resets the lease timers, and fails all previously pending renewals.
   renewals.delete(currentProcess());
   plainLeaderChanged.call(this);
 };

@@ -28,7 +28,8 @@ export function isDisowned(error: unknown): boolean {
     error.name === "MemberRemoved" ||
     (error.name === "UnusableDataDirectory" &&
       /is not the newest directory of|belongs to a member that was removed/.test(error.message)) ||
-    // These errors occur when the copy replaces a node that is just starting, or has just become a member.
+    // These errors occur when a process on a copied directory replaces a node that is starting or has just
+    // joined.
     /the port is in use|was in use by another process until now/.test(error.message)
   );
 }

@@ -10,7 +10,7 @@ import type { SimulatedNode } from "./simulated-node.js";
 import { observeApply, restored } from "./state-machine-taps.js";
 import { observeTerms } from "./term-taps.js";
 
-/** Reports to the observer what the nodes do: only processes on their own directories, not on copies. */
+/** Reports node events to the observer. Ignores processes that run on a copied data directory. */
 export class NodeReports {
   readonly #observer: Observer;
   readonly #nodeOf: (process: Process) => SimulatedNode | undefined;
@@ -33,7 +33,7 @@ export class NodeReports {
     });
   }
 
-  /** A node sends messages to a peer. */
+  /** Reports the messages that a node sends to a peer. */
   exchanged(process: Process, { messages }: ExchangeRequest, metadata: Metadata): void {
     const view = this.#nodeOf(process)?.view;
     if (view === undefined) return;
@@ -41,7 +41,7 @@ export class NodeReports {
       this.#observer.promised(view.id, promise, this.#now());
   }
 
-  /** The node's process ran a step. Returns the view of its Raft, once it has one. */
+  /** Reports that the node's process handled an event. Returns its Raft state, once Raft has started. */
   stepped(node: SimulatedNode, process: Process): RaftView | undefined {
     if (node.view === undefined) this.#firstSight(node, process);
     const { view } = node;
@@ -50,8 +50,8 @@ export class NodeReports {
   }
 
   /**
-   * The node's data are lost. Whatever its next process finds on the disk before it refuses to run is not
-   * reported.
+   * Reports the loss of a node's data, and stops reporting its disk, on which the next process will refuse to
+   * start.
    */
   lost({ id, disk }: SimulatedNode): void {
     disk.onLogWrite = undefined;

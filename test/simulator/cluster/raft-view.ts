@@ -9,7 +9,8 @@ const cores = new WeakMap<Process, RaftCore>();
 const campaigns = new WeakMap<RaftCore, number>();
 const { resetElectionTimer, becomePreCandidate } = RaftCore.prototype;
 
-// Lets `coreOf` find the Raft of each process: on creation, it draws its first election timeout.
+// Every RaftCore resets its election timer on creation, so this hook lets `coreOf` find the instance of each
+// process.
 RaftCore.prototype.resetElectionTimer = function (this: RaftCore): void {
   cores.set(currentProcess(), this);
   resetElectionTimer.call(this);

@@ -5,7 +5,7 @@ import type { World } from "../world/world.js";
 import type { SimulatedCluster } from "./cluster.js";
 import type { SimulatedNode } from "./simulated-node.js";
 
-/** Maximum number of nodes whose subsets are all examined. */
+/** Maximum cluster size for the exhaustive search for connected majorities. */
 const NODES_MAX = 10;
 
 interface Since {
@@ -23,9 +23,9 @@ export class Reach {
   readonly #network: Network;
   readonly #cluster: SimulatedCluster;
   readonly #options: Pick<SimulationOptions, "syncMs" | "lossRate">;
-  /** By host: the nodes that formed its majority at the last check, and since when. */
+  /** For each host, the majority that it could reach at the last check, and since when. */
   readonly #majorities = new Map<string, Since>();
-  /** By host: the process that had no path to a majority at the last check, and since when. */
+  /** For each host, its process if it could not reach a majority at the last check, and since when. */
   readonly #cutOff = new Map<string, Since>();
 
   constructor(
@@ -41,8 +41,8 @@ export class Reach {
   }
 
   /**
-   * Since when, in true time, the client has seen the same majority of the voters, all healthy and connected
-   * to each other; undefined while it sees none.
+   * The time since which the client could continuously reach the same healthy, fully connected majority;
+   * undefined if it cannot reach one.
    */
   majoritySince(client: Process): number | undefined {
     const before = this.#majorities.get(client.host);
@@ -108,7 +108,7 @@ export class Reach {
     });
   }
 
-  /** Every majority among the nodes whose members all see each other, the largest first. */
+  /** All fully connected majorities among the nodes, largest first. */
   #choices(nodes: readonly SimulatedNode[]): SimulatedNode[][] {
     if (nodes.length === 0 || nodes.length > NODES_MAX) return [];
     const found: SimulatedNode[][] = [];
@@ -136,7 +136,7 @@ export class Reach {
     );
   }
 
-  /** All nodes with a path, in either direction, to or from these. */
+  /** All nodes that can reach, or be reached from, the given nodes, directly or indirectly. */
   #component(nodes: readonly SimulatedNode[]): SimulatedNode[] {
     const found = [...nodes];
     for (const node of found) {

@@ -8,7 +8,7 @@ import { currentProcess } from "../world/world.js";
 export interface ReadListener {
   /** A node asks Raft for a read index. */
   began(process: Process, context: number): void;
-  /** A leader confirms that `nodeId` may serve the reads of a context as of an index. */
+  /** Called when a leader confirms the read index for request `context` of node `nodeId`. */
   confirmed(process: Process, nodeId: number, context: number, index: number): void;
   /** A client asks a node for a read. Returns a function to call when it is served. */
   collected(process: Process): () => void;

@@ -3,8 +3,8 @@ import type { RaftView } from "./raft-view.js";
 import type { SimulatedNode } from "./simulated-node.js";
 
 /**
- * SPARE: the cluster itself removes a dead voter only from an even number of voters, so that the rest
- * tolerates as many failures.
+ * The SPARE invariant: a dead voter is removed automatically only if the number of voters is even, so that
+ * fault tolerance does not decrease.
  */
 export class RemovalCheck {
   /** The newest configuration that a leader has committed. */

@@ -5,9 +5,12 @@ import { nodeOf } from "./leader-contact-check.js";
 import { coreOf } from "./raft-view.js";
 import type { SimulatedNode } from "./simulated-node.js";
 
-/** Milliseconds until a new connection that hangs is closed: the pause before it is opened, and two pings. */
+/** Milliseconds until a new connection that hangs is closed: the reconnect delay plus two pings. */
 const CLOSED_MS = 11_000;
-/** Election timeouts: two before a broken connection counts, one for the retry, and two until watches end. */
+/**
+ * The allowed detection time in election timeouts: two to treat a connection as broken, one to retry, and two
+ * to cancel watches.
+ */
 const TIMEOUTS = 5;
 /** Tolerance for clock drift and event-loop delays. */
 const SLACK = 1.25;
@@ -22,7 +25,7 @@ export class ReplicationCheck {
   readonly #stuckMsMax: number;
   /** Since when each follower has been stuck, by leader, term, follower and match index. */
   #since = new Map<string, number>();
-  /** The checks at which a follower knew that it was stalled: shows whether a run tested this at all. */
+  /** Number of checks that found a follower reporting stalled replication. Used to measure coverage. */
   stalled = 0;
 
   constructor(network: Network, { electionTimeoutMs }: Pick<SimulationOptions, "electionTimeoutMs">) {
@@ -48,7 +51,10 @@ export class ReplicationCheck {
     this.stalled += live.filter(({ process }) => process && coreOf(process)?.isStalled).length;
   }
 
-  /** Identifies the follower's wait for entries; undefined unless it waits behind a narrow link. */
+  /**
+   * Returns a key for the follower's replication position; undefined unless it is waiting for entries over a
+   * link that drops large writes.
+   */
   #waitOf(leader: SimulatedNode, { name, boots, view }: SimulatedNode): string | undefined {
     const core = leader.process && coreOf(leader.process);
     const progress = view && core?.progress.get(view.id);

@@ -80,7 +80,7 @@ export function loggerOf(world: World, process: Process): Logger {
   );
 }
 
-/** The addresses that a node listens on, on its own host or on that of a copy. */
+/** The listen addresses of a node on the given host. */
 function listening(
   host: string,
   { peerPort }: SimulatedNode,

@@ -18,9 +18,9 @@ export interface SimulatedNode {
   readonly initialCluster: ServerOptions["initialCluster"];
   /** Whether it is started as a node that joins. */
   joins: boolean;
-  /** Its peer port from the next start on; `initialCluster` stays unchanged, here and on the other nodes. */
+  /** The peer port for the node's next start. Changing it does not update `initialCluster` on any node. */
   peerPort: number;
-  /** The version it is started with, identified by the newest command format that it knows. */
+  /** The software version to start, identified by the newest command format that it supports. */
   version: number;
   process: Process | undefined;
   server: RunningServer | undefined;
@@ -28,11 +28,11 @@ export interface SimulatedNode {
   boots: number;
   /** Its member id, once known. */
   id: number | undefined;
-  /** Never restarted: removed from the cluster, or its disk is gone. */
+  /** Whether the node is permanently stopped, because it was removed or lost its disk. */
   retired: boolean;
-  /** Its removal from the cluster was requested. */
+  /** Whether the node's removal from the cluster was requested. */
   leaving: boolean;
-  /** Its data were destroyed: its process must refuse to start. */
+  /** Whether the node's data were destroyed, in which case it must refuse to start. */
   damaged: boolean;
   /** Whether a supervisor restarts it when it ends by itself. */
   supervised: boolean;
@@ -43,7 +43,7 @@ export function isOlder({ version }: SimulatedNode): boolean {
   return version < NEWEST_VERSION;
 }
 
-/** Whether a version can read the newest configuration in its log. */
+/** Whether this software version can decode the newest configuration in the node's log. */
 export function canRead(version: number, view: RaftView): boolean {
   return version >= levelOf("addressChanges") || !view.isReaddressed;
 }
@@ -55,7 +55,7 @@ export const CLIENT_PORT = 7_400;
 export const PEER_PORT = 7_401;
 export const HTTP_PORT = 7_402;
 export const ETCD_PORT = 2_379;
-/** A member that moves switches between the two ports. */
+/** An address change switches a member between the default peer port and this one. */
 const OTHER_PEER_PORT = 7_411;
 
 export function clientAddress(name: string): string {
@@ -70,7 +70,7 @@ export function peerAddress(name: string): string {
   return `${name}:${PEER_PORT}`;
 }
 
-/** The port that a node moves to. */
+/** The peer port that a node uses after its next address change. */
 export function nextPeerPort({ peerPort }: SimulatedNode): number {
   return peerPort === PEER_PORT ? OTHER_PEER_PORT : PEER_PORT;
 }

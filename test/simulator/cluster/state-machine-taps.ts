@@ -48,7 +48,8 @@ const plainBegin = StateMachine.prototype.begin;
 export function observeApply(told: ApplyListener): void {
   StateMachine.prototype.begin = function (this: StateMachine, ...given): ReturnType<StateMachine["begin"]> {
     const [index, term, commands, configuration] = given;
-    // The checks read the results on every node, so all of them count as awaited.
+    // Pass `true` so that every node computes the results, even with no client waiting. The checkers compare
+    // them.
     const entry = plainBegin.call(this, index, term, commands, configuration, true);
     const plainStep = entry.step.bind(entry);
     const plainFinish = entry.finish.bind(entry);
@@ -65,7 +66,7 @@ export function observeApply(told: ApplyListener): void {
       if (outcome === undefined) return undefined;
       if (reader !== undefined) throw reader;
       revisions.set(currentProcess(), this.revision);
-      // The checks keep the changes for longer than this node keeps their previous values.
+      // Load the previous values now, because the node may discard them before the checkers read them.
       const changes = outcome.changes.map((change) => ({
         ...change,
         previous: change.previous && loaded(change.previous),

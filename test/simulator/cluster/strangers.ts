@@ -18,11 +18,11 @@ interface Stranger {
 }
 
 /**
- * Servers that look like members and are not. The twins form a second installation with the same names and
- * token, and so the same IDs. A namesake is an empty node with all the options of a member, at another
- * address. The observer is not told what they do.
+ * Servers that could be mistaken for members. "Twins" form a second cluster with the same names and token,
+ * and so the same IDs. A "namesake" is an empty node with a member's options at another address. Neither is
+ * reported to the observer.
  *
- * ID: none of them is ever stopped by another node. REPLACE: no namesake becomes a member.
+ * Invariants: no other node ever stops one of these servers (ID), and no namesake becomes a member (REPLACE).
  */
 export class Strangers {
   readonly #parts: DirectoryCopiesParts;
@@ -34,12 +34,12 @@ export class Strangers {
     this.#random = random;
   }
 
-  /** The hosts of the twin installation. */
+  /** The hosts of the second cluster, which has the same member names and IDs. */
   get twins(): string[] {
     return [...this.#hosts.keys()].filter((host) => host.startsWith(TWIN_PREFIX));
   }
 
-  /** Whether every twin takes part in its cluster. */
+  /** Whether every node of the second cluster has joined it. */
   get areTwinsFormed(): boolean {
     return this.twins.every((host) => {
       const process = this.#hosts.get(host)?.process;

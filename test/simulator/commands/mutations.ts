@@ -9,7 +9,7 @@ import { huntInTests } from "../mutations/unit-test-hunt.js";
 import { defaultWorkers, Pool } from "../run/pool.js";
 import { EXIT_CODES, fail, wholeNumbers } from "./arguments.js";
 
-/** Seeds after which a mutation counts as not caught. */
+/** Maximum number of seeds to try before a mutation counts as not caught. */
 const SEEDS_MAX = 5_000;
 
 const given = await yargs(hideBin(process.argv))

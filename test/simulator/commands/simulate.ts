@@ -113,7 +113,7 @@ function parseOptions(text: string | undefined): Overrides {
     const parsed: unknown = JSON.parse(text);
     if (typeof parsed === "object" && parsed !== null && !Array.isArray(parsed)) return parsed;
   } catch {
-    // Reported below.
+    // The parse error is reported below.
   }
   throw new Error("--options takes an object in JSON, as a failure prints it");
 }
@@ -126,7 +126,10 @@ function simulatedMutation(name: string | undefined): Mutation | undefined {
   throw new Error(`${name} is caught by ${mutation.caughtBy}: npm run mutations -- ${name}`);
 }
 
-/** One of 2^31 seeds, after which they repeat: far from the seeds of runs started at other times. */
+/**
+ * Derives a seed below 2^31 from the clock, spaced so that runs started at different times use different seed
+ * ranges.
+ */
 function seedFromClock(): number {
   return Math.imul(Math.floor(Date.now() / 1_000), 0x9e3779b1) >>> 1;
 }

@@ -6,14 +6,14 @@ import type { RanFunctions } from "./probe.js";
 /** A function in the source. */
 interface WrittenFunction {
   readonly name: string;
-  /** Counted from 1. */
+  /** The 1-based line number. */
   readonly line: number;
   reached: boolean;
 }
 
 /** The code of one file that was reached. */
 interface FileReach {
-  /** By position in the source. */
+  /** The file's functions, keyed by source position. */
   readonly functions: Map<string, WrittenFunction>;
   /** Lines with code, counted from 1, and whether any of it ran. */
   readonly lines: Map<number, boolean>;
@@ -36,8 +36,8 @@ export class ReachedCode {
   /** Offset of each line of the bundle. */
   readonly #lineStarts: number[] = [];
   /**
-   * Words in the bundle that map to the sources, with their origin: only the first of consecutive words from
-   * the same line.
+   * Source-map positions of the words in the bundle. Of consecutive words from one source line, only the
+   * first is kept.
    */
   readonly #words: { readonly at: number; readonly origin: Origin }[] = [];
   readonly #length: number;

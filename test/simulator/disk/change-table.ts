@@ -3,9 +3,12 @@ import type { Change } from "../../../server/src/state-machine/index.js";
 /** Minimum number of empty rows before a table is compacted. */
 const EMPTY_ROWS_MIN = 64;
 
-/** The history, one row per change, by number. Rows are appended in order, and emptied by compaction. */
+/**
+ * The change history, one row per change, keyed by sequence number. Rows are appended in order, and cleared
+ * by compaction.
+ */
 export class ChangeTable {
-  // Two parallel arrays: the numbers increase, and a deleted row is undefined.
+  // Parallel arrays of ascending sequence numbers and their rows. A deleted row is undefined.
   #seqs: number[];
   #rows: (Change | undefined)[];
   #empty: number;
@@ -20,7 +23,7 @@ export class ChangeTable {
     return new ChangeTable([...this.all()]);
   }
 
-  /** The highest number ever used for a row; 0 for none. */
+  /** The highest sequence number ever used; 0 for none. */
   get lastSeq(): number {
     return this.#seqs[this.#seqs.length - 1] ?? 0;
   }
@@ -43,10 +46,9 @@ export class ChangeTable {
     return this.#seqs[at] === seq ? this.#rows[at] : undefined;
   }
 
-  /** The rows from the first one of `revision` or later on, in order. */
+  /** Yields the rows with a revision of at least `revision`, in order. */
   *from(revision: number): Generator<Change> {
-    // Revisions increase with the numbers. An empty row has lost its own revision, so the next non-empty one
-    // stands for it.
+    // Binary search by revision. For a deleted row, use the revision of the next existing row.
     const first = this.#find((at) => {
       const next = this.#next(at);
       return next === undefined || next.revision >= revision;
@@ -70,7 +72,7 @@ export class ChangeTable {
     return undefined;
   }
 
-  /** The first position for which `reached` is true, as it must be for all later ones. */
+  /** Binary search for the first position at which the monotonic predicate `reached` is true. */
   #find(reached: (at: number, seq: number) => boolean): number {
     let low = 0;
     let high = this.#seqs.length;
@@ -84,7 +86,7 @@ export class ChangeTable {
 
   #cut(): void {
     const last = this.#rows.length - 1;
-    // The last number is kept even if its row is empty: the next appended one must be higher.
+    // Keep the last sequence number even if its row is deleted, so that it is never reused.
     this.#seqs = this.#seqs.filter((_, at) => this.#rows[at] !== undefined || at === last);
     this.#rows = this.#rows.filter((row, at) => row !== undefined || at === last);
     this.#empty = this.#rows[this.#rows.length - 1] === undefined ? 1 : 0;

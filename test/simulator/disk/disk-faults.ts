@@ -17,7 +17,9 @@ export interface DiskFaults {
   /** Minimum and maximum duration of a slow write, in milliseconds. */
   readonly slowMsMin: number;
   readonly slowMsMax: number;
-  /** Maximum duration of a copy of the state, in milliseconds; 0 for two turns of the event loop. */
+  /**
+   * Maximum time to copy the state database, in milliseconds. With 0, a copy takes two event-loop iterations.
+   */
   readonly copyMsMax: number;
   /** The disk reports writes as synced that are not. No software survives this on a majority of nodes. */
   readonly liesAboutSync: boolean;
@@ -39,8 +41,8 @@ export const noFaults: DiskFaults = {
 };
 
 /**
- * Maximum number of writes that fail once a disk is full: few enough for a node that keeps restarting to get
- * through.
+ * Maximum number of writes that fail once a disk is full. It is low so that a repeatedly restarting node
+ * eventually succeeds.
  */
 const FULL_WRITES_MAX = 12;
 
@@ -62,9 +64,9 @@ export class DiskFailure extends Error {
 }
 
 /**
- * How durable a write is that took effect. `unsynced` becomes durable with the next sync. `failed` was
- * dropped by the operating system, which marks its pages clean after a failed sync, so that later syncs
- * neither write nor report them.
+ * The durability of a completed write. An `unsynced` write becomes durable with the next sync. A `failed`
+ * write never does: after a failed sync the operating system marks its pages clean, so later syncs neither
+ * write them nor report an error.
  */
 export type Durability = "durable" | "unsynced" | "failed";
 
@@ -87,7 +89,7 @@ export class FaultSource {
   #faults: DiskFaults = noFaults;
   #fullWrites = 0;
   #latencyMs = 0;
-  // Whether every write simply succeeds: the fast path checks nothing else.
+  // Whether no write faults are configured, which enables the fast path.
   #calm = true;
 
   constructor(random: () => number) {
@@ -107,8 +109,8 @@ export class FaultSource {
   }
 
   /**
-   * The outcome of the next write; `syncs` says whether it goes to the disk instead of only to the operating
-   * system, `waited` whether the process blocks until it is done.
+   * Picks the outcome of the next write. `syncs`: the write goes to the disk, not just the page cache.
+   * `waited`: the process blocks until it completes.
    */
   fate(syncs: boolean, waited: boolean): Fate {
     const quiet = this.#faults.liesAboutSync ? doneUnsynced : done;

@@ -8,8 +8,8 @@ export interface InodeLoss {
 }
 
 /**
- * The content of a file: bytes, with the state decoded from them if it has not changed since, or a database.
- * The bytes of a database are encoded on demand, and kept until it is written to.
+ * A file is held either as raw bytes or as a state database. The other form is computed on demand, and cached
+ * until the next write.
  */
 type Holding =
   | { readonly kind: "bytes"; readonly file: PlainFile; readonly state: StateDatabase | undefined }
@@ -47,7 +47,7 @@ export class Inode {
     return this.#holding.kind === "bytes" ? this.#holding.file : undefined;
   }
 
-  /** Opens the file as a state; an empty file becomes an empty state, as with SQLite. */
+  /** Opens the file as a state database. As in SQLite, an empty file becomes an empty database. */
   openState(path: string): StateDatabase {
     const holding = this.#holding;
     switch (holding.kind) {
@@ -70,7 +70,7 @@ export class Inode {
     }
   }
 
-  /** The state in the file is about to change: the bytes no longer match it. */
+  /** Called before the database changes, to invalidate its cached bytes. */
   stateChanges(): void {
     const holding = this.#holding;
     if (holding.kind === "state") holding.encoded = undefined;
@@ -79,7 +79,7 @@ export class Inode {
     }
   }
 
-  /** Damages a state, so that it can no longer be opened. */
+  /** Corrupts the state database, so that it can no longer be opened. */
   decayState(): void {
     if (this.#holding.kind === "state") this.#holding.database.rotten = true;
     else if (this.#holding.kind === "bytes") this.plain.rot(this.bytes.length - 1);

@@ -10,8 +10,7 @@ export interface LogObserver {
 }
 
 /**
- * Decodes what becomes durable in the files of a log: each group is reported once, however often it is
- * written.
+ * Decodes log writes as they become durable. Each group of records is reported once, even if it is rewritten.
  */
 export class LogTap {
   readonly #observer: LogObserver;

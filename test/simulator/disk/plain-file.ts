@@ -94,7 +94,7 @@ export class PlainFile {
     return operations.flatMap((operation) => (operation.kind === "write" ? [operation.data] : []));
   }
 
-  /** Flips bits of one byte, on the disk as well. */
+  /** Flips bits of one byte, in both the visible and the durable content. */
   rot(at: number, bits = 0xff): void {
     for (const content of [this.#visible, this.#durable]) {
       const byte = content.view[at];
@@ -102,12 +102,12 @@ export class PlainFile {
     }
   }
 
-  /** Zeroes the sector at `at`, on the disk as well. */
+  /** Zeroes the sector at `at`, in both the visible and the durable content. */
   blank(at: number): void {
     for (const content of [this.#visible, this.#durable]) content.view.fill(0, at, at + SECTOR_BYTES);
   }
 
-  /** Truncates the file, on the disk as well. */
+  /** Truncates both the visible and the durable content. */
   shorten(length: number): void {
     for (const content of [this.#visible, this.#durable]) {
       if (length < content.view.length) content.apply({ kind: "truncate", length });
@@ -115,9 +115,9 @@ export class PlainFile {
   }
 
   /**
-   * The file after a power failure: the durable content and a prefix of the later operations. The last of
-   * these may be torn: of an overwrite some sectors survive, of an append its first bytes. `survivors` draws
-   * how many of a number survive.
+   * Simulates a power failure: keeps the durable content and a prefix of the unsynced operations. The last
+   * one may be torn, leaving some sectors of an overwrite or the first bytes of an append. `survivors(n)`
+   * picks how many of n items survive.
    */
   afterPowerFailure(survivors: (count: number) => number): PlainFile {
     const left = new PlainFile(this.#durable.view);

@@ -15,17 +15,20 @@ import type { OpenFile } from "./open-file.js";
 import { Volume } from "./volume.js";
 
 /**
- * Kinds of writes: `sqlite` is a transaction synced at once, `commit` one synced later, and `background` that
- * sync, which nobody waits for; `sync` syncs a file, and `backgroundSync` does so on another thread; `file`
- * is a write that the operating system buffers until then; `names` changes names, which needs no space,
- * cannot fail, and is not durable by itself.
+ * Kinds of writes:
+ * - `sqlite`: a transaction that is synced immediately.
+ * - `commit`: a transaction that is synced later.
+ * - `background`: the non-blocking sync of such transactions.
+ * - `sync`, `backgroundSync`: an fsync, on the main thread or another one.
+ * - `file`: a write to the page cache.
+ * - `names`: a change to directory entries. It needs no space, cannot fail, and is not durable by itself.
  */
 export type WriteKind = "sqlite" | "commit" | "background" | "sync" | "backgroundSync" | "file" | "names";
 
 const ofSqlite: ReadonlySet<WriteKind> = new Set(["sqlite", "commit", "background"]);
 const syncing: ReadonlySet<WriteKind> = new Set(["sqlite", "background", "sync", "backgroundSync"]);
 
-/** How a process dies: alone, so that the operating system's cache survives, or with the machine. */
+/** The kind of crash: a process crash preserves the page cache, and a power failure does not. */
 export interface Crash {
   readonly power: boolean;
 }
@@ -44,7 +47,7 @@ export type Decay =
   | { readonly kind: "bits"; readonly path: string; readonly offset: number; readonly bits: number }
   /** A sector becomes all zeros. */
   | { readonly kind: "sector"; readonly path: string; readonly offset: number }
-  /** A file loses its end. */
+  /** A file is truncated. */
   | { readonly kind: "end"; readonly path: string; readonly length: number };
 
 /** One of the files of a log. */
@@ -60,7 +63,7 @@ const LAST_STREAM = 2;
 /** Size of a disk in bytes: runs use so little that all of it counts as free. */
 const CAPACITY_BYTES = 2 ** 40;
 
-/** Milliseconds within which a stalled sync notices that its fault has ended. */
+/** How often a stalled sync checks whether the fault has ended, in milliseconds. */
 const STALL_POLL_MS = 50;
 
 /** Options of a disk. */
@@ -70,8 +73,8 @@ export interface DiskOptions {
   /** Draws numbers in [0, 1): the only source of randomness. */
   readonly random: () => number;
   /**
-   * Whether a state is checkpointed when it is opened, so that nothing is read that a power failure could
-   * still undo. Must match the real store.
+   * Whether opening the state database checkpoints it, so that only durable data are read. Must match the
+   * real store.
    */
   readonly checkpointsAtOpen?: boolean;
 }
@@ -92,7 +95,7 @@ export class SimulatedDisk implements LogObserver {
   onLogWrite: ((hardState: HardState | undefined, entries: readonly LogEntry[]) => void) | undefined;
   /** Called when a reset of the log became durable. */
   onLogReset: ((position: LogPosition) => void) | undefined;
-  /** Called when a cut of the log up to a position became durable. */
+  /** Called when the removal of the log's prefix up to `start` became durable. */
   onLogCut: ((start: LogPosition) => void) | undefined;
   /** Called when the state as of an applied index became durable. */
   onStateWrite: ((appliedIndex: number) => void) | undefined;
@@ -172,7 +175,10 @@ export class SimulatedDisk implements LogObserver {
     if (!this.#alive || boot !== this.#boot) throw new SimulatedCrash("the process is dead");
   }
 
-  /** Never reused: a dead process must not reach files that the next one has opened. */
+  /**
+   * Allocates a file descriptor. Descriptors are never reused, so that a dead process cannot access its
+   * successor's files.
+   */
   newDescriptor(): number {
     this.#lastDescriptor += 1;
     return this.#lastDescriptor;
@@ -185,7 +191,7 @@ export class SimulatedDisk implements LogObserver {
     return path === this.root || path.startsWith(`${this.root}/`);
   }
 
-  /** Whether a path is a directory of the real machine above this disk. */
+  /** Whether a path is a real directory that is an ancestor of this disk's root. */
   isBelow(path: string): boolean {
     return this.root.startsWith(`${path}/`);
   }
@@ -245,7 +251,8 @@ export class SimulatedDisk implements LogObserver {
   }
 
   /**
-   * Calls `then` after as long as a sync takes, without blocking the process. A stall ends with its fault.
+   * Calls `then` after the sync latency, without blocking the process. A stalled sync completes when the
+   * fault is cleared.
    */
   afterLatency(then: () => void): void {
     const wait = (leftMs: number): void => {
@@ -258,7 +265,7 @@ export class SimulatedDisk implements LogObserver {
     else wait(latencyMs);
   }
 
-  /** Waits for as long as a copy of the state takes. */
+  /** Waits for the simulated duration of copying the state database. */
   async pass(): Promise<void> {
     const copyMs = this.#source.copyMs();
     if (copyMs > 0) {
@@ -317,7 +324,7 @@ export class SimulatedDisk implements LogObserver {
     }
   }
 
-  /** Whether the disk holds a state. */
+  /** Whether the disk holds a state database. */
   get hasState(): boolean {
     return this.#stateInode() !== undefined;
   }

@@ -47,7 +47,7 @@ export function decodeState(bytes: Uint8Array): StateContent | undefined {
   );
   return {
     meta,
-    // JSON drops undefined properties, but code that looks for this one should find it.
+    // Restore the `entry: undefined` of deletes, which JSON omits.
     changes: changes.map((change) => ({ ...change, entry: change.entry, previous: undefined })),
     leases,
     members,

@@ -37,7 +37,7 @@ export class StateDatabase {
   /** Whether one of its pages is damaged. */
   rotten = false;
   #tables: Tables;
-  // What survives any power failure, and the transactions since.
+  // The durable tables, and the transactions committed since the last sync.
   #durable: Tables;
   #pending: StateDelta[] = [];
   #givenUp = false;

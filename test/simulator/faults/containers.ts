@@ -11,9 +11,7 @@ const NAMESAKE_MS = 6_000;
 
 const formed = new WeakSet<Scene>();
 
-/**
- * Whether both installations have formed. Before that, nothing but their addresses distinguishes their nodes.
- */
+/** Whether both clusters have formed. Until then, their nodes can be distinguished only by address. */
 function hasFormed(scene: Scene): boolean {
   const { nodes, strangers } = scene.cluster;
   if (strangers.areTwinsFormed && [...nodes.values()].every(({ process }) => process && nodeOf(process)))
@@ -21,7 +19,10 @@ function hasFormed(scene: Scene): boolean {
   return formed.has(scene);
 }
 
-/** Recreates some containers, each on the address of the next. Often a member and its twin swap addresses. */
+/**
+ * Recreates some containers and rotates their addresses. Often a member swaps addresses with the same-named
+ * node of the second cluster.
+ */
 export function reuseAddresses(scene: Scene): boolean {
   const {
     cluster,
@@ -42,7 +43,7 @@ export function reuseAddresses(scene: Scene): boolean {
     names.move(host, ips[at + 1] ?? names.freeIp());
     const node = cluster.nodes.get(host);
     if (node !== undefined) cluster.killForAWhile(node, false, random.between(0, DOWN_MAX_MS));
-    // Only one node of the twin installation ever loses its volume, so that it keeps a majority.
+    // Only one node of the second cluster ever loses its volume, so that this cluster keeps its quorum.
     else cluster.strangers.restart(host, { losesVolume: host === twins[0] && random.chance(0.5) });
   }
   return true;

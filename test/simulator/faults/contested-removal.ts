@@ -8,10 +8,10 @@ const VOTERS_MIN = 4;
 const LEADERS_MAX = 3;
 
 /**
- * Cuts the leader off, alone or with a minority of the voters, and at once asks it to remove one or two
- * voters on the other side; then does the same to the leader elected there, and to the next. If membership
- * changes were not made one at a time, and only by leaders that have committed in their term, each side could
- * become the majority of a configuration of its own.
+ * Isolates the leader, alone or with a minority of the voters, and immediately requests that it remove one or
+ * two voters on the other side. Repeats this with the next two leaders. Each side could become a majority of
+ * its own configuration, unless membership changes are made one at a time, and only by a leader that has
+ * committed in its term.
  */
 export function contestedRemoval(scene: Scene): boolean {
   const { cluster, administration, random, options, later } = scene;

@@ -6,10 +6,10 @@ import { pickSome, type Scene, touchable } from "./scene.js";
 const POLL_INTERVAL_MS = 50;
 /** Maximum number of checks before giving up. */
 const POLLS_MAX = 100;
-/** Number of times a copy is started, since a supervisor retries after a failure. */
+/** How often a process is started on the copied directory, simulating a supervisor's retries. */
 const STARTS = 3;
 
-/** Clusters in which a copy is running or planned. */
+/** Clusters in which a process on a copied data directory is running or scheduled. */
 const withCopy = new WeakSet<Scene["cluster"]>();
 
 /**
@@ -50,7 +50,7 @@ export function copyDirectory(scene: Scene): boolean {
   return false;
 }
 
-/** Starts the copy repeatedly. */
+/** Repeatedly starts a process on the copied data directory. */
 function bring(scene: Scene, node: SimulatedNode, disk: SimulatedDisk): void {
   const { cluster, random, administration, later, happened } = scene;
   const others = [...cluster.nodes.values()].filter(({ retired }) => !retired);

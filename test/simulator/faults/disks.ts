@@ -20,7 +20,8 @@ export function failDisk(scene: Scene, fault: ActiveFault): boolean {
 }
 
 /**
- * Probability that all disks, being equal, are low on space at once, and that one of them is full as well.
+ * Probabilities that all disks run low on space together, as identical disks would, and that one also fills
+ * up.
  */
 const ALL_LOW_SHARE = 0.5;
 const FULL_SHARE = 0.3;
@@ -71,7 +72,7 @@ function unblockWrites(world: World, { process }: SimulatedNode): void {
   if (process?.alive === true) world.unblock(process);
 }
 
-/** The highest rate or longest duration of each fault. */
+/** Merges active faults, taking the highest rate or longest duration of each. */
 function worst(usual: DiskFaults, held: Iterable<ActiveFault>): DiskFaults {
   const all = [usual, ...held];
   const highest = (of: (faults: ActiveFault) => number | undefined): number =>
@@ -91,13 +92,16 @@ function worst(usual: DiskFaults, held: Iterable<ActiveFault>): DiskFaults {
   };
 }
 
-/** Damages the state, which the node needs at its next start. */
+/** Corrupts the state database, so that the node's next start fails. */
 export function rotState({ disk }: SimulatedNode): void {
   if (disk.hasState) disk.decay({ kind: "state" });
   else disk.wipe();
 }
 
-/** Destroys the data of one node, unless another still waits to be replaced: a majority might be lost. */
+/**
+ * Destroys one node's data. Does nothing while another node awaits replacement, since the quorum could be
+ * lost.
+ */
 export function destroy(scene: Scene, ruin: (node: SimulatedNode) => void): boolean {
   const { cluster, random, administration, later } = scene;
   const nodes = [...cluster.nodes.values()].filter(({ retired }) => !retired);

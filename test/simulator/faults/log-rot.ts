@@ -29,7 +29,7 @@ export function rotLog(scene: Scene): boolean {
     disk.decay(decay);
     return true;
   }
-  // Refused while another node waits to be replaced: a majority might be lost.
+  // Skip the fault while another node awaits replacement, since the quorum could be lost.
   if (!administration.replaceLost(node)) return false;
   cluster.destroy(node, () => disk.decay(decay));
   return true;
@@ -48,7 +48,7 @@ function drawDecay(disk: SimulatedDisk, random: Random): FileDecay | undefined {
 }
 
 function bitsAnywhere({ path, bytes }: LogFile, random: Random): FileDecay {
-  // Headers may start at the beginning of a sector.
+  // Favour the first bytes of a sector, where headers may be.
   const sector = SECTOR_BYTES * random.integer(0, bytes.length / SECTOR_BYTES - 1);
   const offset = sector + random.integer(0, random.chance(0.5) ? 60 : SECTOR_BYTES - 1);
   return { kind: "bits", path, offset, bits: random.integer(1, 255) };

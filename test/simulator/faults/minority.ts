@@ -8,7 +8,10 @@ import { type Scene, touchable } from "./scene.js";
 const CUT_OFF_MIN_MS = 24_000;
 const CUT_OFF_MAX_MS = 32_000;
 
-/** When the current partition ends, by network: one at a time, so that the other nodes stay healthy. */
+/**
+ * When each network's current partition ends. Only one is active at a time, so that the majority stays
+ * healthy.
+ */
 const endsAtMs = new WeakMap<object, number>();
 
 /**

@@ -10,8 +10,8 @@ const LASTING_MIN_MS = 22_000;
 const LASTING_MAX_MS = 28_000;
 
 /**
- * Links from the leader pass small writes and lose large ones, as with a wrong MTU: to one follower or to
- * all, and sometimes back as well. A connection hangs from its first large write on. One fault at a time.
+ * Simulates a wrong MTU: links from the leader to one or all followers, and sometimes the reverse links, drop
+ * large writes. A connection hangs at its first large write. Only one such fault is active at a time.
  */
 export function narrowLinks(scene: Scene): boolean {
   const { random, cluster, network, options, later } = scene;

@@ -82,7 +82,7 @@ const injections: Readonly<Record<FaultKind, Inject>> = {
 export class Nemesis {
   readonly counts = new Map<FaultKind, number>();
   readonly #scene: Scene;
-  /** Number of starts: cancels faults prepared before a stop and restart. */
+  /** Incremented on each start, to invalidate faults that were scheduled before the last stop. */
   #starts = 0;
   #stopped = true;
 

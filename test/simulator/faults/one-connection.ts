@@ -23,9 +23,9 @@ function someDialed(scene: Scene): Pair | undefined {
 }
 
 /**
- * Two hosts have one connection each way, and only the one dialed by one of them fails, as behind a firewall:
- * bytes are delayed, or blocked in one or both directions. It may be reset first, and then cannot be
- * re-established.
+ * Simulates a firewall that affects only the connection that one host dialed to another, not the reverse one.
+ * Bytes are delayed, or blocked in one or both directions. The connection may be reset first, and then cannot
+ * be re-established.
  */
 export function oneConnection(scene: Scene): boolean {
   const { network, random, options, later } = scene;

@@ -4,8 +4,8 @@ import type { World } from "../world/world.js";
 import { pickSome, type Scene, someLive, touchable } from "./scene.js";
 
 /**
- * Kills one node, or sometimes all of them at once: after a power failure of the data centre no majority is
- * left. A single node dies a few events later, if it gets that far.
+ * Kills one node after it has handled a few more events, or sometimes all nodes at once, as in a data centre
+ * power failure.
  */
 export function killSome(scene: Scene, power: boolean): boolean {
   const { cluster, random, options, happened } = scene;
@@ -44,7 +44,7 @@ export function stopSome(scene: Scene): boolean {
 const pauses = new WeakMap<Process, number>();
 
 function pauseFor({ world, network, later }: Scene, process: Process, ms: number): void {
-  // A heal in the meantime has ended all earlier pauses.
+  // Nothing to resume if all faults were healed in the meantime.
   if (process.blockedUntilMs !== Number.POSITIVE_INFINITY) pauses.delete(process);
   pauses.set(process, (pauses.get(process) ?? 0) + 1);
   world.pause(process);

@@ -7,7 +7,7 @@ import type { Process } from "../world/process.js";
 import type { Random } from "../world/random.js";
 import type { World } from "../world/world.js";
 
-/** What faults act on. */
+/** The targets of fault injection. */
 export interface Victims {
   readonly world: World;
   readonly network: Network;
@@ -28,16 +28,19 @@ export interface Administration {
   readonly busy: boolean;
   transfer(): boolean;
   changeMembership(): boolean;
-  /** Changes a member's peer address, which another member may miss, and restarts it there. */
+  /**
+   * Changes a member's peer address and restarts it at the new one. Another member may be down during the
+   * change.
+   */
   move(): boolean;
   replaceLost(node: SimulatedNode): boolean;
-  /** Removes as many of the nodes as there are idle programs, through requests to one node only. */
+  /** Sends removal requests for `nodes` to the node `asked`, one for each idle administrator client. */
   removeThrough(asked: SimulatedNode, nodes: readonly SimulatedNode[]): boolean;
   /** From now on requests may go to any node again. */
   askAnybody(): void;
 }
 
-/** Context of the faults, until everything is healed. */
+/** The context passed to fault injectors, valid until all faults are healed. */
 export interface Scene extends Victims {
   /** Runs something after a delay, unless everything was healed by then. */
   later(delayMs: number, label: string, run: () => void): void;
@@ -50,7 +53,7 @@ export function pickSome<T>(items: readonly T[], random: Random): T | undefined 
 }
 
 export function someLive({ cluster, random }: Victims): SimulatedNode | undefined {
-  // Often the leader, whose failure has the greatest effect.
+  // Prefer the leader, whose failure has the greatest effect.
   const { leader } = cluster;
   return leader !== undefined && random.chance(0.4) ? leader : pickSome(cluster.live, random);
 }

@@ -3,7 +3,7 @@ import { violated } from "../invariants/violation.js";
 /** The properties of a client that these checks use. */
 export interface BoundClient {
   readonly name: string;
-  /** The era in which the client started. */
+  /** The cluster generation in which the client started. Each total data loss begins a new one. */
   readonly era: number;
   /** The first history ID that the client received; "" until then. */
   readonly history: string;
@@ -14,7 +14,7 @@ export interface BoundClient {
  * cluster loses its data and is formed anew. Each value names the era and history of its writer.
  */
 export class HistoryCheck {
-  /** When each past era ended, in true milliseconds. */
+  /** The time at which each earlier generation of the cluster lost its data, in milliseconds. */
   readonly #ends = new Map<number, number>();
 
   ended(era: number, trueMs: number): void {
@@ -68,8 +68,8 @@ export class HistoryCheck {
   }
 
   /**
-   * Checks the error code ("" for none) of a call or watch that the client resumed. After its era, only
-   * HISTORY_CHANGED is correct.
+   * Checks the error code ("" for none) of a resumed call or watch. If the cluster has lost its data since
+   * the client started, it must be HISTORY_CHANGED.
    */
   endedBy(client: BoundClient, code: string, how: string): void {
     if (!this.isOver(client.era) || code === "HISTORY_CHANGED") return;

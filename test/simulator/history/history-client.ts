@@ -25,16 +25,18 @@ export interface HistoryClientOptions {
    * history still exists.
    */
   readonly mixed: boolean;
-  /** Bookmarks of a past era. */
+  /** Watch positions saved before the cluster lost its data. */
   readonly bookmarks: readonly Bookmark[];
-  /** Called with a bookmark from which another client may try to continue. */
+  /** Saves a watch position, from which a later client will try to resume. */
   readonly keep: (bookmark: Bookmark) => void;
 }
 
 const KEYS = 5;
 const REQUEST_TIMEOUT_MS = 2_000;
 
-/** A client that reads, writes and watches until its history ends, and reports every response. */
+/**
+ * A client that reads, writes and watches until the cluster's history ID changes, and reports every response.
+ */
 export class HistoryClient implements BoundClient {
   readonly name: string;
   readonly era: number;
@@ -46,7 +48,7 @@ export class HistoryClient implements BoundClient {
   readonly #options: HistoryClientOptions;
   readonly #waiting = new Set<string>();
   #revision = 0;
-  /** Whether its session expired by itself, while its history still existed. */
+  /** Whether the session expired before the history ID changed. */
   #expired = false;
   #written = 0;
 
@@ -71,8 +73,8 @@ export class HistoryClient implements BoundClient {
   }
 
   /**
-   * Returns a client that learned its history ID during its era, or undefined: without the ID, it could not
-   * be checked.
+   * Connects, and returns undefined unless the client learns the history ID before the cluster loses its
+   * data. The checks need that ID.
    */
   async #connected(): Promise<Quorate | undefined> {
     const { endpoints, session, sessionTtlMs, book } = this.#options;
@@ -81,7 +83,7 @@ export class HistoryClient implements BoundClient {
       let quorate: Quorate | undefined;
       try {
         quorate = await connect([...endpoints], {
-          // The default depends on how the simulator was started.
+          // Set explicitly for determinism: the default depends on how the simulator was started.
           applicationName: "workload",
           session,
           requestTimeoutMs: REQUEST_TIMEOUT_MS,
@@ -202,7 +204,7 @@ export class HistoryClient implements BoundClient {
     this.#waiting.delete(what);
   }
 
-  /** A cache outlives its history: it follows the next one, and never mixes them. */
+  /** Runs a cache, which must switch to the new history after a data loss without mixing entries of both. */
   async #keepCache(quorate: Quorate): Promise<void> {
     const { book, mixed } = this.#options;
     if (mixed) return;
@@ -227,7 +229,10 @@ export class HistoryClient implements BoundClient {
     await cache.close();
   }
 
-  /** Bookmarks of a past era must be refused in this one, even for a client that knows no history yet. */
+  /**
+   * Resumes from positions saved before the data loss. The cluster must reject them, even for a client with
+   * no history ID yet.
+   */
   async #goOnFromBookmarks(): Promise<void> {
     const { endpoints, bookmarks, random } = this.#options;
     for (const { revision, history, mutation } of bookmarks) {
@@ -255,7 +260,7 @@ export class HistoryClient implements BoundClient {
       } catch (error) {
         if (!(error instanceof QuorateError)) throw error;
         if (error.code === "HISTORY_CHANGED") break;
-        // There may be no node of this history for a moment.
+        // All nodes with this history ID may be briefly unavailable.
         await sleep(200);
       }
     }

@@ -14,21 +14,21 @@ import { ElectionCount } from "./election-count.js";
 import { HistoryCheck } from "./history-check.js";
 import { type Bookmark, HistoryClient, sleep } from "./history-client.js";
 
-/** Milliseconds for which a cluster forms and works, with faults, before its history ends. */
+/** Milliseconds for which a cluster runs, with faults, before it loses all its data. */
 const ERA_MS = 8_000;
 /**
- * Milliseconds within which every client must learn that its history ended. Includes 20,000 ms for a
- * connection whose first packet was lost in a kill, and 30,000 ms for which a watch tolerates getting
- * responses only from other histories.
+ * Milliseconds within which every client must get HISTORY_CHANGED. Includes 20,000 ms for a dial to a killed
+ * node to time out, and 30,000 ms for which a watch retries while it reaches only nodes with other history
+ * IDs.
  */
 const NOTIFY_MAX_MS = 80_000;
-/** Bookmarks of one era that the next tries to continue from. */
+/** Maximum number of saved watch positions that clients try to resume from after a data loss. */
 const BOOKMARKS_MAX = 3;
 const TRACED_EVENTS = 4_000;
 
 /**
- * A run that tests histories: either a cluster loses all its data and is formed anew at the same endpoints,
- * or the endpoints include a node of another cluster. Clients live through either.
+ * A run that tests history IDs. While clients keep running, either the cluster loses all its data and forms
+ * again at the same endpoints, or the endpoints include a node of another cluster.
  */
 export class HistoryRun {
   readonly #options: SimulationOptions;
@@ -39,7 +39,7 @@ export class HistoryRun {
   readonly #observer = new ElectionCount();
   readonly #bookmarks: Bookmark[] = [];
   readonly #clients: HistoryClient[] = [];
-  /** Whether the endpoints include a node of another cluster, instead of the history ending. */
+  /** Whether this run tests endpoints from two clusters, rather than a data loss. */
   readonly #mixed: boolean;
   #cluster: SimulatedCluster;
   #kills = 0;
@@ -174,7 +174,7 @@ export class HistoryRun {
     this.#cluster = this.#form(2);
   }
 
-  /** Each history may only store values of its own clients. */
+  /** Checks that each cluster stores only values written by clients with its history ID. */
   #lookAtWhatIsStored(): void {
     const pending = new Set<string>();
     for (const { name } of this.#cluster.nodes.values()) {

@@ -52,7 +52,7 @@ export class AppliedChecks {
     this.leases = new LeaseTimes(bounds, elections, logs);
   }
 
-  /** A node applied an entry. */
+  /** Checks an entry that a node has applied. */
   applied(
     nodeId: number,
     entry: LogEntry,

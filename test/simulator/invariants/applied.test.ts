@@ -217,7 +217,7 @@ describe("MUTEX", () => {
     expect(second).toBe(other.second);
   });
 
-  it("reports a value proclaimed under a token that is no longer held", () => {
+  it("reports an election value published with the token of a former leader", () => {
     const { run, first } = waitingRun();
     const proclaimed = { kind: "proclaimed", path: "/lock", attempt: 1, token: first } as const;
     run.client({ ...proclaimed, sentMs: run.trueMs });
@@ -253,7 +253,7 @@ describe("LEASE", () => {
   const renewal = (lease: number) =>
     command({ kind: "checkpoint", term: 1, leases: [{ id: lease, remainingMs: 0 }], asOfIndex: 9 });
 
-  it("lets a lease expire after a renewal entry that committed only after its keepalive timed out", () => {
+  it("accepts a lease expiry if the preceding renewal committed only after its keepalive request timed out", () => {
     const run = new HandMadeRun();
     const lease = run.grant();
     run.commitMs = 2_500;

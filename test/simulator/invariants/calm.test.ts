@@ -57,7 +57,7 @@ describe("CALM, during a fault-free period", () => {
     expect(violationOf(() => calm.ends(101 + atMostMs))).toBe("CALM");
   });
 
-  it("allows an append twice the latency bound, since it is a read and a put", () => {
+  it("doubles the latency bound for an append, which is a read followed by a put", () => {
     for (const [tookMs, expected] of [
       [2 * atMostMs, undefined],
       [2 * atMostMs + 1, "CALM"],
@@ -82,7 +82,7 @@ describe("CALM, during a fault-free period", () => {
     }
   });
 
-  it("checks nothing outside a fault-free period", () => {
+  it("does not check latency or leader stability outside a fault-free period", () => {
     const calm = new CalmCheck(conditions);
     expect(violationOf(() => put(calm, atMostMs + 1, "NO_QUORUM"))).toBeUndefined();
     const over = begun();

@@ -50,7 +50,8 @@ export interface CalmScope {
   /** Ids of the members. */
   readonly members: ReadonlySet<number>;
   /**
-   * Whether a client, given by name, was started with the address of a current member: others may find none.
+   * Whether the named client was started with the address of a current member. Other clients may be unable to
+   * connect.
    */
   readonly reaches: (client: string) => boolean;
   /** Whether logs are long enough for a member that was down to catch up without a snapshot. */
@@ -94,7 +95,7 @@ export class CalmCheck {
     this.#samples = [];
   }
 
-  /** A node ran a step. */
+  /** Checks a node after it has handled an event. */
   stepped(node: NodeView): void {
     if (this.#scope?.members.has(node.id) !== true) return;
     const { id, name, role, term } = node;

@@ -17,8 +17,8 @@ export function raisedBy({ body }: Command, result: Result): number {
 
 /**
  * Splits the outcome of an entry by command. A command that changes keys raises the revision by exactly one,
- * and its result has that revision; a change that no result accounts for was made by a command that claims to
- * have had no effect (LIN).
+ * and returns that revision. A change whose revision is in no result violates LIN: its command reported
+ * having no effect.
  */
 export function effectsOf(
   commands: readonly Command[],

@@ -39,8 +39,8 @@ export class CommittedLog {
   }
 
   /**
-   * A node's commit index advanced from `from` to its current value. Returns whether it is the highest so
-   * far.
+   * Records that a node's commit index advanced from `from`. Returns whether it is now the highest of any
+   * node.
    */
   advance(node: NodeView, from: number): boolean {
     const known = this.index;
@@ -85,7 +85,10 @@ export class CommittedLog {
     }
   }
 
-  /** A log can only begin after entries that were applied, and thus committed, somewhere. */
+  /**
+   * Reports a log that starts after entries that no node has committed. Only committed entries may be
+   * compacted away.
+   */
   #unknownGap(node: NodeView, index: number): never {
     violated(
       "SMS",

@@ -9,8 +9,9 @@ interface Applied {
 }
 
 /**
- * ES, during membership changes: every node uses the newest configuration in its log. So this is never older
- * than the last one it has applied, and an applied configuration has the same voters on every node.
+ * Election safety (ES) during membership changes: every node uses the newest configuration in its log. That
+ * configuration is never older than the last applied one, and an applied configuration has the same voters on
+ * every node.
  */
 export class Configurations {
   // In increasing order of index.

@@ -243,7 +243,7 @@ describe("DUR", () => {
       expect(violationOf(() => run.persist(two, undefined, run.entry(3, 2, "other")))).toBe("DUR");
     });
 
-    it("allows overwriting a committed entry if the committing term arrives afterwards and is persisted in the same write", () => {
+    it("allows an old leader to overwrite a committed entry if the node learns the newer term later in the same disk write", () => {
       const run = committedLater();
       const [, , three] = run.nodes;
       run.persist(three, { term: 2, vote: 3 });

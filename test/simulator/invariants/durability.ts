@@ -15,10 +15,9 @@ export class Durability {
   }
 
   /**
-   * A node was the first to learn that the log is committed up to its commit index. So that entry, and by log
-   * matching everything before it, must be durable on a quorum of the configuration that the node used: the
-   * one before or after this step. A disk that held the entry until a fault destroyed it counts: its node may
-   * have acknowledged the entry before.
+   * Called for the first node to learn of a commit. The entry, and by log matching all earlier ones, must be
+   * durable on a quorum of the node's configuration before or after this step. A disk that lost the entry to
+   * a fault counts, since its node may already have acknowledged it.
    */
   committed(node: NodeView, before: Membership): void {
     const index = this.#committed.index;
@@ -42,17 +41,15 @@ export class Durability {
   }
 
   /**
-   * The last entry that a disk holds and must keep: one committed by a leader of the disk's own term or an
-   * earlier one. A later leader did not count this disk, and the leader of the disk's term may still replace
-   * what the later one committed.
+   * The last entry that a disk must keep: the last one it holds that was committed in the disk's term or
+   * earlier. Commits of later terms did not count this disk, so the leader of the disk's term may still
+   * overwrite them on it.
    */
   lastCountedOn(disk: DurableDisk): LogPosition | undefined {
     return this.#lastOn(disk, this.#committed.before(disk.term + 1)?.index ?? 0);
   }
 
-  /**
-   * The last committed entry up to `upTo` that a disk holds; undefined when there is none after its start.
-   */
+  /** The last committed entry up to `upTo` in the disk's log; undefined if there is none. */
   #lastOn(disk: DurableDisk, upTo: number): LogPosition | undefined {
     for (let index = Math.min(disk.lastIndex, upTo); index > disk.start.index; index -= 1) {
       const term = this.#committed.termOf(index) ?? 0;

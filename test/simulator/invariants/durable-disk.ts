@@ -10,9 +10,9 @@ export class DurableDisk {
   /** Applied index of the state on disk. */
   stateIndex = 0;
   #start: LogPosition = { index: 0, term: 0 };
-  // Terms of the entries after the start.
+  // The term of each entry in the log, in order.
   #terms: number[] = [];
-  // Entries that faults destroyed: their terms, in order after a start.
+  // Ranges of entries destroyed by faults, each with the index before the range and the entries' terms.
   readonly #lost: { readonly start: number; readonly terms: readonly number[] }[] = [];
 
   constructor(nodeId: number) {
@@ -35,14 +35,13 @@ export class DurableDisk {
   }
 
   /**
-   * Whether it has the entry with that index and term, in the log or in the state that replaced that part of
-   * it.
+   * Whether the disk has the entry with this index and term, either in its log or compacted into its state.
    */
   holds(index: number, term: number): boolean {
     return index < this.#start.index || this.termAt(index) === term;
   }
 
-  /** Whether it has the entry, or had it until a fault destroyed it. */
+  /** Whether the disk has the entry, or had it until a fault destroyed it. */
   held(index: number, term: number): boolean {
     if (this.holds(index, term)) return true;
     return this.#lost.some(({ start, terms }) => index <= start || terms[index - start - 1] === term);
@@ -75,7 +74,7 @@ export class DurableDisk {
     this.stateIndex = position.index;
   }
 
-  /** The entries from `fromIndex` on were destroyed; with 0 the whole disk. */
+  /** Records the loss of the entries from `fromIndex` on. 0 means the whole disk. */
   lose(fromIndex: number): void {
     this.#lost.push({ start: this.#start.index, terms: [...this.#terms] });
     if (fromIndex > 0) {

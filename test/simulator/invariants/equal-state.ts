@@ -10,7 +10,7 @@ import { violated } from "./violation.js";
 export class EqualState {
   readonly #hashes = new Map<number, { readonly hash: string; readonly nodeId: number }>();
 
-  /** A node's state has this hash at this index. */
+  /** Records a node's state hash at an index, and compares it with those of the other nodes. */
   seen(nodeId: number, index: number, hash: string | undefined): void {
     if (hash === undefined) return;
     const known = this.#hashes.get(index);

@@ -39,7 +39,7 @@ function lock() {
 }
 
 describe("MUTEX for etcd clients", () => {
-  it("rejects a grant until the older entry of an SDK client is deleted", () => {
+  it("reports a lock granted to an etcd client while an SDK client is ahead of it in the queue", () => {
     const { put, remove, granted } = lock();
     put(sequentialKey(path, 1));
     put(key);
@@ -48,14 +48,14 @@ describe("MUTEX for etcd clients", () => {
     expect(granted).not.toThrow();
   });
 
-  it("rejects a grant of an ownership that ended before the call", () => {
+  it("reports a lock granted to an etcd client whose ownership had ended before the call", () => {
     const { put, remove, granted } = lock();
     put(key);
     remove(key);
     expect(() => granted(3)).toThrow("did not own it");
   });
 
-  it("rejects the loss of an entry, unless its lease has ended or a client deleted it", () => {
+  it("reports an etcd lock key that disappears without a lease expiry or a delete request", () => {
     const [expired, broken] = [lock(), lock()];
     for (const { put, remove, granted, releasing } of [expired, broken]) {
       put(key);
@@ -69,7 +69,7 @@ describe("MUTEX for etcd clients", () => {
     expect(broken.releasing).not.toThrow();
   });
 
-  it("rejects a leader that had resigned before the request", () => {
+  it("reports an etcd election response that names a leader who resigned before the request", () => {
     const { put, remove, seen } = lock();
     put(key);
     remove(key);

@@ -18,7 +18,7 @@ export class EtcdHolders {
   readonly #history: ReferenceHistory;
   readonly #queues: OwnershipQueues;
   readonly #leases: Pick<LeaseTimes, "alive">;
-  /** By key: the entry of its latest grant. */
+  /** For each lock key, its entry at the time of the latest grant. */
   readonly #held = new Map<string, Entry>();
   /** Keys that some client asked to delete. Such a request may take effect at any later time. */
   readonly #broken = new Set<string>();

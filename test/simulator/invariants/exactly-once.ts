@@ -4,24 +4,25 @@ import { sameResult } from "./same.js";
 import { violated } from "./violation.js";
 
 /**
- * EO: a mutation of a session takes effect once, and returns the first result whenever it is applied again.
- * It may report the result as forgotten only if its sequence is below the lowest one that the client said it
- * was waiting for. Results survive snapshots, restarts and leader changes, so there is no exception.
+ * The exactly-once (EO) invariant: a session's mutation takes effect once, and retries return the first
+ * result. The result may be discarded only if its sequence number is below the client's lowest pending one.
+ * This also holds across snapshots, restarts and leader changes.
  */
 export class ExactlyOnce {
   readonly #results = new Map<number, Map<number, Result>>();
-  // By session: the maximum, over its commands in log order, of the lowest sequence still waited for.
+  // The highest `lowestPending` that each session has sent. Results with lower sequence numbers may be
+  // discarded.
   readonly #lowestPending = new Map<number, number>();
   #repeated = 0;
 
-  /** Number of mutations that were applied again. */
+  /** Number of retried mutations that reached the state machine again. */
   get repeated(): number {
     return this.#repeated;
   }
 
   /**
-   * A command was applied. Returns whether it had been applied before. `alive` says whether its session
-   * existed for its user.
+   * Checks an applied command, and returns whether it is a duplicate. `alive`: its session exists and belongs
+   * to its user.
    */
   applied({ command, result, changes }: CommandEffect, alive: boolean): boolean {
     const { sessionId, sequence } = command;
@@ -33,7 +34,7 @@ export class ExactlyOnce {
     }
     if (expired) return false;
     const lowestPending = this.#lowestPending.get(sessionId) ?? 0;
-    // The sender of a mutation waits for it, so no command allows its own result to be forgotten.
+    // A command's own sequence number is always pending, so it cannot allow its own result to be discarded.
     const waitedFor = Math.min(command.lowestPending, sequence);
     this.#lowestPending.set(sessionId, Math.max(lowestPending, waitedFor));
     const forgotten = result.kind === "error" && result.code === "SEQUENCE_FORGOTTEN";

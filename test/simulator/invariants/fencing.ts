@@ -25,7 +25,7 @@ export class Fencing {
     return this.#refused;
   }
 
-  /** A command is applied for the first time; the queues are in the state right before it. */
+  /** Checks a command when it is first applied. The lock queues must not include its changes yet. */
   check({ command, result }: CommandEffect, trueMs: number): void {
     const { fence } = command;
     if (fence === undefined) return;

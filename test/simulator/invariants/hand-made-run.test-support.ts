@@ -101,7 +101,7 @@ export class HandMadeRun {
     this.observer.persisted(node.id, hardState, entries, this.trueMs);
   }
 
-  /** All nodes enter a term, in which one leads. */
+  /** Moves all nodes to `term`, with `leader` as their leader. */
   elect(leader: HandMadeNode, term: number): void {
     for (const node of this.nodes) {
       this.persist(node, { term, vote: leader.id });

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { violationOf } from "./hand-made-run.test-support.js";
 import { Incarnations } from "./incarnations.js";
 
-it("accepts messages only from descendants of the member's last accepted incarnation", () => {
+it("accepts messages only from a member's last known process or a later restart on the same data", () => {
   const lives = new Incarnations();
   for (const life of ["1-aa", "1-aa", "2-bb.aa", "4-cc.ff.bb.aa", "4-cc.ff.bb.aa"])
     lives.taken("7", "8", life);

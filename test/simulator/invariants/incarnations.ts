@@ -2,9 +2,9 @@ import { parseLineage, type StartLineage } from "../../../server/src/transport/s
 import { violated } from "./violation.js";
 
 /**
- * ID: once a node has accepted messages from one incarnation of a member, it accepts only that incarnation
- * and its descendants, even across its own restarts. Any other incarnation may lack this one's votes and
- * acknowledged entries.
+ * The ID invariant. An incarnation is one start of a member's process, and its descendants are later starts
+ * on the same data. Once a node has accepted messages from an incarnation, it accepts only that one and its
+ * descendants, even after restarting. Any other may lack that incarnation's votes and acknowledged entries.
  */
 export class Incarnations {
   /** The newest incarnation from which a message was accepted, by node and member. */

@@ -26,7 +26,7 @@ export class Jobs {
     return this.#begun.size;
   }
 
-  /** Processes the changes of a command, before the queues do. */
+  /** Processes the changes of a command. Must be called before the lock queues are updated. */
   changed({ sessionId }: Pick<Command, "sessionId">, changes: readonly Change[], trueMs: number): void {
     for (const { key, entry } of changes) {
       if (key !== jobPath) continue;

@@ -5,7 +5,7 @@ import { violated } from "./violation.js";
 export class LeaseKeys {
   readonly #keys = new Map<number, Set<string>>();
 
-  /** A command made these changes. */
+  /** Checks that a command's changes attach no key to an ended lease. */
   changed(changes: readonly Change[], alive: (lease: number) => boolean): void {
     for (const { key, entry, previous } of changes) {
       const before = Number(previous?.lease ?? 0);
@@ -21,7 +21,7 @@ export class LeaseKeys {
     }
   }
 
-  /** An entry that was fully applied ended these leases. */
+  /** Checks that the leases ended by a fully applied log entry have no keys left. */
   ended(leases: readonly number[], alive: (lease: number) => boolean): void {
     for (const lease of leases) {
       if (alive(lease)) continue;

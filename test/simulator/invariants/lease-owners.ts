@@ -13,8 +13,8 @@ interface Holding {
 }
 
 /**
- * Which client keeps each lease alive, and whether it knows that the lease may have ended, according to
- * clients.
+ * Tracks, from client events, which client renews each lease and whether it was notified of a possible
+ * expiry.
  */
 export class LeaseOwners {
   readonly #holdings = new Map<number, Holding>();
@@ -22,7 +22,7 @@ export class LeaseOwners {
   // By client: when it last resumed after a pause.
   readonly #resumedMs = new Map<string, number>();
 
-  /** A client holds a lease, or has it as its session. */
+  /** Records that a client owns a lease or session. */
   holds(client: string, lease: number, trueMs: number): void {
     if (this.#holdings.has(lease)) return;
     this.#holdings.set(lease, { client, sinceMs: trueMs, releasedMs: undefined, told: false });
@@ -33,7 +33,7 @@ export class LeaseOwners {
     this.#resumedMs.set(client, trueMs);
   }
 
-  /** Since when, in true time, the client of a lease has known of it and run without a pause. */
+  /** The later of when the lease's client acquired it and when that client last resumed from a pause. */
   attentiveSinceMs(lease: number): number {
     const holding = this.#holdings.get(lease);
     if (holding === undefined) return Number.POSITIVE_INFINITY;

@@ -1,6 +1,6 @@
 /**
- * Renewals through the log: the keepalive of a checkpointed lease becomes an entry. The lease must not end
- * until that keepalive completes or times out.
+ * Tracks lease renewals that are written to the log, as happens once a lease's remaining TTL has been
+ * checkpointed. The lease must not expire until such a keepalive completes or times out.
  */
 export class LogRenewals {
   // By lease: when its latest renewal was first applied, in true time.
@@ -8,7 +8,7 @@ export class LogRenewals {
   #count = 0;
   #overdue = 0;
 
-  /** Number of leases renewed by entries. */
+  /** Number of leases renewed through a log entry. */
   get count(): number {
     return this.#count;
   }
@@ -18,7 +18,7 @@ export class LogRenewals {
     return this.#overdue;
   }
 
-  /** An entry renewed a lease that could have ended at `dueMs` or later, in true time. */
+  /** Records a renewal through the log. Without it, the lease could have expired from `dueMs` on. */
   applied(lease: number, dueMs: number, trueMs: number): void {
     this.#appliedMs.set(lease, trueMs);
     this.#count += 1;

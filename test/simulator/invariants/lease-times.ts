@@ -13,14 +13,14 @@ export interface LeaseBounds {
   /** Maximum deviation of a healthy node's clock rate from true time, as a fraction. */
   readonly clockDriftMax: number;
   /**
-   * How long after twice its TTL, in milliseconds of true time, an abandoned lease may live on in a healed
-   * cluster: time for a few elections. Twice, because a new leader either restores the full TTL, or deducts
-   * at least half of its time in office from the remaining time.
+   * The grace period for an abandoned lease in a healed cluster, in milliseconds: enough for a few elections.
+   * It is added to twice the TTL, because a new leader either restores the full TTL, or deducts at least half
+   * of its tenure from the remaining time.
    */
   readonly leaseLateMsMax: number;
   /**
-   * Whether no lease that a client keeps alive may expire: some node of a majority is always reachable, and
-   * at most one node at a time is not.
+   * Whether leases that are kept alive must never expire. True in runs where a majority is always reachable
+   * and at most one node is unavailable at a time.
    */
   readonly leasesKept: boolean;
   /** Milliseconds without a leader after which nodes elect one. */
@@ -56,7 +56,8 @@ interface LeaseRecord {
   /** When the latest successful keepalive was sent. */
   renewedMs: number;
   /**
-   * Remaining time under leaders of terms after `checkpoint.term`, and under those of that term or before.
+   * The last checkpoint of the remaining TTL. Leaders of terms after `term` use `remainingMs`; earlier ones
+   * use `beforeMs`.
    */
   checkpoint: { readonly term: number; readonly remainingMs: number; readonly beforeMs: number };
   end: { readonly kind: "expired" | "revoked"; readonly trueMs: number } | undefined;
@@ -107,7 +108,7 @@ export class LeaseTimes {
     return this.#checkpoints;
   }
 
-  /** Number of leases renewed by entries. */
+  /** Number of leases renewed through a log entry. */
   get renewedInLog(): number {
     return this.#renewals.count;
   }
@@ -132,7 +133,7 @@ export class LeaseTimes {
     return this.#alive.has(id) && this.#records.get(id)?.session === true;
   }
 
-  /** A command of the entry was applied for the first time. */
+  /** Processes a command when its entry is first applied on any node. */
   applied({ command, result }: CommandEffect, entry: LogEntry, trueMs: number): void {
     if (result.kind === "error") return;
     const { body } = command;
@@ -145,7 +146,8 @@ export class LeaseTimes {
         if (this.#alive.has(Number(body.lease))) this.#end(Number(body.lease), "revoked", trueMs);
         return;
       case "expire":
-        // In another term the command has no effect; if leases end all the same, `settle` notices.
+        // An expiry proposed in another term must have no effect. `settle` reports any lease that ends
+        // anyway.
         if (body.term !== entry.term) return;
         for (const id of body.leases.map(Number)) {
           const record = this.#records.get(id);
@@ -172,7 +174,10 @@ export class LeaseTimes {
     }
   }
 
-  /** The entry is fully applied: exactly the leases that its commands may end must have ended. */
+  /**
+   * Checks, after an entry is fully applied, that exactly the leases revoked or expired by its commands have
+   * ended.
+   */
   settle(entry: LogEntry, { leasesEnded }: Applied): void {
     const ended = this.#ended;
     this.#ended = [];
@@ -221,7 +226,7 @@ export class LeaseTimes {
     return { trueMs: record.end.trueMs, knownMs: record.end.trueMs + this.#driftMs(record) + TIMER_MS_MAX };
   }
 
-  /** A client holds a lease, or has it as its session. */
+  /** Records that a client owns a lease or session. */
   owns(client: string, lease: number, trueMs: number): void {
     this.#owners.holds(client, lease, trueMs);
   }
@@ -236,7 +241,7 @@ export class LeaseTimes {
     this.#owners.ended(client, trueMs);
   }
 
-  /** The abandoned leases that still exist in a healed cluster. None of them may live on for ever. */
+  /** Returns the abandoned leases that still exist in a healed cluster, and checks that none is overdue. */
   ownerless(healedMs: number, trueMs: number): number[] {
     const { clockDriftMax, leaseLateMsMax, leadershipMs } = this.#bounds;
     const lingering: number[] = [];
@@ -424,7 +429,7 @@ export class LeaseTimes {
     record.renewedMs = Math.max(record.renewedMs, sentMs);
   }
 
-  /** The earliest true time at which a duration can be over, on the fastest clock. */
+  /** The earliest simulation time at which `timeMs` can have elapsed since `fromMs` on the fastest clock. */
   #dueMs(timeMs: number, fromMs: number): number {
     return fromMs + timeMs / (1 + this.#bounds.clockDriftMax) - ROUNDING_MS;
   }

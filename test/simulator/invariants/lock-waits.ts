@@ -6,21 +6,21 @@ import { violated } from "./violation.js";
 type LockEvent = Extract<ClientEvent, { attempt: number }>;
 
 /**
- * Maximum milliseconds, in a settled cluster, until a waiting contender is told that its entry is gone: its
- * watch has to be served.
+ * Maximum milliseconds for a settled cluster to notify a lock waiter that its entry was deleted, including
+ * the time to restore its watch.
  */
 const NOTIFY_MS_MAX = 6_000;
 
 /**
- * Maximum milliseconds, in a settled cluster, for which an entry may outlast its wait or ownership: it is
- * deleted in the background.
+ * Maximum milliseconds for which a queue entry may remain in a settled cluster after a cancellation or
+ * release. The SDK deletes it in the background.
  */
 const LEFT_MS_MAX = 6_000;
 
 interface Attempt {
   readonly client: string;
   readonly path: string;
-  /** When it ended, in true time; undefined while the client waits or owns. */
+  /** When the attempt ended; undefined while the client is waiting for or holding the lock. */
   endedMs: number | undefined;
   granted: boolean;
 }

@@ -20,7 +20,7 @@ const INDEX_SPAN = 2 ** 32;
 export class LogMatching {
   readonly #known = new Map<number, Known>();
 
-  /** Entries were written to a disk, whose log now includes them and the one before the first. */
+  /** Checks entries written to a disk, whose log must hold the entry that precedes them. */
   persisted(disk: DurableDisk, entries: readonly LogEntry[], trueMs: number): void {
     const first = entries[0];
     if (first === undefined) return;

@@ -32,7 +32,7 @@ export class Messages {
   readonly #workedOn = new Set<string>();
   /** The current key of each message; undefined once it is deleted. */
   readonly #places = new Map<string, string | undefined>();
-  /** The messages that are done, according to a receiver. */
+  /** The messages whose completion was acknowledged to a receiver. */
   readonly #done = new Set<string>();
   /** When each message was written to its current key. */
   readonly #sinceMs = new Map<string, number>();

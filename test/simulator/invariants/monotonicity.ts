@@ -74,20 +74,20 @@ function different(node: number, what: string, stored: number | undefined, found
   });
 }
 
-/** A hard state is about to be written to disk. */
+/** Checks a term and vote before they are written to disk. */
 export function checkHardState(disk: DurableDisk, { term, vote }: HardState): void {
   if (term < disk.term) regressed(disk.nodeId, "term on disk", disk.term, term);
   if (term === disk.term) checkVote(disk.nodeId, term, disk.vote, vote);
 }
 
-/** A state with this applied index is about to be written to disk. */
+/** Checks the applied index of a state before it is written to disk. */
 export function checkStateIndex(disk: DurableDisk, appliedIndex: number): void {
   if (appliedIndex < disk.stateIndex) {
     regressed(disk.nodeId, "applied index on disk", disk.stateIndex, appliedIndex);
   }
 }
 
-/** A node is about to apply the entry at this index. */
+/** Checks that `index` is the next entry that the node should apply. */
 export function checkApplied(track: NodeTrack, index: number): void {
   if (index === track.machineIndex + 1) return;
   violated("MONO", `node ${track.id} applies entry ${index} after entry ${track.machineIndex}`, {
@@ -97,7 +97,7 @@ export function checkApplied(track: NodeTrack, index: number): void {
   });
 }
 
-/** A snapshot is about to replace a node's state. */
+/** Checks that installing a snapshot does not roll the node's state back. */
 export function checkInstall(track: NodeTrack, index: number): void {
   if (index < track.machineIndex) {
     regressed(track.id, "applied index, by a snapshot,", track.machineIndex, index);

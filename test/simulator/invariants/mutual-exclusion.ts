@@ -7,16 +7,16 @@ type Granted = Extract<LockEvent, { kind: "lockGranted" }>;
 type Proclaimed = Extract<LockEvent, { kind: "proclaimed" }>;
 
 /**
- * Maximum milliseconds, in a settled cluster, until a client is told that its lock ended: its watch has to be
- * served again.
+ * Maximum milliseconds for a settled cluster to notify a client of a lost lock, including the time to restore
+ * its watch.
  */
 const NOTIFY_MS_MAX = 6_000;
 
 /**
- * MUTEX: a client that is granted a lock owned it in the log at some moment during its wait, under the token
- * it was given, and nobody else is granted it under that token. In the log there is one owner at a time, by
- * its order, and the owners' tokens increase (OwnershipQueues). A running client is told when its ownership
- * ends, and nothing is proclaimed under the token of an ownership that has ended.
+ * The MUTEX invariant. A client that is granted a lock was its owner in the log, with the granted token, at
+ * some moment during its wait. No token is granted twice. The log has one owner at a time, with increasing
+ * tokens (see OwnershipQueues). A running client is notified when it loses ownership, and a former leader's
+ * token cannot publish an election value.
  */
 export class MutualExclusion {
   readonly #queues: OwnershipQueues;
@@ -34,7 +34,7 @@ export class MutualExclusion {
 
   #proclamations = 0;
 
-  /** Number of values that leaders announced. */
+  /** Number of values that election leaders published with `proclaim`. */
   get proclamations(): number {
     return this.#proclamations;
   }

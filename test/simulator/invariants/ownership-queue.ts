@@ -15,13 +15,14 @@ export interface Owner {
 }
 
 /**
- * The queue for one lock or election, in log order: the entries that sequential puts and etcd clients created
- * directly below it, the oldest of which is the owner's. Entries created by hand are ignored, and so is
- * everything further below.
+ * The queue of one lock or election, in log order. It consists of the key's direct children that were created
+ * by sequential puts or etcd clients, and the oldest is the owner. Manually created keys and deeper
+ * descendants are ignored.
  */
 class OwnershipQueue {
   readonly #key: string;
-  // All keys below, sorted: fences in older formats accept the first one, whatever it is.
+  // All keys below the lock, sorted. Fences in older command formats treat the first one as the owner, even
+  // if it is not a queue entry.
   readonly #below: Entry[];
   readonly #owners: Owner[] = [];
 
@@ -32,7 +33,7 @@ class OwnershipQueue {
     this.settle(trueMs);
   }
 
-  /** The tokens that fences with this rule accept now. */
+  /** The fencing tokens that are currently valid under the given rule for determining the owner. */
   tokens(rule: OwnerRule): readonly number[] {
     const queued = this.#below.filter((entry) => isSequential(this.#key, entry));
     const owners = {
@@ -49,7 +50,7 @@ class OwnershipQueue {
     return first && Number(first.lease);
   }
 
-  /** The entries of both APIs, oldest first. */
+  /** The queue entries of native and etcd clients, oldest first. */
   #contenders(): Entry[] {
     const isEtcd = ({ key, lease }: Entry) => lease !== 0 && key === `${this.#key}/${lease.toString(16)}`;
     return this.#below
@@ -70,8 +71,8 @@ class OwnershipQueue {
   }
 
   /**
-   * All changes of a revision are applied. MUTEX: a new owner's token must be above those of all earlier
-   * owners.
+   * Updates the owner after all changes of a revision. MUTEX requires a new owner's token to exceed all
+   * earlier ones.
    */
   settle(trueMs: number): void {
     const [token] = this.tokens("firstContender");
@@ -106,7 +107,10 @@ export class OwnershipQueues {
     if (!this.#queues.has(key)) this.#queues.set(key, new OwnershipQueue(key, this.#live, trueMs));
   }
 
-  /** The tokens that fences with this rule accept now for a tracked key. */
+  /**
+   * The fencing tokens that are currently valid for a tracked lock, under the given rule for determining the
+   * owner.
+   */
   tokensOf(key: string, rule: OwnerRule): readonly number[] {
     return this.#queues.get(key)?.tokens(rule) ?? [];
   }

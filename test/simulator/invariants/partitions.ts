@@ -19,7 +19,7 @@ const UNAWARE_MS_MAX = 100;
  */
 const SETTLED_MS_MAX = 7_500;
 
-/** The queue for a partition, by token: the first one owns it. */
+/** The lock queue of a partition, ordered by token. The first entry is the owner. */
 interface Queue {
   /** Maps each token to its worker's ID. */
   readonly tokens: Map<number, string>;
@@ -36,7 +36,7 @@ interface Queue {
 export class Partitions {
   readonly #queues = new Map<string, Queue>();
   readonly #workers = new Set<string>();
-  /** Since when each client has been leaving. */
+  /** When each client started to leave the group. */
   readonly #leavingMs = new Map<string, number>();
   /** What each client works on: the paths and tokens of the partitions. */
   readonly #works = new Map<string, Set<string>>();
@@ -104,7 +104,7 @@ export class Partitions {
     }
   }
 
-  /** The client can no longer report anything. */
+  /** Records that the client can no longer report events. */
   outOfReach(client: string): void {
     this.#workers.delete(client);
     this.#leavingMs.delete(client);

@@ -9,9 +9,7 @@ const unserved: ReadonlySet<string> = new Set([
   "OUTCOME_UNKNOWN",
 ]);
 
-/**
- * Milliseconds until a server that was cut off has reconnected to its peers: a dial that hangs, and a pause.
- */
+/** Milliseconds for a partitioned server to reconnect to its peers: one dial timeout plus the retry delay. */
 const PEER_REDIAL_MS = 4_000;
 /** Milliseconds until a client notices that its connection hangs: a ping and its timeout. */
 const PING_MS = 8_000;
@@ -44,18 +42,18 @@ export function progressBounds({ electionTimeoutMs, clockDriftMax }: Clocks) {
   const slowest = 1 / (1 - clockDriftMax);
   // An old leader steps down within two timeouts, and the others elect the next.
   const electedMs = (2 + SPLITS * LONGEST_TIMEOUT) * electionTimeoutMs * slowest + PEER_REDIAL_MS;
-  // A leader without contact steps down, its follower notices, and after two more timeouts without a leader
-  // gives up.
+  // The isolated leader steps down, its follower times out, and the follower cancels its watches two election
+  // timeouts later.
   const noticedMs = (2 + LONGEST_TIMEOUT + 2) * electionTimeoutMs * slowest + 500;
   const movedMs = (PING_MS + CLIENT_MOVE_MS) * slowest;
   return {
     /** Time until a client that can reach a majority gets a response. */
     progressMs: Math.max(electedMs, movedMs) + GIVE_UP_MS * slowest,
-    /** Until a node without a path to a majority serves no more watches. */
+    /** Time until a node that cannot reach a majority cancels its watches. */
     watchesEndMs: noticedMs,
-    /** Until a watch of a client that sees a majority receives something. */
+    /** Time until a watch receives an event or progress mark, if its client can reach a majority. */
     heardMs: Math.max(electedMs, noticedMs + movedMs) + MARK_MS * slowest,
-    /** Until a watch that no node can serve ends, if it is to tolerate this for `unservedMs`. */
+    /** Time until a watch fails if no node can serve it, given its configured timeout `unservedMs`. */
     endedMs: (unservedMs: number): number =>
       Math.max(noticedMs, PING_MS * slowest) + (unservedMs + CLIENT_MOVE_MS) * slowest,
   };
@@ -63,7 +61,7 @@ export function progressBounds({ electionTimeoutMs, clockDriftMax }: Clocks) {
 
 /** The state of a client at a check. */
 export interface ClientStatus {
-  /** Host of the process, whatever its sessions are called. */
+  /** The client's host name, which stays the same across its sessions. */
   readonly host: string;
   /** Whether the client issues calls continuously. */
   readonly busy: boolean;
@@ -89,16 +87,16 @@ interface Sentinel {
 }
 
 /**
- * PROGRESS, during faults: a client that sees a healthy majority is served within a bound, and its watches
- * receive something; a node without a path to a majority ends its watches, and a watch that no node can serve
- * ends with an error within the bound set by its options.
+ * The PROGRESS invariant, which holds during faults. A client that can reach a healthy majority gets
+ * responses and watch notifications within a time limit. A node that cannot reach a majority cancels its
+ * watches. A watch that no node can serve fails within its configured timeout.
  */
 export class Progress {
   readonly #bounds: ReturnType<typeof progressBounds>;
   /** When each client host was last served. */
   readonly #servedMs = new Map<string, number>();
   readonly #sentinels = new Map<number, Sentinel>();
-  /** How often a requirement applied: shows whether conditions ever lasted long enough. */
+  /** How often a condition lasted long enough for a time limit to apply. Used to measure coverage. */
   demands = 0;
 
   constructor(clocks: Clocks) {
@@ -191,7 +189,9 @@ export class Progress {
     });
   }
 
-  /** Whether the limit has passed since both moments. */
+  /**
+   * Whether more than `atMostMs` has passed both since progress became possible and since it last occurred.
+   */
   #isOver(possibleSinceMs: number, doneMs: number, atMostMs: number, nowMs: number): boolean {
     if (nowMs - possibleSinceMs > atMostMs) this.demands += 1;
     return nowMs - Math.max(possibleSinceMs, doneMs) > atMostMs;

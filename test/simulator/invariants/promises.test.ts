@@ -36,7 +36,7 @@ describe("durability required before sending a message", () => {
     expect(promised(ledRun(), 2, { ...append, index: 2, entryTerm: 1 })).toBeUndefined();
     expect(promised(ledRun(), 2, { ...append, index: 3, entryTerm: 1 })).toBe("DUR");
     expect(promised(ledRun(), 2, { ...append, index: 3, entryTerm: undefined })).toBe("DUR");
-    // The disk still has another leader's entry there.
+    // The disk still has another leader's entry at that index.
     const run = ledRun();
     run.append(run.nodes[1], run.entry(3, 1, "old"));
     run.persist(run.nodes[1], { term: 2, vote: 1 });

@@ -2,8 +2,7 @@ import { type Change, type Entry, isSequential } from "../../../server/src/state
 import { textOf } from "./entry-text.js";
 
 /**
- * Whether an entry of a queue was created by hand, not by a contender: a sequential put names its entry after
- * the revision that created it.
+ * Whether a key in a lock queue was created manually. A real queue entry is named after its create revision.
  */
 export function isByHand({ key, createRevision }: Pick<Entry, "key" | "createRevision">): boolean {
   return !isSequential(key.slice(0, key.lastIndexOf("/")), { key, createRevision });

@@ -14,7 +14,7 @@ import { violated } from "./violation.js";
  */
 export class ReadFreshness {
   readonly #committed: CommittedLog;
-  /** By the requesting node and its context: the last entry committed on any node when the read began. */
+  /** The cluster's commit index when each read began, keyed by node and request ID. */
   readonly #began = new Map<string, number>();
   confirmed = 0;
 
@@ -34,7 +34,7 @@ export class ReadFreshness {
     this.#began.set(`${nodeId} ${context}`, this.floor);
   }
 
-  /** A leader confirms that a node may serve its reads as of an index. */
+  /** Checks the read index that a leader confirms to a node. */
   confirms(leaderId: number, nodeId: number, context: number, index: number): void {
     this.confirmed += 1;
     const floor = this.#began.get(`${nodeId} ${context}`) ?? 0;
@@ -48,7 +48,7 @@ export class ReadFreshness {
     });
   }
 
-  /** A node serves a read that began when `floor` was the last committed entry. */
+  /** Checks that a node serving a read has applied `floor`, the commit index when the read began. */
   served(node: NodeView, floor: number): void {
     if (node.appliedIndex >= floor) return;
     violated(

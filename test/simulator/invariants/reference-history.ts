@@ -23,8 +23,8 @@ export class ReferenceHistory {
   readonly live = new Map<string, Entry>();
   readonly #entries: AppliedEntry[] = [];
   readonly #versions = new Map<string, Change[]>();
-  // By revision: position of its first change in `changes`, and when it was first applied. Revision 0 has no
-  // change.
+  // For each revision, the index of its first change in `changes`, and when it was first applied. Revision 0
+  // has no change.
   readonly #firstChange: number[] = [0];
   readonly #appliedMs: number[] = [0];
   #compactedRevision = 0;

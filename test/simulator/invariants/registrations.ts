@@ -22,7 +22,10 @@ const SEEN_MS_MAX = 2_000;
 
 interface Instance {
   readonly client: string;
-  /** `over`: must be gone, since `endedMs`. `leaving`: may be registered or not. */
+  /**
+   * In state `over`, the key must be removed, timed from `endedMs`. In state `leaving`, it may or may not
+   * exist.
+   */
   state: "registered" | "leaving" | "over";
   endedMs: number;
 }
@@ -40,7 +43,7 @@ export class Registrations {
   readonly #presentSince = new Map<string, number>();
   /** The path of every key that ever existed. */
   readonly #existed = new Set<string>();
-  // By client: the instances that it saw last.
+  // The instances that each client saw most recently.
   readonly #found = new Map<string, readonly string[]>();
   #changedMs = 0;
   #restored = 0;
@@ -86,7 +89,7 @@ export class Registrations {
     }
   }
 
-  /** A client died, and its instances with it. */
+  /** Records that a client died, so its service instances must be removed. */
   killed(client: string, trueMs: number): void {
     this.#found.delete(client);
     for (const instance of this.#instances.values()) {

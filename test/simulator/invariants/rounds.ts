@@ -9,7 +9,7 @@ type RoundEvent = Extract<ClientEvent, { kind: "roundEntered" | "roundLeft" | "i
 /** Maximum milliseconds, in a settled cluster, for which enough parties may wait before they proceed. */
 const OPENS_MS_MAX = 6_000;
 
-/** The round that an entry belongs to; 0 while it waits. */
+/** The barrier round of a party's entry; 0 while the party is waiting. */
 function roundOf(entry: Entry): number {
   return Number(textOf(entry));
 }
@@ -24,7 +24,7 @@ export class Rounds {
   readonly #live: ReadonlyMap<string, Entry>;
   readonly #rounds = new Set<number>();
   readonly #ids = new Map<number, string>();
-  /** The last number of each allocator. */
+  /** The last ID returned by each allocator. */
   readonly #lastIds = new Map<number, number>();
   #enoughSinceMs: number | undefined;
   #ended = 0;
@@ -34,7 +34,7 @@ export class Rounds {
     this.#live = live;
   }
 
-  /** Number of rounds whose end a client saw. */
+  /** Number of barrier rounds that a client saw complete. */
   get ended(): number {
     return this.#ended;
   }

@@ -69,7 +69,7 @@ export interface RunSummary extends ClientSummary {
   /** Number of fault-free periods, and of operations in them. */
   readonly calms: number;
   readonly calmOperations: number;
-  /** How often a client's progress, or the end of a watch, was required. */
+  /** How often a time limit of the PROGRESS invariant applied. */
   readonly progressDue: number;
   readonly mutationsRepeated: number;
   readonly leasesExpired: number;
@@ -178,8 +178,8 @@ export class RunObserver implements Observer {
   ): void {
     this.#guard(trueMs, () => {
       const disk = this.#diskOf(nodeId);
-      // First, with the disk's present term: the entries may have been accepted before the node learned of
-      // the new one.
+      // Process the entries before the new term, since the node may have accepted them while still in the old
+      // term.
       if (entries.length > 0) {
         this.#logMatching.persisted(disk, entries, trueMs);
         const held = this.#durability.lastCountedOn(disk);

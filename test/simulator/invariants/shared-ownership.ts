@@ -17,10 +17,9 @@ const excludedBy: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * MUTEX, for shared ownership: at any point in the log, no more permits of a semaphore are held than exist;
- * and a client that is granted a read or write lock has no earlier entry before it that excludes it. New
- * entries always go to the end, so if this held in the state that the client saw, it also holds in the
- * newest.
+ * The MUTEX invariant for semaphores and read-write locks. The number of held permits never exceeds the
+ * limit, and a read or write lock is granted only if no conflicting entry is ahead in the queue. Entries are
+ * only appended, so a grant that was valid in the state the client saw is also valid in the newest state.
  */
 export class SharedOwnership {
   readonly #live: ReadonlyMap<string, Entry>;

@@ -12,7 +12,7 @@ function transact(run: HandMadeRun, tag: string, ...puts: (readonly [string, str
 }
 
 describe("STM", () => {
-  it("accepts a balanced transfer, and one of two guards going off duty", () => {
+  it("accepts a balanced transfer, and an update of only one key of a write-skew pair", () => {
     const run = new HandMadeRun();
     expect(violationOf(transact(run, "1", [a, "-5"], [b, "5"]))).toBeUndefined();
     expect(violationOf(transact(run, "2", [guards[0], "off"]))).toBeUndefined();
@@ -27,7 +27,7 @@ describe("STM", () => {
     expect(violationOf(transact(run, "2", [a, "-3"], [accounts[2], "3"]))).toBe("STM");
   });
 
-  it("reports write skew: both guards go off duty after reading each other's key", () => {
+  it("reports write skew, where two transactions each write the key that the other read", () => {
     const run = new HandMadeRun();
     transact(run, "1", [guards[0], "off"])();
     expect(violationOf(transact(run, "2", [guards[1], "off"]))).toBe("STM");

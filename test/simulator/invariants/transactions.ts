@@ -7,9 +7,9 @@ import { violated } from "./violation.js";
 type TransactionEvent = Extract<ClientEvent, { kind: "transacted" | "transactionRefused" | "balancesRead" }>;
 
 /**
- * STM: read-modify-write transactions are serializable, and are applied once. So no account update is lost or
- * partly visible, and the two guards never go off duty together (write skew). No tag occurs twice, every
- * committed transaction's tag exists, and no rejected transaction's tag does.
+ * The STM invariant: read-modify-write transactions are serializable and applied once. No account update is
+ * lost or partly visible, and write skew never takes both "guard" keys off duty. Each transaction writes a
+ * unique tag, which appears exactly once if it committed and never if it was rejected.
  */
 export class Transactions {
   readonly #live: ReadonlyMap<string, Entry>;

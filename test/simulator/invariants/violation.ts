@@ -59,11 +59,11 @@ export type InvariantName =
   | "CALM"
   /** During faults, clients that can reach a majority are served, and calls that cannot succeed fail. */
   | "PROGRESS"
-  /** A node that entries do not reach stops serving, and one that cannot replicate stops leading. */
+  /** A follower that receives no entries stops serving, and a leader that cannot replicate steps down. */
   | "HEALTH"
   /** A node reads exactly the frames that its peer sent. */
   | "FRAMES"
-  /** Clients get documented errors only, and none that only a defect explains. */
+  /** Clients receive only documented errors, and none that indicates a bug. */
   | "CODE"
   /** No read, watch or request resumes across a change of the cluster's history ID. */
   | "HISTORY"
@@ -74,7 +74,7 @@ export type InvariantName =
 export class InvariantViolated extends Error {
   override readonly name = "InvariantViolated";
   readonly invariant: InvariantName;
-  /** The values behind the message. */
+  /** Diagnostic values that accompany the message. */
   readonly details: Readonly<Record<string, unknown>>;
 
   constructor(invariant: InvariantName, message: string, details: Readonly<Record<string, unknown>>) {

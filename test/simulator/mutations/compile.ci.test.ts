@@ -16,7 +16,7 @@ interface Batch {
   readonly files: Map<string, string>;
 }
 
-/** Adds a mutation to a batch, unless an earlier member changed text that it quotes. */
+/** Adds a mutation to a batch, unless another mutation in it has changed the text to be replaced. */
 function tryToAdd({ members, files }: Batch, mutation: Mutation): boolean {
   const edited = new Map<string, string>();
   for (const { file, find, replace } of mutation.edits) {

@@ -74,7 +74,7 @@ export const durabilityMutations: readonly Mutation[] = [
     wrong: "the log is cut behind a state that was written and not yet synced",
     violates: ["DUR"],
     caughtBy: "simulator",
-    // The sync of the state must still be running at the next cut.
+    // The bug shows only if the state is still being synced when the log is next truncated.
     options: { copyMs: 1_500, logEntriesKept: [5] },
     edits: [
       {
@@ -176,8 +176,8 @@ export const durabilityMutations: readonly Mutation[] = [
         find: 'if (evidence === "different") {',
         replace: 'if (evidence === "different" && from === 0) {',
       },
-      // Also disable the second safeguard: a new directory has none of the incarnations that its peers
-      // recorded.
+      // Also disable the second safeguard, which rejects a new data directory because it lacks the process
+      // starts that peers have recorded.
       {
         file: "server/src/transport/start-lineage.ts",
         find: "if (number <= known.number) return number === known.number && nonce === known.nonce;",
@@ -210,7 +210,8 @@ export const durabilityMutations: readonly Mutation[] = [
     wrong:
       "a node that has started again, and does not know the members yet, heeds a copy beside a member's next life",
     violates: ["ID"],
-    // Too rare in the simulator: a copy must connect just as the node learns the membership.
+    // Too rare in the simulator: a process on a copied directory must connect just as the node learns the
+    // membership.
     caughtBy: "unit tests",
     tests: ["server/src/node/members/member-list.test.ts"],
     edits: [

@@ -1,7 +1,7 @@
 import type { WorkloadKind } from "../run/options.js";
 import type { Edit, Mutation, Promised } from "./mutation.js";
 
-/** A bug that the simulated etcd clients find, soonest with these workloads. */
+/** Defines a bug that simulated etcd clients detect, with the workloads that expose it fastest. */
 function bug(
   name: string,
   wrong: string,

@@ -4,7 +4,7 @@ const semantics = ["server/src/api/etcd/semantics.test.ts"];
 const watches = ["server/src/api/etcd/watch/watch-stream.test.ts"];
 const answers = ["server/src/api/etcd/responses/long-response.test.ts"];
 
-/** Tests of the adapter catch these. The simulator catches those in `etcd-guarantees.ts`. */
+/** Defines a bug that the adapter's unit tests catch. Bugs for the simulator are in `etcd-guarantees.ts`. */
 function responseBug(name: string, wrong: string, tests: readonly string[], edit: Edit): Mutation {
   return { name: `etcd-${name}`, wrong, violates: ["ASSERT"], caughtBy: "unit tests", tests, edits: [edit] };
 }

@@ -14,7 +14,7 @@ function tested(name: string, wrong: string, edit: Edit): Mutation {
   return { name, wrong, violates: ["ASSERT"], caughtBy: "unit tests", tests, edits: [edit] };
 }
 
-/** Sends the messages of one kind when their group is written, but not yet synced. */
+/** An edit that sends messages of one kind after the log write but before its sync. */
 function sentAfterWrite(kind: string): Edit {
   const find = 'during("log", () => log.commit(group, done));';
   const send = `this.#parts.send(group.messages.filter(({ message }) => message.kind === "${kind}"));`;

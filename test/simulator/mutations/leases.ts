@@ -63,8 +63,8 @@ export const leaseMutations: readonly Mutation[] = [
     wrong:
       "a new leader ends a lease whose keepalive it read before it had applied its predecessors' entries",
     violates: ["LEASE"],
-    // Visible only when the lease's checkpointed time is shorter than the confirmation takes: one run in
-    // hundreds.
+    // Visible only if the lease's checkpointed TTL runs out while the leader confirms a renewal, which
+    // happens in one run in hundreds.
     caughtBy: "unit tests",
     tests: ["server/src/node/leases/lease-timers.test.ts"],
     edits: [

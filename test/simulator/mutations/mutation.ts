@@ -12,7 +12,7 @@ export type Promised = InvariantName | "LIVE" | "ASSERT";
 export interface Edit {
   /** Path from the root of the checkout. */
   readonly file: string;
-  /** Occurs exactly once in the file. */
+  /** The text to replace, which must occur exactly once in the file. */
   readonly find: string;
   readonly replace: string;
 }
@@ -30,7 +30,7 @@ export interface Mutation {
    * clients or too rare in simulation, and otherwise the simulator.
    */
   readonly caughtBy: "simulator" | "storage tests" | "unit tests";
-  /** The theme to simulate, for a bug that random runs expose only once in hundreds. */
+  /** The scenario to focus runs on, for a bug that only one in hundreds of random runs exposes. */
   readonly theme?: Theme;
   /** Simulation options needed to expose the bug reliably. */
   readonly options?: Overrides;

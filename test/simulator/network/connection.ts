@@ -29,7 +29,7 @@ interface Side {
   readonly keepalive: Keepalive | undefined;
   handler: ConnectionHandler | undefined;
   open: boolean;
-  /** When all bytes sent so far have left. */
+  /** When transmission of all queued bytes completes. */
   sentMs: number;
   /** Arrival time of the last segment sent: later ones must not overtake it. */
   lastArrivalMs: number;
@@ -46,8 +46,8 @@ export class Connection {
   readonly #client: Side;
   readonly #server: Side;
   /**
-   * The paths there and back: the link between the hosts, and the lane of connections dialed in this
-   * direction.
+   * The links for each direction of traffic: the host-to-host link, and the one that applies only to
+   * connections dialed by this client host.
    */
   readonly #there: readonly [Link, Link];
   readonly #back: readonly [Link, Link];
@@ -279,8 +279,8 @@ export class Connection {
   }
 
   /**
-   * Called when a link or lane recovers. Held segments are retransmitted after a delay, unless another fault
-   * blocks them.
+   * Called when a link recovers. Held segments are retransmitted after a delay, unless another fault blocks
+   * them.
    */
   flowing(): void {
     for (const side of [this.#client, this.#server]) {

@@ -1,7 +1,7 @@
 import type { Random } from "../world/random.js";
 import { currentProcess, type World } from "../world/world.js";
 
-/** The hosts of the twin installation start with this. Its nodes resolve the same names to those hosts. */
+/** Host name prefix of the second cluster, whose nodes resolve the shared member names to these hosts. */
 export const TWIN_PREFIX = "twin-";
 
 /** Share of slow lookups that fail. */

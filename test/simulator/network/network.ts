@@ -26,16 +26,17 @@ export interface Acceptor {
 }
 
 /**
- * A path for bytes: from host to host, or only for connections between them that one of the two has dialed.
+ * A one-way network path. It applies either to all traffic between two hosts, or only to the connections that
+ * one of them dialed.
  */
 export interface Link {
   readonly baseMs: number;
   readonly jitterMs: number;
-  /** The owners of current blocks: healing one partition must not lift the blocks of another. */
+  /** One token for each fault that blocks the link, so that healing one partition does not lift another. */
   readonly blocks: Set<object>;
-  /** Delays in milliseconds, by owner: the longest counts. */
+  /** The delay of each active fault, in milliseconds. The longest applies. */
   readonly delays: Map<object, number>;
-  /** Summary of the two fields above, since it is needed for every message. */
+  /** Cached from `blocks` and `delays`, since it is read for every message. */
   blocked: boolean;
   extraMs: number;
   /** The largest write that gets through. */
@@ -90,7 +91,7 @@ export class Network {
   onRequest: (path: string, message: unknown, stream: object, metadata: Metadata) => void = () => undefined;
   /** Called when a call has ended on its server. */
   onClosed: (stream: object) => void = () => undefined;
-  /** Called for a client stream, and each of its messages, unless the server ended the call because of it. */
+  /** Called when a server accepts a client stream or one of its messages, without ending the call. */
   onTaken: (path: string, metadata: Metadata) => void = () => undefined;
   /** Faults of messages between servers, including those that join later. */
   messageFaults: MessageFaults = noFaults;
@@ -202,14 +203,16 @@ export class Network {
     return this.#narrow.length > 0;
   }
 
-  /** Until `widen`, a connection over these links hangs from its first write of more than `bytesMax` on. */
+  /**
+   * Until `widen` is called, a connection over these links hangs at its first write larger than `bytesMax`.
+   */
   narrow(pairs: readonly Pair[], bytesMax: number): void {
     const links = pairs.map(([from, to]) => this.link(from, to));
     for (const link of links) link.bytesMax = bytesMax;
     this.#narrow = [...this.#narrow, ...links];
   }
 
-  /** Every link passes writes of any size again. */
+  /** Removes the write size limit from all links. */
   widen(): void {
     for (const link of this.#narrow) {
       link.bytesMax = Number.POSITIVE_INFINITY;

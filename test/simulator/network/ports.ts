@@ -10,7 +10,10 @@ import { CallingSocket } from "./frames/calling-socket.js";
 
 // Replaces the server's tls/ports.ts: the simulated network has no certificates.
 
-/** A real port tells frames from gRPC by their first byte. Here they have a listener of their own. */
+/**
+ * A real port distinguishes frames from gRPC by the first byte. The simulator uses a separate listener for
+ * frames.
+ */
 const forFrames = (address: string): string => `${address}/frames`;
 
 const plainPort: Port = {

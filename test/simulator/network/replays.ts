@@ -7,11 +7,13 @@ const REPLAY_MAX_MS = 5_000;
 /** Maximum number of messages awaiting replay from one host to another. Only the newest are kept. */
 const WAITING_MAX = 16;
 
-/** Delivers a message over the call that it belongs to, if that still exists. */
+/** Delivers a message over one particular stream, if that stream is still open. */
 export type Carry = (message: unknown) => void;
 
 interface Pair {
-  /** Delivers over the newest call: a replayed message outlives the connection that first carried it. */
+  /**
+   * Delivers over the newest stream, since the original connection may be closed by the time of the replay.
+   */
   present: Carry;
   waiting: number;
 }
@@ -28,7 +30,7 @@ export class Replays {
     this.#network = network;
   }
 
-  /** A message was sent from host to host, over a call that `carry` can deliver on. */
+  /** Records a sent message for a possible replay. `carry` delivers on the stream that it was sent on. */
   sent(from: string, to: string, message: unknown, carry: Carry): void {
     const { random } = this.#network;
     const { replayRate } = this.#network.messageFaults;

@@ -51,7 +51,7 @@ describe("promisesIn", () => {
   metadata.set("quorate-to", "2");
   const view = { term: 4, termAt: (index: number) => (index === 7 ? 3 : undefined) };
 
-  it("votes, own votes, acknowledgements and response terms require durability, but pre-votes do not", () => {
+  it("votes, self-votes, acknowledgements and terms must be durable before they are sent, but pre-votes need not", () => {
     const messages = [
       { case: "requestVote", value: { term: 4n, preVote: true } },
       { case: "requestVote", value: { term: 4n } },

@@ -3,7 +3,10 @@ import type { PeerMessage, WatchReply, WatchRequest } from "@quorate/proto";
 import { violated } from "../invariants/violation.js";
 import type { NodePromise, NodeView } from "../observation.js";
 
-/** What messages sent to a peer promise about the sender's disk; `view` is the sender's current state. */
+/**
+ * Lists what must be durable on the sender's disk before these messages are sent. `view` is the sender's
+ * current state.
+ */
 export function promisesIn(
   messages: readonly PeerMessage[],
   metadata: Metadata,
@@ -34,7 +37,7 @@ export function promisesIn(
   return promises;
 }
 
-/** One use of a watch id on a stream. */
+/** One watch on a stream. Its ID may be reused by a later watch. */
 interface Use {
   /** Whether the watch has no start revision, in which case its first responses determine the start. */
   readonly fromNow: boolean;
@@ -43,9 +46,9 @@ interface Use {
 }
 
 /**
- * WATCH, as delivered by servers: within one use of a watch id on a stream, revisions increase from the
- * requested one on. Third-party clients rely on this; ours would hide a violation by dropping events that it
- * already has or never requested.
+ * The WATCH invariant, checked on server responses: each watch's revisions increase, starting at the
+ * requested one. Third-party clients rely on this. The SDK would hide a violation, because it drops duplicate
+ * and unrequested events.
  */
 export class WatchDeliveries {
   readonly #uses = new WeakMap<object, Map<bigint, Use>>();

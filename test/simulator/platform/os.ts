@@ -7,7 +7,7 @@ export function uptime(): number {
   return performance.now() / 1_000;
 }
 
-/** The real name would make a seed differ between machines. */
+/** A fixed host name keeps runs reproducible across machines. */
 export function hostname(): string {
   return "simulated";
 }

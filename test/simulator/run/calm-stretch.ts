@@ -8,8 +8,8 @@ import { keepsLeases } from "./themes.js";
 /** Milliseconds for administrators to finish their tasks; otherwise the fault-free period is not checked. */
 const ADMINISTRATORS_MAX_MS = 10_000;
 /**
- * Milliseconds until everything has settled: peers reconnect after a hung dial, a leader is elected despite
- * split votes, and clients whose earlier operations fail ask for the outcome and look for another node.
+ * Milliseconds to wait for recovery after healing. Covers peers reconnecting after a hung dial, an election
+ * with split votes, and clients resolving failed operations and failing over.
  */
 const SETTLE_MS = 12_000;
 /** Milliseconds between two checks. */
@@ -18,7 +18,7 @@ const POLL_INTERVAL_MS = 250;
 const LONG_LOG_ENTRIES = 100;
 const LONG_LOG_BYTES = 1_000_000;
 
-/** Heals everything for a while. Clients continue, and must be served without exception. */
+/** Heals all faults for a while. Clients keep running, and every request must be served. */
 export function passCalm(parts: RunParts, judgedMs: number): void {
   const { world, administrator, nemesis, options, pass } = parts;
   nemesis.stop();

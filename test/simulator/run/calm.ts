@@ -4,7 +4,7 @@ import type { Random } from "../world/random.js";
 export interface Calm {
   /** Milliseconds of faults before the period starts. */
   readonly afterMs: number;
-  /** Milliseconds, once everything has settled, for which service must be perfect. */
+  /** Milliseconds for which leader stability and latency are checked, once the cluster has recovered. */
   readonly judgedMs: number;
 }
 

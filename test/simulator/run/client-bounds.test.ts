@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { drawOptions } from "./options.js";
 
-it("clients use large-fleet mode in a minority of runs", () => {
+it("the SDK's mode for clusters with many sessions is enabled in a minority of runs", () => {
   const runs = Array.from({ length: 100 }, (_, seed) => drawOptions(seed));
   const crowds = runs.filter(({ clients, clientBounds }) => clients > clientBounds.largeFleetSessions);
   expect(crowds.length).toBeGreaterThan(5);

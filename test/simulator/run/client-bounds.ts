@@ -2,14 +2,17 @@ import { bounds } from "../../../sdk/src/bounds.js";
 import type { Random } from "../world/random.js";
 
 const productionBounds = { ...bounds };
-/** Share of runs in which a few clients behave as a large fleet. */
+/** Fraction of runs that enable the SDK's mode for clusters with many sessions. */
 const LARGE_FLEET_SHARE = 0.2;
 
-/** Bounds of the SDK that a run of a few seconds would never reach, with the values used instead. */
+/** Overrides for SDK limits that a run of a few seconds would otherwise never reach. */
 export interface DrawnClientBounds {
   /** Determines whether the server pauses a watch whose application lags. */
   readonly watchBufferEventsMax: number;
-  /** With 0 every session is in a large fleet; with 2 that depends on when it connects. */
+  /**
+   * The session count at which the SDK enters its mode for large fleets. With 0 it always does; with 2 it
+   * depends on when the client connects.
+   */
   readonly largeFleetSessions: number;
 }
 

@@ -97,7 +97,7 @@ export class Clients {
   told(event: ClientEvent): void {
     const { world, observer, fail } = this.#surroundings;
     world.trace.note(world.nowMs, event.client, event.kind, () => JSON.stringify(event, abbreviate));
-    // Thrown here, the error could reach a promise that nobody awaits yet, and end the whole simulation.
+    // Catch violations here. Otherwise one could become an unhandled rejection and end the whole simulation.
     try {
       observer.clientEvent(event);
     } catch (error) {
@@ -130,7 +130,7 @@ export class Clients {
     });
   }
 
-  /** Reports the stranded clients to the observer. */
+  /** Reports to the observer the clients whose initial endpoints are all gone. */
   tellStranded(members: readonly Pick<SimulatedNode, "name">[]): void {
     for (const process of this.strandedFrom(members)) {
       for (const client of this.#clients.get(process)?.names ?? [])

@@ -69,8 +69,8 @@ export class Convergence {
     this.#run.clients.stopping = true;
     this.#waitFor(() => this.#unsettled(), livenessMs);
     if (this.#run.failed) return;
-    // Convergence does not wait for watches, but by now each must be served, and must deliver the writes of
-    // the closing calls.
+    // Convergence does not wait for watches, but by now each must be active and deliver the writes of the
+    // final liveness calls.
     const foundMs = this.healedMs + DEAD_CONNECTIONS_FOUND_MS;
     this.settledMs = Math.max(this.#run.world.nowMs, foundMs - WATCHES_SETTLE_MS);
     this.#run.runUntil(this.settledMs + WATCHES_SETTLE_MS);
@@ -81,7 +81,9 @@ export class Convergence {
     this.#run.runUntil(this.#run.world.nowMs + LAST_DELIVERIES_MS);
   }
 
-  /** Runs until nothing is missing, for at most `withinMs`; `poll` is called periodically. */
+  /**
+   * Runs until `missing` returns no unmet conditions, for at most `withinMs`. `poll` is called periodically.
+   */
   #waitFor(missing: () => readonly string[], withinMs: number, poll: () => void = () => undefined): void {
     const deadlineMs = this.#run.world.nowMs + withinMs;
     for (;;) {
@@ -120,7 +122,10 @@ export class Convergence {
     this.leadersRotated = rotation.changes;
   }
 
-  /** Whether to upgrade the node at the end: one that joined later may not get a vote before that. */
+  /**
+   * Whether to upgrade the node at the end of the run. A node that joined later may need the upgrade to be
+   * promoted.
+   */
   #isUpgraded(node: SimulatedNode): boolean {
     const stays = this.#run.options.versions.stayMixed && node.initialCluster.length > 0;
     return isOlder(node) && !stays && !node.retired;

@@ -11,7 +11,7 @@ const mixes: readonly (readonly WorkloadKind[])[] = [
   ["etcdElections", "elections", "etcdRegisters"],
 ];
 
-/** Share of these runs that keep the faults drawn for them, of whatever kinds. */
+/** Fraction of etcd runs that keep their randomly chosen faults instead of this scenario's own. */
 const ANY_FAULTS_SHARE = 0.3;
 
 /** Whether the nodes of a run serve etcd's API. */

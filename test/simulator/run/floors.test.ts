@@ -21,7 +21,7 @@ describe("a run of many seeds", () => {
     expect(summaryOf(1_000, 6).text()).toContain("undecided on 6 of 1,000 paths");
   });
 
-  it("fails when activity is below the coverage floors", () => {
+  it("a batch of simulations fails when its activity is below the required minimums", () => {
     const summary = summaryOf(1_000, 0);
     summary.counts.set("elections", 99);
     expect(missedFloors(summary)).toHaveLength(1);

@@ -8,7 +8,8 @@ const floorsPerSeed: Readonly<Record<string, number>> = {
   faults: 20,
   snapshots: 0.7,
   expiries: 3,
-  // About 2.2 over 500 seeds, but a few seeds make most of them, so the average of 50 varies widely.
+  // The mean over 500 seeds is about 2.2, but a few seeds account for most changes, so the mean of 50 varies
+  // widely.
   membershipChanges: 1,
 };
 

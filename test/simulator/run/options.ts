@@ -13,7 +13,7 @@ export type { LastingKind, WorkloadKind } from "./workload-kinds.js";
 /** All options of a run: the same options give the same run. */
 export interface SimulationOptions {
   readonly seed: number;
-  /** What the run concentrates on. */
+  /** The scenario that the run focuses on. */
   readonly theme: Theme;
   /** Number of initial members. */
   readonly nodes: number;
@@ -43,7 +43,10 @@ export interface SimulationOptions {
   readonly replayRate: number;
   /** Whether requests are encoded and decoded in transit, as responses always are. */
   readonly encoding: boolean;
-  /** Each node gets one of these: operators do not always configure nodes alike. */
+  /**
+   * Log retention settings, one of which is picked for each node, since operators may configure nodes
+   * differently.
+   */
   readonly logEntriesKept: readonly number[];
   /** Each node gets one of these leader priorities. */
   readonly leaderPriorities: readonly number[];
@@ -54,7 +57,10 @@ export interface SimulationOptions {
    * never.
    */
   readonly removeDeadAfterMs: number;
-  /** Whether nodes run with --auto-replace, beside a twin installation. Needs `staleNamesMs`. */
+  /**
+   * Whether nodes run with --auto-replace, next to a second cluster with the same member names. Requires
+   * `staleNamesMs`.
+   */
   readonly autoReplace: boolean;
   /**
    * Maximum milliseconds for which DNS returns a server's previous IP address; 0 for a network without DNS.
@@ -62,9 +68,9 @@ export interface SimulationOptions {
   readonly staleNamesMs: number;
   /** Maximum bytes in one AppendEntries; with 1, each entry is sent separately. */
   readonly appendBytesMax: number;
-  /** Bounds of the servers, small or as in production. */
+  /** The servers' internal limits, each either reduced or at its production value. */
   readonly bounds: DrawnBounds;
-  /** Bounds of the clients, small or as in production. */
+  /** The SDK's internal limits, each either reduced or at its production value. */
   readonly clientBounds: DrawnClientBounds;
   /** Maximum number of reads that may wait at a server. */
   readonly pendingReadsMax: number;
@@ -84,7 +90,10 @@ export interface SimulationOptions {
   readonly versions: Versions;
   /** Maximum milliseconds for an ordinary disk sync. */
   readonly syncMs: number;
-  /** Maximum milliseconds for a copy of the state, as for a snapshot; 0 for two turns of the event loop. */
+  /**
+   * Maximum time to copy the state database, as for a snapshot, in milliseconds. With 0, a copy takes two
+   * event-loop iterations.
+   */
   readonly copyMs: number;
   /** Whether all nodes are restored at the end, or only a majority of the voters. */
   readonly healAll: boolean;
@@ -112,7 +121,7 @@ export interface SimulationOptions {
   readonly calms: readonly Calm[];
 }
 
-/** Options that a caller sets instead of having them drawn. */
+/** Options that the caller fixes, instead of deriving them from the seed. */
 export type Overrides = Partial<SimulationOptions>;
 
 /**
@@ -161,7 +170,7 @@ const LOW_SPACE_SHARE = 0.3;
 const RESET_SHARE = 0.4;
 /** Share of runs with links that lose large writes. */
 const NARROW_SHARE = 0.25;
-/** Most clusters use frames, as in production; some nodes or clusters do not. */
+/** Most runs use the framed peer transport, as in production. In the rest, some or all nodes use gRPC. */
 const framings = [["on"], ["on"], ["on"], ["on"], ["on", "on", "off"], ["off"]] as const;
 
 /** Draws a run's options from its seed: kinds and rates of faults, network, disks and so on. */
@@ -248,7 +257,7 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Simulation
   const concentrated = { ...drawn, theme, ...concentrate(theme, random) };
   const versions = overrides.versions ?? drawn.versions;
   const { workloads: chosen } = concentrated;
-  // Without queues there is nothing to vandalize.
+  // Tampering with queue entries requires a lock or election workload.
   const vandalMs = chosen.includes("locks") || chosen.includes("elections") ? concentrated.vandalMs : 0;
   return { ...concentrated, vandalMs, ...mixed(concentrated, versions), ...overrides, seed };
 }

@@ -3,16 +3,16 @@ import { violated } from "../invariants/violation.js";
 import type { RunParts } from "./run-parts.js";
 
 /**
- * Maximum milliseconds until a preferred voter leads: with the bounds of a run, a leader that has recently
- * taken over waits up to twelve seconds, and there may be two such steps.
+ * Maximum milliseconds until the highest-priority voter leads. With the simulator's limits, a new leader
+ * waits up to twelve seconds before a transfer, and two transfers may be needed.
  */
 const PREFERRED_LEADS_MS = 30_000;
 /** Milliseconds between two checks. */
 const POLL_INTERVAL_MS = 250;
 
 /**
- * Without faults, leadership moves to a voter with the highest priority. Returns whether it did: with members
- * of older versions, not every node knows the priorities.
+ * Waits for leadership to move to a voter with the highest priority, and returns whether it did. It may not
+ * if members run older versions, since not every node then knows the priorities.
  */
 export function passToPreferredLeader(parts: RunParts): boolean {
   const { world, cluster } = parts;

@@ -48,7 +48,7 @@ export function brokenQueues(random: Random): Partial<SimulationOptions> {
   };
 }
 
-/** Workers that share work, and lose one short session after another. */
+/** Workers that share work while their short sessions repeatedly expire. */
 export function sharedWork(random: Random): Partial<SimulationOptions> {
   return {
     clients: 3,

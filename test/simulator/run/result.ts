@@ -4,7 +4,7 @@ import type { SimulationOptions } from "./options.js";
 export interface ViolationReport {
   readonly invariant: string;
   readonly message: string;
-  /** The values behind the message, as JSON; empty if there are none. */
+  /** Diagnostic values that accompany the message, as JSON; empty if there are none. */
   readonly details: string;
   readonly stack: string;
   /** The last events, as text. */

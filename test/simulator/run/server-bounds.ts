@@ -1,10 +1,12 @@
 import { bounds } from "../../../server/src/bounds.js";
 import type { Random } from "../world/random.js";
 
-/** The production bounds. A run changes the bounds in its thread, which later runs share. */
+/**
+ * A copy of the production limits. Each run overwrites `bounds`, which later runs on the same thread share.
+ */
 export const productionBounds = { ...bounds };
 
-/** Server bounds that a run of a few seconds would never reach, with the values used instead. */
+/** Overrides for server limits that a run of a few seconds would otherwise never reach. */
 export interface DrawnBounds extends Partial<ReaderBounds> {
   readonly appendInFlightMax: number;
   readonly watchReplyBytesMax: number;
@@ -42,7 +44,10 @@ const SEGMENT_SALT = 2;
 const READERS_SALT = 3;
 const STEPS_SALT = 4;
 
-/** Draws each bound small or as in production: for queues, splitting, reading back from disk and refusals. */
+/**
+ * Picks a reduced or the production value for each limit. Reduced limits exercise queueing, splitting, disk
+ * reads and rejections.
+ */
 export function drawBounds(random: Random): DrawnBounds {
   const {
     appendInFlightMax,
@@ -81,7 +86,7 @@ export function drawBounds(random: Random): DrawnBounds {
   };
 }
 
-/** Small enough that a client which is slow for a second counts as too slow, and catches up in slices. */
+/** Picks limits so low that a watcher that lags by a second is treated as slow, and catches up in batches. */
 export function drawReaderBounds(random: Random): ReaderBounds {
   const { watchStalledMs, watchProgressIntervalMs } = productionBounds;
   return {
@@ -94,7 +99,7 @@ export function drawReaderBounds(random: Random): ReaderBounds {
   };
 }
 
-/** Small enough for a run of a few seconds to reach them, whatever its other options. */
+/** Limits that are reduced in every run, so that a few seconds are enough to reach them. */
 const smallBounds = {
   logEntriesHeldMin: 1,
   snapshotChunkBytesMax: 2_048,

@@ -61,7 +61,7 @@ export class Simulation {
   readonly #convergence: Convergence;
   readonly #deliveries = new WatchDeliveries();
   readonly #lives = new Incarnations();
-  /** Only with authentication. */
+  /** Set only in runs with authentication. */
   readonly #access: AccessCheck | undefined;
   #failure: unknown;
 

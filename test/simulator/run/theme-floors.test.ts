@@ -42,7 +42,7 @@ const enough = {
 const elections = drawOptions(1, { theme: "elections" });
 const watchers = drawOptions(2, { theme: "watchers" });
 
-it("reports a theme whose activity is below its floor", () => {
+it("reports a simulation scenario with less than the required minimum of activity", () => {
   const floors = new ThemeFloors();
   for (let seed = 0; seed < 20; seed++) {
     floors.add({ options: elections, counts: enough, faults: {} });

@@ -54,7 +54,7 @@ const rareCounts = [
   "watchesRevoked",
 ] as const;
 
-/** Counts that only a few seeds in a hundred raise. */
+/** Counters that are nonzero in only a few percent of the seeds. */
 const rarestCounts = ["leasesRenewedOverdue"] as const;
 
 interface Done {

@@ -1,4 +1,4 @@
-/** What a run can concentrate on. */
+/** The scenarios (themes) that a run can focus on. */
 export const allThemes = [
   "everything",
   "elections",

@@ -80,7 +80,9 @@ const settings: Readonly<Record<Theme, (random: Random) => Partial<SimulationOpt
     ...(random.chance(0.5) ? contested(random) : swarmOfChanges(random)),
     workloads: ["registers"],
   }),
-  /** Members that change their address; others learn of it late, and the moved ones lead soon afterwards. */
+  /**
+   * Members change their address and become leader soon afterwards, while others learn of the change late.
+   */
   moves: (random) => ({
     nodes: random.chance(0.7) ? 3 : 5,
     electionTimeoutMs: 500,
@@ -112,7 +114,7 @@ const settings: Readonly<Record<Theme, (random: Random) => Partial<SimulationOpt
     },
     workloads: random.chance(0.5) ? ["watches", "registers", "copies"] : ["watches", "registers", "locks"],
   }),
-  /** Clients that read their watches slowly, and a history that is still there when they continue. */
+  /** Clients read their watches slowly, and history is retained long enough for them to catch up. */
   readers: (random) => ({
     clients: 2,
     electionTimeoutMs: 500,
@@ -133,8 +135,8 @@ const settings: Readonly<Record<Theme, (random: Random) => Partial<SimulationOpt
     calms: [],
   }),
   /**
-   * A single connection of a pair fails for a long time with few other faults, so that leaders stay and
-   * followers wait.
+   * One of the two connections between a pair of nodes fails for a long time. Other faults are rare, so the
+   * leader stays the same.
    */
   connections: (random) => ({
     nodes: random.chance(0.7) ? 3 : 5,
@@ -175,8 +177,8 @@ const settings: Readonly<Record<Theme, (random: Random) => Partial<SimulationOpt
     workloads: random.chance(0.5) ? ["registers"] : ["registers", "strings"],
   }),
   /**
-   * Short sessions on clusters of every size, under bursts and on hanging nodes, with nothing else that could
-   * end them.
+   * Short sessions under request bursts and hanging nodes, on clusters of every size. No other fault could
+   * expire them.
    */
   sessions: (random) => {
     const nodes = random.pick([1, 2, 3, 3, 4]);
@@ -216,7 +218,7 @@ const settings: Readonly<Record<Theme, (random: Random) => Partial<SimulationOpt
     },
     workloads: ["pipelines", "registers"],
   }),
-  /** Programs that register themselves, and lose one short session after another. */
+  /** Service instances register themselves while their short sessions repeatedly expire. */
   services: (random) => ({
     clients: 3,
     electionTimeoutMs: 500,
@@ -308,8 +310,8 @@ const settings: Readonly<Record<Theme, (random: Random) => Partial<SimulationOpt
   }),
   identities: (random) => identities(random),
   /**
-   * Containers that change addresses and lose volumes, beside a twin installation and without an
-   * administrator.
+   * Containers change addresses and lose volumes without an administrator, next to a second cluster with the
+   * same member names.
    */
   containers: (random) => ({
     autoReplace: true,
@@ -335,7 +337,8 @@ const settings: Readonly<Record<Theme, (random: Random) => Partial<SimulationOpt
     calms: [],
   }),
   /**
-   * Clusters that lose all their data while their clients live on. Older versions do not support histories.
+   * Clusters lose all their data while clients keep running. Older versions are excluded, since they have no
+   * history IDs.
    */
   history: (random) => ({
     electionTimeoutMs: 500,
@@ -384,8 +387,8 @@ export function keepsLeases(options: SimulationOptions): boolean {
 }
 
 /**
- * Members that lose their disk, some as soon as there is a leader, and return as initial or joining members;
- * copies of data directories, next to the running node or in its place.
+ * Members lose their disk, some right after the first election, and restart as initial or joining members.
+ * Processes also start on copied data directories, next to the original node or in its place.
  */
 const identities = (random: Random): Partial<SimulationOptions> => ({
   nodes: random.chance(0.5) ? 3 : 5,
@@ -428,7 +431,7 @@ function contested(random: Random): Pick<SimulationOptions, "nodes" | "faults"> 
     nodes: random.pick([4, 5]),
     faults: {
       contestedRemoval: random.pick([500, 1_500]),
-      // Lets the cluster grow again in between.
+      // Lets the cluster grow again between removals.
       membership: 1_000,
       ...(random.chance(0.3) ? { kill: 4_000 } : {}),
     },
@@ -457,8 +460,8 @@ function stormOfElections(random: Random): Partial<SimulationOptions> {
 }
 
 /**
- * Leadership transfers to nodes whose vote requests are lost: they are in a newer term than the leader, which
- * continues, and nothing else would end its leadership.
+ * Leadership transfers in which the target's vote requests are lost. The target is left in a newer term than
+ * the leader, and no other fault forces a new election.
  */
 const lostElections: Partial<SimulationOptions> = {
   nodes: 3,

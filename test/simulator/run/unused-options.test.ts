@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { drawOptions } from "./options.js";
 import { UnusedOptions } from "./unused-options.js";
 
-it("reports options that never varied, and kinds that never occurred", () => {
+it("reports simulation options that never varied, and faults or workloads that never occurred", () => {
   const unused = new UnusedOptions();
   const run = drawOptions(1, {
     theme: "elections",

@@ -43,9 +43,8 @@ export function mixed(
   { founders, joiners, upgradeMs, stayMixed }: Versions,
 ): Partial<SimulationOptions> {
   if ([...founders, ...joiners].every((version) => version === NEWEST_VERSION)) return {};
-  // Addresses can only be changed once all nodes are upgraded: if some never are, the request would wait for
-  // ever. Nor is the remaining time of leases recorded until then, so each leader would give them their full
-  // time again.
+  // Address changes and lease checkpoints require all nodes to be upgraded. If some never are, an address
+  // change would wait forever, and each new leader would reset leases to their full TTL.
   const { move: _, ...others } = faults;
   return {
     // Automatic promotion also requires all nodes to be upgraded.

@@ -4,7 +4,7 @@ export const workloadKinds = ["registers", "strings", "watches", "locks", "lease
 /** Workloads drawn separately, with the share of runs that have each. */
 export const rareWorkloads = { sentinels: 0.2, sharedLocks: 0.2, copies: 0.3 } as const;
 
-/** Programs that outlive their sessions. */
+/** Workloads that continue across session expiries. */
 const lastingKinds = ["services", "partitions", "messages", "jobs"] as const;
 
 export type LastingKind = (typeof lastingKinds)[number];

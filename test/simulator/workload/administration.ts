@@ -14,7 +14,7 @@ export type Task =
       readonly promotion: SimulationOptions["promotion"];
       readonly abandoned: () => boolean;
     }
-  /** Changes a member's address, and restarts its node there. */
+  /** Changes a member's address, and restarts its node at the new one. */
   | {
       readonly kind: "move";
       readonly name: string;

@@ -178,7 +178,7 @@ export class WorkloadClient {
     try {
       const token = options.credentials?.ofSomebody();
       const quorate = await connect(options.endpoints, {
-        // The default depends on how the simulator was started.
+        // Set explicitly for determinism: the default depends on how the simulator was started.
         applicationName: "workload",
         ...(token === undefined ? {} : { token }),
         sessionTtlMs: options.sessionTtlMs,

@@ -9,7 +9,7 @@ import { Recorder, type RunIds } from "./recorder.js";
  */
 export const CLOSING_CALLS_MAX_MS = 10_000;
 
-/** One path below each watched one: a watch that is still open must deliver its change. */
+/** One key in each watched subtree, so that every open watch must deliver an event. */
 const paths = ["/r/a", "/s/closing", "/l/closing/closing"] as const;
 
 /** The part of a client that the calls need. */
@@ -21,9 +21,9 @@ export interface ClosingClient
 type ClosingLease = Pick<Awaited<ReturnType<Quorate["lease"]>>, "id" | "ttlMs" | "revoke">;
 
 /**
- * LIVE, for clients: every member of a healed cluster opens a session, writes, reads linearizably and grants
- * a lease for a client that knows no other member. That the workloads' operations have ended proves nothing,
- * since they have timeouts.
+ * Checks liveness (LIVE) at the end of a run. Through each member alone, a client must be able to open a
+ * session, write, read linearizably and grant a lease. Completion of the workloads' operations does not prove
+ * this, since they may have timed out.
  */
 export class ClosingCalls {
   // The current step and last error of each member's client.
@@ -111,7 +111,7 @@ const LEASE_TTL_MS = 5_000;
 /** Creates a client that connects only to this endpoint. */
 function connectOnly(endpoint: string): Promise<ClosingClient> {
   return connect([endpoint], {
-    // The default depends on how the simulator was started.
+    // Set explicitly for determinism: the default depends on how the simulator was started.
     applicationName: "workload",
     followLeader: false,
     sessionTtlMs: SESSION_TTL_MS,

@@ -1,7 +1,7 @@
 import type { Config, Quorate } from "@quorate/sdk";
 import type { ClientContext } from "./client.js";
 
-/** A subtree that others write to all the time. */
+/** The cached subtree, which other workloads write to constantly. */
 const copiedPath = "/r";
 /** A configuration of two documents, which clients publish together. */
 export const configPath = "/c";
@@ -32,7 +32,7 @@ const INVALID_CHANCE = 0.1;
 /** Chance of publishing an earlier state again. */
 const ROLLBACK_CHANCE = 0.15;
 
-/** Local copies, each for a while: a cache, and a configuration that is published and read. */
+/** Repeatedly opens a cache, or a configuration that it publishes and reads, and uses it for a while. */
 export async function runCopies(context: ClientContext): Promise<void> {
   await Promise.all([repeated(context, keepCache), repeated(context, keepConfig)]);
 }

@@ -10,7 +10,7 @@ export interface LastingSurroundings {
   readonly ending: () => boolean;
 }
 
-/** Opens a client that replaces each session with a new one, and reports each. */
+/** Opens a client that reopens its session after expiry, and reports every session to the observer. */
 export async function openLasting({
   endpoints,
   recorder,

@@ -4,7 +4,10 @@ import { onAbort } from "./abort-signal.js";
 import { type ClientContext, sessionRunner } from "./client.js";
 import { SharedKeepalives } from "./shared-keepalives.js";
 
-/** Chance that several leases are renewed together, instead of one by the SDK. */
+/**
+ * Probability of renewing several leases in one batched keepalive, instead of letting the SDK renew a single
+ * lease.
+ */
 const SHARED_CHANCE = 0.3;
 /**
  * Chance that a key is detached from its lease and reattached, which moves it to the end of the lease's keys.
@@ -31,8 +34,8 @@ export async function runLeases(context: ClientContext): Promise<void> {
         // After this signal the client stops renewing the lease, even if it still exists.
         recorder.tell({ kind: "leaseLetGo", lease: lease.id });
       });
-      // In random order: when a lease ends, its keys are deleted in an order that every node must determine
-      // by itself.
+      // Attach the keys in random order, to check that all nodes delete them in the same order when the lease
+      // ends.
       const keys = random.shuffled(["a", "b", "c"]).map((key) => `/k/${recorder.client}-${round}-${key}`);
       const [first = "", ...others] = keys.slice(0, random.integer(1, 3));
       for (const key of [first, ...others]) await quorate.put(key, "leased", { lease });

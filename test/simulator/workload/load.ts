@@ -3,13 +3,15 @@ import type { ClientContext } from "./client.js";
 
 /** Mean milliseconds between two puts of a client to a node: several per heartbeat. */
 const PUT_PAUSE_MS = 20;
-/** Mean milliseconds between two reads at each node: so rare that their rounds cannot replace heartbeats. */
+/**
+ * Mean milliseconds between reads at each node. Reads are rare so that read-index messages cannot mask
+ * missing heartbeats.
+ */
 const READ_PAUSE_MS = 3_000;
 
 /**
- * Continuous puts, several per heartbeat to every node, and an occasional read: anything that waits for a
- * moment without proposals would wait for ever. Clients without a session stay with their node, so followers
- * propose as well.
+ * Sends several puts per heartbeat to every node, and an occasional read, to starve any code that waits for
+ * an idle moment. The clients have no session and stay with their node, so followers forward proposals too.
  */
 export async function runLoad(context: ClientContext): Promise<void> {
   const { endpoints, recorder } = context;
@@ -33,7 +35,7 @@ async function putOften(context: ClientContext, quorate: Quorate, path: string):
       const { revision } = await quorate.put(path, value);
       return { f: "put", revision, previous: undefined };
     });
-    // Avoids a thousand requests to a node that refuses at once or cannot be reached.
+    // Back off after a failure, to avoid flooding a node that fails immediately.
     if (answer === undefined) await sleep(random.between(100, 300));
   }
 }

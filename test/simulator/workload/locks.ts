@@ -4,8 +4,8 @@ import { onAbort } from "./abort-signal.js";
 import type { ClientContext } from "./client.js";
 
 /**
- * The locks: few, so that clients compete. The second is below the first, and its entries sort before those
- * of the first.
+ * Few locks, so that clients contend. The second is nested in the first, and its keys sort before the first
+ * lock's entries.
  */
 export const lockPaths = ["/l/a", "/l/a/-b"] as const;
 
@@ -35,7 +35,7 @@ export async function runLocks(context: ClientContext): Promise<void> {
         await sleep(random.exponential(100));
         if (!lock.signal.aborted) recorder.tell({ kind: "stillOwned", path, token: lock.token });
       }
-      // Only an owner that does not release the lock by itself must be told of its loss.
+      // Sometimes hold the lock until it is lost, to test the loss notification.
       if (random.chance(HOLDS_ON_CHANCE)) await sleepUntil(context, () => lock.signal.aborted);
       // At the end of the run the lock is kept, for the last checks.
       if (ending()) return;

@@ -8,9 +8,9 @@ export const PARTITION_COUNT = 5;
 
 /** Mean milliseconds for which a worker stays in the group. */
 const STAY_MS = 10_000;
-/** Milliseconds after which work on a partition checks whether it may continue. */
+/** How often a worker checks that it still owns its partition, in milliseconds. */
 const WORK_INTERVAL_MS = 100;
-/** Longer than any pause of a client: no work is abandoned before it ends. */
+/** Longer than any client pause, so that draining a partition never times out. */
 const DRAIN_MS = 60_000;
 
 /** A program that works on partitions, leaves the group and comes back, until its process ends. */

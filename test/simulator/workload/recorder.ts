@@ -58,8 +58,7 @@ export class Recorder {
   }
 
   /**
-   * Reports the failure of a call that is not an operation. Errors other than those of the service are thrown
-   * again.
+   * Reports the failure of a call other than a key-value operation. Rethrows anything but a Quorate error.
    */
   failed(what: string, error: unknown): void {
     if (!(error instanceof QuorateError)) throw error;
@@ -67,9 +66,9 @@ export class Recorder {
   }
 
   /**
-   * Asks for the outcome of a mutation that is unknown. "Not applied" is final: the operation then counts as
-   * failed, so that every checker notices if it is applied after all. Resolves with undefined when the
-   * outcome stays unknown.
+   * Queries the outcome of a mutation after OutcomeUnknown. If it was not applied, the operation is recorded
+   * as failed, so that the checkers report it if it takes effect later. Resolves with undefined if the
+   * outcome is still unknown.
    */
   async #outcomeOf(call: Call, error: QuorateError): Promise<Settled | undefined> {
     const mutation = error instanceof OutcomeUnknown ? error.mutation : undefined;

@@ -78,7 +78,10 @@ async function list(context: ClientContext): Promise<void> {
   });
 }
 
-/** Linearizable, or serializable at any revision or at least the newest that this client has seen. */
+/**
+ * Picks a read's consistency: linearizable, serializable, or serializable with the client's newest seen
+ * revision as the minimum.
+ */
 function someStaleness({ random, recorder }: ClientContext): { readonly minRevision: number } | undefined {
   if (random.chance(0.8)) return undefined;
   return { minRevision: random.chance(0.5) ? recorder.revisionSeen : 0 };
@@ -98,7 +101,7 @@ async function put({ quorate, recorder, random }: ClientContext, path: string): 
   });
 }
 
-/** Concurrent writes: a leader that is cut off accumulates a log of its own. */
+/** Sends concurrent writes, so that a partitioned leader accumulates uncommitted entries. */
 async function burst(context: ClientContext): Promise<void> {
   const { random, sleep } = context;
   const writes: Promise<void>[] = [];
@@ -109,7 +112,7 @@ async function burst(context: ClientContext): Promise<void> {
   await Promise.all(writes);
 }
 
-/** Concurrent reads: a leader that is cut off still gets requests when another one leads. */
+/** Sends concurrent reads, so that a partitioned leader still gets requests after a new one is elected. */
 async function poll(context: ClientContext): Promise<void> {
   const { random, sleep } = context;
   const reads: Promise<void>[] = [];

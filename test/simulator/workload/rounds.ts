@@ -9,7 +9,7 @@ export const idsPath = "/i/a";
 /** Chance that a client waits until the others have left the round. */
 const WAITS_CHANCE = 0.5;
 
-/** Clients that wait for each other and proceed together, and meanwhile take unique numbers. */
+/** Clients meet at a barrier repeatedly, and allocate unique IDs in between. */
 export async function runRounds(context: ClientContext): Promise<void> {
   const { quorate, recorder, random, thinkMs, stopping, sleep } = context;
   const ids = quorate.ids(idsPath, { block: random.integer(1, 5) });

@@ -1,15 +1,15 @@
 import { QuorateError } from "@quorate/sdk";
 import type { ClientContext } from "./client.js";
 
-/** Possible times, in milliseconds, after which a sentinel ends if no node serves it. */
+/** Possible timeouts, in milliseconds, after which the watch fails if no node serves it. */
 const UNSERVED_MS = [1_000, 3_000, 6_000] as const;
 /** Milliseconds between checks whether the client is stopping. */
 const POLL_INTERVAL_MS = 250;
 
 /**
- * A watch with progress marks that is read continuously: while any node serves it, it receives something
- * every few seconds, and while none does, it ends. It has events of its own, which are checked even during
- * faults.
+ * Runs a watch with progress marks as a liveness probe. It must receive a notification every few seconds
+ * while any node serves it, and fail when none does. It reports separate `sentinel` events, which are checked
+ * even during faults.
  */
 export async function runSentinels(context: ClientContext): Promise<void> {
   const { quorate, recorder, random, stopping, sleep } = context;

@@ -3,12 +3,12 @@ import type { ClientContext } from "./client.js";
 
 /** Accounts between which clients transfer money. Overdrafts are allowed, and the total is always 0. */
 export const accounts = ["/x/a", "/x/b", "/x/c"] as const;
-/** Two guards: either may go off duty, but never both. */
+/** Two keys for detecting write skew, modelled on guards: either may go off duty, but never both. */
 export const guards = ["/g/a", "/g/b"] as const;
 /** Where each transaction writes its unique tag. */
 export const tagPath = "/x/tag";
 
-/** Chance that a client lets a guard go off duty instead of moving money. */
+/** Probability of a write-skew transaction on `guards`, instead of a transfer between accounts. */
 const RELIEVES_CHANCE = 0.4;
 
 /** Read-modify-write transactions that contend for the same keys. */

@@ -54,8 +54,8 @@ export async function runVandal(context: ClientContext, meanMs: number): Promise
 }
 
 /**
- * At the end of a run owners keep their locks: a waiter learns that its entry is gone only if it watches that
- * entry.
+ * Deletes waiters' entries at the end of a run. Owners no longer release then, so a waiter notices only if it
+ * watches its own entry.
  */
 async function removeWaiters(context: ClientContext): Promise<void> {
   const { random, sleep } = context;

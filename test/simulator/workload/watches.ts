@@ -53,7 +53,7 @@ async function someStart(context: ClientContext): Promise<Start> {
   return { ...random.pick(watched), initial, fromRevision, held };
 }
 
-/** Watches for `ms`. Resolves with the start of a watch that is to continue it, if any. */
+/** Watches for `ms`. Resolves with the options for a watch that resumes this one, if any. */
 async function watchFor(context: ClientContext, start: Start, ms: number): Promise<Start | undefined> {
   const { quorate, recorder, random } = context;
   const { path, recursive, initial, fromRevision } = start;

@@ -6,7 +6,7 @@ import { World } from "./world.js";
 
 const lanes = [undefined, {}, {}] as const;
 
-/** Nine numbered pending events, three per lane. */
+/** Nine numbered pending events: three timers, and three on each of two connections. */
 function backlog(): { readonly waiting: readonly Waiting[]; readonly numbers: Map<Waiting, number> } {
   const waiting = Array.from(
     { length: 9 },

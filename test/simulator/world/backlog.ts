@@ -27,8 +27,8 @@ export function interleaved(waiting: readonly Waiting[], random: Random): readon
     byLane.delete(undefined);
     return [...own, ...random.shuffled([...byLane.values()]).flat()];
   }
-  // All merges of the lanes are equally likely: a lane is picked with a probability proportional to its
-  // remaining items.
+  // Pick each event source with a probability proportional to its remaining events, so that all interleavings
+  // are equally likely.
   const lanes = [...byLane.values()].map((items) => ({ items, at: 0 }));
   const merged: Waiting[] = [];
   while (merged.length < waiting.length) {

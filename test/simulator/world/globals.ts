@@ -43,7 +43,7 @@ export function setTimeout<Arguments extends unknown[]>(
   const arm = (): void => {
     const leftMs = (deadlineMs - process.monotonicMs(world.nowMs)) / process.clockRate;
     timer.scheduled = world.after(leftMs, process, "timeout", () => {
-      // The clock may have been slowed down since.
+      // The process's clock may have slowed down since the timer was set.
       if (process.monotonicMs(world.nowMs) < deadlineMs - 0.001) arm();
       else {
         timer.scheduled = undefined;

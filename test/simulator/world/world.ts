@@ -26,9 +26,9 @@ const STANDSTILL_MIN_MS = 50;
 const drainCallbacks = (process as unknown as { _tickCallback(): void })._tickCallback;
 
 /**
- * True time and everything that happens in it, one event after another. An event belongs to a process. While
- * it runs, including all promise continuations, its code sees that process's clock, randomness, disk and
- * network.
+ * The discrete-event scheduler. It keeps the global simulation clock ("true time"), and runs one event at a
+ * time. Each event belongs to a process. Its code, including promise continuations, sees that process's
+ * clock, randomness, disk and network.
  */
 export class World {
   readonly trace = new Trace();
@@ -46,7 +46,7 @@ export class World {
   #immediate: WorldEvent[] = [];
   #immediateAt = 0;
 
-  /** True time, in milliseconds. */
+  /** The global simulation time in milliseconds, unaffected by clock drift. */
   get nowMs(): number {
     return this.#nowMs;
   }

@@ -10,9 +10,9 @@ import { EXCHANGE, FrameStream, LENGTH_BYTES, metadataIn } from "./frame-stream.
 const codec = codecOf(ExchangeRequestSchema);
 
 /**
- * The socket of a node that sends frames. Its requests are observed like those of gRPC, and whole frames of
- * Raft messages are lost, duplicated, reordered and replayed like them: TCP does none of that, but Raft must
- * tolerate it.
+ * The socket of a node that sends frames. As with gRPC, its requests are reported to the checkers, and whole
+ * Raft messages may be lost, duplicated, reordered or replayed. TCP does none of that, but Raft must tolerate
+ * it.
  */
 export class CallingSocket extends SimulatedSocket {
   readonly #stream = new FrameStream();

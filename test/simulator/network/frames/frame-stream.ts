@@ -2,7 +2,7 @@ import { Metadata } from "@grpc/grpc-js";
 
 // The format of frames, read independently of the server's code, which is under test.
 
-/** The gRPC method whose calls frames carry. */
+/** The gRPC method that the framed transport stands in for. */
 export const EXCHANGE = "/quorate.v1.PeerService/Exchange";
 
 const PREFACE_BYTES = "QUORATE FRAMES 1\n".length;

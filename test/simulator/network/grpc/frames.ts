@@ -25,7 +25,7 @@ export interface RemoteClientCall {
   trailers(status: Status): void;
 }
 
-/** Unsent messages after which a stream reports that it is full. */
+/** Number of unsent messages at which a stream signals backpressure. */
 export const HELD_MESSAGES_MAX = 16;
 
 /** A method of a service, as registered and called. */

@@ -240,7 +240,7 @@ class ServerCall extends EventEmitter implements RemoteServerCall {
     // Encoded at once, since the message refers to values in the server's state. The client decodes the
     // bytes.
     const travels = { encoded: Buffer.from(this.#method.responseSerialize(message as never)) };
-    // The server may pass something that is not a message itself, as long as it encodes to one.
+    // The server may write a plain object that only encodes to a message. Decode it for the checkers.
     const told = isMessage(message) ? message : this.#method.responseDeserialize(travels.encoded);
     currentNetwork().onWrite(this.#process, path, told, undefined, this);
     const waits = this.connection.holds(this.#process) || this.#client.isSlow;

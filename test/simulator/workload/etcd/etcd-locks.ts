@@ -72,7 +72,10 @@ async function acquire(
   }
 }
 
-/** Works under a grant, with its token as a native fence. Resolves with whether it was released. */
+/**
+ * Makes writes through the native API, fenced with the etcd lock's token. Resolves with whether the lock was
+ * released.
+ */
 async function hold(context: ClientContext, { etcd, path }: Contender, grant: Grant): Promise<boolean> {
   const { recorder, random, sleep } = context;
   const { key } = grant;
@@ -87,7 +90,7 @@ async function hold(context: ClientContext, { etcd, path }: Contender, grant: Gr
     recorder.failed("release", error);
     return false;
   }
-  // The cluster must reject both of these, whoever holds the lock by then.
+  // After the release, the cluster must reject both requests, even if another client holds the lock.
   if (token !== undefined && random.chance(0.2)) await fencedPut(context, { key: path, token });
   if (random.chance(0.3)) await proclaim(context, path, grant);
   return true;

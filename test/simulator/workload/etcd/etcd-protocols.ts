@@ -11,7 +11,7 @@ import {
 import { DeadlineExceeded, SessionExpired } from "@quorate/sdk";
 import { bytesOf, type EtcdClient, prefixOf, revisionOf, textOf } from "./etcd-client.js";
 
-/** A lease that queues for a lock or election. */
+/** An etcd client and the lease with which it queues for a lock or election. */
 export interface Contender {
   readonly etcd: EtcdClient;
   readonly path: string;
@@ -25,7 +25,7 @@ export interface Grant {
   readonly token: number | undefined;
   /** Releases the lock or leadership. A failed release may still take effect. */
   readonly release: () => Promise<unknown>;
-  /** Announces a new value, if it is a leadership. */
+  /** Publishes a new leader value. Present only for elections. */
   readonly proclaim?: () => Promise<unknown>;
 }
 
@@ -60,7 +60,7 @@ export const clientSide: Protocol = async ({ etcd, path, lease }, withinMs) => {
   const untilMs = performance.now() + withinMs;
   const key = bytesOf(`${path}/${lease.toString(16)}`);
   const token = await enter(etcd, key, lease);
-  // A bound of 0 would mean none, and nothing is older than revision 1.
+  // Stop at token 1: no key is older, and a maximum create revision of 0 would mean no limit.
   while (token > 1n) {
     const older = await etcd.call(KV.method.range, {
       ...prefixOf(path),

@@ -115,7 +115,7 @@ async function exchange(context: ClientContext, etcd: EtcdClient): Promise<void>
   ];
   const compares = [{ path: first, modRevision }];
   const get: Operation = { request: { case: "requestRange", value: { key: bytesOf(third) } } };
-  // Two ways to say "equal", so that the other relations are translated too.
+  // Express equality in two ways, to also test the translation of the other comparison operators.
   const compare = random.pick([
     [modified(first, CompareResult.EQUAL, modRevision)],
     [
