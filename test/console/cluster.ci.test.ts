@@ -1,7 +1,21 @@
+import type { Locator } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { eventually } from "../cluster/eventually.js";
 import { openConsole, program } from "./open-console.js";
 import { violations } from "./violations.js";
+
+/** Runs an action of a member's card, and repeats it while the cluster rejects it. */
+async function confirmUntilAccepted(card: Locator, name: string): Promise<void> {
+  const dialog = card.page().getByRole("dialog");
+  await eventually(async () => {
+    await card.getByRole("button", { name }).click();
+    await dialog.getByRole("button", { name }).click();
+    await Promise.race([dialog.waitFor({ state: "detached" }), dialog.getByRole("alert").waitFor()]);
+    const isDone = (await dialog.count()) === 0;
+    if (!isDone) await card.page().keyboard.press("Escape");
+    return isDone;
+  }, `"${name}" to be accepted`);
+}
 
 describe.runIf(program !== undefined)("the cluster page", () => {
   const site = openConsole(3);
@@ -59,21 +73,28 @@ describe.runIf(program !== undefined)("the cluster page", () => {
     await member("n4").getByText("has not finished joining").waitFor();
     site.cluster.launch(index);
     await member("n4").getByText("learner").waitFor();
-    await eventually(async () => {
-      await member("n4").getByRole("button", { name: "Promote" }).click();
-      await page.getByRole("dialog").getByRole("button", { name: "Promote" }).click();
-      await Promise.race([
-        page.getByRole("dialog").waitFor({ state: "detached" }),
-        page.getByRole("dialog").getByRole("alert").waitFor(),
-      ]);
-      const isDone = (await page.getByRole("dialog").count()) === 0;
-      if (!isDone) await page.keyboard.press("Escape");
-      return isDone;
-    }, "the member to catch up");
+    await confirmUntilAccepted(member("n4"), "Promote");
     await member("n4").getByText("follower").waitFor();
     await member("n4").getByRole("button", { name: "Remove…" }).click();
     await page.getByText("Remaining voters: 3").waitFor();
     await page.getByRole("button", { name: "Remove permanently" }).click();
     await member("n4").waitFor({ state: "detached" });
+  });
+
+  it("replaces an unreachable member with a learner that has a new ID", async () => {
+    const page = await site.browser.open(`${site.address()}#/cluster`);
+    await using quorate = await site.cluster.connectTo(0, { session: false });
+    const listed = async () => (await quorate.members()).find(({ name }) => name === "n3");
+    const before = await listed();
+    const card = page.locator(".member", { hasText: "n3" });
+    await card.getByText(/^(?:leader|follower)$/).waitFor();
+    expect(await card.getByRole("button", { name: "Replace…" }).count()).toBe(0);
+    await site.cluster.shutDown(2);
+    await confirmUntilAccepted(card, "Replace");
+    await card.getByText("has not finished joining").waitFor();
+    expect(await card.getByRole("button", { name: "Replace…" }).count()).toBe(0);
+    const after = await listed();
+    expect(after?.learner).toBe(true);
+    expect(after?.memberId).not.toBe(before?.memberId);
   });
 });

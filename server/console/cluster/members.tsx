@@ -20,7 +20,7 @@ export function Members({ members, mayChange, act }: MembersProps) {
 }
 
 function MemberCard({ member, members, mayChange, act }: MembersProps & { readonly member: Member }) {
-  const { name, status, report, learner = false, clientEndpoint, zone } = member;
+  const { name, status, report, learner = false, clientEndpoint = "", zone } = member;
   const role = roleOf(member, members);
   const hasLeader = members.some((each) => roleOf(each, members) === "leader");
   const lag = lagOf(member, members);
