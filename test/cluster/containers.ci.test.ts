@@ -27,6 +27,26 @@ it("survives a twin installation's node on a member's address, which doctor repo
   await waitForReadiness(cluster, 0);
 });
 
+it("survives calls from the added member of an installation with another scope", async () => {
+  await using twin = await LocalCluster.start({ nodes: 1, flags: ["--cluster-scope", "twin"] });
+  const added = await twin.newNode();
+  await run(twin, "member", "add", "n2", twin.peerAddress(added));
+  twin.launch(added);
+  await waitForReadiness(twin, added);
+  await twin.shutDown(0);
+  twin.launch(0, ["--cluster-scope", "own", "--data-dir", join(twin.dir, "own")]);
+  await waitForReadiness(twin, 0);
+  // Each start of the caller is rejected once more, which leaves time to check the previous call.
+  const rejections = () => twin.log(added).split("belongs to another installation").length;
+  for (let starts = 0; starts < 2; starts++) {
+    await twin.kill(added);
+    const before = rejections();
+    twin.launch(added);
+    await eventually(() => rejections() > before, "the call to be rejected");
+  }
+  await waitForReadiness(twin, 0);
+});
+
 it("replaces a member on command once it has stopped, and its node starts over as the new member", async () => {
   await using cluster = await LocalCluster.start({ flags: ["--auto-replace", "on"] });
   expect(await run(cluster, "member", "replace", "n3")).toMatchObject({

@@ -4,6 +4,7 @@ import type { Quorate } from "@quorate/sdk";
 import { describe, expect, it } from "vitest";
 import { eventually } from "./eventually.js";
 import { LocalCluster } from "./local-cluster.js";
+import { waitForReadiness } from "./readiness.js";
 import { runServer, ServerRun, withFlags } from "./server-run.js";
 
 /** Converts an initial member's flags to those of a joining node. */
@@ -85,8 +86,42 @@ describe("the sole founder of a cluster that has grown", () => {
     expect(readdirSync(dataDir)).toEqual([]);
     cluster.launch(0);
     expect(await cluster.waitForEnd(0)).toBe(2);
-    expect(cluster.log(0)).toMatch(/it lost its data directory; remove the member and add it again/);
+    expect(cluster.log(0)).toMatch(/formed a second cluster.*quorate member replace n1/);
+
+    await Promise.all([cluster.kill(1), cluster.kill(2)]);
+    const restarted = await runServer(cluster.flags(0));
+    expect(restarted).toMatchObject({ code: 2, stderr: expect.stringMatching(/delete .*survivor\.txt/) });
+    expect(restarted.log).not.toContain('"serving"');
+    rmSync(join(dataDir, "survivor.txt"));
+    cluster.launch(0);
+    await waitForReadiness(cluster, 0);
   });
+});
+
+it("a node that missed its removal is unready while it reaches no member, and exits once it does", async () => {
+  await using cluster = await LocalCluster.start();
+  await cluster.waitForAgreement();
+  await cluster.shutDown(2);
+  {
+    await using quorate = await cluster.connect({ session: false, requestTimeoutMs: 20_000 });
+    await quorate.put("/a", "1");
+    await quorate.removeMember("n3");
+  }
+  await cluster.shutDown(0);
+  await cluster.shutDown(1);
+  cluster.launch(2);
+  await eventually(async () => (await cluster.status(2)) !== undefined, "n3 to start");
+  const { term } = await cluster.answer(2);
+  {
+    await using quorate = await cluster.connectTo(2, { session: false, requestTimeoutMs: 3_000 });
+    const results = await Promise.allSettled([quorate.put("/a", "2"), quorate.get("/a")]);
+    expect(results.map(({ status }) => status)).toEqual(["rejected", "rejected"]);
+  }
+  expect((await fetch(`http://127.0.0.1:${cluster.node(2).httpPort}/readyz`)).status).toBe(503);
+  expect((await cluster.answer(2)).term).toBe(term);
+  cluster.launch(0);
+  cluster.launch(1);
+  expect(await cluster.waitForEnd(2)).toBe(0);
 });
 
 describe("the old command line of a member that was removed", () => {

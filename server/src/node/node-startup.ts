@@ -28,9 +28,10 @@ export class NodeStartup {
 
   /**
    * Resolves when the node takes part. The other nodes must be able to reach this one by then.
+   * `scope` is the value of --cluster-scope.
    * @throws UnusableDataDirectory when the node has lost the data directory that its cluster knows it by.
    */
-  async begin(onFatal: (error: unknown) => void): Promise<void> {
+  async begin(onFatal: (error: unknown) => void, scope = ""): Promise<void> {
     const node = this.#node;
     const identity = this.#identity;
     const logger = this.#logger;
@@ -61,7 +62,15 @@ export class NodeStartup {
       this.#directory.identityFile.write({ ...identity, standing: "formed" });
     }
     const { memberList } = node;
-    node.peerCalls.onMistaken = survivorCheck({ identity, memberList, handshake, dialling, onFatal });
+    node.peerCalls.onMistaken = survivorCheck({
+      identity,
+      directory: this.#directory,
+      scope,
+      memberList,
+      handshake,
+      dialling,
+      onFatal,
+    });
     node.start(
       new Peers({
         self,

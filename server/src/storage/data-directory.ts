@@ -11,6 +11,8 @@ export interface DataDirectory {
   readonly path: string;
   readonly identityFile: IdentityFile;
   readonly peersFile: string;
+  /** Exists if the node has formed a second cluster: holds the address of a member of the first. */
+  readonly survivorFile: string;
   /** The folder of the log. */
   readonly logFolder: string;
   /** The log as it was up to data format 2. */
@@ -62,6 +64,7 @@ export function openDataDirectory(path: string): DataDirectory {
     path,
     identityFile,
     peersFile: join(path, "peers.json"),
+    survivorFile: join(path, "survivor.txt"),
     logFolder,
     oldLogFile,
     hasLog,

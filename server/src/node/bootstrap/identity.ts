@@ -12,6 +12,7 @@ import { addAdvice, disownedAdvice, memberLabel, replaceAdvice } from "../member
 import { needsEnrollment } from "./enrollment.js";
 import { freshIncarnation, freshNonce } from "./incarnation.js";
 import { joinCluster } from "./joining.js";
+import { checkNoSurvivorSeen } from "./survivor-check.js";
 
 /** The identity of one of the first members of a new cluster. */
 function founderIdentity(options: ServerOptions): Identity {
@@ -81,6 +82,7 @@ export function knownIdentity(directory: DataDirectory, options: ServerOptions):
         `${path} is not the newest directory of ${member}: the cluster has seen another copy of it. ${disownedAdvice(name)}`,
       );
     case "formed":
+      checkNoSurvivorSeen(directory, identity);
       // Without the log, its votes and acknowledgements are lost, though its identity is not.
       if (directory.hasLog) return identity;
       throw new UnusableDataDirectory(

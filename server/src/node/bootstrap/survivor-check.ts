@@ -1,49 +1,75 @@
+import { existsSync, readFileSync } from "node:fs";
+import type { DataDirectory } from "../../storage/data-directory.js";
+import { writeDurably } from "../../storage/durable-file.js";
 import { UnusableDataDirectory } from "../../storage/errors.js";
 import type { Identity } from "../../storage/identity/identity-file.js";
 import { introduceTo } from "../../transport/acquaint-call.js";
 import type { Dialling } from "../../transport/dialling.js";
-import { type Admission, type Handshake, reportsRemoval } from "../../transport/handshake.js";
-import { memberLabel } from "../members/member-advice.js";
+import { discover } from "../../transport/enrollment-calls.js";
+import { type Handshake, reportsRemoval } from "../../transport/handshake.js";
+import { memberLabel, replaceAdvice } from "../members/member-advice.js";
 import type { MemberList } from "../members/member-list.js";
 
 /** What the check needs. */
 export interface SurvivorCheckParts {
   readonly identity: Identity;
+  readonly directory: DataDirectory;
+  /** The value of --cluster-scope. */
+  readonly scope: string;
   readonly memberList: Pick<MemberList, "members">;
   readonly handshake: Omit<Handshake, "to">;
   readonly dialling: Dialling;
-  readonly onFatal: (error: UnusableDataDirectory) => void;
+  readonly onFatal: (error: unknown) => void;
 }
 
 /**
  * Stops a node whose founders all lost their data and formed a second cluster, while the first one continues
- * in members that were added later. Such a member calls this node, and this node also finds it at its own
- * address; the names of another installation resolve to different nodes here. That is not proof, so the data
- * directory is left unchanged.
+ * in members that were added later. Such a member calls this node, has the same scope, and is found at its
+ * own address. That is not proof, so the data are kept, and an operator can delete the file that blocks
+ * further starts.
  */
-export function survivorCheck({
-  identity,
-  memberList,
-  handshake,
-  dialling,
-  onFatal,
-}: SurvivorCheckParts): Admission["mistakenBy"] {
+export function survivorCheck(parts: SurvivorCheckParts): (caller: number, address: string) => Promise<void> {
+  const { identity, directory, memberList, onFatal } = parts;
   const isFounder = (member: number): boolean => identity.founders.some(({ id }) => id === member);
   let isChecking = false;
   return async (caller, address) => {
     if (isChecking || address === "" || isFounder(caller) || !isFounder(identity.memberId)) return;
     if (!memberList.members().every(({ id }) => isFounder(id))) return;
     isChecking = true;
-    const isSurvivor = await introduceTo(address, dialling, { ...handshake, to: caller }).then(
-      (known) => known !== identity.incarnation,
-      (error: unknown) => reportsRemoval(error, handshake),
-    );
-    isChecking = isSurvivor;
-    if (!isSurvivor) return;
-    onFatal(
-      new UnusableDataDirectory(
-        `the node at ${address} knows ${memberLabel(identity)} from an earlier cluster that is still running: it lost its data directory; remove the member and add it again. If that node belongs to another installation, block its connections, and start this node again`,
-      ),
-    );
+    if (!(await isSurvivor(parts, caller, address))) {
+      isChecking = false;
+      return;
+    }
+    try {
+      writeDurably(directory.survivorFile, `${address}\n`);
+    } catch (error) {
+      return onFatal(error);
+    }
+    onFatal(secondClusterError(directory, identity, address));
   };
+}
+
+/** @throws UnusableDataDirectory if {@link survivorCheck} has stopped a node on this directory. */
+export function checkNoSurvivorSeen(directory: DataDirectory, identity: Identity): void {
+  if (!existsSync(directory.survivorFile)) return;
+  throw secondClusterError(directory, identity, readFileSync(directory.survivorFile, "utf8").trim());
+}
+
+async function isSurvivor(
+  { scope, handshake, dialling }: SurvivorCheckParts,
+  caller: number,
+  address: string,
+): Promise<boolean> {
+  try {
+    if ((await discover(address, dialling)).scope !== scope) return false;
+    return (await introduceTo(address, dialling, { ...handshake, to: caller })) !== handshake.incarnation;
+  } catch (error) {
+    return reportsRemoval(error, handshake);
+  }
+}
+
+function secondClusterError({ survivorFile }: DataDirectory, identity: Identity, address: string): Error {
+  return new UnusableDataDirectory(
+    `the node at ${address} knows ${memberLabel(identity)} from an earlier cluster: this node lost its data directory, and formed a second cluster. To return to the first one, ${replaceAdvice(identity.name)}. If that node belongs to another installation, block its connections, delete ${survivorFile}, and start this node again`,
+  );
 }
