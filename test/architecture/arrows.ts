@@ -16,8 +16,7 @@ export const workspaces: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 
 /**
- * Workspaces that may start the server, as a process or in their own, without importing anything else from
- * it.
+ * Workspaces that may start the server, as a child process or in-process, but import nothing else from it.
  */
 const launchers = new Set(["cli", "jepsen-style", "test"]);
 const serverMain = "@quorate/server/main";
@@ -25,8 +24,8 @@ const serverMain = "@quorate/server/main";
 const operators = new Set(["jepsen-style"]);
 const commandMain = "@quorate/cli/bundle/main.js";
 /**
- * The module that repairs data directories. The command line loads it where it is installed, and knows its
- * types.
+ * The module that repairs data directories. The CLI imports its types, and loads it only if the server is
+ * installed.
  */
 const serverRepair = "@quorate/server/repair";
 /** etcd's protocol, which the command line needs to import from etcd. The SDK does not expose it. */
@@ -153,7 +152,7 @@ const nodeFloor: readonly string[] = [
 ];
 const nodeFolder = "server/src/node/";
 
-/** Files that assemble a node from its parts, which lie in subfolders: no part may import them. */
+/** Files that assemble a node from the components in its subfolders. Components must not import them. */
 const aboveTheParts = /^server\/src\/node\/(?:node|assembly|event-order|node-startup)\.js$/;
 
 /** The operations layer is protocol-independent. Its only import of `@quorate/proto` is for error names. */
@@ -279,15 +278,13 @@ function floorProblem(
   return `imports "${specifier}": ${to} is above ${from}; let the caller pass it, or move what both need below them`;
 }
 
-/**
- * The folder of a workspace's sources that a file is in, or the file's name when it lies next to the folders.
- */
+/** The top-level source folder that contains a file, or the file's name if it is in no subfolder. */
 function folderOf(path: string): string {
   const [, first = ""] = /\/src\/((?:api\/|recipes\/)?[^/]+)/.exec(path) ?? [];
   return first.replace(/\.(?:ts|js)$/, "");
 }
 
-/** The part of a node that a file is in, or the file's name when it lies next to them. */
+/** The subfolder of `node/` that contains a file, or the file's name if it is directly in `node/`. */
 function partOf(path: string): string {
   const [first = ""] = path.slice(nodeFolder.length).split("/");
   return first.replace(/\.(?:ts|js)$/, "");

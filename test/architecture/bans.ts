@@ -22,7 +22,7 @@ const impureMembers: ReadonlyMap<string, string> = new Map([
   ["Math.random", "take a seeded generator as an argument"],
 ]);
 
-/** Names that say nothing about the contents. */
+/** File and folder names that are too generic. */
 const emptyNames = /^(?:utils?|helpers?|common|misc|shared)$/;
 
 /** Members of a node that only the operations layer may use, and what an API uses instead. */

@@ -101,7 +101,7 @@ describe("import rules", () => {
     ["sdk/src/kv/a.ts", 'import type { Quorate } from "../client/quorate.js";'],
     ["sdk/src/kv/a.ts", 'import "../no-folder-yet/a.js";'],
     ["sdk/src/bounds.ts", 'import "./kv/kv-client.js";'],
-  ])("rejects %s: %s", (path, source) => {
+  ])("the architecture check rejects %s: %s", (path, source) => {
     expect(arrows(path, source)).toHaveLength(1);
   });
 
@@ -127,7 +127,7 @@ describe("import rules", () => {
     ["server/src/main.ts", 'import "./server.js";'],
     ["sdk/src/client/a.ts", 'import "../kv/kv-client.js"; import "../bounds.js"; import "./quorate.js";'],
     ["sdk/src/kv/a.test.ts", 'import { connect } from "../client/connect.js";'],
-  ])("allows %s: %s", (path, source) => {
+  ])("the architecture check allows %s: %s", (path, source) => {
     expect(arrows(path, source)).toEqual([]);
   });
 });
@@ -155,7 +155,7 @@ describe("banned constructs", () => {
     ["server/src/state-machine/a.ts", "setTimeout(f, 1);"],
     ["server/src/state-machine/a.ts", "const r = process.env.X;"],
     ["server/src/state-machine/a.ts", "const r = Buffer.alloc(1);"],
-  ])("rejects %s: %s", (path, source) => {
+  ])("the architecture check rejects %s: %s", (path, source) => {
     expect(bans(path, source)).toHaveLength(1);
   });
 
@@ -166,7 +166,7 @@ describe("banned constructs", () => {
     ["cli/src/command.ts", "const now = Date.now(); setTimeout(f, 1);"],
     ["server/src/raft/a.ts", "// Buffer, process\nconst max = Math.max(1, this.process);"],
     ["server/src/raft/a.test.ts", "const r = process.env.X;"],
-  ])("allows %s: %s", (path, source) => {
+  ])("the architecture check allows %s: %s", (path, source) => {
     expect(bans(path, source)).toEqual([]);
   });
 });

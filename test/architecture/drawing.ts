@@ -1,6 +1,6 @@
 import { serverFolders, workspaces } from "./arrows.js";
 
-/** Folders that nearly every other may import: their arrows would hide the rest. */
+/** Folders omitted from the diagram, because nearly all others import them and the edges would clutter it. */
 const undrawn = new Set(["config", "version"]);
 
 /** The allowed imports between workspaces and between the server's folders, as a Mermaid diagram. */

@@ -7,8 +7,8 @@ const LIST = "test/ci/optional-tools.ts";
 const skipping = /^\s*(?:(?:it|test|describe)\.(?:runIf|skipIf)|skipUnless)\(|\(\{ skip \}\)/m;
 
 /**
- * Where the list of optional tools and the tests disagree. `.ci/run` would notice that only on a machine that
- * lacks the tool.
+ * Finds mismatches between the list of optional tools and the tests that can be skipped. `.ci/run` would
+ * detect them only on a machine that lacks the tool.
  */
 export function skipViolations(sources: readonly SourceFile[]): Violation[] {
   const files = sources.filter(({ path }) => path.endsWith(".test.ts"));

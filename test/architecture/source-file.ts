@@ -45,7 +45,7 @@ function filesBelow(folder: string): string[] {
   });
 }
 
-/** The testing package for our users is a product like the rest, though it lies in the folder of the SDK. */
+/** `@quorate/testing` is a published workspace of its own, although it is inside the SDK's folder. */
 const testingWorkspace = "sdk/testing";
 
 /** Programs that use the SDK as a user would, and are not part of it. */

@@ -190,7 +190,8 @@ describe("corruption while a node is running", () => {
     ["history", async (client) => await client.history("/big").next()],
   ])("stops and names the file instead of serving a corrupt old version to a %s", async (_, ask) => {
     await using client = await cluster.connect({ session: false });
-    // Not the version that is altered: the node would then serve its intact copy from the cache.
+    // Read a version other than the one to be corrupted, so that the node does not cache an intact copy of
+    // it.
     expect((await client.get("/big", { revision: first + 1 }))?.value[0]).toBe(1);
 
     const logged = cluster.log(0).length;
@@ -272,7 +273,7 @@ function flipInEntry(file: string): void {
   writeFileSync(file, bytes);
 }
 
-/** Flips a bit in the value of the oldest change of a key. Returns its number. */
+/** Flips a bit in the value of a key's oldest change, and returns that change's sequence number. */
 function alterOldest(file: string, key: string): number {
   const db = new Database(file);
   try {

@@ -19,7 +19,7 @@ const moreHeaders = Buffer.from("\0\0\x01\x09\0\0\0\0\x01\x84", "latin1");
 
 /** Floods a port with connections until disposed of, and reopens each one that closes. */
 class Flood implements Disposable {
-  /** Connections that were closed by the node. */
+  /** Number of connections that the node closed. */
   refused = 0;
   readonly #sockets = new Set<Socket>();
   readonly #port: number;

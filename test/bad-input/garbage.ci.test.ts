@@ -7,7 +7,7 @@ import { RawClient } from "./raw-client.js";
 import { changesNothing, expectHealthy, startQuietCluster } from "./unchanged.js";
 
 const PREFACE = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
-/** Connections opened at once: more than any client of ours would. */
+/** Number of simultaneous connections: more than any real client opens. */
 const CONNECTIONS = 200;
 /** Milliseconds a sender waits for the other side to hang up before it does so itself. */
 const WAIT_TIMEOUT_MS = 300;
@@ -75,7 +75,7 @@ const garbage: readonly (readonly [what: string, bytes: Buffer])[] = [
 /** Sends bytes, waits a moment for the other side to hang up, and hangs up. */
 async function send(port: number, bytes: Buffer): Promise<void> {
   const socket = connectTcp(port, "127.0.0.1");
-  // The other side may well hang up in the middle.
+  // The server may close the connection during the write.
   socket.on("error", () => undefined);
   const closed = new Promise((resolve) => socket.once("close", resolve));
   socket.write(bytes);

@@ -130,7 +130,7 @@ export class RawSession {
     return await Promise.race([new Promise<SessionReply>((resolve) => this.#waiting.push(resolve)), end]);
   }
 
-  /** Says hello and returns the session's id. */
+  /** Sends the hello message, and returns the session ID. */
   async greet(sessionId = 0n): Promise<bigint> {
     this.send({ hello: { sessionId } });
     return (await this.reply()).welcome?.sessionId ?? 0n;

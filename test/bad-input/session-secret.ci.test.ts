@@ -38,7 +38,7 @@ function showing(secret: string): RawClient {
   return new RawClient(cluster.endpoints[1] ?? "", metadata);
 }
 
-it("a session's ID is not enough to resume it, renew it, query its outcomes or write on it", async () => {
+it("a session ID without its secret cannot be used to resume, renew, write or query outcomes", async () => {
   using owner = showing(SECRET);
   using another = showing("f".repeat(32));
   using nobody = showing("");

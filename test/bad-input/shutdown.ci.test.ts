@@ -26,7 +26,7 @@ it("shuts down promptly and cleanly on SIGTERM and SIGINT while clients hold ses
     const locks = await Promise.all(clients.map((client, i) => client.lock(`/locks/${i}`)));
     await clients[0]?.put("/busy/1", "x");
     await Promise.all(firsts);
-    // Waits in the queue while its node stops.
+    // This lock request is still queued when its node stops.
     const queued = clients[1]?.lock("/locks/0", { timeoutMs: 60_000 });
 
     expect(await stopWithin(cluster, 0, "SIGTERM")).toBe(0);
@@ -40,7 +40,7 @@ it("shuts down promptly and cleanly on SIGTERM and SIGINT while clients hold ses
     await locks[0]?.release();
     expect((await queued)?.token).toBeGreaterThan(locks[0]?.token ?? Number.MAX_SAFE_INTEGER);
 
-    // Without a quorum a node stops as promptly.
+    // A node without a quorum must stop just as quickly.
     expect(await stopWithin(cluster, 1, "SIGINT")).toBe(0);
     expect(await stopWithin(cluster, 2, "SIGTERM")).toBe(0);
     expect(states).not.toContain("expired");

@@ -178,7 +178,7 @@ describe("startup errors", () => {
 
 describe("unusable data directories", () => {
   it("rejects a data directory below /dev/null or /proc", async () => {
-    // Below /proc the mkdir of Node.js 20 would try for ever.
+    // In Node.js 20, a recursive mkdir below /proc never returns.
     for (const path of ["/dev/null/x", ...(existsSync("/proc") ? ["/proc/x"] : [])]) {
       const end = await runServer(withFlags(sound, { "data-dir": path }));
       expectRefusal(end, new RegExp(`cannot create the data directory ${path}`));

@@ -3,8 +3,8 @@ import { eventually } from "../cluster/eventually.js";
 import { LocalCluster, type LocalClusterOptions } from "../cluster/local-cluster.js";
 
 /**
- * Starts a cluster and waits until its nodes have introduced themselves, and agreed on their limits and on
- * the history's id: from then on only clients change anything.
+ * Starts a cluster, and waits until it has committed its member details, limits and history ID. After that,
+ * only clients change its state.
  */
 export async function startQuietCluster(options: LocalClusterOptions = {}): Promise<LocalCluster> {
   const cluster = await LocalCluster.start(options);
@@ -21,7 +21,7 @@ export async function startQuietCluster(options: LocalClusterOptions = {}): Prom
   return cluster;
 }
 
-/** What an input must not change: the state of all nodes, by its hash, and the store's revision. */
+/** The state hash and store revision, which invalid input must leave unchanged. */
 interface State {
   readonly hash: string;
   readonly revision: number;

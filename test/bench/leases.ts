@@ -18,7 +18,7 @@ const TTL_SECONDS = 60;
 const EXPIRING_TTL_SECONDS = 15;
 /** Id of the first lease that is left to expire: above all others. */
 const FIRST_EXPIRING = 2_000_000_000;
-/** A third of ten seconds: as often as a TTL of ten seconds would need. */
+/** The keepalive interval for a ten-second TTL: a third of the TTL. */
 const KEEP_EVERY_MS = 3_300;
 const PUTS_IN_FLIGHT = 200;
 /** Leases kept alive by one call; all of them are renewed every third of the TTL. */
@@ -83,7 +83,7 @@ export async function benchLeases(args: string[]): Promise<void> {
   clearInterval(renewing);
   await keepAll(expiring);
   const endsMs = performance.now() + expiringTtlMs;
-  // So that they expire in the middle of the measurement.
+  // Wait so that the leases expire in the middle of the measurement.
   await sleep(expiringTtlMs - 1_000 - (seconds * 1_000) / 2);
   let gone = 0;
   const watching = eventually(async () => {

@@ -14,7 +14,7 @@ const TRIES = 30;
  */
 export function leaveNothing(): void {
   const folder = mkdtempSync(join(tmpdir(), "quorate-bench-"));
-  // Some programs run as another user, who must get to their folder in it.
+  // Some programs run as another user, and need to traverse this folder.
   chmodSync(folder, 0o711);
   process.env.TMPDIR = folder;
   const remove = (): void =>

@@ -25,7 +25,7 @@ const benchmarks = new Map<string, (args: string[]) => void | Promise<void>>([
 ]);
 
 leaveNothing();
-// From something that a case left behind: report it and go on with the other cases.
+// An uncaught error comes from a leftover of an earlier case. Report it, and continue with the other cases.
 process.on("uncaughtException", (error) => {
   process.stderr.write(`${error.stack}\n`);
   process.exitCode = 1;

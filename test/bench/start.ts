@@ -29,7 +29,7 @@ export async function benchStart(args: string[]): Promise<void> {
     ["quorate get, not bundled", [join(root, "cli/dist/main.js"), "get", "/bench/start"]],
   ];
   const timesMs = new Map<string, number[]>(commands.map(([name]) => [name, []]));
-  // In turns, so that whatever else the machine does affects all alike. The first round only fills caches.
+  // Interleave the commands, so that background load affects them equally. The first round only warms caches.
   for (let run = 0; run <= Number(values.runs); run += 1) {
     for (const [name, argv] of commands) {
       const startedMs = performance.now();

@@ -53,7 +53,7 @@ function hardHistory(): string {
 }
 
 describe("a file checked in threads", () => {
-  test("a history is ok when every thread's keys are, and each key is counted once", async () => {
+  test("a history checked on several threads is ok if all keys are, and each key is counted once", async () => {
     const keys = Array.from({ length: 9 }, (_, key) => `k${key}`);
     const events = keys.flatMap((key) => [...operation("write", key, 1), ...operation("read", key, 1)]);
     expect(await register(lines(...events))).toMatchObject({
@@ -138,7 +138,7 @@ test("a few operations with millions of possible states do not crash the checker
   });
 }, 60_000);
 
-test("the report of a violation shows the operations involved, and where every order fails", async () => {
+test("a violation report shows the operations involved, and the point at which no valid order exists", async () => {
   const busy = Array.from({ length: 50 }, (_, value) => [
     ...operation("write", "a", value),
     ...operation("read", "a", value),
@@ -192,7 +192,7 @@ describe("the check command", () => {
     spawnSync(process.execPath, [JEPSEN, "check", "-", ...args], { input, encoding: "utf8" });
   const written = operation("write", "a", 1);
 
-  test("reads stdin, prints the verdict and exits with it", () => {
+  test("check reads a history from stdin, prints the verdict, and exits with the matching code", () => {
     const ok = run(lines(...written, ...operation("read", "a", 1)), "--model", "register");
     expect([ok.status, ok.stdout]).toEqual([0, "ok: linearizable (2 operations, 1 partition)\n"]);
     const illegal = run(
@@ -207,7 +207,7 @@ describe("the check command", () => {
     expect(run(lines(...written.slice(0, 1)), "--model", "register").status).toBe(2);
   }, 60_000);
 
-  test("exits 3 for an input or a flag that cannot be used, and says which", () => {
+  test("check exits 3 and names the invalid input or flag", () => {
     const refused = run("", "--model", "register");
     expect([refused.status, refused.stdout]).toEqual([3, ""]);
     expect(refused.stderr).toMatch(/^stdin: .*found no operation/);

@@ -14,9 +14,7 @@ import { FAKETIME } from "../runbooks/needed-tool.js";
 export interface OptionalTool {
   readonly name: string;
   readonly isPresent: () => boolean;
-  /**
-   * The tests that may be skipped without it. Empty if its tests still run without it, and check less.
-   */
+  /** The tests that may be skipped if the tool is missing. Empty if they still run, with fewer checks. */
   readonly tests: readonly Tests[];
 }
 
@@ -24,7 +22,7 @@ export interface OptionalTool {
 export interface Tests {
   /** Relative to the repository. The path of a folder ends with a slash. */
   readonly path: string;
-  /** A part of their title, or of the title of their `describe`. By default all tests. */
+  /** A substring of the test or `describe` title. If omitted, all tests match. */
   readonly title?: string;
 }
 

@@ -10,7 +10,7 @@ export interface Report {
   }[];
 }
 
-/** What a run of the tests amounts to. It passes if there are no problems. */
+/** The result of evaluating a test run. The run passes if there are no problems. */
 export interface Verdict {
   /** A line for each missing tool. */
   readonly notes: readonly string[];

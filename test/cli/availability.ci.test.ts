@@ -10,7 +10,7 @@ interface StatusJson {
   }[];
 }
 
-it("without a majority, commands that need none succeed and the others report the lost quorum", async () => {
+it("without a quorum, commands that do not need one succeed, and the others report the lost quorum", async () => {
   await using cluster = await startQuietCluster();
   const { endpoints } = cluster;
   await cli(["put", "/app/db", "v1"], { endpoints });

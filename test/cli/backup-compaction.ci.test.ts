@@ -52,8 +52,8 @@ async function compacted(cluster: LocalCluster, index: number): Promise<number> 
 }
 
 /**
- * Takes a backup from the node `further` positions after the leader, and meanwhile compacts history and kills
- * the leader.
+ * Takes a backup while history is compacted and the leader is killed. `further` is the serving node's offset
+ * from the leader.
  */
 async function disturb(further: number): Promise<void> {
   await using cluster = await LocalCluster.start({ flags: ["--history-revisions-kept", "100"] });

@@ -6,7 +6,7 @@ import { cli } from "./cli-run.js";
 /** More keys than fit in the in-flight transactions, or in a store of 1 MiB. */
 const KEYS = 3_000;
 
-it("restores many transactions in order, and fails if one of them does", async () => {
+it("a restore applies pipelined transactions in order, and fails if any of them fails", async () => {
   await using source = await LocalCluster.start({ nodes: 1 });
   const keys = Array.from({ length: KEYS }, (_, i) => ({
     key: `/k/${KEYS + i}`,

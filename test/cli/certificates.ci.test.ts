@@ -41,7 +41,7 @@ it("creates a node's certificate folder without the CA keys, and renews existing
   );
 });
 
-it("keeps the names of a node's certificate when it is renewed without --host", async () => {
+it("keeps the host names of a node's certificate when it is renewed without --host", async () => {
   const names = async (...args: string[]): Promise<unknown> => {
     const { stdout } = await cert("node", "n5", ...args, "-o", "json");
     const { hosts }: { hosts: unknown } = JSON.parse(stdout);
@@ -75,7 +75,7 @@ it("refuses to replace a CA whose key is missing, and leaves it unchanged", asyn
   expect(readdirSync(elsewhere).sort()).toEqual(["ca.crt", "peer-ca.crt", "peer-ca.key"]);
 });
 
-it("no certificate name can overwrite another holder's certificate or a CA", async () => {
+it("issuing a certificate never overwrites the files of a CA or of another subject", async () => {
   const before = readFileSync(file("ca.key"), "utf8");
   for (const args of [
     ["node", "ca"],

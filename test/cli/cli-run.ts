@@ -121,7 +121,7 @@ export class CliProcess implements AsyncDisposable {
   }
 }
 
-/** Commands that read the streams of their process, or hand them to a program. */
+/** Commands that use the process's standard streams directly, or pass them to a child process. */
 const ownStreams = new Set(["dev", "edit", "server", "shell"]);
 
 /**
@@ -143,8 +143,8 @@ export async function cliProcess(args: readonly string[], options: CliOptions = 
 }
 
 /**
- * The compiled command line of a checkout, and the in-memory terminal of this one to run it in. They are
- * loaded on demand, because that is slow.
+ * Lazily loads the compiled CLI of the given checkout, and the in-memory terminal of the current checkout.
+ * Loading them is slow.
  */
 export async function commandLine(
   checkout = root,

@@ -205,7 +205,7 @@ describe("a subtree", () => {
     expect(await quorate(["export", "/typo", "-o", "yaml"])).toMatchObject({ code: 1, ...nothing });
   });
 
-  it("a YAML export omits revisions, and can be edited, diffed and imported where it differs", async () => {
+  it("a YAML export omits revisions, and can be edited, diffed, and imported with only its changed keys", async () => {
     await client.put("/yaml/lines", "one\ntwo\n");
     await client.put("/yaml/same", "5");
     await client.put("/yaml/bytes", Uint8Array.of(0xff));

@@ -101,7 +101,7 @@ it("`dev` reports a node that exited, and how to restart it", async () => {
   expect((await cluster.end()).code).toBe(0);
 });
 
-it("names a port that is in use, exits 2, and has started nothing", async () => {
+it("`dev` reports a port that is in use, and exits 2 without starting any node", async () => {
   const taken = port + 11;
   const squatter = await listen(taken);
   try {
@@ -115,7 +115,7 @@ it("names a port that is in use, exits 2, and has started nothing", async () => 
 });
 
 it.each(["/dev/null/x", ...(existsSync("/proc") ? ["/proc/x"] : [])])(
-  "names a data directory that cannot be made, as %s, and exits 2",
+  "`dev` exits 2 and names a data directory that cannot be created: %s",
   async (path) => {
     await using cluster = new CliProcess(["dev", "--port", String(port), "--data-dir", path]);
     const { code, stderr } = await cluster.end();

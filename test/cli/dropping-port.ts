@@ -16,7 +16,7 @@ export async function droppingPort(): Promise<{ readonly port: number } & AsyncD
   const killAtExit = (): unknown => child.kill("SIGKILL");
   process.on("exit", killAtExit);
   const sockets: Socket[] = [];
-  // The kernel itself accepts the first few.
+  // The kernel completes the first few connections, until the accept queue is full.
   while (sockets.length < CONNECTIONS || sockets.at(-1)?.connecting === false) {
     sockets.push(connect(port, "127.0.0.1").on("error", () => undefined));
     await sleep(50);

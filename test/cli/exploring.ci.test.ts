@@ -64,7 +64,7 @@ it("puts a key with a TTL, and leaves no lease if the put fails", async () => {
   expect((await run("put", "/expiring", "y", "--ttl", "1m", "--lease", "1")).code).toBe(2);
 });
 
-it("lists all locks and sessions with their processes", async () => {
+it("lists all locks and sessions with their client processes", async () => {
   await using anonymous = await cluster.connect({ sendClientInfo: false });
   await quorate.lock("/locks/a", { value: "first" });
   await anonymous.readLock("/locks/deep/b");
@@ -122,7 +122,7 @@ it("prints the changes of a subtree since a time", async () => {
   expect((await run("history", "/apps", "--since", "teatime")).code).toBe(2);
 });
 
-it("explains why a command finds nothing at a directory or an etcd prefix", async () => {
+it("explains an empty result when the argument is a directory or an etcd-style prefix", async () => {
   await quorate.put("/hinted/a", "1");
   expect(await run("del", "/hinted")).toMatchObject({
     code: 1,
@@ -137,7 +137,7 @@ it("explains why a command finds nothing at a directory or an etcd prefix", asyn
   expect((await run("doctor", "127.0.0.1:7400")).stderr).toContain("pass --endpoints 127.0.0.1:7400");
 });
 
-it("suggests --recursive when a directory itself has no holder or history", async () => {
+it("suggests --recursive when a directory itself has no lock holder or history", async () => {
   await using _lock = await quorate.lock("/parent/lock");
   for (const command of [["who"], ["history"], ["history", "--since", "1h"]]) {
     expect(await run(...command, "/parent/")).toMatchObject({
@@ -149,7 +149,7 @@ it("suggests --recursive when a directory itself has no holder or history", asyn
 
 describe("find", () => {
   beforeAll(async () => {
-    // More than one page comes before the matches.
+    // Write more than a page of keys that sort before the matches.
     await Promise.all(Array.from({ length: 1_200 }, (_, n) => quorate.put(`/find/all/${n}`, "")));
     await quorate.put("/find/eu/.db", "Postgres://münchen");
     await quorate.put("/find/us/db", "postgres://ohio");
@@ -165,11 +165,11 @@ describe("find", () => {
     ["/find --contains MÜNCHEN -i", "/find/eu/.db"],
     ["/find --name *db --contains postgres --limit 1", "/find/us/db"],
     ["--name finda*", "etcd:findable"],
-  ])("%s prints %s", async (args, keys) => {
+  ])("`find %s` prints %s", async (args, keys) => {
     expect(await output("find", ...args.split(" "))).toBe(`${keys.replaceAll(" ", "\n")}\n`);
   });
 
-  it("exits with 1 if no key matches", async () => {
+  it("find exits 1 if no key matches", async () => {
     expect(await run("find", "/find", "--name", "x")).toMatchObject({ code: 1, stdout: "" });
   });
 
@@ -177,7 +177,7 @@ describe("find", () => {
     expect((await run(command, "/find/*/db")).stderr).toContain("`quorate find /find --name '/find/*/db'`");
   });
 
-  it("appends value sizes after the existing columns, as ls does", async () => {
+  it("find appends value sizes after the existing columns, as ls does", async () => {
     expect(await output("find", "/find", "--name", "db", "--values", "--size")).toBe(
       "/find/us/db\tpostgres://ohio\t15\n",
     );

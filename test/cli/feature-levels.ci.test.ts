@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { cli } from "./cli-run.js";
 
-it("reports the level of the servers, and ignores a learner that has not joined", async () => {
+it("reports the cluster's feature level, ignoring a learner that has not joined", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });
   expect((await cli(["cluster", "level"], cluster)).stdout).toBe(
     `level ${NEWEST_LEVEL}, supported by all members (1)\n`,

@@ -32,7 +32,7 @@ async function json(args: readonly string[]): Promise<unknown> {
 }
 
 describe("get, put and del", () => {
-  it("prints the value alone, and the whole entry as JSON", async () => {
+  it("get prints only the value by default, and the whole entry as JSON", async () => {
     expect(await output(["put", "/app/db", "postgres://db1"])).toMatch(/^\/app\/db at revision \d+\n$/);
     expect(await output(["get", "/app/db"])).toBe("postgres://db1");
     const first = await json(["get", "/app/db"]);
@@ -96,7 +96,7 @@ describe("get, put and del", () => {
 });
 
 describe("ls and tree", () => {
-  it("lists one level, and draws a subtree", async () => {
+  it("ls lists direct children, and tree draws the whole subtree", async () => {
     for (const key of ["/svc/api/1", "/svc/api/2", "/svc/db"]) await output(["put", key, `at ${key}`]);
     expect(await output(["ls", "/svc"])).toMatch(/api\/?[\s\S]*db/);
     expect(await output(["tree", "/svc", "--values"])).toBe(
@@ -131,7 +131,7 @@ describe("ls and tree", () => {
     expect((await quorate(["tree", "/nobody"])).code).toBe(1);
   });
 
-  it("shows an earlier revision on every page of a long directory, and for the top key", async () => {
+  it("--revision applies to every page of a large listing, and to the listed key itself", async () => {
     await using client = await cluster.connect();
     const names = Array.from({ length: 1_002 }, (_, index) => String(10_000 + index));
     await Promise.all(names.map((name) => client.put(`/long/${name}`, "then")));
@@ -145,7 +145,7 @@ describe("ls and tree", () => {
 });
 
 describe("watch", () => {
-  it("streams JSON Lines until it is interrupted, and exits 0", async () => {
+  it("watch streams JSON Lines until it is interrupted, and exits 0", async () => {
     await output(["put", "/watched/before", "0"]);
     await using watch = new CliProcess(
       ["watch", "/watched", "--recursive", "--initial", "--output", "json"],
@@ -205,7 +205,7 @@ describe("--history", () => {
 });
 
 describe("wrong usage", () => {
-  it("exits 2 with one line that names the mistake", async () => {
+  it("a usage error exits 2 with a one-line explanation", async () => {
     const mistakes: readonly (readonly [args: readonly string[], says: RegExp])[] = [
       [["get", "/x", "--nonsense"], /nonsense/],
       [["nonsense"], /nonsense/],

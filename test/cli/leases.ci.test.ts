@@ -69,7 +69,7 @@ describe("a whole subtree", () => {
 });
 
 describe("watch", () => {
-  it("prints only the events asked for", async () => {
+  it("watch prints only the requested event types", async () => {
     await using watch = new CliProcess(
       ["watch", "/filtered", "--from-revision", "1", "--events", "delete", "--count", "1"],
       { endpoints: cluster.endpoints },

@@ -3,7 +3,7 @@ import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { cli } from "./cli-run.js";
 
-it("does not mistake the node at a member's advertised address for that member", async () => {
+it("does not confuse a member with a different node that responds at its advertised address", async () => {
   // Inside each container of compose.yaml, the address that q1 advertises leads to the container's own node.
   await using cluster = await LocalCluster.start({ nodes: 3 });
   const [first = ""] = cluster.endpoints;

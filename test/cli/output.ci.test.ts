@@ -20,7 +20,7 @@ afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
 });
 
-/** Runs a command with this as its stdout; a number is a descriptor, "closed" a pipe that nobody reads. */
+/** Runs a command with the given stdout: a file descriptor, or "closed" for a pipe without a reader. */
 async function into(
   stdout: number | "closed",
   args: readonly string[],
@@ -174,7 +174,7 @@ describe("a closed pipe as stdout", () => {
 });
 
 describe("watch --count", () => {
-  it("watch --count exits 0 after that many events, and by the signal if interrupted earlier", async () => {
+  it("watch --count exits 0 after that many events, or with the signal's exit code if interrupted earlier", async () => {
     const counted = await cli(["watch", "/out", "-r", "--initial", "--count", "2"], cluster);
     expect(counted.code).toBe(0);
     expect(counted.stdout.trimEnd().split("\n")).toHaveLength(2);
@@ -192,7 +192,7 @@ describe("watch --count", () => {
 });
 
 describe("keeping a lease alive", () => {
-  it("an interrupted keepalive exits by the signal before its first renewal, and 0 afterwards", async () => {
+  it("an interrupted keep-alive exits with the signal's code before its first renewal, and 0 afterwards", async () => {
     // A server that never responds. Once the command connects, it has installed its signal handlers.
     const silent = createServer().listen(0, "127.0.0.1");
     await once(silent, "listening");

@@ -46,7 +46,7 @@ function read(name: string): string {
   }
 }
 
-/** Fails if the lock becomes free only when the session of its last owner expires. */
+/** Checks that the lock was released explicitly, rather than by session expiry. */
 async function expectReleased(key: string): Promise<void> {
   const lock = await client.lock(key, { timeoutMs: 9_000 });
   await lock.release();
@@ -71,7 +71,7 @@ describe("lock KEY -- command", () => {
     await expectReleased("/locks/absent");
   });
 
-  it("never runs two commands at once, and their tokens rise", async () => {
+  it("lock never runs two commands at once, and their fencing tokens increase", async () => {
     // mkdir is atomic, so it fails if two commands overlap.
     const work =
       'mkdir "$DIR/held" || echo overlap >> "$DIR/log"; echo "$QUORATE_FENCING_TOKEN" >> "$DIR/log"; sleep 0.3; rmdir "$DIR/held"';
@@ -125,7 +125,7 @@ describe("lock KEY -- command", () => {
     expect((await quorate("get", "/fenced")).stdout).toBe("under the lock");
   });
 
-  it("passes a signal on to the command and exits as it does", async () => {
+  it("lock forwards a signal to the command, and exits with the command's exit code", async () => {
     await using held = start(
       ...["lock", "/locks/signal", "--", "sh", "-c"],
       'trap "exit 9" TERM; echo ready; while :; do sleep 0.05; done',
@@ -167,7 +167,7 @@ describe("lock KEY -- command", () => {
   it.each(["SIGKILL", "SIGSEGV"] as const)(
     "kills the command when the lock process is terminated by %s",
     async (signal) => {
-      // This includes the command's children, even though it ignores the request to stop.
+      // The command ignores SIGTERM, but it and its children must still be killed.
       await using held = start(
         ...["lock", `/locks/orphan-${signal}`, "--kill-grace", "200ms", "--", "sh", "-c"],
         'trap "" TERM; sleep 1000 & echo "$$ $!"; while :; do sleep 0.05; done',
@@ -179,7 +179,7 @@ describe("lock KEY -- command", () => {
     },
   );
 
-  it("stops the command and reports an error when its guardian process is killed", async () => {
+  it("lock stops the command and reports an error when the helper process that supervises it is killed", async () => {
     await using held = start(
       "lock",
       "/locks/unwatched",
@@ -189,8 +189,8 @@ describe("lock KEY -- command", () => {
       'trap "echo heard" WINCH; echo "$$ $PPID"; while :; do sleep 0.1; done',
     );
     await held.prints(/^\d+ \d+\n$/);
-    // The command starts before the lock process learns of it from the guardian. A forwarded signal shows
-    // that it has.
+    // The command starts before `quorate lock` receives its PID. A forwarded signal proves that the PID has
+    // arrived.
     held.signal("SIGWINCH");
     await held.prints(/heard/);
     const [command, guardian] = held.stdout.split(/\s/).map(Number);

@@ -35,7 +35,7 @@ it("runs a command for each queue message, and retries failures, until interrupt
   expect(await output("queue", "redrive", "/queues/mail")).toBe("requeued 0 messages\n");
 });
 
-it("ends after as many messages as --count says", async () => {
+it("queue consume exits after --count messages", async () => {
   for (const text of ["1", "2", "3"]) await output("queue", "send", "/queues/few", text);
   expect(await output("queue", "consume", "/queues/few", "--count", "2", "--", "cat")).toBe("12");
   expect(await output("queue", "count", "/queues/few")).toMatch(/^ready {3}1\ndelayed 0\ntaken {3}0\n/);

@@ -33,7 +33,7 @@ describe.runIf(hasTmux)("on a terminal", () => {
     const [, heading = "", leader = ""] = lines.slice(lines.findIndex((line) => line.startsWith("NAME")) - 1);
     expect(heading.split(/ +/)).toEqual(headings.split(/ +/));
     expect(leader).toMatch(/^n1 +127\.0\.0\.1:\d+ +leader +\d+ +\d+/);
-    // Heading and row of each table: a wrapped line would be one more.
+    // Count each table's lines: a wrapped line would add one.
     const table = lines.slice(lines.indexOf(heading), lines.indexOf("end"));
     expect(table.map((line) => line.split(" ", 1)[0])).toEqual([
       "NAME",

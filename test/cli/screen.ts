@@ -89,8 +89,8 @@ export class Screen implements Disposable {
   }
 
   /**
-   * Text typed before the prompt appears would be echoed in front of it, and the first line of output after
-   * it.
+   * Waits for the prompt. Text typed earlier would be echoed before the prompt, and garble the expected
+   * output.
    */
   #awaitPrompt(): void {
     const deadlineMs = performance.now() + PROMPT_WITHIN_MS;

@@ -23,7 +23,7 @@ function start(...args: string[]): CliProcess {
   return new CliProcess(args, { endpoints: cluster.endpoints });
 }
 
-it("registers an instance until it is interrupted, and others find it", async () => {
+it("service register keeps an instance discoverable until the command is interrupted", async () => {
   const { endpoints } = cluster;
   const none = await cli(["service", "pick", "/services/orders"], { endpoints });
   expect(none).toEqual({ code: 1, stdout: "", stderr: "quorate: /services/orders: no instance is up\n" });
@@ -51,7 +51,7 @@ it("registers an instance until it is interrupted, and others find it", async ()
   expect([code, stdout]).toEqual([0, "up\ta\t10.0.0.7:8080\ngone\ta\t10.0.0.7:8080\n"]);
 });
 
-it("notifies a registration that is replaced by an instance with the same ID", async () => {
+it("service register reports when another instance with the same ID replaces it", async () => {
   const args = ["service", "register", "/services/mail", "10.0.0.7:25", "--id", "a"];
   await using first = start(...args);
   await first.prints(/\n/);
@@ -77,7 +77,7 @@ it("excludes an instance while its health check fails, and runs a command for ea
   await watching.prints(/none/);
 });
 
-it("refuses metadata without a name", async () => {
+it("service register rejects a metadata entry without a name", async () => {
   const args = ["service", "register", "/services/web", "10.0.0.7:80", "--metadata", "eu"];
   const { code, stderr } = await cli(args, { endpoints: cluster.endpoints });
   expect([code, stderr]).toEqual([2, 'quorate: --metadata: "eu" is not NAME=TEXT\n']);

@@ -60,7 +60,7 @@ afterAll(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-it("saves a private file with the last acknowledged write, and audits that", async () => {
+it("snapshot save writes an owner-only file that includes the last acknowledged write, and is audited", async () => {
   expect(statSync(file).mode & 0o777).toBe(0o600);
   const { stdout } = await cli(["snapshot", "verify", file, "--output", "json"]);
   expect(JSON.parse(stdout)).toMatchObject({ revision, history: root.historyId, stateVerified: true });
@@ -96,7 +96,7 @@ it("restores keys, leases, quotas and users into a new cluster, which can grow",
   await eventually(async () => ((await fresh.status(added))?.revision ?? 0) > revision, "the new member");
 });
 
-it("saves to stdout, and restores from stdin", async () => {
+it("a snapshot can be saved to stdout and restored from stdin", async () => {
   await using saving = new CliProcess(["snapshot", "save", "-"], as(rootToken));
   expect((await saving.end()).code).toBe(0);
   const args = [...restoring("-", join(dir, "piped")), "--raise-by", "5", "--output", "json"];
@@ -118,7 +118,7 @@ it.each([
 });
 
 it.each(["DELETE FROM lease", "DELETE FROM quota; DROP TABLE inventory"])(
-  "verify rejects what restore rejects, although the checksum is right: %s",
+  "verify and restore both reject an invalid snapshot with a correct checksum: %s",
   async (damage) => {
     const [state, damaged, reader] = [join(dir, "state.db"), join(dir, "damaged"), new SnapshotReader()];
     writeFileSync(state, reader.add(readFileSync(file)));
@@ -133,7 +133,7 @@ it.each(["DELETE FROM lease", "DELETE FROM quota; DROP TABLE inventory"])(
   },
 );
 
-it("verifies only the checksum, and says so, without a temporary directory", async () => {
+it("without a temporary directory, snapshot verify checks only the checksum and reports that", async () => {
   vi.stubEnv("TMPDIR", join(dir, "none"));
   const { code, stdout, stderr } = await cli(["snapshot", "verify", file, "--output", "json"]).finally(() =>
     vi.unstubAllEnvs(),
@@ -142,7 +142,7 @@ it("verifies only the checksum, and says so, without a temporary directory", asy
   expect(stderr).toContain("only the checksum was verified");
 });
 
-it("rejects a directory that is not empty, a missing file, and an impossible revision", async () => {
+it("snapshot restore rejects a non-empty directory, a missing file, and an invalid revision", async () => {
   expect(await cli(restoring(file, dir))).toEqual(failure(2, "is not empty"));
   const to = join(dir, "unused");
   expect(await cli(restoring(join(dir, "none"), to))).toEqual(failure(1, "cannot read"));
@@ -151,7 +151,7 @@ it("rejects a directory that is not empty, a missing file, and an impossible rev
   );
 });
 
-it("names the right command for a backup of the other kind", async () => {
+it("suggests the right command when a snapshot is given instead of a backup, or vice versa", async () => {
   const logical = join(dir, "logical.quorate");
   await cli(["backup", "create", logical], as(rootToken));
   expect(await cli(restoring(logical, join(dir, "other")))).toEqual(failure(1, "`quorate backup restore`"));

@@ -41,7 +41,7 @@ it("sets, shows, enforces and removes quotas, and counts subtrees", async () => 
   expect((await quorate("quota", "set", "/t//x", "--keys", "1")).code).toBe(2);
 });
 
-it("an import that a quota stops says how many keys it has written", async () => {
+it("an import that exceeds a quota reports how many keys it wrote", async () => {
   await quorate("quota", "set", "/many", "--keys", "200");
   const input = Array.from({ length: 300 }, (_, at) => `{"key":"/many/${at}","value":"v"}\n`).join("");
   const { code, stderr } = await cli(["import"], { endpoints: cluster.endpoints, input });

@@ -73,8 +73,8 @@ describe("get", () => {
     const scripts = result.map(({ url }) => url);
     const bundled = scripts.filter((url) => url.startsWith("file:")).map((url) => basename(url));
     const bytes = bundled.reduce((sum, name) => sum + statSync(join(CLI, "..", name)).size, 0);
-    // yargs, the SDK, and gRPC with the messages. More would slow down every command: import() what only few
-    // of them need.
+    // The size budget covers yargs, the SDK and gRPC. Load anything else with import(), or it slows down
+    // every command.
     expect(bytes).toBeGreaterThan(0);
     expect(bytes).toBeLessThan(LOADED_BYTES_MAX);
     // Descriptors of messages are in a file of their own.
@@ -87,7 +87,7 @@ describe("get", () => {
   });
 
   it("get accepts a response with an unknown field from a later version", async () => {
-    // Field 1000, a number.
+    // Field number 1000, with a varint value.
     addition = Buffer.from([0xc0, 0x3e, 7]);
     expect(await get()).toEqual(theValue);
   });

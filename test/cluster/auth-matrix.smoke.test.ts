@@ -37,13 +37,16 @@ interface Row<Request extends DescMessage> {
   readonly refusal?: "COMPACTED" | "INVALID_ARGUMENT" | "MEMBERSHIP_REFUSED";
 }
 
-/** Every unary call of a service: one without a row does not compile. Streams have tests of their own. */
+/**
+ * One test case for each unary method of a service; a missing one is a compile error. Streams are tested
+ * separately.
+ */
 type Rows<Service extends { readonly method: Readonly<Record<string, { readonly input: DescMessage }>> }> = {
   readonly [Name in keyof Service["method"]]: Row<Service["method"][Name]["input"]> | "stream";
 };
 
 const path = "/a/x";
-/** A get, two transactions deep. */
+/** A get inside two nested transactions. */
 const nested = create(TxnOperationSchema, {
   operation: {
     case: "txn",

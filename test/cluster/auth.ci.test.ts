@@ -149,7 +149,7 @@ it("a client that already has a token keeps working when authentication is enabl
   expect(await root.get("/job")).toMatchObject({ version: 21, lease: job.sessionId, user: "job" });
 });
 
-it("users keep their roles and tokens while authentication is off, and when it is re-enabled under their name", async () => {
+it("users keep their roles and tokens when authentication is disabled, and when it is re-enabled with an existing user name", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });
   await using anybody = await cluster.connect();
   await anybody.auth.setRole("jobs", { rules: [{ rights: ["write"], path: "/job" }] });

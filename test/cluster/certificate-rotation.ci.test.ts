@@ -35,7 +35,7 @@ async function entering(name: string, folder: CertificateFolder, connectTimeoutM
   return await connect([...cluster.endpoints], { tls: trustingBoth(name, folder), connectTimeoutMs });
 }
 
-/** Does something to the nodes' files, and waits until every node has read them again. */
+/** Applies `change` to the TLS files, and waits until every node has reloaded them. */
 async function replaced(change: () => void | Promise<void>): Promise<void> {
   const times = (index: number): number => cluster.log(index).split("certificates were replaced").length;
   const before = nodes.map((_, index) => times(index));
@@ -80,7 +80,7 @@ it("rotates certificates, CAs and revocation lists without failing a request", a
   clients.push(await entering("bob", next, 15_000));
   loads.push(...clients.slice(-1).map((bob) => load(bob, "/load/bob", () => goesOn)));
 
-  // The lists of both authorities in one file.
+  // Put the revocation lists of both CAs in one file.
   await replaced(async () => {
     for (const folder of [old, next]) await folder.run("revoke", "eve");
     appendFileSync(old.file("ca.crl"), next.read("ca.crl"));

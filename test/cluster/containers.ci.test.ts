@@ -12,7 +12,7 @@ const run = (cluster: LocalCluster, ...args: string[]) =>
 const logs = (cluster: LocalCluster, index: number, text: string) =>
   eventually(() => cluster.log(index).includes(text), text);
 
-it("survives a twin installation's node on a member's address, which doctor reports", async () => {
+it("keeps serving when a node of an identically configured cluster takes a member's address, and doctor reports it", async () => {
   await using twin = await LocalCluster.start({ nodes: 2 });
   await Promise.all([twin.shutDown(0), twin.shutDown(1)]);
   await using cluster = await LocalCluster.start({ nodes: 2 });
@@ -47,7 +47,7 @@ it("survives calls from the added member of an installation with another scope",
   await waitForReadiness(twin, 0);
 });
 
-it("replaces a member on command once it has stopped, and its node starts over as the new member", async () => {
+it("replaces a stopped member on request, and its node rejoins as the new member", async () => {
   await using cluster = await LocalCluster.start({ flags: ["--auto-replace", "on"] });
   expect(await run(cluster, "member", "replace", "n3")).toMatchObject({
     code: 1,
@@ -63,7 +63,7 @@ it("replaces a member on command once it has stopped, and its node starts over a
   expect((await cluster.answer(2)).memberId).not.toBe(before.memberId);
 });
 
-it("keeps the data of a removed member, and does not rejoin by itself", async () => {
+it("a removed member keeps its data, and does not rejoin automatically", async () => {
   await using cluster = await LocalCluster.start({ nodes: 2, flags: ["--auto-replace", "on"] });
   await Promise.all([cluster.waitForEnd(1), run(cluster, "member", "remove", "n2", "--yes")]);
   cluster.launch(1);

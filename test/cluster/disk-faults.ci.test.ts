@@ -23,7 +23,7 @@ describe.runIf(process.platform === "linux")("with faults in its real files", ()
 
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  it("a node survives power losses after it has rewritten its state, and after each cut of its log", async () => {
+  it("a node survives a power loss after rewriting its state database, and after each log truncation", async () => {
     await using cluster = await LocalCluster.start({ nodes: 1, env, flags: ["--log-entries-kept", "100"] });
     const disk = new FaultyDisk(cluster.node(0));
     let written = 0;
@@ -60,7 +60,7 @@ describe.runIf(process.platform === "linux")("with faults in its real files", ()
     }
   });
 
-  it("a leader whose state is not written hands over, is reported to operators, and recovers", async () => {
+  it("a leader whose state writes stall transfers leadership, is reported to operators, and recovers", async () => {
     await using cluster = await LocalCluster.start({ env });
     const leader = await cluster.waitForLeader();
     await using client = await cluster.connect({
@@ -85,7 +85,7 @@ describe.runIf(process.platform === "linux")("with faults in its real files", ()
     await cluster.waitForAgreement();
   });
 
-  it("a leader that hands over during a pause of its disk responds to its committed writes", async () => {
+  it("a leader that transfers leadership during a disk stall still acknowledges its committed writes", async () => {
     await using cluster = await LocalCluster.start({
       env,
       etcd: true,
@@ -103,7 +103,7 @@ describe.runIf(process.platform === "linux")("with faults in its real files", ()
     expect(put.prevKv?.version).toBe(1n);
   });
 
-  it("a read error is reported as one of the device, not as damage", async () => {
+  it("a disk read error is reported as a device failure, not as corruption", async () => {
     await using cluster = await LocalCluster.start({ nodes: 1, env });
     await using client = await cluster.connect(CLIENT);
     for (let key = 0; key < 40; key += 1) await client.put(`/k/${key}`, LARGE);
@@ -114,7 +114,7 @@ describe.runIf(process.platform === "linux")("with faults in its real files", ()
     expect(cluster.log(0)).not.toContain("is damaged");
   });
 
-  it("a disk that fills during a copy ends the node with exit code 3", async () => {
+  it("a node exits with code 3 when its disk fills while it copies the state for a snapshot", async () => {
     await using cluster = await LocalCluster.start({ nodes: 1, env });
     await using client = await cluster.connect(CLIENT);
     const disk = new FaultyDisk(cluster.node(0));
@@ -128,7 +128,7 @@ describe.runIf(process.platform === "linux")("with faults in its real files", ()
     disk.inject("full", "backup.db", "log");
     client.put("/a", "1", { timeoutMs: 5_000 }).catch(() => undefined);
     await eventually(() => cluster.log(0).includes("quorate server:"), "the exit to begin");
-    // Lets the exit reach the thread.
+    // Give the shutdown time to reach the blocked worker thread before resuming it.
     await sleep(200);
     resume();
     expect(await ended).toBe(3);

@@ -159,7 +159,7 @@ it("the first election and a failover both finish well within an election timeou
   await cluster.waitForLeader(killed);
 });
 
-it("a node reports a leaderless period as such, not as a leadership", async () => {
+it("a node's leadership history reports a period without a leader as leaderless", async () => {
   await using cluster = await LocalCluster.start();
   const leader = await cluster.waitForLeader();
   const survivor = (leader + 1) % cluster.size;

@@ -12,7 +12,10 @@ export class FaultyDisk {
   readonly #data: string;
   readonly #control: string;
 
-  /** Compiles the library into a folder, and returns the environment in which servers load it. */
+  /**
+   * Compiles the fault-injection library into a folder, and returns the environment variables that make
+   * servers load it.
+   */
   static environment(folder: string): NodeJS.ProcessEnv {
     const library = join(folder, "faulty-disk.so");
     execFileSync("cc", ["-shared", "-fPIC", "-o", library, join(import.meta.dirname, "faulty-disk.c")]);

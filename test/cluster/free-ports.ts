@@ -2,13 +2,13 @@ import { randomInt } from "node:crypto";
 import { freePorts as findFreePorts } from "@quorate/testing/network";
 
 /**
- * Range to choose ports from. Below those that `quorate dev --port 0` and outgoing connections take, so that
- * none takes a node's port before it is bound or while the node is down; above 10,080, the highest port
- * blocked by the Fetch standard ("bad port").
+ * The range of ports for tests. It is below the ports of `quorate dev --port 0` and of outgoing connections,
+ * which could take a node's port while it is unbound. It is above 10,080, the highest port that the Fetch
+ * standard blocks.
  */
 const PORT_MIN = 10_112;
 const PORT_MAX = 19_968;
-/** Size of the blocks of ports, each of which belongs to one of the processes that run test files. */
+/** Number of ports in a block. Each block is reserved for one test worker process. */
 const BLOCK_PORTS = 64;
 /** Maximum number of test files that run at the same time: at least that of vitest.config.ts. */
 const WORKERS_MAX = 4;
@@ -32,10 +32,7 @@ export function areOwnPorts(first: number, last = first): boolean {
  */
 const given = new Set<number>();
 
-/**
- * Ports of this process that are free now, chosen at random: another run of the tests may be choosing at the
- * same time.
- */
+/** Picks free ports from this worker's blocks, at random to avoid collisions with concurrent test runs. */
 export function freePorts(count: number): Promise<number[]> {
   return findFreePorts(count, drawOwnPort);
 }

@@ -3,7 +3,7 @@ import { expect } from "vitest";
 import { eventually } from "./eventually.js";
 import type { LocalCluster } from "./local-cluster.js";
 
-/** Adds a node, starts it, and gives it a vote when it has caught up. Returns its index. */
+/** Adds a node, starts it, and promotes it to voter once it has caught up. Returns its index. */
 export async function grow(cluster: LocalCluster, quorate: Quorate): Promise<number> {
   const index = await cluster.newNode();
   const { name } = cluster.node(index);

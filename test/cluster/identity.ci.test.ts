@@ -17,7 +17,7 @@ function joining(cluster: LocalCluster, index: number): string[] {
 
 /** Kills a follower and deletes its data. Returns its index. */
 async function loseDisk(cluster: LocalCluster): Promise<number> {
-  // The two that are left must have heard from each other.
+  // The two remaining nodes must already have been in contact with each other.
   await cluster.waitForMembers();
   const lost = ((await cluster.waitForLeader()) + 1) % cluster.size;
   await cluster.kill(lost);
@@ -55,7 +55,7 @@ describe("an initial member that lost its disk", () => {
 });
 
 describe("the sole founder of a cluster that has grown", () => {
-  it("a wiped sole founder is rejected at once with --join, and otherwise when another member contacts it", async () => {
+  it("a cluster's only initial member, once wiped, is rejected at startup with --join, or else on first peer contact", async () => {
     await using cluster = await LocalCluster.start({ nodes: 1 });
     await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
     for (let added = 0; added < 2; added++) {
@@ -125,7 +125,7 @@ it("a node that missed its removal is unready while it reaches no member, and ex
 });
 
 describe("the old command line of a member that was removed", () => {
-  it("a removed member's old flags leave an empty directory clean, so that its replacement can join there", async () => {
+  it("starting with a removed member's flags leaves the data directory empty, so that its replacement can use it", async () => {
     await using cluster = await LocalCluster.start();
     await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
     const lost = await loseDisk(cluster);
@@ -205,7 +205,7 @@ function elsewhere(cluster: LocalCluster, index: number, dataDir: string): strin
   });
 }
 
-/** Starts a node, and waits until every other node has recorded its new incarnation. */
+/** Starts a node, and waits until every other node has recorded this restart. */
 async function launchAndBeHeard(cluster: LocalCluster, index: number): Promise<void> {
   const { memberId, starts: before } = identityOf(cluster.node(index).dataDir);
   const starts = before + 1;

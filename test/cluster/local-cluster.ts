@@ -43,7 +43,7 @@ export class LocalCluster implements AsyncDisposable {
   program: string;
   readonly #nodes: LocalNode[];
   readonly #options: LocalClusterOptions;
-  /** By dialing and dialed node: the proxy between them, if any. */
+  /** The proxy of each link, keyed by source and destination node. */
   readonly #proxies = new Map<string, PeerProxy>();
   readonly #statuses: Statuses;
   readonly #killAtExit = (): void => {
@@ -62,9 +62,8 @@ export class LocalCluster implements AsyncDisposable {
   }
 
   /**
-   * Starts a cluster and waits until it has a leader and every node has joined: a node that has not joined
-   * does not wait for nodes it has never met, so none may be killed before that. If a port was taken in the
-   * meantime, starts over with others.
+   * Starts a cluster, and waits until it has a leader and every node has joined. No node may be killed before
+   * that. Retries with other ports if another process has taken one.
    */
   static async start(options: LocalClusterOptions = {}): Promise<LocalCluster> {
     for (let attempt = 1; ; attempt++) {

@@ -7,7 +7,7 @@ export class LocalNode {
   readonly name: string;
   readonly clientPort: number;
   peerPort: number;
-  /** The peer port of its first start, which the flags of the initial members keep naming. */
+  /** The node's original peer port, which stays in the initial members' flags after an address change. */
   readonly firstPeerPort: number;
   readonly httpPort: number;
   /** The port of etcd's API, if the cluster serves it. */
@@ -15,11 +15,11 @@ export class LocalNode {
   readonly dataDir: string;
   /** Whether it joins an existing cluster instead of being an initial member. */
   readonly joins: boolean;
-  /** Why it ended unexpectedly. */
+  /** Why the process exited unexpectedly; undefined if it has not. */
   crash: string | undefined;
   readonly #logFile: string;
   #run: ServerRun | undefined;
-  /** Processes that were told to end: any other end is a crash. */
+  /** Processes that the test stopped deliberately. Any other exit is a crash. */
   readonly #ended = new WeakSet<ServerRun>();
 
   /** `ports` are the client, peer, HTTP and etcd ports. */
@@ -50,7 +50,7 @@ export class LocalNode {
     return readFileSync(this.#logFile, "utf8");
   }
 
-  /** Starts it from a server program. It must not be running. */
+  /** Starts the node with the given server executable. It must not be running. */
   start(program: string, flags: readonly string[], env: NodeJS.ProcessEnv | undefined): void {
     if (this.isRunning) throw new Error(`${this.name} runs already`);
     mkdirSync(this.dataDir, { recursive: true });
@@ -69,14 +69,14 @@ export class LocalNode {
     this.#run?.signal(signal);
   }
 
-  /** Ends it with a signal, if it is running, and returns its exit code. */
+  /** Stops the node with a signal, if it is running, and returns its exit code. */
   async end(signal: NodeJS.Signals): Promise<number | null> {
     const gone = this.waitForEnd();
     this.signal(signal);
     return await gone;
   }
 
-  /** Waits until it ends, as expected, and returns its exit code. */
+  /** Waits for an expected exit, and returns the exit code. */
   async waitForEnd(): Promise<number | null> {
     const run = this.#run;
     if (run?.pid === undefined) return null;

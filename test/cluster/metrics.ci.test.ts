@@ -60,7 +60,7 @@ it("metrics are also exported under the names that etcd's alerts and dashboards 
   const leader = all[await cluster.waitForLeader()];
   expect(leader?.get("etcd_disk_wal_fsync_duration_seconds_count")).toBeGreaterThan(0);
   expect(leader?.get("etcd_mvcc_db_total_size_in_bytes")).toBeGreaterThan(0);
-  // etcd's alert divides by it.
+  // etcd's quota alert divides by this metric, so it must exist.
   expect(leader?.has("etcd_server_quota_backend_bytes")).toBe(false);
   const handled = (code: string): number => {
     const name = `grpc_server_handled_total{grpc_service="quorate.v1",grpc_type="unary",grpc_code="${code}"}`;

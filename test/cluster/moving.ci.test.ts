@@ -7,7 +7,7 @@ import { LocalCluster } from "./local-cluster.js";
 const CLIENTS = 4;
 const OPTIONS = { requestTimeoutMs: 20_000, sessionTtlMs: 30_000 } as const;
 
-/** Restarts a node at another peer address, in the order of docs/operations.md. */
+/** Restarts a node at another peer address, following the steps in docs/operations.md. */
 async function move(cluster: LocalCluster, quorate: Quorate, index: number): Promise<void> {
   await tell(quorate, cluster.node(index).name, await cluster.movePeerPort(index));
   expect(await cluster.shutDown(index)).toBe(0);

@@ -11,7 +11,7 @@ async function readiness(cluster: LocalCluster, index: number): Promise<string> 
   return `${answer.status} ${await answer.text()}`;
 }
 
-/** A watch of a client that knows all nodes, which happens to be served by that node. */
+/** Opens a watch that is served by the given node, on a client that can fail over to the others. */
 async function observerAt(cluster: LocalCluster, index: number, path: string): Promise<Observer> {
   for (;;) {
     const others = (await cluster.status(index))?.watchCount ?? 0;
@@ -25,7 +25,7 @@ async function observerAt(cluster: LocalCluster, index: number, path: string): P
 }
 
 it.each(["cut", "freeze"] as const)(
-  "a follower detects that its outgoing connection to the leader failed (%s), and strands no watch or waiter",
+  "a follower detects that its outgoing connection to the leader failed (%s), and leaves no watch or lock request hanging",
   async (how) => {
     await using cluster = await LocalCluster.start({ proxied: true });
     const leader = await cluster.waitForLeader();

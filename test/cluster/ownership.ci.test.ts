@@ -6,7 +6,7 @@ import { LocalCluster } from "./local-cluster.js";
 const LOCK = "/owned/lock";
 const PROTECTED = "/owned/protected";
 
-it("a lock that was lost fences the writes of its former owner", async () => {
+it("fenced writes of a former lock owner are rejected", async () => {
   await using cluster = await LocalCluster.start();
   await using former = await cluster.connect();
   await using other = await cluster.connect();

@@ -10,7 +10,7 @@ const secret = "correct horse battery";
 const longTimeout = { requestTimeoutMs: 30_000, connectTimeoutMs: 30_000 } as const;
 const single = { ...longTimeout, session: false, followLeader: false } as const;
 
-/** An administrator of a cluster in which the user "anna" may do everything too, and has a password. */
+/** Creates the user "anna" with all permissions and a password, and returns an administrator's client. */
 async function withAnna(cluster: LocalCluster): Promise<Quorate> {
   await using anybody = await cluster.connect(single);
   const root = await cluster.connect({ ...longTimeout, token: (await anybody.auth.enable()).token });

@@ -56,7 +56,7 @@ it("rejects a peer certificate that names no member, and logs the reason on both
   await eventually(() => isReady(2), "n3 to be back with a certificate of its own");
 });
 
-it("checks the certificate of a caller that sends frames, too", async () => {
+it("verifies peer certificates on the framed transport too", async () => {
   const [called, caller] = [await cluster.answer(0), await cluster.answer(1)];
   const ids = [called.clusterId, caller.memberId, called.memberId];
   const [clusterId, from, to] = ids.map((id) => Number.parseInt(id, 16));

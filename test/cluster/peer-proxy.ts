@@ -24,7 +24,10 @@ export class PeerProxy implements Disposable {
     return this.#proxy.port;
   }
 
-  /** Like a wrong MTU, until `open`: a connection hangs once its dialer sends more than this at once. */
+  /**
+   * Simulates a wrong MTU until `open` is called: a connection hangs once its client sends a chunk larger
+   * than `chunkBytesMax`.
+   */
   narrow(chunkBytesMax: number): void {
     const hanging = new WeakSet<Flow>();
     this.#widen?.();

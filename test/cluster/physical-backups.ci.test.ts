@@ -47,7 +47,7 @@ beforeEach(async () => {
   client = await cluster.connect({ session: false });
 });
 afterEach(async () => {
-  // Sooner than the node gives up on a client that does not read.
+  // This timeout is shorter than the node's own for a stalled reader, which would also remove the copy.
   await eventually(() => !hasCopy(), "the copy to be removed", 30_000);
   await client.close();
 });

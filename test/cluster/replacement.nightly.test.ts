@@ -27,7 +27,7 @@ it("replaces a leader that has lost its volume with a new voter", async () => {
   expect(after.memberId).not.toBe(before.memberId);
 }, 150_000);
 
-it("forms no second cluster when all founders lose their volumes, and an added node survives", async () => {
+it("no second cluster forms when all initial members lose their volumes while a later member survives", async () => {
   await using cluster = await LocalCluster.start({ flags });
   await using quorate = await cluster.connect({ session: false });
   const added = await cluster.newNode();

@@ -102,7 +102,7 @@ it("restarts three nodes one by one under steady puts, as docs/operations.md say
   await Promise.all(clients.map((client) => client.close()));
 });
 
-it("sends snapshots with large values to a restarted node, and from it to one that is not upgraded", async () => {
+it("transfers snapshots with large values to an upgraded node, and from that node to an older one", async () => {
   await using cluster = await LocalCluster.start({ program: before, flags: ["--log-entries-kept", "100"] });
   await using client = await cluster.connect({ requestTimeoutMs: 30_000, sessionTtlMs: 60_000 });
   const written = new Map<string, string>();

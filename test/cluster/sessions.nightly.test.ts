@@ -5,7 +5,7 @@ const TTL_MS = 5_000;
 /** Long enough for an unrenewed session to expire. */
 const LONGER_MS = 2 * TTL_MS;
 
-it("a session and its lock outlive bursts of their client's own writes that take longer than its TTL to carry out", async () => {
+it("a session and its lock survive a burst of the client's own writes that takes longer than the TTL", async () => {
   const PENDING = 10_000;
   await using cluster = await LocalCluster.start({ nodes: 1 });
   await using client = await cluster.connect({ sessionTtlMs: TTL_MS });
@@ -32,7 +32,7 @@ it("a session and its lock outlive bursts of their client's own writes that take
   expect(lock.signal.aborted).toBe(false);
 });
 
-it("a session and its lock outlive a flood of other sessions' writes", async () => {
+it("a session and its lock survive a flood of writes from other sessions", async () => {
   const PENDING = 2_000;
   await using cluster = await LocalCluster.start();
   await using client = await cluster.connect({ sessionTtlMs: TTL_MS });

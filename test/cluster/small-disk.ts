@@ -52,7 +52,7 @@ export class SmallDisk implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    // Lazily: a process that is about to end may still have files open.
+    // Unmount lazily, since an exiting process may still have files open.
     execFileSync("umount", ["--lazy", this.path]);
   }
 }

@@ -4,7 +4,7 @@ import { BareWatch } from "./bare-watch.js";
 import { eventually, WAIT_TIMEOUT_MS } from "./eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
-/** More than heartbeats take, even those that pile up on a busy machine. */
+/** Larger than any batch of heartbeats, even on a busy machine. */
 const CHUNK_BYTES_MAX = 8_000;
 const LARGE = "large".repeat(10_000);
 
@@ -13,7 +13,7 @@ async function page(cluster: LocalCluster, index: number, path: string): Promise
   return `${response.status} ${await response.text()}`;
 }
 
-// The nodes differ in their use of frames. Long timeouts keep a busy machine from changing the leader.
+// The nodes use different peer transports. Long timeouts prevent spurious elections on a busy machine.
 it("a follower that gets heartbeats but no entries stops serving, and a leader without a majority is replaced", async () => {
   await using cluster = await LocalCluster.start({
     proxied: true,

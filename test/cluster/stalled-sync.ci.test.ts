@@ -17,7 +17,7 @@ const STALLING = `
   });
 `;
 
-it("a leader whose sync stalls hands over, is reported to operators, and recovers", async () => {
+it("a leader whose fsync stalls transfers leadership, is reported to operators, and recovers", async () => {
   await using cluster = await LocalCluster.start({
     env: { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(STALLING)}` },
   });

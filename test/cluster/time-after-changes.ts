@@ -1,7 +1,7 @@
 import type { Quorate } from "@quorate/sdk";
 import { eventually } from "./eventually.js";
 
-/** A time, in ISO 8601, that the timeline of a single node places after all changes so far. */
+/** Returns an ISO 8601 time that a single node's timeline maps to a revision after all changes so far. */
 export async function timeAfterAllChanges(quorate: Quorate): Promise<string> {
   const { revision } = await quorate.status();
   let timeMs = 0;

@@ -15,7 +15,7 @@ it("a watch on a node without a quorum gets an error, and a retrying watch resum
   const { revision } = await quorate.put("/watched", "before");
   const pinned = (): ReturnType<typeof cluster.connectTo> => cluster.connectTo(survivor, { session: false });
 
-  // The node has heard from the leader, before which it would refuse a watch.
+  // A linearizable read ensures that the node is in contact with the leader. Until then it rejects watches.
   {
     await using direct = await pinned();
     await direct.get("/watched");

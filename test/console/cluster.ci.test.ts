@@ -55,7 +55,7 @@ describe.runIf(program !== undefined)("the cluster page", () => {
     await banner.waitFor({ state: "detached" });
   });
 
-  it("hands over leadership, and adds, promotes and removes a member", async () => {
+  it("the cluster page transfers leadership, and adds, promotes and removes a member", async () => {
     const page = await site.browser.open(`${site.address()}#/cluster`);
     const leader = await site.cluster.waitForLeader();
     const next = (leader + 1) % 3;

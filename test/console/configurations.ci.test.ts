@@ -17,7 +17,7 @@ describe.runIf(program !== undefined)("configurations in the console", () => {
     return config;
   }
 
-  it("validates an edit, publishes it with its note, and rolls it back", async () => {
+  it("validates a configuration edit, publishes it with a note, and rolls it back", async () => {
     await using config = await configAt("/shop");
     const page = await site.browser.open(`${site.address()}#/keys/shop/limits`);
     await edit(page, '{"requests":99999}');
@@ -98,7 +98,7 @@ describe.runIf(program !== undefined)("configurations in the console", () => {
     ["flags", '{"flags":{"dark":{"state":"MAYBE"}}}', "invalid: flags:"],
     [".schema/json", '{"type":7}', "not a valid JSON Schema"],
     [".schema/json", '{"required":["other"]}', "must have required property"],
-  ])("rejects %s with %s", async (name, text, message) => {
+  ])("rejects publishing the document %s with the content %s", async (name, text, message) => {
     await using _config = await configAt("/rejecting");
     const path = `/rejecting/${name}`;
     const modRevision = (await site.quorate.get(path))?.modRevision;

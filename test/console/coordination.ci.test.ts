@@ -56,7 +56,7 @@ describe.runIf(program !== undefined)("the coordination page", () => {
     await Promise.all(waiting);
   });
 
-  it("names the first locks that a waiter holds, each once, and fits a phone", async () => {
+  it("lists the first few locks that a waiting client holds, without duplicates, within a phone's width", async () => {
     await using _first = await site.quorate.lock("/wanted");
     const other = await site.cluster.connect();
     const long = `/held/${"long".repeat(30)}`;
@@ -92,7 +92,7 @@ describe.runIf(program !== undefined)("the coordination page", () => {
     await Promise.all(locks.map((lock) => lock.release()));
   });
 
-  it("shows the process of every holder, waiter, worker and session, and filters by it", async () => {
+  it("shows and filters by the client process of every holder, waiter, worker and session", async () => {
     await using billing = await site.cluster.connect({ applicationName: "billing" });
     await using hidden = await site.cluster.connect({ applicationName: "hidden", sendClientInfo: false });
     await billing.lock("/who/lock");

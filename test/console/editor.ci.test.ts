@@ -48,7 +48,7 @@ describe.runIf(program !== undefined)("editing keys", () => {
     expect(await textAt("/json")).toBe(formatted);
   });
 
-  it("changes line endings only on request", async () => {
+  it("the editor changes line endings only on request", async () => {
     await site.quorate.put("/script", "from Windows\r\nothers\n");
     const page = await open("/script");
     await edit(page, "#!/bin/sh\nfrom Windows\necho\n");
@@ -63,7 +63,7 @@ describe.runIf(program !== undefined)("editing keys", () => {
     expect(await textAt("/script")).toBe("#!/bin/sh\r\nfrom Windows\r\necho\r\n");
   });
 
-  it("deletes nothing if a key was added after the preview", async () => {
+  it("cancels a delete if a key was added after its preview", async () => {
     for (const name of ["a", "b"]) await site.quorate.put(`/old/${name}`, "1");
     const page = await open("/old");
     await button(page, "Delete…").click();
@@ -77,7 +77,7 @@ describe.runIf(program !== undefined)("editing keys", () => {
     expect((await site.quorate.list("/old")).nodes).toEqual([]);
   });
 
-  it("copies and renames a subtree as previewed, and never over existing keys", async () => {
+  it("copies and renames a subtree as previewed, without overwriting existing keys", async () => {
     for (const path of ["/blue", "/blue/db", "/taken/x"]) await site.quorate.put(path, path);
     const page = await open("/blue");
     const submit = async (action: string, to: string): Promise<void> => {

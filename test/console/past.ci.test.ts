@@ -29,7 +29,7 @@ describe.runIf(program !== undefined)("history in the console", () => {
     expect([await page.getByText("Time unknown").count(), await violations(page)]).toEqual([0, []]);
   });
 
-  it("shows a change of only the formatting of JSON", async () => {
+  it("the history diff shows a change that only reformats JSON", async () => {
     await site.quorate.put("/spaced/json", '{"a":1}');
     await site.quorate.put("/spaced/json", '{ "a": 1 }');
     const page = await site.browser.open(`${site.address()}#/keys/spaced`);

@@ -6,7 +6,7 @@ import { openConsole, program } from "./open-console.js";
 describe.runIf(program !== undefined)("the console at another address", () => {
   const site = openConsole(1);
 
-  it("works below a path prefix, without its trailing slash", async () => {
+  it("the console works below a URL path prefix, even without a trailing slash", async () => {
     await site.quorate.put("/proxied", "through the proxy");
     const proxy = createServer((incoming, response) => {
       const [, rest] = /^\/quorate\/?(.*)$/.exec(incoming.url ?? "") ?? [];

@@ -50,7 +50,7 @@ describe.runIf(program !== undefined)("the console with authentication", () => {
     await page.getByRole("heading", { name: "Sign in to Quorate" }).waitFor();
   });
 
-  it("shows the cluster and saves a change for a user who may make one request a second", async () => {
+  it("the console loads and saves changes for a user limited to one request per second", async () => {
     await site.root.auth.setUser("slow", ["shop"], { requestsPerSecondMax: 1 });
     await site.root.put("/shop/slowly", "1");
     const page = await signInByToken((await site.root.auth.createToken("slow")).secret);
@@ -112,7 +112,7 @@ describe.runIf(program !== undefined)("the console with authentication", () => {
     expect(await editedText(page)).toBe("half a sentence");
   });
 
-  it("shows a user the locks and services of others that the user may read, and no more", async () => {
+  it("shows other users' locks and services only where the user has read permission", async () => {
     await using _orders = await site.root.lock("/shop/locks/orders", { value: "the nightly report" });
     await using _vault = await site.root.lock("/bank/locks/vault", { value: "the guard" });
     await site.root.register("/shop/services/web", "10.0.0.7:80");
@@ -234,7 +234,7 @@ describe.runIf(program !== undefined)("the console with authentication", () => {
     await line("guests").waitFor({ state: "detached" });
   });
 
-  it("makes one token, however often the button is pressed, and shows it once", async () => {
+  it("creates only one token on repeated clicks, and displays it only once", async () => {
     const page = await signInByToken(site.rootToken);
     await page.goto(`${address()}#/security/tokens`);
     await page.getByRole("button", { name: "New token…" }).click();

@@ -10,7 +10,7 @@ interface Survey {
   }[];
 }
 
-it("queries the members as peers, whatever they advertise to clients", async () => {
+it("the console queries members at their peer addresses, not their advertised client addresses", async () => {
   // As in containers with mapped ports, the advertised address does not lead to the node from its peers.
   await using cluster = await LocalCluster.start({ nodes: 3 });
   const own = cluster.endpoints[0] ?? "";

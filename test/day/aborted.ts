@@ -1,7 +1,4 @@
-/**
- * Resolves when the first signal is aborted. Rejects with the reason of the second when that is aborted
- * before.
- */
+/** Resolves when `end` is aborted. If the second signal is aborted first, rejects with its reason. */
 export async function onceAborted(end: AbortSignal, failure: AbortSignal): Promise<void> {
   await new Promise<void>((resolve, reject) => {
     if (end.aborted) resolve();

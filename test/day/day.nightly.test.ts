@@ -4,7 +4,7 @@ import { Day } from "./day.js";
 /** Recovery timeout in milliseconds, long enough that only a permanently broken recipe fails. */
 const WAIT_TIMEOUT_MS = 90_000;
 
-it("every recipe works again after its leader was killed, and after a restored backup", async () => {
+it("every recipe recovers after the cluster's leader is killed, and after a restore from backup", async () => {
   const said: string[] = [];
   await using day = await Day.begin({
     ttlMs: 3_000,

@@ -16,7 +16,7 @@ export interface DayOptions {
   readonly say: (line: string) => void;
 }
 
-/** After a fault, by recipe: milliseconds until it worked again; undefined if it never did. */
+/** Each recipe's recovery time after a fault, in milliseconds; undefined if it never recovered. */
 export interface Recovery {
   readonly fault: string;
   readonly times: ReadonlyMap<string, number | undefined>;
@@ -50,7 +50,7 @@ export class Day implements AsyncDisposable {
       day.#startPrograms();
       await day.#recover("start");
     } catch (error) {
-      // The caller never gets it, so it cannot dispose of it.
+      // Clean up here, since the caller never receives the instance.
       await day[Symbol.asyncDispose]();
       throw error;
     }

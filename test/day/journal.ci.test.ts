@@ -23,7 +23,7 @@ it("the journal lists recipes that have not succeeded since the last fault", () 
   expect(journal.missing).toEqual(["lock (a)", "lock (b)", "queue (anybody)"]);
 });
 
-it("the journal reports an effect that occurs twice in one history", () => {
+it("the soak test's journal reports an effect that occurs twice without a restore in between", () => {
   journal.note({ recipe: "lock", part: "a", once: "order 1" });
   journal.note({ recipe: "queue", part: "anybody", once: "order 1" });
   journal.historyEnded();
@@ -33,7 +33,7 @@ it("the journal reports an effect that occurs twice in one history", () => {
   expect(journal.findings).toEqual(["happened twice: lock: order 1"]);
 });
 
-it("work accepted before a fault ended stays pending until completed, in either order of reports", () => {
+it("the soak test's journal tracks accepted work until it completes, even if completion is reported first", () => {
   journal.note({ recipe: "queue", part: "anybody", kept: "early" });
   journal.note({ recipe: "lock", part: "a", promised: "early" });
   journal.note({ recipe: "lock", part: "a", promised: "late" });

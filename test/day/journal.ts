@@ -8,7 +8,8 @@ export class Journal {
   /** The violations found so far. */
   readonly findings: string[] = [];
   /**
-   * By recipe and part: milliseconds from the last fault's end until it worked; undefined while it has not.
+   * The recovery time of each part of each recipe since the last fault, in milliseconds; undefined until it
+   * recovers.
    */
   readonly #parts = new Map<string, Map<string, number | undefined>>();
   readonly #effects = new Set<string>();
@@ -18,7 +19,7 @@ export class Journal {
   readonly #early = new Set<string>();
   #sinceMs = performance.now();
 
-  /** `expected` has the parts of each recipe. */
+  /** `expected` maps each recipe to the parts (programs or partitions) that must report success. */
   constructor(expected: ReadonlyMap<string, readonly string[]>) {
     for (const [recipe, parts] of expected) {
       this.#parts.set(recipe, new Map(parts.map((part) => [part, undefined])));
@@ -72,8 +73,8 @@ export class Journal {
   }
 
   /**
-   * By recipe: milliseconds from the last fault's end until all its parts had worked; undefined if one has
-   * not.
+   * Each recipe's recovery time since the last fault, in milliseconds; undefined until all its parts have
+   * recovered.
    */
   get times(): ReadonlyMap<string, number | undefined> {
     return new Map(

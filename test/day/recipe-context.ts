@@ -2,7 +2,10 @@ import type { Quorate } from "@quorate/sdk";
 
 /** What a recipe reports each time that it has worked. */
 export interface Success {
-  /** The part of the recipe that succeeded, if it is not per program: a partition, or "anybody". */
+  /**
+   * What succeeded, for recipes that are not tracked per program: a partition, or "anybody" if one program
+   * suffices.
+   */
   readonly part?: string;
   /** An effect that must not happen twice. */
   readonly once?: string;

@@ -24,7 +24,7 @@ export class UserProgram {
   readonly ended: Promise<ProgramEnd>;
   readonly #process: ChildProcess;
 
-  /** `told` gets each report. */
+  /** `told` is called with each report from the program. */
   constructor(endpoints: readonly string[], name: string, ttlMs: number, told: (report: Report) => void) {
     this.name = name;
     this.#process = fork(PROGRAM, [endpoints.join(), name, String(ttlMs)], {

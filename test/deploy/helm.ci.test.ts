@@ -31,7 +31,7 @@ describe("the chart", () => {
     expect(essence(renderChart({}, skip, ["--no-hooks"]))).toEqual(essence(renderFolder("base", skip)));
   });
 
-  it("exposes the etcd port as the overlay does", ({ skip }) => {
+  it("the chart exposes the etcd port as the kustomize overlay does", ({ skip }) => {
     expect(essence(renderChart({ etcd: true }, skip, ["--no-hooks"]))).toEqual(
       essence(renderFolder("overlays/etcd", skip)),
     );
@@ -110,7 +110,9 @@ describe("the chart", () => {
     });
   });
 
-  it("keeps the pod template when it scales, and rejects sizes without a quorum", ({ skip }) => {
+  it("scaling the chart leaves the pod template unchanged, and a replica count below the quorum is rejected", ({
+    skip,
+  }) => {
     const templateOf = (values: object) =>
       found<StatefulSet & KubernetesObject>(renderChart(values, skip), "StatefulSet").spec?.template;
     expect(templateOf({ replicas: 5 })).toEqual(templateOf({}));

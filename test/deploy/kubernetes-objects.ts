@@ -36,8 +36,8 @@ export function validate(object: KubernetesObject): void {
 }
 
 /**
- * Paths of the fields that `read` does not access. The schemas accept unknown fields, as Kubernetes does,
- * which ignores them; but a validator accesses every field that it knows.
+ * Finds unknown fields: those that the validator `read` never accesses. The schemas themselves accept unknown
+ * fields, as Kubernetes does.
  */
 function unread(whole: object, read: (watched: object) => void): string[] {
   const left = new Set<string>();

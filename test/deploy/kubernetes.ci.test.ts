@@ -66,7 +66,7 @@ describe.each(["base", "overlays/tls", "overlays/five-nodes", "overlays/etcd"])(
   },
 );
 
-it("exposes the etcd port in the overlay for it, and only there", ({ skip }) => {
+it("only the etcd overlay exposes the etcd port", ({ skip }) => {
   const objects = renderFolder("overlays/etcd", skip);
   const [container] = podOf(objects)?.containers ?? [];
   expect(container?.ports).toContainEqual({ name: "etcd", containerPort: 7403 });

@@ -31,7 +31,7 @@ function needPrometheus(skip: TestContext["skip"]): void {
   if (!installed) skip("prometheus is not installed: apt-get install prometheus");
 }
 
-/** Repeats `act` until the alert fires, and returns what it fires for. */
+/** Repeats `act` until the alert fires, and returns the alert's labels. */
 async function fires(alert: string, act = async () => {}): Promise<Readonly<Record<string, string>>> {
   let firing: Series | undefined;
   await eventually(

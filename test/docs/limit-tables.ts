@@ -23,7 +23,7 @@ type Unit = readonly [name: string, size: number];
 
 const count = (value: number): string => value.toLocaleString("en-US", { maximumFractionDigits: 2 });
 
-/** The value in the first unit that it reaches, or else in `smallest`. */
+/** Formats a value in the first unit that it is at least as large as, or else in `smallest`. */
 function scaled(value: number, units: readonly Unit[], smallest: string): string {
   const [name, size] = units.find(([, each]) => value >= each) ?? [smallest, 1];
   return `${count(value / size)} ${name}`;

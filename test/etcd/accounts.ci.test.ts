@@ -50,7 +50,7 @@ afterAll(async () => {
   await cluster?.[Symbol.asyncDispose]();
 });
 
-it("ends a watch from before authentication with a status after which clientv3 logs in and resumes", async () => {
+it("enabling authentication ends an existing watch with a status that makes clientv3 log in and resume", async () => {
   await anybody.withToken(tokens.root).call("put", { key: bytes("/app") });
   await expect(earlyWatch.until((responses) => responses.length > 1)).rejects.toMatchObject({
     code: status.UNAVAILABLE,
@@ -80,14 +80,14 @@ async function expectAnnasRights(native: Quorate, etcd: EtcdClient): Promise<voi
   await expect(native.get("etcd:m")).rejects.toThrow(PermissionDenied);
 }
 
-it("enforces ranges in both APIs", async () => {
+it("enforces key-range permissions in both the native and the etcd API", async () => {
   await using native = await cluster.connect({ token: tokens.anna });
   await expectAnnasRights(native, anybody.withToken(tokens.anna));
   await native.list("/locks");
   await using _lock = await native.lock("/locks/one");
 });
 
-it("shows and sets ranges on the command line", async () => {
+it("shows and sets key-range permissions on the command line", async () => {
   const quorate = (...words: string[]) =>
     cli([...words, "--endpoints", cluster.endpoints.join(), "--token", tokens.root]);
   const { stdout } = await quorate("role", "ls");
@@ -102,7 +102,7 @@ it("shows and sets ranges on the command line", async () => {
   expect(perm).toMatchObject([{ permType: READ, ...range("\0", "\0") }]);
 });
 
-it("rejects a hashed password, and keeps the one that the user has", async () => {
+it("rejects a pre-hashed password, and keeps the user's current password", async () => {
   const change = { name: anna.name, hashedPassword: "JDJhJDEwJA==" };
   await expect(anybody.withToken(tokens.root).call("userChangePassword", change)).rejects.toMatchObject({
     code: status.UNIMPLEMENTED,
@@ -115,7 +115,7 @@ it("serves 1,000 simultaneous logins", async () => {
   expect(logins.filter(({ token }) => token !== "")).toHaveLength(1_000);
 });
 
-it("keeps names, ranges and shared leases through a backup, a restore and a restart", async () => {
+it("preserves etcd account names, range permissions and shared leases across a backup, restore and restart", async () => {
   const { ID } = await anybody.withToken(tokens.root).call("leaseGrant", { TTL: 3_600n });
   const file = join(cluster.dir, "backup.quorate");
   const saved = await cli([

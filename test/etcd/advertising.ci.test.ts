@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
 
-it("advertises neither a wildcard nor a port that is off", async () => {
+it("does not advertise a wildcard address or a disabled etcd port", async () => {
   await using cluster = await LocalCluster.start({ etcd: true });
   const advertised = async (): Promise<string[]> => {
     const url = `http://${cluster.etcdEndpoint(0)}/v3/cluster/member/list`;

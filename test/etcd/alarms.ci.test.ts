@@ -59,7 +59,7 @@ it("a raised alarm stops puts through both APIs, survives a restart, and ends wh
   await etcd.call("put", { key });
 });
 
-it("only an administrator raises or disarms an alarm, and can log in during one", async () => {
+it("only an administrator can raise or disarm an alarm, and can log in while one is active", async () => {
   const password = "correct horse";
   for (const name of ["root", "ann"]) await etcd.call("userAdd", { name, password });
   await etcd.call("roleAdd", { name: "root" });

@@ -85,7 +85,7 @@ it("a lease whose TTL exceeds the timer range is not renewed in a busy loop", as
   const { leases } = JSON.parse((await cli(["lease", "ls", "-o", "json"], from().cluster)).stdout);
   await using keeping = new CliProcess(["lease", "keep-alive", String(leases[0].id)], from().cluster);
   await keeping.prints(/renewed lease/);
-  // Many renewals would fit into this time.
+  // Run a command to pass time, during which a busy loop would renew many times.
   await cli(["status"], from().cluster);
   expect(keeping.stdout.trimEnd().split("\n")).toHaveLength(1);
 });
@@ -121,7 +121,7 @@ it("a subtree backup has the same keys as an export, including keys that are not
   }
 });
 
-it("a restore refuses a cluster whose keys have no leading slash, and an export prints them", async () => {
+it("keys without a leading slash are exported, and make a restore reject the cluster as non-empty", async () => {
   await to().etcd.call("deleteRange", { key: bytes("\0"), rangeEnd: bytes("\0") });
   await to().etcd.call("put", { key: bytes("service/primary"), value: bytes("old") });
   const file = join(dir, "slashless.quorate");
@@ -146,7 +146,7 @@ it("a restored lease has the time that it had left, and its full TTL after a kee
   await eventually(async () => (await quorate.leaseStatus(5)) === undefined, "the lease to expire");
 });
 
-it("only an administrator restores a lease, since it names its owner", async () => {
+it("restoring a lease requires an administrator, because the request sets the lease's owner", async () => {
   await using open = await to().cluster.connect();
   await using root = await to().cluster.connect({ token: (await open.auth.enable("root")).token });
   await root.auth.setUser("anna", []);

@@ -38,7 +38,7 @@ beforeAll(async () => {
 
 afterAll(() => cluster?.[Symbol.asyncDispose]());
 
-/** Commands in their order, and what each must write. */
+/** The commands to run, in order, with their expected output. */
 const commands: readonly (readonly [command: string, written: RegExp, input?: string])[] = [
   ["put /a/x 1", /^OK$/],
   ["put /a/y 2", /^OK$/],

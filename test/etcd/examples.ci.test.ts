@@ -55,7 +55,7 @@ it("the examples share a service, a fenced lock and an election", async () => {
   await using quorate = await connect(cluster.endpoints, { sessionTtlMs: 60_000, requestTimeoutMs: 30_000 });
   await quorate.register("/services/workers", "127.0.0.1:9000", { id: "test" });
   const service = await quorate.discover("/services/workers");
-  // The test holds both until every worker waits, so that the workers really contend.
+  // Hold the lock and the leadership until all workers are queued, so that they really contend.
   const lock = await quorate.lock("/locks/counter");
   const leadership = await quorate.campaign("/elections/scheduler", "test");
   const outputs = Promise.all(

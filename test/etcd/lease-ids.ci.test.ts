@@ -7,7 +7,7 @@ import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { EtcdClient } from "./etcd-client.js";
 
-// In the order in which leases are listed. The neighbours above 2^53 round to the same number.
+// Lease IDs in listing order. Adjacent IDs above 2^53 round to the same JavaScript number.
 const LARGEST = 2n ** 63n - 1n;
 const ids = [2n ** 52n + 1n, 2n ** 53n - 1n, 2n ** 53n, LARGEST - 1n, LARGEST, -(2n ** 63n), -7n];
 const keyOf = (id: bigint): Uint8Array => Buffer.from(`/lock/${id.toString(16)}`);
@@ -42,7 +42,7 @@ async function expectLeases(client: EtcdClient): Promise<void> {
   }
 }
 
-it("a lease keeps any 64-bit id, also in the history after a restart", async () => {
+it("any 64-bit lease ID is preserved, including in key history after a restart", async () => {
   const key = Buffer.from("/moved");
   const { header } = await etcd.call("put", { key, lease: LARGEST });
   await etcd.call("deleteRange", { key });
@@ -56,7 +56,7 @@ it("a lease keeps any 64-bit id, also in the history after a restart", async () 
   expect(past.kvs).toMatchObject([{ lease: LARGEST }]);
 });
 
-it("a transaction compares all 64 bits", async () => {
+it("a transaction compares all 64 bits of a lease ID", async () => {
   const isGreater = async (value: bigint): Promise<boolean> => {
     const compare = {
       key: keyOf(LARGEST),
@@ -73,7 +73,7 @@ it("a transaction compares all 64 bits", async () => {
   ]);
 });
 
-it("both kinds of backup restore the ids", async () => {
+it("both kinds of backup restore 64-bit lease IDs exactly", async () => {
   const [ofCommand, ofServer] = [join(dir, "command"), join(dir, "server")];
   expect(await cli(["backup", "create", ofCommand], cluster)).toMatchObject({ code: 0 });
   writeFileSync(ofServer, await etcd.snapshot());
@@ -85,7 +85,7 @@ it("both kinds of backup restore the ids", async () => {
   }
 });
 
-it("the SDK sees the exact ids, and waits for a lock behind each of them", async () => {
+it("the SDK reports 64-bit lease IDs exactly, and cannot take a lock while such a lease holds it", async () => {
   await using quorate = await cluster.connect();
   expect(await quorate.get("/lock/-7")).toMatchObject({ exactLease: "-7" });
   expect((await cli(["lease", "get", `${LARGEST}`], cluster)).stdout).toContain(`lease ${LARGEST}:`);

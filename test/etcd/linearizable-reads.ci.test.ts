@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { EtcdClient } from "./etcd-client.js";
 
-it("a follower that has fallen behind returns what the leader has acknowledged", async () => {
+it("a linearizable etcd read on a lagging follower returns the latest acknowledged write", async () => {
   await using cluster = await LocalCluster.start({ etcd: true });
   const leader = await cluster.waitForLeader();
   const follower = (leader + 1) % cluster.size;

@@ -72,7 +72,7 @@ it("preserves revisions, versions, lease ids and remaining TTLs while etcd chang
   await moveKey("/waiting", "/running", short);
   await put("/queue/c", negative, "2");
   await there.call("leaseRevoke", { ID: ended });
-  // A write of the cluster's own takes the revision that the import would use next.
+  // A direct write to the target cluster takes the revision that the import would use next.
   await here.call("put", { key: bytes("/own") });
   await here.call("deleteRange", { key: bytes("/own") });
   const left = async (store: EtcdClient, ID: bigint) => await store.call("leaseTimeToLive", { ID });
@@ -99,7 +99,7 @@ it("preserves revisions, versions, lease ids and remaining TTLs while etcd chang
   expect((await here.call("put", { key: bytes("/new") })).header?.revision).toBeGreaterThan(last);
 });
 
-it("copies roles and users, and says which need a password", async () => {
+it("an import copies roles and users, and lists the users that need a password", async () => {
   const { READ, WRITE, READWRITE } = Permission_Type;
   const permissions = [
     [READ, "\0", "\0"],
@@ -150,7 +150,7 @@ it("copies roles and users, and says which need a password", async () => {
   expect((await here.call("authenticate", { name: "root", password: "password1" })).token).not.toBe("");
 });
 
-it("an import into a cluster in use assigns new revisions, keeps long TTLs and reused leases, and says so", async () => {
+it("an import into a cluster in use reports that it assigns new revisions, and keeps long TTLs and reused leases", async () => {
   await here.call("put", { key: bytes("/mine") });
   const [month, short] = [await grant(MONTH), await grant(600n)];
   await put("/app/month", month);
@@ -167,7 +167,7 @@ it("an import into a cluster in use assigns new revisions, keeps long TTLs and r
   expect((await Promise.all(leases)).map(({ grantedTTL }) => grantedTTL)).toEqual([MONTH, 600n]);
 });
 
-it("disturbs no watch with the import of a subtree, and preserves its revisions on request", async () => {
+it("importing a subtree does not interrupt existing watches, and preserves revisions only on request", async () => {
   for (const value of ["1", "2"]) await put("/app/a", 0n, value);
   const watch = here.watch();
   watch.send({ case: "createRequest", value: { key: bytes("/app/a") } });
@@ -185,7 +185,7 @@ it("disturbs no watch with the import of a subtree, and preserves its revisions 
   expect(await everything(here)).toEqual(await everything(there));
 });
 
-it("names the key that cannot be copied, and the keys that a prefix leaves out", async () => {
+it("an import reports a key that exceeds a quota, and keys skipped because the argument is not a prefix", async () => {
   await put("svc-1");
   const prefix = await cliProcess(command("svc-", "--until-caught-up"), cluster);
   expect(prefix.stderr).toContain("not a prefix: etcd:svc-1 was not copied");
@@ -200,7 +200,7 @@ it("names the key that cannot be copied, and the keys that a prefix leaves out",
   ]);
 });
 
-it("shares imported leases between the users who may write their keys", async () => {
+it("an imported lease can be used by every user with write permission on its keys", async () => {
   const lease = await grant(600n);
   await put("/app/lock", lease);
   await there.call("roleAdd", { name: "app" });

@@ -56,7 +56,7 @@ async function run(): Promise<number> {
   const compareSome = async (_: unknown, pair: number): Promise<void> => {
     await using cluster = await LocalCluster.start({ nodes, etcd: true });
     await using process = await EtcdProcess.start();
-    // Pairs take turns at asking the leader and a follower.
+    // Half of the pairs send their requests to the leader, and the other half to a follower.
     const leader = await cluster.waitForLeader();
     const quorate = new EtcdClient(cluster.etcdEndpoint((leader + (pair % 2)) % nodes));
     const etcd = new EtcdClient(process.endpoint);

@@ -51,7 +51,7 @@ async function keysInEtcd(): Promise<Record<string, string>> {
 }
 
 describe("quorate import etcd", () => {
-  it("copies keys while they change, follows until the cut-over, and compares", async () => {
+  it("`import etcd` copies keys during concurrent writes, applies changes until the cut-over, and verifies the copy", async () => {
     const { ID } = await etcd.call("leaseGrant", { TTL: 600n });
     for (let at = 0; at < 3_000; at += 100) {
       const puts = Array.from({ length: 100 }, (_, index) => ({
@@ -120,7 +120,7 @@ describe("quorate import etcd", () => {
     ["/", ["/a/x", "/ab"]],
     ["plain/", ["etcd:plain/x"]],
     ["etcd:plain", ["etcd:plain/x"]],
-  ])("copies just the keys below %s", async (below, names) => {
+  ])("`import etcd` copies only the keys below %s", async (below, names) => {
     for (const key of ["/a/x", "/ab", "plain/x", "plainer"]) await put(key, "1");
     const end = await cliProcess(
       ["import", "etcd", below, "--from", source.endpoint, "--until-caught-up", "-o", "json"],
@@ -157,7 +157,7 @@ describe("quorate import etcd", () => {
     },
   );
 
-  it("refuses to copy a cluster into itself, as the mirror does", async () => {
+  it("both import and mirror refuse to copy a cluster into itself", async () => {
     await using own = await LocalCluster.start({ nodes: 1, etcd: true });
     const from = own.etcdEndpoint(0);
     for (const command of [["import", "etcd", "--until-caught-up"], ["mirror"]]) {
@@ -174,7 +174,7 @@ describe("quorate import etcd", () => {
 });
 
 describe("quorate mirror", () => {
-  it("copies a backlog that fills etcd's largest request", async () => {
+  it("the mirror copies a backlog that reaches etcd's request size limit", async () => {
     const start = () => new CliProcess(["mirror", "--from", source.endpoint], cluster);
     {
       await using running = start();
@@ -205,7 +205,7 @@ describe("quorate mirror", () => {
     await eventually(async () => (await keysInEtcd())["app/mine"] === "2", "the key in etcd");
   });
 
-  it("leaves no copy of a leased key when it stops, copies them again when it resumes, and deletes no original", async () => {
+  it("the mirror removes its copies of leased keys on exit, recreates them on restart, and never deletes the originals", async () => {
     const { ID } = await etcd.call("leaseGrant", { TTL: 600n });
     for (const name of ["kept", "released"]) await put(`/there/${name}`, "1", ID);
     const { header } = await put("/plain", "1");
@@ -233,7 +233,7 @@ describe("quorate mirror", () => {
       await etcd.call("leaseRevoke", { ID: kvs[0]?.lease ?? 0n });
       await bothHave("/here/kept /here/settled /plain /there/kept /there/later /there/released");
 
-      // A program's delete of a copy is mirrored.
+      // When an application deletes a mirrored copy, the original is deleted too.
       await quorate.delete("/there/later");
       await bothHave("/here/kept /here/settled /plain /there/kept /there/released");
       running.signal("SIGINT");

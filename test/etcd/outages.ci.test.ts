@@ -5,7 +5,7 @@ import { EtcdClient } from "./etcd-client.js";
 const key = Buffer.from("/k");
 const name = Buffer.from("/lock");
 
-it("without a leader, only the streams that require one end: other watches and lock waiters continue", async () => {
+it("losing the leader ends only streams that require a leader; other watches and lock requests continue", async () => {
   await using cluster = await LocalCluster.start({ etcd: true });
   await cluster.waitForLeader();
   const etcd = new EtcdClient(cluster.etcdEndpoint(0));
@@ -26,7 +26,7 @@ it("without a leader, only the streams that require one end: other watches and l
   for (const other of [1, 2]) await cluster.kill(other);
   await expect(requiring.until(() => false)).rejects.toThrow("etcdserver: no leader");
   const late = await watching(etcd, 1n);
-  // Only a leader knows the current revision, at which this one begins.
+  // This watch starts at the current revision, so its creation waits for a leader.
   const waiting = watching(etcd);
   for (const other of [1, 2]) cluster.launch(other);
   await cluster.waitForAgreement();

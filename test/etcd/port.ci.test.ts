@@ -30,7 +30,8 @@ beforeAll(async () => {
       ),
     "the etcd port to open",
   );
-  // As curl does, and gRPC clients that share their TLS settings with an HTTP client.
+  // Offer both HTTP/2 and HTTP/1.1, like curl and gRPC clients that share their TLS settings with an HTTP
+  // client.
   const createConnection = () => openTls({ ...tls, ALPNProtocols: ["h2", "http/1.1"] });
   session = connect(`https://${host}:${port}`, { createConnection });
 });
@@ -44,14 +45,14 @@ afterAll(async () => {
 const post = (path: string, body: string | Buffer, headers: OutgoingHttpHeaders = {}) =>
   session.request({ ":method": "POST", ":path": path, ...headers }).end(body);
 
-it("serves gRPC, and its health service, to a client that offers both protocols", async () => {
+it("serves gRPC and its health service to a client that offers both HTTP/2 and HTTP/1.1", async () => {
   const headers = { "content-type": "application/grpc", te: "trailers" };
   const response = await buffer(post("/grpc.health.v1.Health/Check", Buffer.alloc(5), headers));
   // A message of two bytes, whose first field is SERVING.
   expect([...response]).toEqual([0, 0, 0, 0, 2, 8, 1]);
 });
 
-it("serves the JSON gateway on the same connection", async () => {
+it("serves the JSON gateway on the same connection as gRPC", async () => {
   expect(JSON.parse(await text(session.request({ ":path": "/health" })))).toMatchObject({ health: "true" });
   const key = btoa("/k");
   const watch = post("/v3/watch", JSON.stringify({ create_request: { key } })).setEncoding("utf8");

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { EtcdClient } from "./etcd-client.js";
 
-it("a prefix permission lets the SDK use the subtree, and reveals nothing about its root", async () => {
+it("a permission on the prefix /app/ lets the SDK use that subtree, but does not expose the key /app", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1, etcd: true });
   await using setup = await cluster.connect({ session: false });
   await setup.auth.setRole("app", { rules: [{ rights: ["read"], path: "/old", recursive: true }] });

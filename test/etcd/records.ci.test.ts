@@ -44,7 +44,7 @@ function askConsole(name: string, body: object, cookie = ""): Promise<Response> 
   });
 }
 
-/** The cookie for a token. */
+/** Signs in to the console with a token, and returns the cookie. */
 async function signedIn(token: string): Promise<string> {
   return (await askConsole("sign-in", { token })).headers.get("set-cookie")?.split(";")[0] ?? "";
 }
@@ -188,7 +188,7 @@ describe("the audit log, by every protocol", () => {
   });
 });
 
-it("the first token counts when two are sent, as Python's etcd3 does", async () => {
+it("uses the first token when a client sends two, as Python's etcd3 does", async () => {
   const put = { key: Buffer.from("/twice") };
   await etcd.withToken(rootToken, rootToken).call("put", put);
   expect((await root.get("/twice"))?.user).toBe("root");

@@ -65,7 +65,7 @@ describe("while authentication is on", () => {
     expect(unnamed.body.message).toBe("etcdserver: authentication failed, invalid user ID or password");
   });
 
-  it("a user does what its role allows, and nothing else", async () => {
+  it("a user can perform only the operations that their role permits", async () => {
     const put = { ...key("/app/x"), value: base64("1") };
     expect((await post("/kv/put", put, ann)).status).toBe(200);
     expect((await post("/kv/range", below("/app"), ann)).body).toMatchObject({ count: "1" });
@@ -94,7 +94,7 @@ describe("while authentication is on", () => {
     expect((await post("/kv/range", key("/app/y"), ann)).body.count).toBeUndefined();
   });
 
-  it("a lease is shared with users who have permission for all of its keys", async () => {
+  it("a lease can be used by any user with permission on all of its keys", async () => {
     const { ID } = (await post("/lease/grant", { TTL: 100 }, root)).body;
     await post("/kv/put", { ...key("/app/first"), lease: ID }, root);
     await using native = await cluster.connect({ token: ann });
@@ -105,7 +105,7 @@ describe("while authentication is on", () => {
     expect((await post("/lease/revoke", { ID }, ann)).status).toBe(200);
   });
 
-  it("a native session of another user stays private", async () => {
+  it("another user's native session is not accessible through the etcd API", async () => {
     await using native = await cluster.connect({ token: root });
     await native.put("/app/held", "", { lease: "session" });
     const { kvs } = (await post("/kv/range", key("/app/held"), ann)).body;
@@ -115,7 +115,7 @@ describe("while authentication is on", () => {
     expect((await post("/kv/put", { ...key("/app/z"), lease: ID }, ann)).status).toBe(403);
   });
 
-  it("a lease with a key that the user may not write is not listed, used or ended", async () => {
+  it("a user cannot list, use or revoke a lease with a key that they may not write", async () => {
     const { body } = await post("/lease/grant", { TTL: 100 }, root);
     const { ID } = body;
     await post("/kv/put", { ...key("/other"), lease: ID }, root);
@@ -200,13 +200,13 @@ describe("users and roles", () => {
     expect((await admin("role/get", { role: "wide" })).perm).toMatchObject([all, below(""), below("plain")]);
   });
 
-  it("a prefix need not begin with a slash", async () => {
+  it("a permission's prefix need not begin with a slash", async () => {
     await grant("app", below("plain"));
     expect((await post("/kv/put", key("plain/x"), ann)).status).toBe(200);
     expect((await post("/kv/put", key("plainer"), ann)).status).toBe(403);
   });
 
-  it("a user sees itself and its roles, and no others", async () => {
+  it("a user can read only their own account and roles", async () => {
     expect((await post("/auth/user/get", { name: "ann" }, ann)).body.roles).toEqual(["app"]);
     expect((await post("/auth/role/get", { role: "app" }, ann)).body.perm).toContainEqual({
       permType: "READWRITE",
@@ -218,7 +218,7 @@ describe("users and roles", () => {
     }
   });
 
-  it("root keeps its role while authentication is on", async () => {
+  it("the root user cannot lose the root role while authentication is on", async () => {
     for (const path of ["user/delete", "user/revoke", "role/delete"]) {
       expect(await admin(path, { name: "root", role: "root" })).toMatchObject({
         code: 3,

@@ -114,7 +114,8 @@ describe("clients of both APIs", () => {
     await first.release();
     const writer = await theirs;
     expect(await states("/rw")).toEqual(["holds", "waits"]);
-    // A request below the entry of an etcd client would outlive it and block its successors.
+    // No release request may be stored below an etcd client's entry: it would outlive the entry and block
+    // later waiters.
     await quorate.requestRelease("/rw");
     await queued("/rw", 2);
     await writer.release();
@@ -176,7 +177,7 @@ async function resumedLeader(name: string) {
 }
 
 describe("an etcd leader", () => {
-  it("an etcd leader stays the only leader on a new lease, and keeps that lease if it names none", async () => {
+  it("an etcd election leader stays leader after switching leases, and Proclaim without a lease ID keeps the new lease", async () => {
     const { leader, fence } = await resumedLeader("/resumed");
     const observed = quorate.observe("/resumed");
     expect((await observed.next()).value?.name).toBe("resumed");
@@ -191,7 +192,7 @@ describe("an etcd leader", () => {
     await observed.return();
   });
 
-  it("an etcd leader with a negative lease ID is reported", async () => {
+  it("reports an etcd election leader whose lease ID is negative", async () => {
     await etcd("lease/grant", { ID: "-7", TTL: 300 });
     await etcd("election/campaign", { name: btoa("/negative"), lease: "-7", value: btoa("A") });
     const observed = quorate.observe("/negative");
@@ -202,7 +203,7 @@ describe("an etcd leader", () => {
     await observed.return();
   });
 
-  it("an etcd leader keeps its token through a restore, unless the target has another leader", async () => {
+  it("an etcd election leader keeps its fencing token after a restore, unless the election already has another leader", async () => {
     const [kept, lost] = [await resumedLeader("/kept"), await resumedLeader("/lost")];
     const file = join(cluster.dir, "backup");
     expect((await cli(["backup", "create", file], cluster)).code).toBe(0);
@@ -220,13 +221,13 @@ describe("an etcd leader", () => {
   });
 });
 
-it("leased data with a hexadecimal name is not in the queue", async () => {
+it("an ordinary leased key with a hexadecimal name is not treated as an election candidate", async () => {
   for (const _version of [1, 2]) await quorate.put("/workers/1", "data", { lease: Number(await newLease()) });
   await using _leadership = await quorate.campaign("/workers", "B");
   expect((await etcd("election/leader", { name: btoa("/workers") })).kv?.value).toBe(btoa("B"));
 });
 
-it("the command line warns about a trailing slash, and rejects it while etcd clients use that name", async () => {
+it("the CLI warns about a lock name with a trailing slash, and rejects it while etcd clients use that name", async () => {
   const lock = ["lock", "/slash/", "--", "true"];
   expect(await cli(lock, cluster)).toMatchObject({ code: 0, stderr: expect.stringContaining("warning") });
   await etcd("lock/lock", { name: btoa("/slash/"), lease: await newLease() });

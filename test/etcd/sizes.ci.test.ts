@@ -41,7 +41,7 @@ describe("a node with large ranges", () => {
     await cluster?.[Symbol.asyncDispose]();
   });
 
-  it("returns more than 64 MiB, also of a revision whose values were deleted since", async () => {
+  it("Range returns more than 64 MiB, even at a past revision whose keys were since deleted", async () => {
     const now = await etcd.call("range", { ...prefix("/large"), limit: 10_000n }, SLOW_MS);
     expect(now.kvs.map(({ key }) => textOf(key))).toEqual(large);
     expect(now.kvs.every((kv) => value.equals(kv.value))).toBe(true);
@@ -67,7 +67,7 @@ describe("a node with large ranges", () => {
     [{ sortOrder: Order.DESCEND }, many.slice(-3).reverse()],
     [{ sortOrder: Order.DESCEND, sortTarget: Target.MOD }, many.slice(-125, -122)],
     [{ sortOrder: Order.ASCEND, sortTarget: Target.CREATE }, many.slice(0, 3)],
-  ])("applies a limit after sorting all keys: %j", async (order, keys) => {
+  ])("Range applies its limit after sorting all keys: %j", async (order, keys) => {
     const { kvs, more, count } = await etcd.call("range", { ...prefix("/many"), limit: 3n, ...order });
     expect({ keys: kvs.map(({ key }) => textOf(key)), more, count }).toEqual({
       keys,
@@ -76,7 +76,7 @@ describe("a node with large ranges", () => {
     });
   });
 
-  it("applies a limit after a filter", async () => {
+  it("Range applies its limit after filtering", async () => {
     const [last] = (await etcd.call("range", { key: bytes("/many/04999") })).kvs;
     const request = { ...prefix("/many"), minModRevision: last?.modRevision ?? 0n };
     expect(await etcd.call("range", { ...request, limit: 124n })).toMatchObject({
@@ -95,7 +95,7 @@ describe("a node with large ranges", () => {
     { ...prefix("/many"), countOnly: true },
     { key: bytes("/many/00001") },
     prefix("/none"),
-  ])("streams a range in chunks that add up to the response of Range: %#", async (request) => {
+  ])("the chunks of RangeStream combine to the same response as Range: %#", async (request) => {
     const chunks = await etcd.rangeStream(request);
     expect({ ...chunks.at(-1), kvs: chunks.flatMap(({ kvs }) => kvs) }).toEqual(
       await etcd.call("range", request),
@@ -104,7 +104,7 @@ describe("a node with large ranges", () => {
       expect([chunk.header, chunk.count, chunk.more]).toEqual([undefined, 0n, false]);
   });
 
-  it("does not stream a sorted range, as in etcd", async () => {
+  it("RangeStream rejects a sorted range, as etcd does", async () => {
     const sorted = etcd.rangeStream({ ...prefix("/many"), sortOrder: Order.DESCEND });
     await expect(sorted).rejects.toMatchObject({ code: status.UNIMPLEMENTED });
   });
@@ -155,7 +155,7 @@ describe("a cluster with raised limits", () => {
     const value = randomBytes(LARGEST);
     await using quorate = await cluster.connect();
     const { revision } = await quorate.put("/big", value, { timeoutMs: SLOW_MS });
-    // On a busy machine, the node may give up on so large a proposal.
+    // On a busy machine, a proposal this large may time out.
     const put = async () =>
       (await clients[1]?.call("put", { key: bytes("/big"), value }).catch(() => undefined)) !== undefined;
     await eventually(put, "the etcd API to accept the value");

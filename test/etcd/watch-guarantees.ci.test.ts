@@ -7,7 +7,7 @@ import { EtcdClient } from "./etcd-client.js";
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 const textOf = (value: Uint8Array | undefined): string => Buffer.from(value ?? []).toString();
 
-/** Kills of nodes, one after the other, the leader among them. */
+/** Number of sequential node kills, which include the leader. */
 const KILLS = 5;
 const DOWN_MS = 700;
 const UP_MS = 1_500;
@@ -114,7 +114,7 @@ it("watches are ordered, unique, atomic, resumable and reliable while nodes are 
       kv?.modRevision,
       textOf(prevKv?.value),
     ]);
-  // Reliable, unique and the same everywhere.
+  // All watchers must have received exactly the same events.
   for (const other of others) expect(plain(other)).toEqual(plain(events));
   expect(plain(await puts)).toEqual(plain(events.filter(({ type }) => type === 0)));
   const state = new Map<string, { value: string; version: bigint }>();

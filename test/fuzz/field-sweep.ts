@@ -14,10 +14,10 @@ import {
 
 /** Milliseconds after which a request counts as lost. */
 const RESPONSE_TIMEOUT_MS = 30_000;
-/** Milliseconds after which a stream that only reports changes is closed: it need not respond. */
+/** Milliseconds after which a watch-like stream is closed, since it may never send a response. */
 const OBSERVED_MS = 200;
 
-/** Takes the fields of one API to their limits. */
+/** Options for testing each request field of an API at and beyond its size limits. */
 export interface FieldSweep {
   /** The module that exports the API's services. */
   readonly api: object;
@@ -27,7 +27,9 @@ export interface FieldSweep {
   readonly afterRequest: () => void | Promise<void>;
 }
 
-/** The methods of all services that clients call. Turning authentication on would end the experiment. */
+/**
+ * The methods of all client services, except for enabling authentication, which would block further requests.
+ */
 function methodsIn(exported: object): DescMethod[] {
   const isService = (value: unknown): value is DescService =>
     Reflect.get(Object(value), "kind") === "service";
@@ -38,7 +40,10 @@ function methodsIn(exported: object): DescMethod[] {
     .filter((method) => method !== native.AuthService.method.enable);
 }
 
-/** "ok", Quorate's error code, or else what gRPC reports. A stream's first response decides. */
+/**
+ * Sends a request, and returns "ok", the Quorate error code, or else the gRPC error. For a stream, only the
+ * first response counts.
+ */
 function send(client: Client, method: DescMethod, request: Buffer, [first]: FieldPath): Promise<string> {
   const same = (bytes: Buffer): Buffer => bytes;
   const path = `/${method.parent.typeName}/${method.name}`;
@@ -66,7 +71,10 @@ function send(client: Client, method: DescMethod, request: Buffer, [first]: Fiel
   }).finally(() => call.cancel());
 }
 
-/** Sends larger and larger requests, until one is rejected; returns those with an untyped outcome. */
+/**
+ * Sends increasingly large requests until one is rejected. Returns those that failed without a documented
+ * error.
+ */
 async function findingsOf(
   { requests, afterRequest }: FieldSweep,
   client: Client,
@@ -84,7 +92,8 @@ async function findingsOf(
   };
   const { isLong, isList } = kindsOf(path);
   for (const length of isLong ? lengths : []) {
-    // A field that was rejected at the length of a path gets one long value, too: an error may quote it.
+    // Try one much longer value even if the field was rejected at the path limit, since the error message may
+    // quote it.
     if (!(await isAccepted(`${length} bytes`, requests.long(path, length))) && length > 1_025) break;
   }
   for (const count of isList ? counts : []) {
@@ -96,7 +105,7 @@ async function findingsOf(
   return findings;
 }
 
-/** Returns the number of fields, and the requests that had an untyped outcome. */
+/** Returns the number of fields tested, and the requests that failed without a documented error. */
 export async function sweepFields(sweep: FieldSweep): Promise<{ fields: number; findings: string[] }> {
   const client = new Client(sweep.endpoint, credentials.createInsecure(), {
     "grpc.max_receive_message_length": -1,

@@ -4,23 +4,28 @@ import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 const VALUE_BYTES_MAX = 1_572_864;
 const MESSAGE_BYTES_MAX = 16_777_216;
 
-/** Lengths of a string or bytes field: the limits of a path, a value and a gRPC message, and past them. */
+/**
+ * Lengths to try for string and bytes fields: at and beyond the limits of a path, a value and a gRPC message.
+ */
 export const lengths = [1_024, 1_025, VALUE_BYTES_MAX, VALUE_BYTES_MAX + 1, MESSAGE_BYTES_MAX - 256];
 
-/** Numbers of list items: the limits of a transaction, a role, a session's message and a keepalive. */
+/**
+ * Item counts to try for repeated fields: around the limits of a transaction, a role, a session message and a
+ * keepalive.
+ */
 export const counts = [128, 129, 1_000, 1_001, 8_192, 8_193, 65_536, 65_537];
 
-/** So many empty items fit in a message, and would fill the heap if they were decoded. */
+/** A number of empty items that fits in one message, but would exhaust the heap if decoded. */
 export const FLOOD = 2_500_000;
 
-/** The fields that lead from a request to one that can be large. */
+/** The chain of nested fields from a request down to the field under test. */
 export type FieldPath = readonly DescField[];
 
 function isText({ scalar }: DescField): boolean {
   return scalar === ScalarType.STRING || scalar === ScalarType.BYTES;
 }
 
-/** Every string, bytes and repeated field in a message, at any depth; a type within itself is left out. */
+/** Every string, bytes and repeated field in a message, at any depth, without following recursive types. */
 export function largeFieldsOf(type: DescMessage, outer: FieldPath = []): FieldPath[] {
   return type.fields.flatMap((field) => {
     const path = [...outer, field];
@@ -31,19 +36,20 @@ export function largeFieldsOf(type: DescMessage, outer: FieldPath = []): FieldPa
   });
 }
 
-/** Whether the last field of a path can have a long value, and whether it can have many. */
+/** Whether the last field of a path is a string or bytes field, and whether it is repeated. */
 export function kindsOf(path: FieldPath): { readonly isLong: boolean; readonly isList: boolean } {
   const field = path.at(-1);
   return { isLong: field !== undefined && isText(field), isList: field?.fieldKind === "list" };
 }
 
-/** Encodes requests that are ordinary but for one field. No text in them is the address of a machine. */
+/** Encodes requests that are valid except for one oversized field. They contain no network addresses. */
 export class LargeRequests {
   readonly #lease: number;
   readonly #readsSubtree: boolean;
 
   /**
-   * `lease` exists. Requests name the key /a, and with `readsSubtree` etcd's reads cover the keys below it.
+   * `lease` must be the ID of an existing lease. Requests use the key /a. With `readsSubtree`, etcd reads
+   * also cover the keys below it.
    */
   constructor(lease: number, readsSubtree = false) {
     this.#readsSubtree = readsSubtree;
@@ -55,7 +61,7 @@ export class LargeRequests {
     return this.#within(path, (field) => delimited(field, Buffer.alloc(length, "x").fill("/", 0, 1)));
   }
 
-  /** A request whose list has `count` items, which are empty in a flood. */
+  /** A request whose repeated field has `count` items. With a count of FLOOD, the items are empty. */
   many(path: FieldPath, count: number): Buffer {
     return this.#within(path, (field) => {
       const isDelimited = isText(field) || field.message !== undefined;
@@ -77,7 +83,7 @@ export class LargeRequests {
   #ordinary(type: DescMessage, choosesOperation: boolean): Buffer {
     const fields = type.fields.flatMap((field) => {
       if (field.fieldKind === "list") return [];
-      // A delete whose range ends at a long key would empty that subtree.
+      // Start deletes at /b, since a range from /a to a long end key would delete the test data.
       if (this.#readsSubtree && field.name === "key" && type.name === "DeleteRangeRequest")
         return [delimited(field, Buffer.from("/b"))];
       if (isText(field) && /^(?:path|key)$/.test(field.name)) return [delimited(field, Buffer.from("/a"))];

@@ -15,7 +15,7 @@ const MIB = 2 ** 20;
 const VALUES = 500;
 const MEMORY_BYTES = 512 * MIB;
 const NODES = [0, 1, 2];
-/** Nodes see the limit as they would in a container. The test measures whether they stay below it. */
+/** Reports a memory limit to the nodes, as a container would. The test checks that they stay below it. */
 const LIMITED = encodeURIComponent(`process.constrainedMemory = () => ${MEMORY_BYTES}`);
 
 const APPLIED = "applied, but its response is too large";
@@ -129,7 +129,7 @@ describe.runIf(process.platform === "linux")(
         APPLIED,
         [{ success: [write, ...times(127, () => read(VALUES))] }],
       ],
-    ])("%s: %s", async (_, outcome, txns) => {
+    ])("a large store responds to %s with %s, while still serving puts", async (_, outcome, txns) => {
       const outcomes = await besidePuts(
         Promise.all(txns.map((txn) => outcomeOf(client.call("txn", txn, 120_000)))),
       );
@@ -149,7 +149,7 @@ describe.runIf(process.platform === "linux")(
       expect((await client.call("range", { ...first(VALUES), countOnly: true })).count).toBe(BigInt(VALUES));
     });
 
-    it("sessions whose writes return nearly all values get their results or a typed error", async () => {
+    it("session writes that return nearly the whole store get either their results or a typed error", async () => {
       const sessions = await Promise.all(
         times(160, () => cluster.connect({ requestTimeoutMs: WAIT_TIMEOUT_MS, sessionTtlMs: 600_000 })),
       );
@@ -169,7 +169,7 @@ describe.runIf(process.platform === "linux")(
       }
     });
 
-    it("every node restarts, and one catches up on small entries that rewrite many values", async () => {
+    it("every node restarts, and a lagging node catches up on small log entries that each rewrite many values", async () => {
       await cluster.kill(2);
       await cluster.waitForLeader(2);
       await other.put("/other", "2");

@@ -11,7 +11,7 @@ import fc from "fast-check";
 /** Maximum nesting of messages: transactions may contain transactions. */
 const DEPTH_MAX = 4;
 
-/** Strings that have a meaning somewhere, or nearly do. None is the address of another machine. */
+/** Strings that are valid, or nearly valid, in some field. None is the address of another machine. */
 const texts = [
   ...[
     "",
@@ -105,7 +105,7 @@ function fits(field: DescField, depth: number): boolean {
 
 const made = new Map<string, fc.Arbitrary<Message>>();
 
-/** Messages of a type with meaningful values, most of which do not fit together. */
+/** Generates messages whose fields are individually plausible, but mostly inconsistent with each other. */
 export function messageOf(kind: DescMessage, depth = DEPTH_MAX): fc.Arbitrary<Message> {
   const name = `${kind.typeName} ${depth}`;
   const known = made.get(name);

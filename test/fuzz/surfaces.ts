@@ -38,8 +38,8 @@ export interface Surface {
 }
 
 /**
- * Calls that would end the experiment, which are left out, and calls that make nodes dial the address of a
- * member: those get only valid messages, with addresses of this machine.
+ * `enders` toggle authentication, and are never called. `reachOut` methods make nodes dial an address, so
+ * they get only well-formed messages with local addresses.
  */
 const enders: ReadonlySet<string> = new Set(
   [AuthService.method.enable, AuthService.method.disable].map(pathOf),
@@ -94,7 +94,7 @@ function streamInputs(
 const hex = fc.constantFrom(..."0123456789abcdef");
 const headerText = fc.string({ maxLength: 40, unit: fc.constantFrom(..."abcxyz0129-_.:/=, ") });
 
-/** Tokens with a structure of their own, almost valid: from a login by password, and from an issuer (JWT). */
+/** Nearly valid tokens in the formats of a password login and of an external issuer (JWT). */
 const structuredTokens = fc.oneof(
   fc
     .tuple(
@@ -134,7 +134,7 @@ const claims = fc.record(
   { requiredKeys: [] },
 );
 
-/** The headers by which a node identifies itself to its peers, all of them false. */
+/** Forged values for the headers that identify a node to its peers. */
 const peerClaims = fc.record(
   Object.fromEntries(
     ["cluster-id", "from", "to", "protocol", "incarnation", "address"].map((name) => [

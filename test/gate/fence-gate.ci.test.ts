@@ -12,7 +12,7 @@ const old = { key: "/locks/report", token: 7 };
 const next = { key: "/locks/report", token: 12 };
 
 describe("the gate on SQLite", () => {
-  it("the fence gate accepts the highest token, and rejects lower ones", () => {
+  it("the SQL fencing check accepts the highest token, and rejects lower ones", () => {
     const db = new Database(":memory:");
     db.exec(`${fenceGate.table}; CREATE TABLE report (state TEXT); INSERT INTO report VALUES ('new')`);
     const write = db.transaction((lock: typeof old, state: string) => {
@@ -87,7 +87,7 @@ describe.runIf(programs !== undefined)("the gate on PostgreSQL", () => {
     rmSync(dir, { recursive: true, force: true });
   });
 
-  it("the fence gate accepts the highest token, and rejects lower ones", () => {
+  it("the SQL fencing check accepts the highest token, and rejects lower ones", () => {
     fenceGate.check(old, rows(old));
     fenceGate.check(old, rows(old));
     fenceGate.check(next, rows(next));

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { JepsenRun } from "./jepsen-run.js";
 
 describe("quorate-jepsen --api", () => {
-  test("finds one holder of each lock when both APIs contend for it, and calls are cancelled and retried", async () => {
+  test("finds no mutual exclusion violation when both APIs contend for locks, with cancelled and retried calls", async () => {
     await using run = new JepsenRun(
       ...["--api", "mixed", "--workload", "lock,election", "--nemesis", "none"],
       ...["--time-limit", "15", "--rate", "80", "--keys", "2", "--concurrency", "12", "--seed", "11"],

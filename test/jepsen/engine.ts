@@ -5,7 +5,7 @@ export const IMAGE = "quorate";
 /** Options to try for starting containers, since some systems reject podman's default limits. */
 const CREATE_OPTIONS = ["", "--ulimit nofile=1024:1024 --ulimit nproc=1000:1000"];
 
-/** The first engine that has the image, with the options that it runs it with. */
+/** Finds the first container engine that has the image, and the options needed to run it. */
 export function findEngine(): { readonly engine: string; readonly createOptions: string } | undefined {
   return ["docker", "podman"]
     .filter((engine) => succeeds(engine, "image", "inspect", IMAGE))

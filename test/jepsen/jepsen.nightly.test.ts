@@ -55,13 +55,13 @@ describe("quorate-jepsen", () => {
     expect(code).toBe(0);
   });
 
-  test("catches the canary: a server whose reads skip ReadIndex", async () => {
+  test("detects the stale reads of a deliberately broken server that skips ReadIndex", async () => {
     const { code, output } = await canary.end();
     expect(canary.results.verdict, output).toBe("illegal");
     expect(code).toBe(1);
   });
 
-  test("finds no violation on an existing cluster, with the remaining workloads", async () => {
+  test("finds no violation when the non-core workloads run against an existing cluster", async () => {
     await using cluster = await LocalCluster.start();
     const told = join(cluster.dir, "told");
     const own = ["--endpoints", cluster.endpoints.join(","), "--nemesis-command", `>>${told} echo`];

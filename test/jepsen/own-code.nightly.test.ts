@@ -28,7 +28,7 @@ it("the manual's model and recorder find a lost update, in a project that instal
 it.each([
   ["0", "illegal"],
   ["1", "ok"],
-])("the ticket example with FENCE=%s is %s", (FENCE, verdict) => {
+])("the ticket example with FENCE=%s gets the verdict %s", (FENCE, verdict) => {
   cpSync(join(installed, "examples/tickets.mjs"), join(dir, "tickets.mjs"));
   const [, command = ""] =
     /quorate-jepsen (run .*)/.exec(readFileSync(join(dir, "tickets.mjs"), "utf8")) ?? [];

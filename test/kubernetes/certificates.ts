@@ -5,7 +5,10 @@ import { join } from "node:path";
 import { root } from "../simulator/build/bundle.js";
 import { type Installation, retry, run } from "./installation.js";
 
-/** The CAs of a run. Its installations share them, so TLS does not keep them apart. */
+/**
+ * The CAs of a test run. All its Helm releases share them, so TLS does not isolate the clusters from each
+ * other.
+ */
 export class Certificates {
   readonly #dir: string;
 

@@ -6,7 +6,9 @@ import { type Installation, retry } from "./installation.js";
 const READY_SECONDS_MAX = 10;
 /** Seconds from the loss of a volume until its node votes again. */
 const REPLACED_SECONDS_MAX = 120;
-/** How often all pods are deleted until one gets the address of another. */
+/**
+ * Maximum number of times that all pods are deleted in the attempt to make one reuse another's IP address.
+ */
 const REUSE_ROUNDS_MAX = 4;
 
 const readiness = ({ status }: IPod) => status?.conditions?.find(({ type }) => type === "Ready");

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { IPod } from "kubernetes-models/v1/Pod";
 
-/** Seconds after which a step has failed. */
+/** The timeout of a step, in seconds. */
 const STEP_SECONDS_MAX = 300;
 const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
 
@@ -29,7 +29,10 @@ export class Installation implements Disposable {
   readonly namespace: string;
   readonly #target: readonly string[];
 
-  /** @throws Error if the namespace exists: it is not this run's to use or delete. */
+  /**
+   * @throws Error if the namespace already exists, since the run must not modify or delete one that it did
+   * not create.
+   */
   constructor(kubeconfig: string, namespace: string) {
     this.namespace = namespace;
     this.#target = ["--kubeconfig", kubeconfig, "--namespace", namespace];

@@ -8,7 +8,7 @@ import { eventually, sleep } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 
 const kv = grpcServiceDefinition(KVService);
-/** More than fits in one gRPC message, together. */
+/** Enough keys that their values together exceed the gRPC message size limit. */
 const KEYS = 24;
 const value = new Uint8Array(1_000_000).fill(0x61);
 const paths = Array.from({ length: KEYS }, (_, i) => `/large/${String(i).padStart(2, "0")}`);
@@ -19,7 +19,7 @@ let client: Quorate;
 beforeAll(async () => {
   cluster = await LocalCluster.start({ flags: ["--log-level", "warn"] });
   client = await cluster.connect({ requestTimeoutMs: 20_000 });
-  // All at once, and at a follower: they must reach the leader although together they are too large for one
+  // Write concurrently through a follower, which must forward the puts although together they exceed one
   // message.
   const leader = await cluster.waitForLeader();
   const follower = await cluster.connect({ requestTimeoutMs: 20_000, followLeader: false });

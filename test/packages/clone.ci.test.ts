@@ -25,7 +25,7 @@ it("programs in a clone can import the SDK by its installed package name", async
     mkdirSync(dirname(join(clone, folder)), { recursive: true });
     symlinkSync(join(root, folder), join(clone, folder));
   }
-  // What was packed there before is replaced.
+  // Simulate the copies left by an earlier `npm pack`, which must be replaced.
   mkdirSync(join(clone, "packages/sdk/dist"), { recursive: true });
   linkParts(clone);
   linkParts(clone);

@@ -10,9 +10,9 @@ import { type Installation, install } from "./installation.js";
 import { findRuntime, type Runtime } from "./runtimes.js";
 import { use } from "./usage.js";
 
-// `npm run installs`: what a user does with the packages, in empty folders, under several versions of
-// Node.js. It needs a registry and a POSIX shell, and compiles SQLite for each version, so that it is no part
-// of `npm test`.
+// `npm run installs`: installs and uses the packages in empty folders, under several versions of Node.js. It
+// is not part of `npm test`, because it needs a registry and a POSIX shell, and compiles SQLite for each
+// version.
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 const run = promisify(execFile);

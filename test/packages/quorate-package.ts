@@ -8,8 +8,8 @@ const run = promisify(execFile);
 const root = join(import.meta.dirname, "../..");
 
 /**
- * Installs the package `quorate` in a folder, as npm makes it for an archive or a git URL, without the
- * optional SQLite. `others` are packages that a program there needs besides.
+ * Packs the `quorate` package and installs it in a folder, without the optional SQLite. `others` are
+ * additional packages to install.
  */
 export async function installQuorate(folder: string, others: readonly string[] = []): Promise<void> {
   const installed = join(folder, "node_modules/quorate");

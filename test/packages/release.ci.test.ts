@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 
-// The scripts that set the version and release, on a copy of the files that they read, with a fake npm.
+// Tests the versioning and release scripts on a copy of their input files, with a fake npm.
 
 const root = join(import.meta.dirname, "../..");
 const { checkTag, pack, publicPackages, publish } = await import(join(root, "scripts/release-steps.mjs"));
@@ -38,7 +38,7 @@ afterEach(() => {
 });
 
 describe("set-version", () => {
-  it("changes every manifest, image and archive name, and nothing else", () => {
+  it("set-version updates every manifest, image name and archive name, and nothing else", () => {
     expect(setVersion("97.8.9-rc.1").status).toBe(0);
     const grep = ["grep", "-lwF", version, "--", "*package.json", "Dockerfile", "deploy"];
     expect(spawnSync("git", grep, { cwd: copy, encoding: "utf8" })).toMatchObject({ status: 1, stdout: "" });
@@ -52,13 +52,13 @@ describe("set-version", () => {
   });
 
   it.each([[], ["v1.2.3"], ["1.2"], ["01.2.3"], ["1.2.3+build"], ["1.2.3", "4.5.6"]])(
-    "rejects arguments that are not one version (%#)",
+    "set-version requires exactly one valid version argument (%#)",
     (...args) => {
       expect(setVersion(...args)).toMatchObject({ status: 1, stderr: expect.stringContaining("1.2.3-rc.1") });
     },
   );
 
-  it("changes nothing if a file does not name the current version", () => {
+  it("set-version changes nothing if a required file lacks the current version", () => {
     edit("deploy/helm/quorate/Chart.yaml", `appVersion: ${version}`, "appVersion: other");
     expect(setVersion("97.8.9")).toMatchObject({ status: 1, stderr: expect.stringContaining("Chart.yaml") });
     expect(git(copy, "diff", "--name-only")).toBe("deploy/helm/quorate/Chart.yaml\n");
@@ -90,7 +90,7 @@ describe("a release", () => {
     expect(names).toThrow(message);
   });
 
-  it("needs a tag that names the version, and a finished section of the changelog", () => {
+  it("a release requires a tag that matches the version, and a finished changelog section", () => {
     writeFileSync(join(copy, "CHANGELOG.md"), `# Changes\n\n## ${version}, not published yet\n`);
     expect(() => checkTag(copy, "v97.8.9")).toThrow(/the tag is v97\.8\.9/);
     expect(() => checkTag(copy, `v${version}`)).toThrow(/CHANGELOG\.md needs/);
@@ -113,7 +113,7 @@ describe("a release", () => {
   it.each([
     ["1.0.0", "latest"],
     ["1.0.0-rc.1", "next"],
-  ])("publishes the archives of %s that the registry lacks, as %s", (released, tag) => {
+  ])("publishes only the unpublished archives of version %s, with the dist-tag %s", (released, tag) => {
     fakeNpm(`case "$1 $2" in "view a@"*) echo ${released};; view*) exit 1;; esac`);
     const archives = new Map(["a", "b"].map((name) => [name, join(copy, `${name}.tgz`)]));
     publish(copy, archives, released);

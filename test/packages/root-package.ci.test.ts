@@ -125,7 +125,7 @@ describe("the package quorate", () => {
     expect(resolved.sort()).toEqual([command, join(installed, "packages/server/bundle/main.js")]);
   });
 
-  it("says what to do where SQLite could be neither downloaded nor compiled", async () => {
+  it("prints advice when SQLite could be neither downloaded nor compiled", async () => {
     const args = ["dev", "--nodes", "1", "--port", "0", "--data-dir", join(folder, "refused")];
     const refused = await run(process.execPath, [command, ...args]).catch((error: unknown) => Object(error));
     expect(refused).toMatchObject({

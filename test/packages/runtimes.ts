@@ -4,7 +4,7 @@ import { promisify } from "node:util";
 
 const run = promisify(execFile);
 
-/** A version of Node.js, and the environment in which `node` and `npm` are its own. */
+/** A version of Node.js, and environment variables that select its `node` and `npm`. */
 export interface Runtime {
   readonly version: string;
   readonly env: NodeJS.ProcessEnv;
@@ -32,7 +32,7 @@ export async function findRuntime(wanted: string, folder: string): Promise<Runti
   const env = {
     ...process.env,
     PATH: [join(home, "bin"), home, process.env.PATH].join(delimiter),
-    // The headers that better-sqlite3 is compiled with come along.
+    // Compile better-sqlite3 against the headers included with this Node.js.
     npm_config_nodedir: home,
   };
   const { stdout } = await run("node", ["--version"], { env });

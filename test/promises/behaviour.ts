@@ -50,7 +50,7 @@ export async function behaviourOf(root: string, work: string): Promise<Behaviour
   }
 }
 
-/** The recorded results of a version that the present code no longer gives. */
+/** Reports the behaviour recorded for a release that the current code no longer matches. */
 export function brokenBehaviour(
   version: string,
   before: Behaviour,

@@ -1,7 +1,7 @@
 /**
- * Command lines whose exit codes and fields of output programs rely on. They run in this order, and begin
- * with an empty `/promised`. `{lease}` stands for a lease that exists, `{mute}` for an endpoint that ends
- * each connection, and `·` for a space within an argument.
+ * Command lines whose exit codes and output fields must stay compatible. They run in this order, starting
+ * with an empty `/promised`. `{lease}` stands for an existing lease, `{mute}` for an endpoint that closes
+ * every connection, and `·` for a space within an argument.
  */
 export const cases: readonly string[] = [
   "put /promised/a 1 -o json",

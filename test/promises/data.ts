@@ -106,7 +106,7 @@ export async function brokenData(
   const flags: string[] = expected.made.flags.split(" ");
   const hasEtcdData = existsSync(join(into, ETCD_EXPECTED));
   const broken = await brokenContents(join(into, "data"), flags, expected, hasEtcdData);
-  // Second, because announcing the etcd port adds a revision.
+  // Check the etcd data last, because announcing the etcd port adds a revision.
   if (hasEtcdData) {
     broken.push(...(await brokenEtcdData(into, flags).catch((error: unknown) => [messageOf(error)])));
   }
@@ -127,9 +127,9 @@ async function brokenContents(
   }
   const client = await connect(node.endpoint, { session: false });
   try {
-    // As it would be read from JSON: without undefined.
+    // Round-trip through JSON to drop undefined fields, as in the recorded file.
     const found: Json = JSON.parse(JSON.stringify(await contents(client)));
-    // Without its etcd port the node withdraws that endpoint, which takes a revision at some moment.
+    // A node started without its etcd port eventually withdraws that endpoint, which adds a revision.
     const isWithdrawn = hadEtcdPort && found.revision === Number(expected.revision) + 1;
     return Object.keys(found)
       .filter((name) => !(isWithdrawn && name === "revision"))

@@ -44,13 +44,13 @@ describe("the surface of a released version", () => {
     expect(lost({ output: fewer })).toEqual(["the field value of `get /a -o json` is gone"]);
   });
 
-  it("reports a removed command, but not its output fields as well", () => {
+  it("reports a removed command once, without also listing its output fields", () => {
     const output = { ...before.output, "stat / -o json": { code: 2, fields: [] } };
     expect(lost({ commands: { get: ["<1>", "--revision"] }, output })).toEqual(["the command stat is gone"]);
   });
 });
 
-it("reports a changed member once, under the type that declares it", () => {
+it("reports a changed property once, under the type that declares it", () => {
   const errors = `types.ts(3,1): error TS1360: Type 'Strict<import("/new").Cache>' does not satisfy the expected type 'Cache'.
   The types returned by 'get(...)' are incompatible between these types.
     Property 'text' is missing in type 'import("/new").Entry' but required in type 'import("/old").Entry'.
@@ -64,7 +64,7 @@ types.ts(9,1): error TS1360: Type 'PutEvent' is not assignable to type 'WatchEve
   ]);
 });
 
-it("reports a break that affects several versions on one line", () => {
+it("reports an incompatibility with several releases on a single line", () => {
   const what = "the command stat is gone";
   expect(
     linesOf([
@@ -74,7 +74,7 @@ it("reports a break that affects several versions on one line", () => {
   ).toEqual(["the command stat is gone (promised in v1.json, v2.json)"]);
 });
 
-it("reports recorded behaviour that changed or is no longer probed, except where releases disagree", () => {
+it("reports released behaviour that changed or is no longer tested, unless releases disagree on it", () => {
   const known = { listed: { except: { version: "v1", because: "v2 differs" } } };
   const recorded = { same: [1], changed: { runs: 1 }, dropped: 0, listed: "old" };
   const now = { same: [1], changed: { runs: 2 }, listed: "new" };

@@ -12,7 +12,7 @@ export interface Subject {
 /** A short program whose result must stay what the released versions recorded. It must not depend on time. */
 export interface Probe {
   readonly observe: (subject: Subject) => Promise<unknown>;
-  /** A release whose result is not kept because another release contradicts it, and why that one loses. */
+  /** A release whose recorded result is ignored because another release contradicts it, and the reason. */
   readonly except?: { readonly version: string; readonly because: string };
 }
 
@@ -27,7 +27,10 @@ function outcome(call: () => Promise<unknown>): Promise<unknown> {
   );
 }
 
-/** How `runWhileLocked` ends when its work fails. A second run ends it at once. */
+/**
+ * Probes how `runWhileLocked` ends when its callback fails. If it is retried, the callback returns
+ * immediately.
+ */
 function afterFailingWork(fail: (client: Quorate) => Promise<unknown>): Probe["observe"] {
   return async ({ client }) => {
     let runs = 0;

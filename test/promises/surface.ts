@@ -31,7 +31,7 @@ const exitCode = { ok: 0, usage: 2 };
 const flagOf = (name: string): string => name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 const variableOf = (name: string): string => `QUORATE_${flagOf(name).replaceAll("-", "_").toUpperCase()}`;
 
-/** The surface of the code compiled in `root`, with `node` on an empty or any other data directory. */
+/** Collects the public interface of the build in `root`. `node` may have any data. */
 export async function surfaceOf(root: string, node: SingleNode): Promise<Surface> {
   const load = (file: string): Promise<unknown> => import(pathToFileURL(join(root, file)).href);
   const { loadCatalogue } = (await load("cli/dist/catalogue.js")) as { loadCatalogue(): Promise<Catalogue> };
@@ -46,7 +46,7 @@ export async function surfaceOf(root: string, node: SingleNode): Promise<Surface
     commands: Object.fromEntries(commands.map((command) => [command.name, wordsOf(command)])),
     variables: [
       ...new Set([
-        // Global options have a line for all of them.
+        // One help row can name several variables, so extract all of them.
         ...help.environment.flatMap((row) => row.join(" ").match(/\b[A-Z][A-Z_]+[A-Z]\b/g) ?? []),
         ...serverOptions.map(variableOf),
       ]),

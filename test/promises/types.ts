@@ -48,7 +48,7 @@ function rootPackagePaths(): Record<string, string[]> {
   );
 }
 
-/** An exported name, and whether it is generic, which keeps it from being compared by itself. */
+/** An exported name, and whether it is generic. Generic types cannot be compared without type arguments. */
 interface Exported {
   readonly name: string;
   readonly isValue: boolean;

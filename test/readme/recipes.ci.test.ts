@@ -28,7 +28,7 @@ const others = [
 let cluster: LocalCluster;
 let dir: string;
 
-// A cluster each: the recipes of all versions use the same keys.
+// Each test needs its own cluster, because the recipes of all versions use the same keys.
 beforeEach(async () => {
   cluster = await LocalCluster.start({ nodes: 1 });
   dir = mkdtempSync(join(tmpdir(), "quorate-recipes-"));

@@ -4,7 +4,7 @@ import { it } from "vitest";
 import { Machines } from "./machines.js";
 import { Page } from "./page.js";
 
-it("a damaged data directory: the node is replaced by a member that gets everything from the others", async () => {
+it("a corrupt data directory: the node is replaced by a new member that replicates all data", async () => {
   await using machines = await Machines.start();
   const machine = machines.machine("n3");
   await machine.end("SIGTERM");

@@ -12,7 +12,7 @@ it("a deleted subtree comes back from the history, and nothing else changes", as
   await client.put("/app/new", "written since");
   await machines.expectSymptoms(page, "quorate history /tenants");
   await machines.follow(page, "Save", { "1041": String(revision - 1) });
-  // An export that fails leaves what was saved.
+  // A failed export must not overwrite the saved file.
   await machines.expectStop(page, "Save", { "1041": "never" });
   const [deletions] = await machines.follow(page, "Check");
   expect(deletions).toMatch(new RegExp(`^${revision}\tDELETE\t/tenants/a$`, "m"));

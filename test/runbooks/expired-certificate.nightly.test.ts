@@ -38,7 +38,7 @@ async function certify(machines: Machines, name: string, when: string): Promise<
   );
 }
 
-it("an expired certificate: the node is refused until it has a new one, and is not restarted", async () => {
+it("an expired certificate: the node is rejected until the certificate is renewed, which needs no restart", async () => {
   await using machines = await Machines.start(options, issueAll);
   const machine = machines.machine("n3");
   await machine.end("SIGTERM");

@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { Machines } from "./machines.js";
 import { Page } from "./page.js";
 
-it("a node with more clients than the others is found, and restarted without harm", async () => {
+it("growing memory: the runbook identifies the node with the most clients, and restarts it safely", async () => {
   await using machines = await Machines.start();
   const machine = machines.machine("n3");
   await using client = await machines.connectTo("n3");

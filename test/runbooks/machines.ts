@@ -114,7 +114,7 @@ export class Machines implements AsyncDisposable {
   readonly #dir = mkdtempSync(join(tmpdir(), "quorate-runbook-"));
   readonly #ports: readonly number[];
   readonly #machines: readonly Machine[];
-  /** Has the keys of the CAs, and runs no node. */
+  /** The machine that holds the CA keys. It runs no node. */
   readonly #ca = new Machine("ca", this.#dir);
   /** Answers the commands `systemctl` and `journalctl` of all machines. */
   readonly #services = createServer((request, response) => {
@@ -194,7 +194,7 @@ export class Machines implements AsyncDisposable {
       const script = `#!/bin/sh\nexec curl -s --fail-with-body --data-binary "${name} $*" "http://127.0.0.1:${port}/$MACHINE"\n`;
       writeFileSync(join(this.#dir, "bin", name), script, { mode: 0o755 });
     }
-    // `root@n1:/etc/quorate/` is a folder below that of the machine n1.
+    // A fake scp that maps `root@n1:/etc/quorate/` to a path inside the folder of machine n1.
     const scp = `#!/bin/bash\nto=\${!#}\nto=\${to#root@}\nexec cp "\${@:1:$#-1}" "${this.#dir}/\${to/:/}"\n`;
     writeFileSync(join(this.#dir, "bin", "scp"), scp, { mode: 0o755 });
   }

@@ -3,7 +3,7 @@ import type { TestContext } from "vitest";
 /** Where Debian and its derivatives install libfaketime. */
 export const FAKETIME = `/usr/lib/${process.arch === "arm64" ? "aarch64" : "x86_64"}-linux-gnu/faketime/libfaketimeMT.so.1`;
 
-/** Skips a rehearsal where the machine lacks the tool that causes its fault, and says so in every report. */
+/** Skips a runbook test, with a visible notice, if the tool that injects its fault is missing. */
 export function skipUnless(isThere: boolean, { task, skip }: TestContext, missing: string): void {
   if (isThere) return;
   console.log(`not rehearsed, since ${missing}: ${task.name}`);

@@ -64,7 +64,7 @@ it("a slow disk: write latency identifies it, and the node moves to another disk
   await machines.expectHealthy();
 }, 240_000);
 
-it("a node is not stopped for a move that is unsafe, and a directory in use is not emptied", async () => {
+it("the slow-disk runbook stops before an unsafe disk move, and never empties a data directory in use", async () => {
   await using machines = await Machines.start();
   const page = new Page("slow-disk");
   const { pid } = machines.machine("n3");

@@ -45,7 +45,7 @@ async function received(socket: Socket): Promise<string> {
   return String(chunk);
 }
 
-/** What arrives while a second connection, whose direction is not held, makes a round trip. */
+/** Returns the data that `socket` receives while `roundTrip` runs on another connection. */
 async function receivedMeanwhile(socket: Socket, roundTrip: () => Promise<unknown>): Promise<string> {
   let text = "";
   const collect = (chunk: Buffer): void => {
@@ -57,29 +57,32 @@ async function receivedMeanwhile(socket: Socket, roundTrip: () => Promise<unknow
   return text;
 }
 
-test("bytes pass both ways", async () => {
+test("the proxy forwards bytes in both directions", async () => {
   const client = await dial();
   client.write("ping");
   expect(await received(client)).toBe("ping");
 });
 
-test.each(["outbound", "inbound"] as const)("bytes held %s arrive after the release", async (direction) => {
-  const client = await dial();
-  client.write("one");
-  expect(await received(client)).toBe("one");
-  proxy.hold(direction);
-  client.write("two");
-  const meanwhile = await receivedMeanwhile(client, async () => {
-    const witness = connect(proxy.port, "127.0.0.1");
-    clients.push(witness);
-    await once(witness, "connect");
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  });
-  expect(meanwhile).toBe("");
-  const late = received(client);
-  proxy.release(direction);
-  expect(await late).toBe("two");
-});
+test.each(["outbound", "inbound"] as const)(
+  "the proxy delivers bytes held %s once they are released",
+  async (direction) => {
+    const client = await dial();
+    client.write("one");
+    expect(await received(client)).toBe("one");
+    proxy.hold(direction);
+    client.write("two");
+    const meanwhile = await receivedMeanwhile(client, async () => {
+      const witness = connect(proxy.port, "127.0.0.1");
+      clients.push(witness);
+      await once(witness, "connect");
+      await new Promise((resolve) => setTimeout(resolve, 50));
+    });
+    expect(meanwhile).toBe("");
+    const late = received(client);
+    proxy.release(direction);
+    expect(await late).toBe("two");
+  },
+);
 
 test("a connection made while outbound bytes are held reaches its target after the release", async () => {
   proxy.hold("outbound");
@@ -91,7 +94,7 @@ test("a connection made while outbound bytes are held reaches its target after t
   expect(await late).toBe("early");
 });
 
-test("holds are counted: the first of two releases lets nothing through", async () => {
+test("the proxy forwards nothing until both of two overlapping holds are released", async () => {
   proxy.hold("outbound");
   proxy.hold("outbound");
   const client = await dial();
@@ -104,11 +107,11 @@ test("holds are counted: the first of two releases lets nothing through", async 
   expect(() => proxy.release("outbound")).toThrow(/not held/);
 });
 
-test("severing resets the connections on both sides and lets new ones through", async () => {
+test("severing the proxy resets existing connections on both sides, but allows new ones", async () => {
   const client = await dial();
   client.write("x");
   await received(client);
-  // Not `once` of node:events: it rejects at the reset that is expected here.
+  // Avoid `once` from node:events, which would reject on the expected connection reset.
   const closed = [client, ...accepted].map(
     (socket) => new Promise((resolve) => socket.once("close", resolve)),
   );
@@ -132,7 +135,7 @@ test("a slow link delays data and the final close, and preserves their order", a
   client.end("last");
   await once(client, "close");
   expect(text).toBe("first last");
-  // There and back. Timers may fire a millisecond early.
+  // The delay applies in both directions. Timers may fire a millisecond early.
   expect(performance.now() - startedAt).toBeGreaterThanOrEqual(2 * LATENCY_MS - 2);
 
   end();

@@ -181,7 +181,7 @@ describe("a cluster in the process of a test", () => {
     expect(foldersOf(pid)).toEqual([]);
   });
 
-  it("the test cluster changes its leader on every request", async () => {
+  it("the test cluster elects a different leader each time a leader change is requested", async () => {
     const [cluster] = await start({ nodes: 3 });
     for (let n = 0; n < 20; n += 1) await cluster.changeLeader();
   });

@@ -5,7 +5,7 @@ export interface ExportedSpan {
   readonly name: string;
   readonly traceId: string;
   readonly spanId: string;
-  /** "" for none. */
+  /** The parent span's ID; "" for a root span. */
   readonly parentId: string;
   readonly attributes: Readonly<Record<string, string>>;
 }

@@ -125,7 +125,7 @@ it("nodes export no spans for an unsampled request", async () => {
   expect(receiver.spans.filter(({ attributes }) => attributes["quorate.path"] === "/unsampled")).toEqual([]);
 });
 
-it("a node whose collector is down serves, and counts the spans that it drops", async () => {
+it("a node keeps serving when its trace collector is down, and counts the dropped spans", async () => {
   const env = {
     OTEL_EXPORTER_OTLP_ENDPOINT: "http://127.0.0.1:1",
     OTEL_EXPORTER_OTLP_TIMEOUT: "200",

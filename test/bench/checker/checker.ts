@@ -15,7 +15,7 @@ const USAGE = `npm run bench -- checker [options]
   --baseline FOLDER   also run the checker of another built checkout`;
 
 const TIME_LIMIT_S = 60;
-/** Makes a process report its own resource usage as its last line of errors. */
+/** Makes a process print its resource usage as the last line of stderr. */
 const USAGE_REPORTER = `if (require("node:worker_threads").isMainThread)
   process.on("exit", () => require("node:fs").writeSync(2, JSON.stringify(process.resourceUsage())));`;
 

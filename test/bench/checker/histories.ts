@@ -7,11 +7,11 @@ export interface Measured {
   readonly title: string;
   readonly model: ModelName;
   readonly verdict: "ok" | "illegal";
-  /** Starts from fresh state each time. */
+  /** Creates a generator with fresh state. */
   readonly shape: () => HistoryShape;
 }
 
-/** Answer of a read whose value nobody had written yet. */
+/** A value that is never written, used as the result of an invalid read. */
 const NEVER = -1;
 
 /** Reads and writes of registers, each checked independently. */
@@ -125,7 +125,7 @@ const wrongGet = { f: "get", key: "0", value: null };
 export const histories: readonly Measured[] = [
   { title: "ten lines", model: "register", verdict: "ok", shape: () => registers(5, 1, 2) },
   ...[100_000, 1_000_000].flatMap((count) =>
-    // Repeated values need the search.
+    // Histories with repeated values require the full linearizability search.
     [count, 5].map(
       (values): Measured => ({
         title: `${count.toLocaleString("en")} on one register, 5 clients, ${values === count ? "distinct" : values} values`,

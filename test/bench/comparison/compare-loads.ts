@@ -6,7 +6,7 @@ import type { Options } from "./options.js";
 import { type Outcome, outcomeOf } from "./outcome.js";
 import type { Row } from "./results.js";
 
-/** Operations before a measurement, and more for each one in flight, since those are served in batches. */
+/** Number of warm-up operations. More are added at higher concurrency, where operations are batched. */
 const WARM_UP = 10_000;
 const WARM_UP_EACH = 100;
 /** Ends the warm-up of a system that is very slow in a case. */
@@ -36,7 +36,7 @@ export async function compareLoads(
   } else {
     await warmUpAll(entrants, warmUp, revisions);
     for (let round = 0; round < rounds; round++) {
-      // A system's background work spills into the next slice, so the order changes.
+      // Alternate the order, because a system's background work spills into the next measurement.
       for (const entrant of round % 2 === 0 ? entrants : entrants.toReversed()) {
         await entrant.measure((load) => load.run({ ms: measuredMs, pauseMs }, revisions));
       }

@@ -16,7 +16,7 @@ import type { Results, Row, TrialRow } from "./results.js";
 /** Seconds that a load generator takes to start and to warm up. */
 const WARM_UP_SECONDS = 6;
 
-/** Share of a trial's time below which only its quick form is run. */
+/** A trial runs in its quick form if less than this fraction of its usual time is available. */
 const QUICK_SHARE = 0.7;
 
 /**

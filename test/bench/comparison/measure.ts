@@ -5,7 +5,7 @@ import { LineProcess } from "../systems/line-process.js";
 import type { System } from "../systems/system.js";
 import { peakBytes, processorSeconds, resetPeak } from "../systems/usage.js";
 
-/** The result of one slice of load. */
+/** The result of one measurement interval. */
 export interface Run extends Latencies {
   /** Operations acknowledged during the measurement. */
   readonly acknowledged: number;
@@ -19,7 +19,9 @@ export interface Run extends Latencies {
   readonly peakBytes: number;
 }
 
-/** A load generator that keeps its connections and its compiled code from one slice to the next. */
+/**
+ * A load generator process that is reused across measurements, to keep its connections and JIT-compiled code.
+ */
 export class LoadGenerator implements AsyncDisposable {
   readonly #system: System;
   readonly #process: LineProcess;
@@ -78,7 +80,7 @@ export class LoadGenerator implements AsyncDisposable {
   }
 }
 
-/** Measures writes with a generator of their own. */
+/** Measures writes with a newly started load generator. */
 export async function measure(
   system: System,
   way: Way,

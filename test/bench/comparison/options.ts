@@ -6,7 +6,7 @@ import { type CaseName, cases } from "./cases.js";
 const caseNames = Object.keys(cases) as CaseName[];
 const trialNames = Object.keys(trials) as TrialName[];
 
-/** Half an hour and eight minutes, less a minute or two in case the last steps take longer than expected. */
+/** Time limits of 30 minutes, and 8 for a quick run, minus a margin for steps that overrun. */
 const SECONDS_MAX = { usual: 1_700, quick: 420 };
 
 const USAGE = `npm run bench -- [options]

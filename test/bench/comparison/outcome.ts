@@ -8,7 +8,7 @@ export type Outcome<Of> = Measured<Of> | Unsupported;
 
 export interface Measured<Of> {
   readonly client: string;
-  /** At least one. */
+  /** The result of each completed round; never empty. */
   readonly runs: readonly Of[];
   /** Why there are fewer runs than rounds. */
   readonly failure?: string;

@@ -5,7 +5,7 @@ import type { Results } from "./results.js";
 
 const PANEL = { width: 430, height: 330, left: 62, right: 16, top: 40, bottom: 46 };
 const LEGEND_HEIGHT = 34;
-/** Room for the last label of an axis, half of which is beyond its panel. */
+/** Space for the last axis label, half of which extends beyond the panel. */
 const MARGIN_RIGHT = 20;
 /** Distinguishable for colour-blind people, on a light background. */
 const COLORS: Readonly<Record<SystemName, string>> = {
@@ -16,14 +16,17 @@ const COLORS: Readonly<Record<SystemName, string>> = {
 /** The cases plotted, side by side. */
 const PLOTTED: readonly CaseName[] = ["put", "get"];
 
-/** A system at one number of operations in flight. */
+/** A system's result at one concurrency level. */
 interface Point {
   readonly perSecond: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
 }
 
-/** Throughput against latency, as SVG: one line per system, through its numbers of operations in flight. */
+/**
+ * Plots throughput against latency as SVG, with a line for each system and a point for each concurrency
+ * level.
+ */
 export function plot(results: Results): string {
   const panels = PLOTTED.filter((name) => results.rows.some((row) => row.case === name));
   const [width, height] = [PANEL.width * panels.length + MARGIN_RIGHT, PANEL.height + LEGEND_HEIGHT];
@@ -131,7 +134,7 @@ function scale(
   };
 }
 
-/** A line in a colour, or else of the grid. */
+/** Draws a line in the given colour, or a grid line if there is none. */
 function line(points: readonly (readonly [x: number, y: number])[], color?: string, more = ""): string {
   const style = color === undefined ? "" : ` style="stroke:${color};stroke-width:2"`;
   return `<polyline points="${points.map((point) => point.join(",")).join(" ")}"${style}${more}/>`;

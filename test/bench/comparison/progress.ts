@@ -20,8 +20,8 @@ export class Progress {
   }
 
   /**
-   * Begins the next step. Returns the share of its time that is available, 1 at most, if all remaining steps
-   * get the same share.
+   * Begins the next step. Returns the fraction of its planned time that it may use, at most 1, with all
+   * remaining steps shortened equally.
    */
   next(): number {
     const step = this.#steps[this.#done];

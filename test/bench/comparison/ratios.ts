@@ -1,9 +1,6 @@
 import type { Outcome } from "./outcome.js";
 
-/**
- * A figure of one system divided by that of another, for each round that both have; empty where one was not
- * measured.
- */
+/** The per-round ratios of a metric between two systems; empty if either was not measured. */
 export function ratiosOf<Of>(
   own: Outcome<Of> | undefined,
   other: Outcome<Of> | undefined,

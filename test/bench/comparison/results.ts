@@ -29,6 +29,6 @@ export interface Row {
 /** One trial. */
 export interface TrialRow {
   readonly trial: TrialName;
-  /** In the order of `systems`; Quorate's alone where the target is a number. */
+  /** In the order of `systems`. Only Quorate's, if the trial has an absolute target. */
   readonly outcomes: readonly Outcome<Figures>[];
 }

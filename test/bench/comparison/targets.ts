@@ -15,7 +15,7 @@ export interface Target {
   readonly title: string;
   readonly bound: "at least" | "at most";
   readonly limit: number;
-  /** The limit in words: a multiple of a system's, or with a unit. */
+  /** The limit as text: a multiple of another system's result, or a value with a unit. */
   readonly says: string;
   /** Undefined when it was not measured. */
   readonly measured: (results: Results) => number | undefined;

@@ -8,7 +8,9 @@ export interface Assignment extends Target {
   readonly dir: string;
 }
 
-/** How to drive a system in one case. The command speaks the protocol of `serveSlices`. */
+/**
+ * How to generate load on a system for one case. The command must implement the protocol of `serveSlices`.
+ */
 export interface Way {
   readonly client: string;
   readonly command: (assignment: Assignment) => readonly string[];

@@ -7,7 +7,7 @@ import type { Way } from "./driver.js";
 
 const SOURCE = join(root, "test/bench/load/etcd-load.go");
 
-/** Driven by etcd's own Go client, at the leader's port for etcd's API. */
+/** Generates load with etcd's Go client, against the leader's etcd port. */
 export function goClient(scenario: string): Way {
   return {
     client: "etcd's Go client",

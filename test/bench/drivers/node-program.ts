@@ -6,7 +6,7 @@ const PROGRAM = fileURLToPath(new URL("../load/program.js", import.meta.url));
 /** The client of the cases that measure only the servers. */
 export const BARE_CLIENT = "bare HTTP/2, responses not decoded";
 
-/** Driven by a Node.js process, with a scenario of `load/`. */
+/** Generates load with a Node.js process that runs a scenario from `load/`. */
 export function nodeProgram(system: "quorate" | "etcd", scenario: string, client: string): Way {
   return {
     client,

@@ -9,12 +9,12 @@ import type { Driver, Way } from "./driver.js";
 const run = promisify(execFile);
 const SOURCE = join(root, "test/bench/load/ZooKeeperLoad.java");
 
-/** Where the load is compiled to, once per comparison. */
+/** The output folder of the Java load generator, which is compiled once per comparison. */
 function classes(dir: string): string {
   return join(dir, "zookeeper-load");
 }
 
-/** The command that runs the load, compiled in a folder, with its arguments. */
+/** The command line that runs the compiled Java load generator. */
 export function zookeeperLoad(
   dir: string,
   ...args: readonly (string | number)[]
@@ -32,7 +32,7 @@ function javaClient(scenario: string, note?: string): Way {
 const put = javaClient("put");
 const get = javaClient("get", "sync() before each read");
 
-/** Compiles the load in a folder. */
+/** Compiles the Java load generator into a folder. */
 export async function compileZooKeeperLoad(dir: string): Promise<void> {
   if (existsSync(classes(dir))) return;
   const args = ["-J-XX:-UsePerfData", "-cp", CLASS_PATH, "-d", classes(dir), SOURCE];

@@ -1,4 +1,5 @@
-// The load of etcd's own client: etcd-load ENDPOINT SCENARIO SIZE. loop.ts describes the protocol.
+// A load generator that uses etcd's Go client: etcd-load ENDPOINT SCENARIO SIZE. loop.ts describes the
+// protocol.
 package main
 
 import (
@@ -15,7 +16,7 @@ import (
 	"go.etcd.io/etcd/clientv3/concurrency"
 )
 
-// The SDK's default, so that both send as many keepalives.
+// Matches the SDK's default, so that both clients send keepalives at the same rate.
 const sessionTTLSeconds = 10
 
 var (

@@ -1,6 +1,6 @@
-// Overloads a cluster from a separate process: `node flood.js SECONDS ENDPOINT,…`. Measures how many puts a
-// second the cluster can serve, and prints that. Then it offers twice as many for so many seconds, whether or
-// not they are served, and prints the rates offered and served. It stays connected until it is killed.
+// Overloads a cluster from a separate process: `node flood.js SECONDS ENDPOINT,…`. Measures and prints the
+// cluster's put throughput. Then sends puts at twice that rate for SECONDS, without waiting for responses,
+// and prints the offered and served rates. Stays connected until it is killed.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { create } from "@bufbuild/protobuf";

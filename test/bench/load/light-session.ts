@@ -20,7 +20,7 @@ const HEADERS = { ":method": "POST", ":path": method.path, "content-type": "appl
 /** The longest pause before a reconnect or a retry, in milliseconds. */
 const PAUSE_MS = 500;
 const RETRIED = new Set([ErrorCode.NO_QUORUM, ErrorCode.OUTCOME_UNKNOWN, ErrorCode.UNAVAILABLE]);
-/** Sessions that are opened at a time. */
+/** Number of sessions opened concurrently. */
 const OPENING = 16;
 
 type Request = Operation["operation"];

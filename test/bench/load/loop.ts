@@ -1,10 +1,7 @@
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 
-/**
- * One piece of work of a worker, which does one after another. Calls `record` for each acknowledged
- * operation, with the time at which that operation began.
- */
+/** One iteration of a worker's loop. Calls `record` with the start time of each acknowledged operation. */
 export type Work = (worker: number, record: (beganMs: number) => void) => Promise<void>;
 
 /** Work that consists of one operation. */

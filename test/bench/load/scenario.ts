@@ -6,7 +6,7 @@ export interface Target {
   readonly endpoints: readonly string[];
   /** `host:port` of the leader. */
   readonly leader: string;
-  /** Where the leader speaks etcd's API, if that is elsewhere. */
+  /** The leader's etcd endpoint, if it differs from `leader`. */
   readonly byEtcd?: string | undefined;
   /** The URL of the SDK, if not that of this checkout. */
   readonly sdk?: string | undefined;
@@ -35,7 +35,7 @@ export type Scenario = (target: Target, size: number) => Promise<Load>;
 export const KEYS = 1_000;
 export const DIRECTORY = "/bench/list";
 export const VALUE = new Uint8Array(256).fill(0x76);
-/** The size of a response that holds all of them. */
+/** The minimum size of a response that lists all preloaded keys. */
 export const WHOLE_LIST = { bytesMin: KEYS * VALUE.length };
 
 /** Maximum calls in flight on one connection, as h2load's documentation advises. */
@@ -46,12 +46,12 @@ export const LEASE_TTL_SECONDS = 36_000;
 /** Milliseconds after a failover by which a session that did not resume has expired, at the default TTL. */
 export const EXPIRED_MS = 15_000;
 
-/** One of the keys above. */
+/** The preloaded key with this index. */
 export function keyAt(index: number): string {
   return `${DIRECTORY}/${String(index).padStart(4, "0")}`;
 }
 
-/** A different start for each list of all keys, so that no cache has seen the request. */
+/** Returns a different start key for each full listing, to defeat response caches. */
 export function beforeFirstKey(call: number): string {
   return `${DIRECTORY}/+${call}`;
 }

@@ -37,7 +37,7 @@ export class UnaryConnection {
   readonly #headers: Buffer;
   readonly #waiting = new Map<number, Waiting>();
   #nextStream = 1;
-  /** Since the connection's window was last extended. */
+  /** Bytes received since the last flow-control window update. */
   #receivedBytes = 0;
   #rest: Buffer = Buffer.alloc(0);
   #unsent: Buffer[] = [];
@@ -59,7 +59,7 @@ export class UnaryConnection {
     this.#socket.on("close", () => this.#fail(new Error(`${endpoint} closed the connection`)));
   }
 
-  /** Resolves with the bytes of the response: 0 for a gRPC error. */
+  /** Resolves with the size of the response in bytes; 0 for a gRPC error. */
   call(message: Uint8Array): Promise<number> {
     const body = framed(message);
     if (body.length * (this.#waiting.size + 1) > SERVER_WINDOW / 2) {

@@ -12,9 +12,12 @@ const DELAYS_MS = [25, 50, 100, 200];
 /** Value sizes in bytes, by their label in the table. */
 const SIZES = { "1 kB": 1_000, "100 kB": 100_000, "1 MB": 1_000_000 };
 const ROUNDS = 5;
-/** Keys of 1 MB in a list. */
+/** Number of 1 MB keys in a list request. */
 const LISTED = 4;
-/** Keys of 1 MB that a node that was down gets in a snapshot, since the log keeps less. */
+/**
+ * Number of 1 MB keys written while a node is down. They exceed the retained log, so the node needs a
+ * snapshot.
+ */
 const SNAPSHOT_KEYS = 30;
 const LOG_BYTES_KEPT = 2_000_000;
 const MEGABYTE = new Uint8Array(1_000_000).fill(0x76);

@@ -49,7 +49,7 @@ export async function contenders(seconds: number): Promise<string> {
       programs[index] = start();
     }
   }
-  // Everybody waiting gets a turn: a program ends when all its contenders have had theirs.
+  // A program exits only after each of its waiting clients has held the lock.
   await Promise.all(programs.map((program) => program.finish()));
   return report(grants, failures, kills);
 }

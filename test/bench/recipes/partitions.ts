@@ -70,7 +70,7 @@ export async function partitions(seconds: number): Promise<string> {
     const startedMs = machineMs();
     if (changes % 2 === 1) {
       const gone = workers.shift();
-      // Everything that it owned must move.
+      // All partitions of the departing worker must be reassigned.
       least += gone?.worker.owned.length ?? 0;
       await gone?.worker.leave();
       await gone?.client.close();

@@ -43,7 +43,7 @@ async function contend(key: string): Promise<void> {
     try {
       const lock = await client.lock(key, { timeoutMs: LOCK_TIMEOUT_MS });
       const grantedMs = machineMs();
-      // Refused for a former owner, which then reports no grant.
+      // The fenced put fails if the lock was already lost, in which case no grant is reported.
       await client.put(`${key}-written`, String(lock.token), { fence: lock });
       const releasingMs = machineMs();
       await lock.release();

@@ -37,7 +37,7 @@ export async function largeStoreCases(
   if (!isFilled) return;
   await measure(["backup"], () => backUpAndRestore(product, node, objects));
   await measure(["new-member"], () => newMember(product, node, objects));
-  // Last, so that the others find the page cache as the restart left it.
+  // Run this case last, because it evicts the page cache that the others rely on.
   await measure(["cold-reads"], () => coldReads(node, join(node.place.dir, product.database), objects));
 }
 
@@ -97,7 +97,9 @@ async function cpuSeconds(pids: readonly number[], work: () => Promise<unknown>)
   return used() - before;
 }
 
-/** The most anonymous memory that one of the nodes has. It is sampled: the kernel's peak includes files. */
+/**
+ * The peak anonymous memory of any node. It is sampled, because the kernel's own peak includes mapped files.
+ */
 export async function peakMiBDuring(work: Promise<void>, nodes: readonly StoreNode[]): Promise<number> {
   const ended = work.then(() => true);
   let peak = 0;

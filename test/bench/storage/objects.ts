@@ -20,10 +20,7 @@ export function objectKey(number: number): string {
   return `${OBJECTS_START}pods/space-${number % 100}/worker-${mixed(number).toString(16).padStart(8, "0")}`;
 }
 
-/**
- * Writes the objects, `batch` of them in each call, then overwrites two quarters of them, each followed by a
- * compaction.
- */
+/** Writes the objects in batches of `batch`. Then twice overwrites a quarter of them and compacts. */
 export async function fillAndChurn(client: StoreClient, objects: number, batch: number): Promise<void> {
   const text = Buffer.from(randomBytes(TEXT_BYTES).toString("hex"));
   const object = (number: number, round: number): [key: string, value: Uint8Array] => {

@@ -12,13 +12,13 @@ export interface Place {
   readonly http: string;
 }
 
-/** How a node gets its cluster. */
+/** How a node creates or joins its cluster. */
 export type Origin =
   | { readonly kind: "founded"; readonly founders: readonly Place[] }
   | { readonly kind: "joined"; readonly member: Place }
   | { readonly kind: "restored" };
 
-/** The command lines of a system: all that differs between the two in the storage benchmark. */
+/** The command lines of Quorate or etcd. Nothing else differs between them in the storage benchmark. */
 export interface Product {
   readonly serve: (node: Place, origin: Origin) => string[];
   readonly addLearner: (member: Place, learner: Place) => string[];

@@ -13,7 +13,7 @@ const results: StorageResults = {
   notes: ["Not measured: no compiler"],
 };
 
-it("judges the figures of the chosen cases by their ratio to etcd's", () => {
+it("the storage report evaluates each selected measurement by its ratio to etcd's", () => {
   expect(storageTable(results).map((row) => row.slice(3))).toEqual([
     ["× etcd", "Target", "Verdict"],
     ["0.500", "at most 0.8", "met"],
@@ -22,7 +22,7 @@ it("judges the figures of the chosen cases by their ratio to etcd's", () => {
   ]);
 });
 
-it("keeps the notes, and gives a run without etcd a section of its own", () => {
+it("the storage report includes failure notes, and uses a separate section for a run without etcd", () => {
   const [heading, text] = storageSection({ ...results, systems: results.systems.slice(0, 1) });
   expect(heading).not.toBe(storageSection(results)[0]);
   expect(text).toContain("no compiler");

@@ -14,7 +14,7 @@ export class LineProcess implements Disposable {
     this.#child = spawnFollower(command, { stdio: ["pipe", "pipe", "inherit"], timeout: LIFE_MS_MAX });
     if (this.#child.stdout === null) throw new Error("the load has no output");
     this.#lines = createInterface(this.#child.stdout)[Symbol.asyncIterator]();
-    // `line` reports a process that has ended.
+    // Ignore write errors: `line` reports it if the process has exited.
     this.#child.stdin?.on("error", () => undefined);
   }
 

@@ -7,13 +7,13 @@ import { eventually } from "../../cluster/eventually.js";
 import { spawnFollower } from "./follower.js";
 import type { System, SystemName } from "./system.js";
 
-/** How to run one node of a peer, and where it serves clients. */
+/** The command and client endpoint of one node of a compared system (etcd or ZooKeeper). */
 export interface PeerNode {
   readonly command: readonly [program: string, ...args: string[]];
   readonly endpoint: string;
 }
 
-/** What is specific to a peer. */
+/** The system-specific parts of running etcd or ZooKeeper. */
 export interface Peer {
   readonly name: SystemName;
   readonly title: string;

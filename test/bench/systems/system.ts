@@ -9,7 +9,7 @@ export interface System extends AsyncDisposable {
   readonly title: string;
   /** `host:port` for clients, of each node. */
   readonly endpoints: readonly string[];
-  /** Where each node speaks etcd's API, if that is elsewhere. */
+  /** Each node's etcd endpoint, if it differs from its client endpoint. */
   readonly etcdEndpoints?: readonly string[];
   /** The URL of its SDK, for a build of Quorate other than this checkout. */
   readonly sdk?: string | undefined;

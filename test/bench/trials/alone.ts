@@ -2,8 +2,8 @@ import { type Figures, outcomeOf } from "../comparison/outcome.js";
 import type { Trial } from "./trial.js";
 
 /**
- * A trial of Quorate alone: its target is a number, not a peer. `run` reports each figure through `found`, so
- * that a later failure does not lose it.
+ * Defines a trial that measures only Quorate, against an absolute target. `run` reports each result through
+ * `found`, so that a later failure does not lose it.
  */
 export function alone(
   trial: Pick<Trial, "title" | "figures" | "seconds">,

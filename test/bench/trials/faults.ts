@@ -4,7 +4,7 @@ import type { System } from "../systems/system.js";
 /** A fault of the leader. */
 export interface Fault {
   readonly title: string;
-  /** Injects the fault. Returns what repairs the system. */
+  /** Injects the fault, and returns a function that heals it. */
   readonly inject: (system: System, leader: number) => () => Promise<void>;
   /** Roughly how many seconds a peer takes to recover. */
   readonly peerSeconds: number;

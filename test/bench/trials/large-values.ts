@@ -48,7 +48,7 @@ export const largeValues = alone(
     await cluster.kill(follower);
     for (let i = 0; i < OUTGROWING_PUTS; i++) await client.put("/bench/small", String(i));
 
-    // Counted at the other nodes: this one has no leader at first.
+    // Exclude the restarted node, which starts without a leader.
     const changes = (): number => countLeaderships(cluster, follower);
     const changesBefore = changes();
     const startedMs = performance.now();

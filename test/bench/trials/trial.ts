@@ -1,7 +1,7 @@
 import type { Figures, Outcome } from "../comparison/outcome.js";
 import type { Installed } from "../systems/system.js";
 
-/** A measurement on systems of its own, other than a steady load. */
+/** A benchmark other than a steady load, such as a failover. It starts its own clusters. */
 export interface Trial {
   readonly title: string;
   /** What it measures: the name of each figure, with its unit. */

@@ -114,7 +114,7 @@ function repeat(act: (i: number) => Promise<void>): () => Promise<void> {
   const loop = async (): Promise<void> => {
     for (let i = 0; !stopped; i++) await act(i);
   };
-  // Reported to whoever stops the loop.
+  // An error is rethrown when the loop is stopped.
   const ended = loop().then(
     () => undefined,
     (error: unknown) => ({ error }),

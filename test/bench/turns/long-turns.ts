@@ -21,7 +21,7 @@ interface LogLine {
 /** Reads long event-loop iterations from the nodes' debug logs. */
 export class LongTurns {
   readonly #cluster: LocalCluster;
-  /** How much of each log is read. */
+  /** The offset up to which each node's log has been read. */
   readonly #read: number[];
 
   constructor(cluster: LocalCluster) {
@@ -29,7 +29,7 @@ export class LongTurns {
     this.#read = Array<number>(cluster.size).fill(0);
   }
 
-  /** The longest turn of each node since the last call. */
+  /** Each node's longest event-loop iteration since the last call. */
   take(): LongestTurn[] {
     return this.#read.map((from, index) => {
       const log = this.#cluster.log(index);

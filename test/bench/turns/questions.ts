@@ -61,7 +61,7 @@ function newestFirst(from: string, to: string): (etcd: EtcdClient) => Promise<un
   return (etcd) => etcd.call("range", { ...range, sortOrder, sortTarget: RangeRequest_SortTarget.MOD });
 }
 
-/** Renews as many leases as one call may name, from the first on. */
+/** Renews the maximum number of leases allowed in one keepalive request. */
 async function keepManyAlive({ cluster }: RequestContext): Promise<void> {
   const { keepAlive } = grpcServiceDefinition(LeaseService);
   const direct = new GrpcClient(cluster.endpoints[await cluster.waitForLeader()] ?? "");

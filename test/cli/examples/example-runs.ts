@@ -1,4 +1,4 @@
-/** How to run an example, and how it ends, where it cannot run as printed or does not exit with 0. */
+/** Overrides for an example that cannot run as printed, or does not exit with 0. */
 export interface ExampleRun {
   /** Commands that run at the same time. */
   readonly beside?: readonly string[];
@@ -66,7 +66,7 @@ export const exampleRuns = ({
   // Like diff(1), exits with 1 when something differs.
   "quorate diff /app/config": { code: 1, prints: /^\+/m },
   "quorate diff /app/config --from 42": { code: 1, prints: /^\+/m },
-  // On the empty cluster: no other example has a token.
+  // Enable authentication on the empty cluster, since the other examples have no token.
   "quorate auth enable": {
     instead: [["auth enable", `auth enable --endpoints ${newEndpoints}`]],
     prints: /QUORATE_TOKEN=quorate_/,

@@ -10,7 +10,7 @@ const programs = [
   ...["backup.sh", "migrate.sh", "scheduler", "send-mail.sh", "report.sh", "reload.sh", "load-test"],
   "write-haproxy-config.sh",
 ];
-/** Programs for other machines, or that not every machine has. */
+/** Stubs for programs that access other machines or may not be installed. */
 const commands = {
   curl: 'echo "asked $*"',
   make: "echo built",
@@ -106,7 +106,7 @@ export class Sandbox implements AsyncDisposable {
       cwd: this.dir,
       env: this.env,
       stdio: ["ignore", "pipe", "pipe"],
-      // A process group of its own, as a terminal creates one: Ctrl-C reaches all of it.
+      // Use a separate process group, as a terminal does, so that Ctrl-C reaches all child processes.
       detached: true,
     });
     const running = { child, output: "", ended: false };

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { PACE_MS, type RecipeContext } from "../recipe-context.js";
 
-/** Reads what `keys` writes. */
+/** Reads the keys written by the `keys` recipe through a cache. */
 export async function cache({ quorate, name, signal, worked }: RecipeContext): Promise<void> {
   await using apps = await quorate.cache("/app");
   let before = apps.get(`/app/${name}`)?.version ?? 0;

@@ -1,6 +1,6 @@
 import type { RecipeContext } from "../recipe-context.js";
 
-/** Sees what `keys` writes, each version of each key once. */
+/** Watches the keys written by the `keys` recipe. Each version must be delivered once. */
 export async function watch({ quorate, name, signal, worked }: RecipeContext): Promise<void> {
   const versions = new Map<string, number>();
   const lasting = { signal, unservedTimeoutMs: Number.POSITIVE_INFINITY };

@@ -94,7 +94,7 @@ function step(
 const permission = fc.tuple(place, fc.nat({ max: 2 })).map(([some, permType]) => ({ ...some, permType }));
 const withoutPassword = { name: guest, options: { noPassword: true } };
 
-/** A few changes of users and roles, among calls that they allow or forbid. */
+/** Generates a few changes of users and roles, mixed with requests that depend on those permissions. */
 export const authSteps: fc.Arbitrary<readonly AuthStep[]> = fc.array(
   fc.oneof(
     step(2, administrator, "userAdd", fc.constantFrom(withoutPassword, { ...withoutPassword, name: "" })),

@@ -73,9 +73,9 @@ export function textOf(value: unknown): string {
 /** How much to compare. */
 export interface Comparison {
   readonly seed: number;
-  /** Sequences of steps about keys, leases and watches. */
+  /** Number of generated request sequences for keys, leases and watches. */
   readonly runs: number;
-  /** Sequences of steps about users, roles and what they allow. */
+  /** Number of generated request sequences for users, roles and permissions. */
   readonly authRuns: number;
   /** Receives the number of operations whose responses matched. */
   readonly told?: (operations: number) => void;
@@ -118,7 +118,7 @@ async function search<Step>(
       });
     const [ours, etcds] = await Promise.all([ask("Quorate"), ask("etcd")]);
     const first = compared(given, ours, etcds);
-    // etcd 3.5.30 now and then denies root a change of a role. Quorate gets no second try.
+    // Retry on etcd only: version 3.5.30 occasionally denies a role change by root.
     const { steps: count, difference } =
       first.difference === undefined ? first : compared(given, ours, await ask("etcd"));
     if (difference !== undefined) throw new Error(difference);

@@ -20,7 +20,7 @@ export interface Transcript {
 export const all = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) } as const;
 /** Written at the end of a run. */
 const last = Buffer.from("zz-last");
-/** Where the lease ids of a run begin: small, beyond what a number holds, the largest, and negative. */
+/** The first lease ID of a run: small, around 2^53, near the 64-bit maximum, or negative. */
 const firstLeases = [1_000_000_000n, 2n ** 53n - 2n, 2n ** 63n - 4n, -(2n ** 63n) - 1n];
 
 /** Clears a store and runs the steps against it. */
@@ -52,7 +52,9 @@ export async function transcriptOf(client: EtcdClient, steps: readonly Step[]): 
   return { answers, watches: watches.told(base).map(relative) };
 }
 
-/** The responses to both Lock calls, and to what releases them. The queue is empty afterwards. */
+/**
+ * Runs two competing Lock calls and their releases, and returns all responses. Leaves the lock queue empty.
+ */
 async function contend(client: EtcdClient, { holder, waiter, revokes }: Contention): Promise<unknown[]> {
   const name = Buffer.from("/lock");
   // etcd's Lock service gives every error the status UNKNOWN: see docs/etcd.md.
@@ -152,7 +154,8 @@ class Watches {
       const watch = byId.get(watchId) ?? { events: [], ends: [] };
       byId.set(watchId, watch);
       watch.events.push(...events.filter(({ kv }) => (kv?.modRevision ?? 0n) > base));
-      // etcd confirms the cancel of a compacted watch, which is gone in Quorate by then.
+      // etcd acknowledges the cancellation of a compacted watch, whereas Quorate has already removed that
+      // watch.
       if (canceled && !created && !compacted.delete(watchId))
         watch.ends.push({ compactRevision, cancelReason });
       if (created) compacted.delete(watchId);

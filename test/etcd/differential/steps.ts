@@ -50,8 +50,8 @@ export const disarm = { action: 2, memberID: 2n ** 64n - 1n, alarm: 1 } as const
 const bytes = (text: string): Uint8Array => Buffer.from(text, "latin1");
 
 /**
- * Paths, non-path keys, and keys next to Quorate's reserved range. There are few, so that etcd's sort is
- * stable too.
+ * Paths, non-path keys, and keys next to Quorate's reserved range. The list is short, because etcd's sort is
+ * stable only for few items.
  */
 const keys = ["", "\0", "\0a", "\x01", "/a", "/a/", "/a/b", "/a0", "a", "b", "\xff\xfe"].map(bytes);
 const key = fc.constantFrom(...keys);
@@ -210,8 +210,8 @@ const revisions = new Set([
 const targets = new Set(["createRevision", "modRevision"]);
 
 /**
- * A request for a store that was at revision `base` when the run began, whose leases have ids from
- * `firstLease` on.
+ * Converts a request's relative revisions and lease IDs to absolute ones, starting at `base` and
+ * `firstLease`.
  */
 export function rebased(request: unknown, base: bigint, firstLease: bigint): unknown {
   if (typeof request !== "object" || request === null || request instanceof Uint8Array) return request;

@@ -13,7 +13,7 @@ import type { Store } from "./store.js";
 
 export const needed: readonly Needed[] = [{ program: "coredns", from: condaForge("coredns") }];
 
-/** CoreDNS answers from records in the store. */
+/** Checks that CoreDNS serves DNS records from the store. */
 export async function tryCoreDns(store: Store, checks: Checks): Promise<void> {
   const [port = 0] = await freePorts(1);
   const keys = new Keys(store);

@@ -27,7 +27,7 @@ export class LeaderKills implements AsyncDisposable {
     }
   }
 
-  /** Ends with all nodes running. */
+  /** Stops killing, and leaves all nodes running. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#ending.abort();
     await this.#loop;

@@ -5,7 +5,7 @@ import { spawnFollower } from "../../bench/systems/follower.js";
 
 /** A third-party program that runs until it is stopped, or until this process exits. */
 export class Running implements AsyncDisposable {
-  /** Resolves when it has ended. */
+  /** Resolves when the process has exited. */
   readonly gone: Promise<unknown>;
   readonly #child: ChildProcess;
   readonly #logFile: string;
@@ -27,7 +27,7 @@ export class Running implements AsyncDisposable {
     return readFileSync(this.#logFile, "utf8");
   }
 
-  /** Waits until it is gone. */
+  /** Sends the signal, and waits until the process exits. */
   async end(signal: "SIGTERM" | "SIGKILL"): Promise<void> {
     if (this.isRunning) this.#child.kill(signal);
     await this.gone;

@@ -20,7 +20,7 @@ async function service(name: string): Promise<{ readonly server: Server; readonl
   return { server, url: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
 }
 
-/** Traefik has its routes in the store, and follows their changes. */
+/** Checks that Traefik loads its routes from the store, and picks up changes. */
 export async function tryTraefik(store: Store, checks: Checks): Promise<void> {
   const [port = 0] = await freePorts(1);
   const keys = new Keys(store);

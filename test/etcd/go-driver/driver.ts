@@ -24,7 +24,7 @@ const goFeatures = [
   ...["stm snapshot", "stm serializable", "stm repeatable", "stm committed"],
 ];
 
-/** How long every feature has to succeed once more, at the end of a run. */
+/** The time within which every feature must succeed again at the end of a run. */
 const RECOVERY_MS = 120_000;
 
 export interface DriverOptions {
@@ -33,7 +33,7 @@ export interface DriverOptions {
   readonly durationMs: number;
 }
 
-/** Runs the Go clients against the etcd on PATH, which shows that the driver's expectations are etcd's. */
+/** Runs the Go clients against the etcd on PATH, to verify that the driver's expectations match real etcd. */
 export async function driveEtcd({ seed, durationMs }: DriverOptions): Promise<History> {
   await using etcd = await EtcdProcess.start({ "unsafe-no-fsync": "false" });
   const history = new History();

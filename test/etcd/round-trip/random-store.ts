@@ -8,7 +8,7 @@ export interface Clients {
   readonly etcd: EtcdClient;
 }
 
-/** Parts of paths, and parts that only the keys of etcd's clients can have. */
+/** Key segments: some valid in paths, and some valid only in etcd keys. */
 const segments = ["a", "b", "a-b", "ü", "𝄞", "x y", "100%", "%41", "\u2028", '"\\', "etcd:a", "#", "\ufeff"];
 const strangeBytes = [
   "/",
@@ -53,7 +53,7 @@ export class RandomStore {
   async write(clients: Clients): Promise<void> {
     await this.#keys(clients, await this.#leases(clients, await this.#users(clients)));
     for (const path of ["/", this.#path(), `/${this.#pick(segments)}`, "etcd:app"]) {
-      // After the keys, so that some subtrees exceed their quota.
+      // Set quotas after writing the keys, so that some subtrees exceed them.
       await clients.quorate.quota.set(path, {
         keysMax: 1 + this.#below(500),
         bytesMax: this.#below(2) * 1e9,
@@ -87,7 +87,7 @@ export class RandomStore {
       }
       await quorate.auth.setUser(own, [own, theirs], { requestsPerSecondMax: 1_000 + this.#below(1_000) });
       tokens.push((await quorate.auth.createToken(own, { note: this.#pick(segments) })).secret);
-      // Hashing a password is slow, so one user has one.
+      // Only one user gets a password, because hashing is slow.
       const credentials = at === 0 ? { password: "correct horse" } : { options: { noPassword: true } };
       await etcd.call("userAdd", { name: theirs, ...credentials });
       await etcd.call("userGrantRole", { user: theirs, role: this.#pick([own, theirs]) });

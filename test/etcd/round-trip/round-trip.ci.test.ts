@@ -7,7 +7,8 @@ import { LocalCluster } from "../../cluster/local-cluster.js";
 import { EtcdClient } from "../etcd-client.js";
 import { type Clients, RandomStore } from "./random-store.js";
 
-// Whatever a cluster accepts must survive everything that copies its state. QUORATE_SEEDS=2,3,4 runs others.
+// Any data that a cluster accepts must survive every way of copying its state. Set QUORATE_SEEDS=2,3,4 to run
+// other seeds.
 
 const seeds = (process.env.QUORATE_SEEDS ?? "1").split(",").map(Number);
 

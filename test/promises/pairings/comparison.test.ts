@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { regressions } from "./comparison.js";
 
-it("reports changed, failed and missing checks, but not new fields or corrected errors", () => {
+it("the cross-version comparison reports changed, failed and missing checks, but not new fields or fixed errors", () => {
   const [one, error] = [{ value: { a: 1 } }, { error: "denied" }];
   const before = { grown: one, corrected: error, changed: one, failed: one, missing: one };
   const now = {

@@ -22,7 +22,7 @@ export interface Pairing {
   readonly sdk: typeof Sdk;
   /** Connects with the SDK of the client's version, unless another checkout is given. */
   connect(options?: Sdk.ConnectOptions, checkout?: string): Promise<Sdk.Quorate>;
-  /** Runs the command line likewise, and returns its stdout. Rejects if it fails. */
+  /** Runs the CLI of the client's version, or of `checkout`, and returns its stdout. Rejects if it fails. */
   run(args: readonly string[], checkout?: string): Promise<string>;
   /** Records what a call returns, or its error. The result must not depend on time or generated IDs. */
   check(name: string, call: () => Promise<unknown>): Promise<void>;

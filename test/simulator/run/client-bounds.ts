@@ -10,7 +10,7 @@ export interface DrawnClientBounds {
   /** Determines whether the server pauses a watch whose application lags. */
   readonly watchBufferEventsMax: number;
   /**
-   * The session count at which the SDK enters its mode for large fleets. With 0 it always does; with 2 it
+   * The session count above which the SDK enters its mode for large fleets. With 0 it always does; with 2 it
    * depends on when the client connects.
    */
   readonly largeFleetSessions: number;

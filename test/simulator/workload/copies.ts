@@ -32,7 +32,7 @@ const INVALID_CHANCE = 0.1;
 /** Chance of publishing an earlier state again. */
 const ROLLBACK_CHANCE = 0.15;
 
-/** Repeatedly opens a cache, or a configuration that it publishes and reads, and uses it for a while. */
+/** Concurrently exercises a cache and a configuration, reopening each every few seconds. */
 export async function runCopies(context: ClientContext): Promise<void> {
   await Promise.all([repeated(context, keepCache), repeated(context, keepConfig)]);
 }

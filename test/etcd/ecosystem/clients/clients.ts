@@ -9,7 +9,7 @@ import { tryNodeClient } from "./by-node.js";
 
 const run = promisify(execFile);
 
-/** Where the programs in other languages are, which are not compiled with this one. */
+/** The source folder of the test programs in other languages, which the TypeScript build does not copy. */
 const sources = new URL(
   /\/dist\//.test(import.meta.url) ? "../../../../etcd/ecosystem/clients/" : "./",
   import.meta.url,
@@ -24,7 +24,7 @@ export const needed: readonly Needed[] = [
   { program: "go", from: "apt-get install golang-go golang-etcd-server-dev" },
 ];
 
-/** A Python that has the package etcd3: Debian's own does not come first on every PATH. */
+/** Finds a Python interpreter with the etcd3 package. Debian's is not always first on the PATH. */
 export function pythonWithEtcd(): string | undefined {
   return ["python3", "/usr/bin/python3"].find(
     (python) => spawnSync(python, ["-c", "import etcd3"], { stdio: "ignore" }).status === 0,
@@ -54,7 +54,7 @@ async function tryGoClient(endpoints: readonly string[]): Promise<void> {
   await run("go", ["run", source("go/main.go"), endpoints.join(",")], { env: goEnvironment() });
 }
 
-/** Clients of etcd in four languages use the store as their documentation says. */
+/** Checks that etcd clients in four languages work as documented against the store. */
 export async function tryClients(store: Store, checks: Checks): Promise<void> {
   const python = pythonWithEtcd();
   if (python === undefined)

@@ -39,7 +39,7 @@ export class ApiError extends Error {
 export class Api {
   readonly #options: RequestOptions;
 
-  /** `ca` is the certificate that the server made for itself. */
+  /** `ca` is the API server's self-signed certificate. */
   constructor(port: number, ca: string, token: string) {
     const agent = new Agent({ keepAlive: true, ca });
     this.#options = { agent, host: "127.0.0.1", port, headers: { authorization: `Bearer ${token}` } };

@@ -17,7 +17,7 @@ export const needed: readonly Needed[] = [
   { program: "kube-scheduler", from },
 ];
 
-/** Milliseconds that the API server may take to begin. */
+/** Startup timeout of the API server, in milliseconds. */
 const START_MS_MAX = 180_000;
 
 /**
@@ -133,7 +133,7 @@ export class ControlPlane implements AsyncDisposable {
   }
 }
 
-/** The content of a file that a program is to write. */
+/** Waits until a program has written a file, and returns its content. */
 async function eventuallyRead(path: string, program: Running): Promise<string> {
   let text = "";
   await eventually(() => {

@@ -5,7 +5,7 @@ import { type Api, ApiError, type List } from "./api.js";
 import { configMap, configMaps } from "./objects.js";
 
 const NAMESPACE = "default";
-/** Milliseconds between two objects. */
+/** The pause between object creations, in milliseconds. */
 const PAUSE_MS = 50;
 
 /** Creates objects continuously, and records those that the API server acknowledged. */

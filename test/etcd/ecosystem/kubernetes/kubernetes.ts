@@ -6,8 +6,8 @@ import { ControlPlane } from "./control-plane.js";
 import { Journal } from "./journal.js";
 
 /**
- * A Kubernetes control plane works on the store, and goes on working while the store's leader is killed every
- * 30 seconds.
+ * Checks that a Kubernetes control plane works on the store, even while the store's leader is killed every 30
+ * seconds.
  */
 export async function tryKubernetes(store: Store, checks: Checks, minutes: number): Promise<void> {
   await using plane = await ControlPlane.start(store);

@@ -9,7 +9,7 @@ const secrets = `/api/v1/namespaces/${NAMESPACE}/secrets`;
 const SECRET_BYTES = 100_000;
 const WRITERS = 4;
 
-/** Creates Secrets of this size in all. Returns their number. */
+/** Creates Secrets with the given total size, and returns their count. */
 export async function fill(api: Api, megabytes: number): Promise<number> {
   await api.insist("POST", "/api/v1/namespaces", { metadata: { name: NAMESPACE } });
   const count = Math.ceil((megabytes * 1_000_000) / SECRET_BYTES);
@@ -33,11 +33,11 @@ export async function keepWriting(api: Api, isDone: () => boolean): Promise<void
   }
 }
 
-/** A field of the metadata of each object that the rehearsal has written, by its path. */
+/** Maps the path of each object that the migration test wrote to one of its metadata fields. */
 export async function objects(api: Api, field: "resourceVersion" | "uid"): Promise<Map<string, string>> {
   const found = new Map<string, string>();
   for (const path of [secrets, configMaps(NAMESPACE)]) {
-    // Not in pages: the API server compacts every 20 seconds, which expires their continue tokens.
+    // List without pagination: the API server compacts every 20 seconds, which expires continue tokens.
     const { items } = await api.listMetadata(path);
     for (const { metadata } of items) found.set(`${path}/${metadata.name}`, metadata[field] ?? "");
   }

@@ -31,7 +31,7 @@ interface Before {
   readonly uids: ReadonlyMap<string, string>;
 }
 
-/** The options of a rehearsal. */
+/** The options of a migration test. */
 interface Rehearsal {
   readonly megabytes: number;
   /** A shell command that replaces the built-in checks of Kubernetes. */

@@ -3,7 +3,7 @@ import { postgresPrograms } from "../../../gate/postgres-programs.js";
 
 /** The name of the cluster, below which Patroni keeps its keys. */
 export const CLUSTER = "trial";
-/** Seconds that a primary may stay silent: the least that Patroni allows. */
+/** The TTL of the primary's lease in seconds: the minimum that Patroni allows. */
 export const TTL_SECONDS = 20;
 /** Seconds between Patroni's polls of the cluster, and its retry timeout for store requests. */
 const LOOP_SECONDS = 5;
@@ -40,7 +40,7 @@ export function configurationOf(
         ttl: TTL_SECONDS,
         loop_wait: LOOP_SECONDS,
         retry_timeout: LOOP_SECONDS,
-        // Without it a failover may lose what the replicas have yet to get, on any store.
+        // With asynchronous replication, a failover could lose writes regardless of the store.
         synchronous_mode: true,
         postgresql: { use_pg_rewind: true, parameters: { shared_buffers: "16MB", max_connections: 30 } },
       },

@@ -43,7 +43,7 @@ export class Ensemble implements AsyncDisposable {
     return found;
   }
 
-  /** Waits until a primary, a synchronous replica and another one run. Resolves to them. */
+  /** Waits until a primary and two replicas, one of them synchronous, are running, and returns them. */
   async whole(): Promise<{ readonly primary: Member; readonly standby: Member }> {
     let seen: readonly Seen[] = [];
     const find = (role: string): Seen | undefined => seen.find((each) => each.role === role);

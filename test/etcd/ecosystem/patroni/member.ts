@@ -62,7 +62,7 @@ export class Member {
   #server(): number | undefined {
     try {
       const [pid = ""] = readFileSync(join(this.#dir, "data", "postmaster.pid"), "utf8").split("\n");
-      // The file outlives a server that was killed, and another process may have got its id.
+      // The PID file outlives a killed server, and the PID may have been reused.
       return readFileSync(`/proc/${pid}/cmdline`, "utf8").includes(this.#dir) ? Number(pid) : undefined;
     } catch {
       return undefined;

@@ -22,7 +22,8 @@ export const needed: readonly Needed[] = [
 ];
 
 /**
- * Patroni keeps a PostgreSQL cluster of three members going, while members and nodes of the store are killed.
+ * Checks that Patroni keeps a three-member PostgreSQL cluster available while its members and the store's
+ * nodes are killed.
  */
 export async function tryPatroni(store: Store, checks: Checks, failovers: number): Promise<void> {
   await using ensemble = await Ensemble.start(store.endpoints);
@@ -63,7 +64,7 @@ export async function tryPatroni(store: Store, checks: Checks, failovers: number
     await sleep(FAILOVER_MS);
     const after = writers.latest;
     primary.start();
-    // Until then Patroni leaves PostgreSQL to the operator.
+    // While paused, Patroni does not manage PostgreSQL.
     await ensemble.control("resume", "--wait");
     await writers.next();
     must(after?.timeline === before?.timeline, "it was replaced");

@@ -22,7 +22,7 @@ interface Acknowledged {
  * were two primaries.
  */
 export class Writers {
-  /** What was acknowledged, by the number of the row. */
+  /** The acknowledged writes, by row number. */
   readonly #rows = new Map<number, Acknowledged>();
   /** Who is the primary of each timeline. */
   readonly #primaries = new Map<number, string>();
@@ -82,7 +82,7 @@ export class Writers {
     }
   }
 
-  /** Writes by one connection, until it breaks. */
+  /** Writes rows over one connection until it fails. */
   async #connection({ name, ports }: Member): Promise<void> {
     const psql = spawn("psql", ["-h", "127.0.0.1", "-p", String(ports.postgres), "-XqtA"], {
       env: environment,

@@ -28,7 +28,7 @@ type watch struct {
 // watchRound writes a known sequence of changes, one of which needs fragments, and compares it with what
 // several watches on one stream receive.
 func watchRound(w *worker) {
-	// It sorts after every other key, so a watch without an end gets only this round's changes.
+	// The prefix sorts after every other key, so an unbounded watch gets only this round's changes.
 	prefix := fmt.Sprintf("~watch/%06d/", w.round)
 	last := prefix + "00007"
 	ctx, cancel := context.WithCancel(context.Background())

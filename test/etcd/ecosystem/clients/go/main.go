@@ -146,7 +146,7 @@ func elections(ctx context.Context, client *clientv3.Client) {
 	must(string((<-seen).Kvs[0].Value) == "first", "the leader")
 	elected := make(chan error)
 	go func() { elected <- second.Campaign(ctx, "second") }()
-	// Its session ends, and with it its leadership.
+	// Closing the leader's session ends its leadership.
 	ok(session.Close())
 	ok(<-elected)
 	for leader := range seen {
