@@ -1,5 +1,6 @@
 import { resolve } from "node:path";
 import type { FileStatus } from "./file-system.js";
+import { writeFileSync } from "./file-system.js";
 import { OpenFile, type OpenFlags } from "./open-file.js";
 import { currentDisk, turn } from "./simulated-disk.js";
 
@@ -81,4 +82,8 @@ export async function open(path: string, flags: OpenFlags = "r", _mode?: number)
   await turn();
   disk.enter(boot);
   return new FileHandle(OpenFile.open(disk, resolve(path), flags));
+}
+
+export async function writeFile(path: string, data: string | Uint8Array): Promise<void> {
+  writeFileSync(path, data);
 }
