@@ -1,63 +1,88 @@
-/** Where the retained older versions of a key are. Only for the few keys that have any. */
+/**
+ * Versions in a block. A growing array is copied whole, and the arrays of keys that are written together grow
+ * together, so a long history is stored in blocks.
+ */
+const BLOCK_VERSIONS = 1_024;
+
+// Position of each field in the pair of numbers that describes a version.
+const REVISION = 0;
+const SEQ = 1;
+
+/** The revisions and seqs of a key's retained older versions, oldest first. A negative seq marks a delete. */
 export class OlderVersions {
-  // Pairs (revision, seq), oldest first; a negative seq marks a delete. Pairs before #head are forgotten.
-  #pairs: number[];
+  /** The full blocks before `#last`. Most keys have none. */
+  #full: number[][] | undefined;
+  #last: number[];
+  /** The number of compacted versions at the start of the first block. */
   #head = 0;
 
   /** Begins with one version, as in `push`. */
   constructor(revision: number, seq: number) {
-    this.#pairs = [revision, seq];
+    this.#last = [revision, seq];
   }
 
   get isEmpty(): boolean {
-    return this.#head === this.#pairs.length;
+    return this.#head === this.#end;
   }
 
   /** Adds the next version; its seq is negative for a delete. */
   push(revision: number, seq: number): void {
-    this.#pairs.push(revision, seq);
+    if (this.#last.length === 2 * BLOCK_VERSIONS) {
+      this.#full ??= [];
+      this.#full.push(this.#last);
+      this.#last = [];
+    }
+    this.#last.push(revision, seq);
   }
 
-  /** Forgets the oldest version, which must exist, and returns its seq. */
+  /** Removes the oldest version, which must exist, and returns its seq. */
   forgetOldest(): number {
-    const seq = this.#pairs[this.#head + 1] ?? 0;
-    this.#head += 2;
-    if (this.#head > 32 && this.#head > this.#pairs.length / 2) {
-      this.#pairs = this.#pairs.slice(this.#head);
+    const seq = this.#field(this.#head, SEQ);
+    this.#head += 1;
+    if (this.#full?.length) {
+      if (this.#head === BLOCK_VERSIONS) {
+        this.#full.shift();
+        this.#head = 0;
+      }
+    } else if (this.#head > 16 && this.#head > this.#end / 2) {
+      this.#last = this.#last.slice(2 * this.#head);
       this.#head = 0;
     }
     return Math.abs(seq);
   }
 
-  /**
-   * The versions from revision `from` to `to`, oldest first, as pairs (revision, seq); a negative seq marks a
-   * delete.
-   */
+  /** The versions from revision `from` to `to`, as pairs (revision, seq). A compaction invalidates it. */
   *between(from: number, to: number): Generator<readonly [number, number]> {
-    const pairs = this.#pairs;
-    for (let pair = this.#pairsUpTo(from - 1) * 2; pair < pairs.length; pair += 2) {
-      const revision = pairs[pair] ?? 0;
+    for (let at = this.#firstAfter(from - 1); at < this.#end; at += 1) {
+      const revision = this.#field(at, REVISION);
       if (revision > to) return;
-      yield [revision, pairs[pair + 1] ?? 0];
+      yield [revision, this.#field(at, SEQ)];
     }
   }
 
-  /**
-   * Seq of the version that was current at `revision`: negative for a delete, 0 when the key did not exist
-   * yet.
-   */
+  /** The seq of the version that was current at `revision`; 0 if the key did not exist yet. */
   seqAt(revision: number): number {
-    const pairs = this.#pairsUpTo(revision);
-    return pairs * 2 === this.#head ? 0 : (this.#pairs[pairs * 2 - 1] ?? 0);
+    const next = this.#firstAfter(revision);
+    return next === this.#head ? 0 : this.#field(next - 1, SEQ);
   }
 
-  /** How many pairs, forgotten ones included, have a revision at or before `revision`. */
-  #pairsUpTo(revision: number): number {
-    let low = this.#head >>> 1;
-    let high = this.#pairs.length >>> 1;
+  /** The position after the last version. */
+  get #end(): number {
+    return (this.#full?.length ?? 0) * BLOCK_VERSIONS + this.#last.length / 2;
+  }
+
+  #field(position: number, field: number): number {
+    const block = this.#full?.[Math.floor(position / BLOCK_VERSIONS)] ?? this.#last;
+    return block[2 * (position % BLOCK_VERSIONS) + field] ?? 0;
+  }
+
+  /** The position of the first version with a revision above `revision`. */
+  #firstAfter(revision: number): number {
+    let low = this.#head;
+    let high = this.#end;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if ((this.#pairs[middle * 2] ?? 0) <= revision) low = middle + 1;
+      if (this.#field(middle, REVISION) <= revision) low = middle + 1;
       else high = middle;
     }
     return low;
