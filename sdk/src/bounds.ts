@@ -21,14 +21,17 @@ const values = {
   batchBytesMax: 1024 * 1024,
   /** Approximate maximum bytes per operation. A server could not receive more. */
   operationBytesMax: 12 * 1024 * 1024,
-  /** Changes, and leases, in one batch of an import: the limit of the servers. */
+  /** Maximum number of changes, and of leases, in one import batch. This is the server's limit. */
   importItemsMax: 1_024,
   /**
    * Maximum UTF-16 units in a path, name or address, well within the message limit. An etcd key can have 2
    * MiB, and each byte can take three units when escaped.
    */
   textUnitsMax: 6_291_456,
-  /** Operations and compares of a transaction, nested ones counted: more than any server takes. */
+  /**
+   * Maximum number of operations and compares in a transaction, including nested ones. It is above any
+   * server's limit.
+   */
   txnPartsMax: 65_536,
   /** Maximum nesting depth of transactions, above any server's limit. */
   txnDepthMax: 32,
@@ -45,7 +48,7 @@ const values = {
   lookupWaitMs: 100,
   /** Minimum interval between the lookups of a channel that cannot connect. */
   lookupIntervalMs: 1_000,
-  /** Host names whose addresses a process remembers: far more than its clusters have. */
+  /** Maximum number of host names whose addresses a process caches. */
   knownHostsMax: 1_024,
   /**
    * The maximum multiplier of the dial timeouts, which double after each failed round. An overloaded node
@@ -53,30 +56,46 @@ const values = {
    */
   dialTimeoutFactorMax: 4,
   /**
-   * Sessions in a cluster above which they stay on their nodes instead of following the
-   * leader. This many can reconnect within half a second.
+   * In a cluster with more sessions than this (a "large fleet"), sessions stay on their nodes instead of
+   * moving to the leader. This many can reconnect within half a second.
    */
   largeFleetSessions: 256,
-  /** `dialTimeoutMs` and `welcomeTimeoutMs` in a large fleet, where a retry only lengthens the queue. */
+  /**
+   * Replace `dialTimeoutMs` and `welcomeTimeoutMs` in a cluster with many sessions, where early retries only
+   * add load.
+   */
   largeFleetDialTimeoutMs: 2_500,
   largeFleetWelcomeTimeoutMs: 5_000,
-  /** Overlapping attempts to resume a session: enough to get past a hung node, and few for busy ones. */
+  /**
+   * Maximum concurrent attempts to resume a session: enough to bypass a hung node without overloading busy
+   * ones.
+   */
   racingDialsMax: 2,
-  /** How long a dial runs alone, at least: longer than a healthy node takes, however short the TTL. */
+  /**
+   * Minimum delay before a second, concurrent connection attempt, even with a short TTL. A healthy node
+   * responds sooner.
+   */
   dialHeadStartMinMs: 200,
-  /** Responses of another cluster after which a client with fewer endpoints considers its own replaced. */
+  /**
+   * Minimum number of responses from a different cluster before a client concludes that its cluster was
+   * replaced. It matters for clients with fewer endpoints than this.
+   */
   foreignResponsesMin: 3,
   /** Mean interval at which a client whose cluster was replaced checks whether the original has returned. */
   historyRecheckMs: 2_000,
   /**
-   * How long a dial shared by several calls may last. Each call waits no longer than for a dial of its own.
+   * Timeout of a connection attempt shared by several calls. Each call still stops waiting after its own dial
+   * timeout.
    */
   sharedDialMs: 3_000,
-  /** How long to wait for a session's welcome on a connected channel: a commit, perhaps behind others. */
+  /**
+   * How long to wait for the server's welcome message after connecting. Opening a session needs a commit,
+   * which may be queued behind others.
+   */
   welcomeTimeoutMs: 2_000,
   /**
-   * Pause between two moves of the stream to another endpoint: clients must not chase a leadership that
-   * flaps.
+   * Minimum interval between moves of the session stream to another endpoint, in case leadership changes
+   * rapidly.
    */
   moveIntervalMs: 1_000,
   /**
@@ -90,14 +109,19 @@ const values = {
    */
   silenceTimeoutMs: 500,
   silenceTimeoutMaxMs: 8_000,
-  /** Sessions of a silent node that may turn to another one per second: see `FleetPacing`. */
+  /**
+   * How many sessions per second may probe another node when their own is unresponsive. See `FleetPacing`.
+   */
   suspectingPerSecond: 20,
   /**
    * How many sessions per second migrate from a stopped node. At a higher rate, dials would time out and be
    * retried, which slows the new node further.
    */
   reconnectingPerSecond: 500,
-  /** Time within which all sessions begin to leave a stopping node: it does not wait much longer. */
+  /**
+   * Maximum delay before a session leaves a node that is shutting down. The node does not wait much longer
+   * than this.
+   */
   leaveMaxMs: 2_500,
   /** How long operations may fail with NO_QUORUM before the session looks for a node that has one. */
   noQuorumTimeoutMs: 300,
@@ -111,7 +135,7 @@ const values = {
   closeTimeoutMs: 2_000,
   /** Minimum time that an endpoint gets to respond to a unary read before the next is tried. */
   unaryAttemptMs: 1_000,
-  /** Pause after a failed login for the next token, made before the current one expires. */
+  /** Delay before retrying a failed token refresh while the current token is still valid. */
   loginRetryMs: 60_000,
   /**
    * How often an active client without a session refreshes the member list: rarely enough to add no load, and
@@ -120,37 +144,48 @@ const values = {
   membersRefreshMs: 5_000,
   /** The timeout for refreshing the member list, which a node serves from local state. */
   membersTimeoutMs: 1_000,
-  /** How long a client goes by its own clock before it asks a node for the time again. */
+  /** How long a client extrapolates the cluster's time from its own clock before querying a node again. */
   clockRefreshMs: 60_000,
   /** Maximum interval between checks of the wall clock, which may be adjusted at any time. */
   clockPollMs: 30_000,
   /** Maximum watches per connection, which is the server's limit. Further watches use another connection. */
   connectionWatchesMax: 10_000,
-  /** Events a watch buffers for a slow consumer; beyond, it is paused at the server and resumed later. */
+  /**
+   * Maximum events that a watch buffers for a slow consumer. Beyond this, the watch is paused at the server
+   * and resumed later.
+   */
   watchBufferEventsMax: 10_000,
   /** Maximum bytes that a watch buffers for a slow consumer. */
   watchBufferBytesMax: 16 * 1024 * 1024,
-  /** Bytes of the entries a watch's initial snapshot may hold before the watch fails with TOO_LARGE. */
+  /** Maximum size of a watch's initial snapshot in bytes. Beyond this, the watch fails with TOO_LARGE. */
   watchInitialBytesMax: 256 * 1024 * 1024,
-  /** Bytes of the events of one revision that comes in parts before the watch fails with TOO_LARGE. */
+  /**
+   * Maximum size in bytes of one revision's events when they span several messages. Beyond this, the watch
+   * fails with TOO_LARGE.
+   */
   watchRevisionBytesMax: 256 * 1024 * 1024,
-  /** Delay before an uncontended holder watches its entry. A briefer hold needs no watch. */
+  /**
+   * Delay before the holder of an uncontended lock starts watching its own key. Locks released sooner need no
+   * watch.
+   */
   ownWatchDelayMs: 20,
-  /** How long a stream without watches is kept: acquiring a lock watches only for a moment. */
+  /**
+   * How long an idle watch stream stays open, so that the brief watches of lock acquisitions can reuse it.
+   */
   idleWatchStreamMs: 5_000,
   /** How long a watch waits by default while no node serves it. */
   watchUnservedMs: 30_000,
   /**
-   * Bytes, about, that a watch with `onCompacted: "relist"` may take for the keys it remembers before it
-   * fails with TOO_LARGE: half a million keys.
+   * Approximate memory limit for the keys tracked by a watch with `onCompacted: "relist"`, enough for half a
+   * million keys. Beyond this, the watch fails with TOO_LARGE.
    */
   watchKnownBytesMax: 128 * 1024 * 1024,
   /**
-   * How often a watch reads the present entries, at first or for a relist, before it fails because history
-   * was compacted in the meantime each time.
+   * Maximum attempts of a watch to list the current entries, initially or for a relist, when compaction keeps
+   * interrupting the listing.
    */
   watchRelistAttemptsMax: 10,
-  /** Keys that a cache holds by default: far more than a directory that a program reads as a whole. */
+  /** Default maximum number of keys in a cache. */
   cacheEntriesMax: 100_000,
   /**
    * The default limit on a cache's paths and values, in approximate bytes. A cache uses twice as much while
@@ -159,9 +194,15 @@ const values = {
   cacheBytesMax: 64 * 1024 * 1024,
   /** Maximum metadata entries of a service instance. They are sent to all of its clients. */
   instanceMetadataMax: 64,
-  /** UTF-16 units of the reason for which an instance is unhealthy: it is sent to all of its callers. */
+  /**
+   * Maximum length, in UTF-16 units, of the reason why an instance is unhealthy. The reason is sent to all
+   * clients of the service.
+   */
   instanceReasonUnitsMax: 256,
-  /** Partitions of a group of workers: their assignment is one value, and each is a lock. */
+  /**
+   * Maximum partitions per worker group. The whole assignment is stored in one value, and each partition
+   * needs a lock.
+   */
   partitionsMax: 10_000,
   /** Greatest weight of a worker relative to another. */
   partitionWeightMax: 1_000,
@@ -172,7 +213,7 @@ const values = {
   transactTriesMax: 300,
   /** The default approximate limit on a queue's length: hours of work, but far below the store's capacity. */
   queueLengthMax: 100_000,
-  /** Messages that one call of `consume` works on at a time. */
+  /** Maximum number of messages that one `consume` call processes concurrently. */
   queueConcurrencyMax: 1_000,
   /** Maximum keys in `lockAll`. They are acquired sequentially, so more would be slow. */
   lockedKeysMax: 100,
@@ -181,7 +222,7 @@ const values = {
    * operations.
    */
   barrierPartiesMax: 100,
-  /** Nodes asked for in one page where the SDK itself walks a list. */
+  /** Page size, in keys, of the SDK's internal listings. */
   listPageNodes: 1_000,
   /** Lower bound of timeouts and TTLs given by the application. */
   durationMinMs: 1,
@@ -189,5 +230,5 @@ const values = {
   durationMaxMs: 24 * 60 * 60 * 1000,
 };
 
-/** Every bound of the client that is not an option. */
+/** The client's fixed limits and timeouts. */
 export const bounds: Readonly<typeof values> = values;

@@ -23,7 +23,7 @@ const CHANNEL_OPTIONS = {
   "grpc.use_local_subchannel_pool": 1,
   // Only a workload knows which requests are safe to send twice.
   "grpc.enable_retries": 0,
-  // A restarted node is used again before the next fault.
+  // Reconnect quickly, so that a restarted node is in use again before the next fault.
   "grpc.initial_reconnect_backoff_ms": 100,
   "grpc.max_reconnect_backoff_ms": 500,
 };

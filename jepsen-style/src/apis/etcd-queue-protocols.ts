@@ -29,11 +29,14 @@ export interface Granted {
 
 /** One way in which clients of etcd wait for a lock or a leadership. */
 export interface QueueProtocol {
-  /** Its name in histories. */
+  /** The protocol's name, as recorded in histories. */
   readonly name: string;
   /** Waits until the contender is first. It may be called again with the same lease. */
   readonly acquire: (contender: Contender, limits: Limits) => Promise<Granted>;
-  /** What the client does when it stops waiting. The services leave that to the server. */
+  /**
+   * Removes the contender's entry when the client stops waiting. Not needed for the Lock and Election
+   * services, where the server removes it.
+   */
   readonly withdraw?: (contender: Contender, limits: Limits) => Promise<unknown>;
 }
 

@@ -11,7 +11,7 @@ const unknown = new EtcdError(status.DEADLINE_EXCEEDED, "too late");
 const rejected = new EtcdError(status.NOT_FOUND, "no such lease");
 const condition = { kind: "text", path: "/a", text: null } as const;
 
-/** A store that interrupts every call, whose transactions end with these results in turn. */
+/** Creates a store in which every call is interrupted. Its transactions return the given results in order. */
 function storeWith(...results: (boolean | EtcdError)[]): { store: Store; calls: Limits[] } {
   const calls: Limits[] = [];
   const unused = (): never => {

@@ -12,8 +12,8 @@ export interface Odds {
 }
 
 /**
- * Interruptions of reads and writes: about when a response is due, and rare, because each write with an
- * unknown outcome makes the history harder to check.
+ * Reads and writes are interrupted at about the time their response is due. This is done rarely, because each
+ * write with an unknown outcome makes the history harder to check.
  */
 const STORE_ODDS: Odds = { share: 0.05, withinMs: [10] };
 

@@ -44,7 +44,7 @@ export interface Store {
   put(path: string, text: string, limits: Limits): Promise<void>;
   /** Applies the writes if all conditions hold, and resolves to whether they did. */
   txn(conditions: readonly Condition[], writes: readonly Write[], limits: Limits): Promise<boolean>;
-  /** Grants a lease for whole seconds, given in milliseconds. */
+  /** Grants a lease. `ttlMs` must be a whole number of seconds. */
   grantLease(ttlMs: number, limits: Limits): Promise<bigint>;
   /** Renews a lease once. Rejects if it has expired. */
   renewLease(lease: bigint, limits: Limits): Promise<void>;

@@ -1,8 +1,8 @@
-/** Initial size of the arena and of the table; small, like most partitions. */
+/** Initial sizes of the record array and the hash table. They are small because most partitions are small. */
 const ARENA_WORDS_MIN = 256;
 const TABLE_SLOTS_MIN = 64;
 
-/** Words before the set in a record: hash, state, first word of the window, words in the window. */
+/** Size of a record's header in words: the hash, the state, and the start and length of the window. */
 const HEADER_WORDS = 4;
 
 /** A set of linearized operations with the state they led to. */

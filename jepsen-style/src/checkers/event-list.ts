@@ -24,7 +24,7 @@ export class EventList {
   readonly indeterminateOps: Int32Array;
   /** The next event of each event; the entry of `end` is the first event. */
   readonly next: Int32Array;
-  /** For completion `definite + n`, at `n`: how many definite operations were invoked before it. */
+  /** Element `n` is the number of definite operations invoked before operation `n` completed. */
   readonly invokedBefore: Int32Array;
   readonly #previous: Int32Array;
   readonly #times: Float64Array;

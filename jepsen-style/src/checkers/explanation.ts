@@ -1,7 +1,7 @@
 import type { Model, Operation } from "../models/model.js";
 import type { Refutation, Verdict } from "./linearizability.js";
 
-/** How many operations of the longest order an explanation shows: the end is what matters. */
+/** Maximum number of operations shown from the end of the longest valid order. */
 const SHOWN_OPERATIONS_MAX = 6;
 
 /** How many undecided partitions an explanation names: the JSON report has them all. */
@@ -27,7 +27,7 @@ export function explain<Call>(
   }
 }
 
-/** How many partitions are ok, if there are several. */
+/** Formats the number of partitions that passed, if there is more than one partition. */
 function outOf({ undecided, partitions }: { undecided: readonly string[]; partitions: number }): string {
   return partitions === 1 ? "" : ` (${partitions - undecided.length} of ${partitions} partitions are ok)`;
 }

@@ -7,7 +7,7 @@ import { generateHistory } from "../soundness/generated-history.js";
 import { appendReference, registerReference } from "../soundness/references.js";
 import { checkLinearizability } from "./linearizability.js";
 
-/** An operation from its call and its times; no completion means that nobody knows the outcome. */
+/** Builds an operation from a call and its times. Without a completion time, its outcome is unknown. */
 function at<Call>(call: Call, invokedAt: number, completedAt?: number): Operation<Call> {
   return { id: invokedAt, call, invokedAt, completedAt };
 }
@@ -132,13 +132,13 @@ function hardPartition(key: string, swaps: number): Operation<RegisterCall>[] {
 }
 
 describe("a check", () => {
-  test("refutes an easy partition in spite of a hard one before it", () => {
+  test("finds an illegal partition even if an earlier partition is too hard to decide", () => {
     const easy = [at(write("1", "easy"), 1, 2), at(read("2", "easy"), 3, 4)];
     const verdict = checkLinearizability(registerModel, [...hardPartition("hard", 24), ...easy]);
     expect(verdict).toMatchObject({ kind: "illegal", refutation: { partition: "easy" } });
   });
 
-  test("gives up as unknown at its step limit, naming the partitions it left undecided", () => {
+  test("the verdict is unknown at the step limit, and lists the undecided partitions", () => {
     const easy = [at(write("1", "easy"), 1, 2), at(read("1", "easy"), 3, 4)];
     const verdict = checkLinearizability(registerModel, [...hardPartition("hard", 24), ...easy], {
       partitionStepsMax: 20_000,
@@ -159,12 +159,12 @@ describe("a check", () => {
     expect(verdict).toMatchObject({ kind: "unknown", reason: "the time limit was reached" });
   });
 
-  test("gives up as unknown when its caches outgrow their bound", () => {
+  test("the verdict is unknown when the search caches exceed their memory limit", () => {
     const verdict = checkLinearizability(registerModel, hardPartition("hard", 24), { cacheWordsMax: 50_000 });
     expect(verdict).toMatchObject({ kind: "unknown", reason: "the memory limit was reached" });
   });
 
-  test("explains a refutation by the longest order and the operation that did not fit", () => {
+  test("an illegal verdict reports the longest valid order and the operation that cannot follow it", () => {
     const stale = at(read("1"), 5, 6);
     const verdict = checkLinearizability(registerModel, [at(write("1"), 1, 2), at(write("2"), 3, 4), stale]);
     expect(verdict).toMatchObject({

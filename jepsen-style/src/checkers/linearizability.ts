@@ -16,7 +16,9 @@ export const CACHE_WORDS_MAX = 2 ** 27;
  */
 const TURN_WORDS_MAX = 2 ** 23;
 
-/** Candidates to try for the longest order of a partition that is already known to be illegal. */
+/**
+ * Maximum search steps spent on finding the longest valid order of a partition already known to be illegal.
+ */
 const EXPLANATION_STEPS_MAX = 2_000_000;
 
 /** Bounds of a check. */
@@ -28,7 +30,8 @@ export interface CheckOptions {
   /** Memory for all searches together, in 32-bit words; default {@link CACHE_WORDS_MAX}. */
   readonly cacheWordsMax?: number;
   /**
-   * Called after each turn of an undecided search: whether memory is full, whatever the count of words says.
+   * Called after each turn of an undecided search. Returns true if memory is exhausted, even though
+   * `cacheWordsMax` may not be reached.
    */
   readonly isMemoryFull?: () => boolean;
   /** Called with the number of decided partitions and the total, whenever one is decided. */
@@ -37,11 +40,11 @@ export interface CheckOptions {
 
 /** Why a partition is not linearizable. */
 export interface Refutation<Call> {
-  /** The partition: the key. */
+  /** The key of the partition. */
   readonly partition: string;
-  /** Its operations, except those that cannot matter. */
+  /** The partition's operations, except those that cannot affect the verdict. */
   readonly operations: readonly Operation<Call>[];
-  /** How many operations with a known outcome it has. */
+  /** The number of operations in the partition whose outcome is known. */
   readonly definiteOperations: number;
   /** The longest order the search found, in order of effect, including indeterminate operations. */
   readonly longestPrefix: readonly Operation<Call>[];
@@ -49,7 +52,7 @@ export interface Refutation<Call> {
   readonly definitePrefix: number;
   /** A description of the state after the longest order. */
   readonly state: string;
-  /** An operation with a known outcome that cannot follow them. */
+  /** An operation with a known outcome that cannot follow `longestPrefix`. */
   readonly blocked: Operation<Call> | undefined;
 }
 
@@ -71,7 +74,7 @@ interface PartitionSearch<Call> {
   readonly operations: readonly Operation<Call>[];
   readonly search: Pick<Search, "advance" | "memoryWords" | "longest">;
   stepsLeft: number;
-  /** Memory that it holds while it waits for its next turn, in 32-bit words. */
+  /** Memory that the search holds between its turns, in 32-bit words. */
   words: number;
 }
 
@@ -163,7 +166,10 @@ function* prepared<Call>(
   }
 }
 
-/** Stands in for the search of a decided partition. A bounded search supplies the order, on demand. */
+/**
+ * Wraps a verdict that was reached without a search. If the longest valid order is requested, a bounded
+ * search computes it.
+ */
 function decided(isLegal: boolean, start: () => Search): PartitionSearch<unknown>["search"] {
   return {
     advance: (steps) => (steps === 0 ? "open" : isLegal ? "linearizable" : "illegal"),

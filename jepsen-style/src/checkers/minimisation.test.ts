@@ -43,12 +43,11 @@ function shrinksSoundly<Call extends { readonly f: string }>(reference: Referenc
 }
 
 describe("minimisation", () => {
-  test("an illegal register history shrinks until every completion is needed", () =>
+  test("an illegal register history shrinks to a minimal illegal history", () =>
     shrinksSoundly(registerReference));
-  test("an illegal string history shrinks until every completion is needed", () =>
+  test("an illegal string history shrinks to a minimal illegal history", () =>
     shrinksSoundly(appendReference));
-  test("an illegal queue history shrinks until every completion is needed", () =>
-    shrinksSoundly(queueReference));
+  test("an illegal queue history shrinks to a minimal illegal history", () => shrinksSoundly(queueReference));
 });
 
 test("a long history shrinks to its stale read and the writes that make it stale", () => {

@@ -2,8 +2,8 @@ import type { Model, Operation, Parts } from "../models/model.js";
 import { checkLinearizability } from "./linearizability.js";
 
 /**
- * Candidates to try per check, as a minimum and per operation: a history that takes longer is not proved
- * illegal, and not used.
+ * The step limit for checking a shrunk history: a minimum, and an amount per operation. A shrunk history that
+ * exceeds the limit is not proved illegal, and is discarded.
  */
 const CHECK_STEPS_MIN = 50_000;
 const OPERATION_STEPS_MAX = 200;
@@ -45,7 +45,7 @@ export function minimise<Call>(
   const readOnly = new Set<number>();
   const machine = model.compile(smallest);
   for (const [op, { id }] of smallest.entries()) if (machine.readOnly(op)) readOnly.add(id);
-  // Reads first: without them, nobody observes the writes that they saw.
+  // Remove reads first: the writes that they observed can then be removed too.
   for (const reads of [true, false]) {
     const candidates = smallest.filter(
       ({ id, completedAt }) => completedAt !== undefined && readOnly.has(id) === reads,
@@ -70,7 +70,7 @@ export function minimise<Call>(
   return model.prune(smallest);
 }
 
-/** The history reduced to few parts of the object that still show it to be illegal. */
+/** Removes parts of the object, such as set elements, from the history as long as it stays illegal. */
 function withFewParts<Call>(
   parts: Parts<Call>,
   operations: readonly Operation<Call>[],
@@ -121,6 +121,6 @@ function earliestEnd<Call>(
     else low = middle + 1;
   }
   const earliest = upTo(ends[low] ?? 0);
-  // If a check took too long on the way, the binary search may have gone astray.
+  // Verify the result: the binary search can be wrong if one of its checks hit the step limit.
   return isIllegal(earliest) ? earliest : operations;
 }

@@ -12,8 +12,8 @@ export interface LongestPrefix {
   /** How many of them have a known outcome. */
   readonly definite: number;
   /**
-   * The operation with a known outcome that cannot follow them: its result is impossible in the state that
-   * they led to, and after anything that may come before it.
+   * The operation with a known outcome that cannot follow `order`. Its result is impossible in the resulting
+   * state, and also after any other operation that could precede it.
    */
   readonly blocked: number;
 }
@@ -49,11 +49,11 @@ export class Search {
   readonly #events: EventList;
   readonly #cache = new ConfigurationCache();
   /**
-   * Linearized operations, in the order of their effect: below `definite` a definite one, from there
+   * The linearized operations in order. Values below `definite` are definite operations; the others are
    * indeterminate.
    */
   readonly #stackOps: Int32Array;
-  /** The state before each of them. */
+  /** The state before each operation in `#stackOps`. */
   readonly #stackStates: Int32Array;
   #depth = 0;
   #state: number;
@@ -61,14 +61,14 @@ export class Search {
   #hash = 0;
   readonly #definiteBits: Uint32Array;
   readonly #indeterminateBits: Uint32Array;
-  /** For indeterminate operation n: the one of the same class invoked just before it, or NONE. */
+  /** For each indeterminate operation, the previously invoked one with the same effect, or NONE. */
   readonly #classPredecessor: Int32Array;
   /** The candidate to try next: an event of the list, or indeterminate operation n as `end + 1 + n`. */
   #cursor: number;
   #status: SearchStatus = "open";
   #longest: LongestPrefix | undefined;
   readonly #longestOrder: number[] = [];
-  /** How much of the stack is unchanged since that order was recorded. */
+  /** The number of stack entries that are unchanged since the longest order was recorded. */
   #recordedDepth = 0;
 
   constructor(machine: Machine, spans: readonly Span[]) {
@@ -123,7 +123,8 @@ export class Search {
     const cursor = this.#cursor;
     if (cursor < definite) {
       const after = this.#machine.step(this.#state, this.#opOf(cursor));
-      // A read-only operation still here is illegal in this state: legal ones were absorbed.
+      // Rule 1 has already linearized all legal read-only operations, so any that remain are illegal in this
+      // state.
       if (after === ILLEGAL || this.#machine.readOnly(this.#opOf(cursor))) this.#cursor = next[cursor] ?? end;
       else this.#take(cursor, after);
     } else if (cursor <= end) {
@@ -192,7 +193,7 @@ export class Search {
       const op = this.#opOf(event);
       if (this.#machine.readOnly(op) && this.#machine.step(this.#state, op) !== ILLEGAL) {
         this.#push(event, this.#state);
-        // The next event may have been its own completion.
+        // Skip the next event if it was the completion of the operation just linearized.
         event = following === definite + event ? (next[following] ?? end) : following;
       } else {
         event = following;

@@ -5,8 +5,8 @@ import { checkLinearizability } from "./linearizability.js";
 const ORDERS_TRIED_MAX = 20_000;
 
 /**
- * With more operations, only one order is searched for: each step takes memory for all operations left to
- * place.
+ * Above this number of operations, only one order is searched for, because each step of the full search
+ * copies all remaining operations.
  */
 const OPERATIONS_MAX = 100;
 
@@ -18,7 +18,7 @@ const ORDERS_REPORTED_MAX = 6;
 
 /** An order of some operations that no remaining operation can follow. */
 export interface StuckOrder<Call> {
-  /** In the order of their effect. */
+  /** The operations, in the order in which they took effect. */
   readonly order: readonly Operation<Call>[];
   /** A description of the state after these operations. */
   readonly state: string;
@@ -27,9 +27,8 @@ export interface StuckOrder<Call> {
 }
 
 /**
- * Every way in which an illegal history gets stuck, the longest first, as found by trying all orders. For
- * minimised histories on one object; for a larger one, only the longest, or none if the search takes too
- * long.
+ * Tries all orders of a minimised illegal history on one object, and returns those that cannot be extended,
+ * longest first. For a larger history, returns only the longest order, or none if the search takes too long.
  */
 export function stuckOrders<Call>(
   model: Model<Call>,

@@ -13,10 +13,10 @@ export const MEMORY_MIB = { min: 64, max: 65_536, standard: 2_048 } as const;
 /** Milliseconds past its time limit for which a thread may still return a result. */
 const GRACE_MS = 2_000;
 
-/** The most threads: each reads the whole file itself, so more would mostly read. */
+/** Maximum number of threads. Each thread parses the whole file, so more would gain little. */
 const THREADS_MAX = 8;
 
-/** Memory that a thread needs to read anything at all, in MiB. */
+/** Minimum memory per thread, in MiB. */
 const THREAD_MIB_MIN = 64;
 
 const WORDS_PER_MIB = 2 ** 18;
@@ -30,16 +30,16 @@ export interface FileCheckOptions {
    * unknown.
    */
   readonly memoryMib?: number | undefined;
-  /** Threads, each for a share of the keys; by default one for each processor. */
+  /** The number of threads, each of which checks a subset of the keys. Default: one per processor. */
   readonly threads?: number | undefined;
   /** Called now and then with the progress of the slowest thread. */
   readonly progress?: (progress: Progress) => void;
 }
 
 /**
- * Checks a history file. Unless it is trivial, threads do so, which protects the caller's time and memory.
- * The first thread that refutes the history ends the others. Rejects with {@link InputError} when the file
- * cannot be read as a history of the model.
+ * Checks a history file. All but trivial files are checked in worker threads, so that the time and memory
+ * limits can be enforced. The first thread that finds the history illegal stops the others. Rejects with
+ * {@link InputError} if the file is not a valid history for the model.
  */
 export async function checkFile(request: CheckRequest, options: FileCheckOptions = {}): Promise<CheckReport> {
   const startedAt = performance.now();

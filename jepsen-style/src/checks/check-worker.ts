@@ -8,14 +8,17 @@ import { importModel } from "./user-module.js";
 /** Interval between progress messages, in milliseconds. */
 const PROGRESS_INTERVAL_MS = 200;
 
-/** Share of its heap at which a worker stops: a growing map is briefly in memory twice. */
+/**
+ * Fraction of the heap limit at which a worker stops. The margin is needed because a Map is briefly in memory
+ * twice while it grows.
+ */
 const HEAP_SHARE_MAX = 0.6;
 
 /** What a worker is started with. */
 export interface WorkerTask {
   readonly request: CheckRequest;
   readonly share: Share;
-  /** How long it may take, in milliseconds; unlimited by default. */
+  /** The time limit of the check in milliseconds; unlimited by default. */
   readonly timeLimitMs?: number | undefined;
   /** Memory for its searches, in 32-bit words. */
   readonly cacheWordsMax: number;

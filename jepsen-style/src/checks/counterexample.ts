@@ -20,28 +20,31 @@ export interface ReportedOperation {
   readonly completionLine?: number;
 }
 
-/** A few operations that no order explains, although each could be right without the others. */
+/** A small set of operations that cannot be linearized together. */
 export interface Counterexample {
   /** Whether calls are shown without irrelevant parts, such as other elements of a set. */
   readonly abridged?: true;
   /** In the order of their invocations. */
   readonly operations: readonly (ReportedOperation & {
-    /** When it began, as a rank among the beginnings and ends of these operations, from 0. */
+    /** The position of the operation's start among all starts and ends in the counterexample, from 0. */
     readonly begins: number;
     /** When the operation ended, as a rank like `begins`; absent if unknown or irrelevant. */
     readonly ends?: number;
   })[];
-  /** Orders that get stuck, the longest first. Operations are given as indexes into `operations`. */
+  /**
+   * Valid partial orders that cannot be extended, longest first. Operations are given as indexes into
+   * `operations`.
+   */
   readonly orders: readonly {
     readonly order: readonly number[];
-    /** The object's state after them. */
+    /** The object's state after the operations of this order. */
     readonly state: string;
-    /** The operations that cannot follow them. */
+    /** The operations that cannot follow this order. */
     readonly blocked: readonly number[];
   }[];
 }
 
-/** An operation with its place in the file. */
+/** Describes an operation for a report, with its line numbers in the file. */
 export function reportOperation<Call>(
   model: Model<Call>,
   { call }: Operation<Call>,
@@ -90,8 +93,8 @@ export function counterexampleOf<Call>(
 }
 
 /**
- * Restores the ends of operations that really ended before the last one did, so that no bar looks needlessly
- * long.
+ * Restores the completion times that minimisation dropped, for operations that ended before the last one.
+ * Otherwise their bars in the timeline would look too long.
  */
 function inTime<Call>(some: readonly Operation<Call>[], all: readonly Operation<Call>[]): Operation<Call>[] {
   const last = some.reduce((latest, { completedAt = 0 }) => Math.max(latest, completedAt), 0);
@@ -102,16 +105,16 @@ function inTime<Call>(some: readonly Operation<Call>[], all: readonly Operation<
   });
 }
 
-/** The most characters of a call in a drawing. */
+/** Maximum length of a call's description in a drawing. */
 const CALL_CHARACTERS_MAX = 50;
 
-/** The most operations in a text drawing, counted from the end: nobody would read more. */
+/** Maximum number of operations in a text drawing. The last ones are shown. */
 const OPERATIONS_DRAWN_MAX = 30;
 
-/** The most columns of the timeline. */
+/** Maximum width of the timeline, in columns. */
 const COLUMNS_MAX = 80;
 
-/** The most operations shown of an order: the end is what matters. */
+/** Maximum number of operations shown from the end of an order. */
 const ORDER_SHOWN_MAX = 12;
 
 /** Formats operation indexes as one-based numbers. */
@@ -120,7 +123,7 @@ export function numbersOf(places: readonly number[]): string {
   return `${told.length < places.length ? `${places.length - told.length} others, ` : ""}${told.join(", ")}`;
 }
 
-/** The note in text and page about calls that are shown in part. */
+/** The note shown in text and HTML reports when calls are abridged. */
 export const ABRIDGED = "irrelevant details of the calls are omitted";
 
 /** Draws a counterexample as lines of text: when each operation ran, and where every order gets stuck. */

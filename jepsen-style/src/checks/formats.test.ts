@@ -69,7 +69,7 @@ it.each([0, 2])("reads a JSON array with an indentation of %i", (indentation) =>
   });
 });
 
-it("checks the events of a named EDN process, and mentions times that run backwards", () => {
+it("checks EDN events whose process is a name, and notes timestamps that decrease", () => {
   const { verdict, explanation } = check(
     '{:process "a" :type :invoke :f :read :time 5} {:process "a" :type :ok :f :read :value 0 :time 4}',
   );
@@ -101,7 +101,7 @@ describe("operations with call and return times", () => {
     [{ ...write, return: undefined }, 21, "ok"],
     [{ ...write, error: "timeout" }, 21, "ok"],
     [{ ...write, type: "fail" }, 21, "ok"],
-  ])("after %j, a read of null from %i on is %s", (record, start, verdict) => {
+  ])("after the operation %j, a read of null that starts at time %i is %s", (record, start, verdict) => {
     expect(merged({ f: "read", output: null, call: start, return: 30 }, record).verdict).toBe(verdict);
   });
 
@@ -116,7 +116,7 @@ describe("operations with call and return times", () => {
     { ...write, return: 9 },
     { ...write, f: "swap" },
     { process: 0, type: "invoke", f: "read" },
-  ])("rejects %j with its file and line", (record) => {
+  ])("rejects the invalid record %j, and reports its file and line", (record) => {
     expect(() => merged(write, record)).toThrow("client-1: line 1");
   });
 });

@@ -1,4 +1,4 @@
-/** Input that cannot be used: mostly a flag, which the message names with what was expected. */
+/** Invalid input, usually a flag. The message names the input and what was expected. */
 export class InputError extends Error {
   override readonly name = "InputError";
 }

@@ -5,13 +5,13 @@ import { HistoryError, NOT_TEXT } from "../history/history-error.js";
 /** Bytes read at a time: far more than a line, far less than a history. */
 const CHUNK_BYTES = 2 ** 20;
 
-/** The most characters of a line: V8 strings end below 2^29, and no event is nearly this long. */
+/** Maximum line length. V8 limits strings to just under 2^29 characters, and no event is nearly this long. */
 const LINE_CHARACTERS_MAX = 2 ** 27;
 
 /** Some editors put this at the beginning of a file. */
 const BYTE_ORDER_MARK = "\ufeff";
 
-/** What a decoder puts in the place of bytes that are not UTF-8, and that character itself in UTF-8. */
+/** The character that a decoder substitutes for invalid UTF-8, and its own UTF-8 encoding. */
 const REPLACEMENT = "\ufffd";
 const REPLACEMENT_BYTES = Buffer.from(REPLACEMENT);
 

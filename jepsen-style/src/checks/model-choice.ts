@@ -82,7 +82,7 @@ export function choiceOf(model: string | ModelChoice | CustomModel): ModelChoice
   );
 }
 
-/** What an ok with the result false means for a function of a model. */
+/** Returns how the model interprets an `ok` event with `result: false` for function `f`. */
 export function falseResultOf(name: ModelName, f: string): "decoded" | "failed" | "ignored" {
   const hasTokens = name === "lock" || name === "permits";
   if (name === "custom" || f === "cas" || f === "transfer") return "decoded";
@@ -162,7 +162,7 @@ function initialRegisters(initial: unknown = {}): ReadonlyMap<string, string> {
   if (typeof initial === "object" && initial !== null && !Array.isArray(initial)) {
     return new Map(
       Object.entries(initial).flatMap(([register, value]) =>
-        // As a JSON string, an EDN keyword, or a number.
+        // A history may name the register as a JSON string, an EDN keyword or a number.
         [canonical(register), canonical(`:${register}`), register].map(
           (name) => [name, canonical(value)] as const,
         ),

@@ -9,7 +9,7 @@ import type { CheckReport } from "./report.js";
 export interface CheckRequest {
   /** Path of the history. */
   readonly file: string;
-  /** Further files of operations with call and return times, which are merged with it. */
+  /** Additional files to merge with `file`. Their operations must have call and return times. */
   readonly moreFiles?: readonly string[] | undefined;
   readonly model: ModelChoice;
   /** The format; detected by default. */

@@ -5,11 +5,11 @@ import type { ReportedAnomaly } from "./transaction-report.js";
 
 /** Why a history is illegal. */
 export interface IllegalPartition {
-  /** The partition: the key. */
+  /** The key of the partition. */
   readonly partition: string;
-  /** The number of its operations, except those that cannot matter. */
+  /** The number of operations in the partition, except those that cannot affect the verdict. */
   readonly operations: number;
-  /** A few operations that prove it. */
+  /** A small set of operations that proves the partition illegal. */
   readonly counterexample: Counterexample;
 }
 
@@ -33,7 +33,7 @@ export interface CheckReport {
   readonly illegal?: IllegalPartition;
   /** For illegal transactions: the anomalies, which no serial order explains. */
   readonly anomalies?: readonly ReportedAnomaly[];
-  /** Counts of the input that did not enter the verdict, such as failed operations; absent for none. */
+  /** Notes that count the ignored input, such as failed operations; absent if there is none. */
   readonly notes?: readonly string[];
   /** For an unknown verdict: the undecided partitions. */
   readonly undecided?: readonly string[];
@@ -72,7 +72,7 @@ export function notesOf({ texts }: Notes): Pick<CheckReport, "notes"> {
   return texts.length > 0 ? { notes: texts } : {};
 }
 
-/** A number with its noun. */
+/** Formats a count with its noun in the singular or plural. */
 export function count(number: number, noun: string): string {
   return `${number} ${noun}${number === 1 ? "" : "s"}`;
 }

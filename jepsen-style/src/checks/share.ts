@@ -13,7 +13,7 @@ import { type CheckRequest, type CheckSettings, type ReadingOptions, readInto, t
 import { type CheckReport, notesOf } from "./report.js";
 import { checkTransactions } from "./transaction-check.js";
 
-/** One of several shares of the keys. */
+/** The subset of the keys that one thread checks. */
 export interface Share {
   /** Its index, from 0. */
   readonly index: number;
@@ -32,7 +32,7 @@ export type ShareOptions = Omit<CheckOptions, "progress"> &
      * or memory.
      */
     readonly refuted?: (report: CheckReport) => void;
-    /** The model for the name `custom`. */
+    /** The user's model, used when the model name is `custom`. */
     readonly custom?: CustomModel | undefined;
   };
 

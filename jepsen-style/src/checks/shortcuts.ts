@@ -11,17 +11,20 @@ const SMALL_STEPS_MAX = 2_000;
 /** About a thousand events. */
 const HEAD_CHARACTERS = 100_000;
 
-/** The verdict on a trivial history, from the calling thread; undefined for any other. */
+/** Checks a trivial history in the calling thread. Returns undefined if the history is not trivial. */
 export function checkIfSmall(request: CheckRequest): CheckReport | undefined {
   return unlessInvalid(request, (size) => {
-    // Only a thread can stop a custom model that does not return.
+    // Custom models always run in a worker thread, which can be terminated if the model hangs.
     if (size > SMALL_BYTES_MAX || request.model.name === "custom") return undefined;
     const report = checkShare(request, WHOLE, { partitionStepsMax: SMALL_STEPS_MAX });
     return report.verdict === "unknown" ? undefined : report;
   });
 }
 
-/** Whether the start of a history names one key. Further threads would then only read the file again. */
+/**
+ * Whether the start of the history uses only one key. Work is split by key, so additional threads would not
+ * help.
+ */
 export function seemsToHaveOneKey(request: CheckRequest): boolean {
   const keys = new Set<unknown>();
   const reader = new HistoryReader(({ invoke }) => void keys.add(invoke.key), request);
@@ -38,7 +41,10 @@ function* headOf(file: string): Iterable<string> {
   }
 }
 
-/** Runs `work` for a single regular file. The threads report any problem with it. */
+/**
+ * Runs `work` if the request is for a single regular file. Input errors are ignored here, because the worker
+ * threads report them.
+ */
 function unlessInvalid<Result>(
   { file, moreFiles = [] }: CheckRequest,
   work: (size: number) => Result,

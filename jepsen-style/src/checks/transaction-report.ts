@@ -13,16 +13,16 @@ export interface ReportedAnomaly {
   readonly name: string;
   /** What the name means. */
   readonly meaning: string;
-  /** The transactions of a cycle, in order, or the one that is wrong in itself. */
+  /** The transactions of a cycle in order, or the single transaction that shows the anomaly. */
   readonly transactions: readonly (ReportedOperation & {
-    /** What is wrong with it, or why it comes before the next one in the cycle. */
+    /** What is wrong with the transaction, or why it precedes the next one in the cycle. */
     readonly why: string;
-    /** In a cycle: how it comes before the next. */
+    /** In a cycle, the kind of dependency between this transaction and the next. */
     readonly dependency?: Dependency;
   })[];
 }
 
-/** Adds the places of their transactions in the file to anomalies. */
+/** Describes anomalies for a report, with the line numbers of their transactions. */
 export function reportAnomalies(
   anomalies: readonly Anomaly[],
   { operations, originOf }: Pick<History<Transaction>, "operations" | "originOf">,

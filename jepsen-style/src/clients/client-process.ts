@@ -9,7 +9,7 @@ import type { Answer, Order } from "./messages.js";
 
 const MAIN = fileURLToPath(new URL("./clients-main.js", import.meta.url));
 
-/** A process that runs some clients, and can be killed and paused like any user's. */
+/** A child process that runs some of the clients, so that they can be killed and paused. */
 export class ClientProcess {
   readonly #child: ChildProcess;
   readonly #gone: Promise<unknown>;
@@ -17,7 +17,10 @@ export class ClientProcess {
   readonly #waiting = new Map<number, (answer: Answer | undefined) => void>();
   #clients = 0;
   #hasEnded = false;
-  /** Whether it is expected to end. If not, its end is a fault of the suite, not of the cluster. */
+  /**
+   * Whether the process is expected to exit. An unexpected exit is a failure of the suite, not of the
+   * cluster.
+   */
   #mayEnd = false;
 
   /** `main` is the program of the process. */

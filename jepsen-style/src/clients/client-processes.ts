@@ -7,7 +7,7 @@ const CLIENTS_MAX = 4;
 
 /** The processes of a run's clients, if a nemesis attacks clients. */
 export class ClientProcesses {
-  /** By number; one that has ended is replaced when one of its clients is opened again. */
+  /** The processes by number. A process that has exited is replaced when one of its clients is reopened. */
   readonly #processes = new Map<number, ClientProcess>();
 
   /** The processes that are running. */

@@ -8,7 +8,7 @@ import type { CallContext, Completion, Invoke, Workload } from "../workloads/wor
 
 /** Performs the operations of a workload, one at a time. */
 export interface Client {
-  /** Whether it can do nothing more, because its session or its process has ended. */
+  /** Whether the client is unusable, because its session or its process has ended. */
   readonly isOver: boolean;
   /** Performs one operation. Never rejects. */
   perform(invoke: Invoke): Promise<Completion>;
@@ -16,7 +16,7 @@ export interface Client {
   close(): Promise<void>;
 }
 
-/** Where and how a client works. */
+/** Connection settings and behaviour of a client. */
 export interface ClientOptions {
   readonly api: Api;
   /** The endpoints of that API. */
@@ -46,8 +46,8 @@ export async function openLocalClient(
   const context = { timeoutMs: options.operationTimeoutMs, interruptions, random };
   if (options.api === "etcd") return etcdClient(workload, options, context);
   const endpoints = [...options.endpoints];
-  // A built-in workload has one session per client, so that its operations stay apart from its successor's.
-  // A user's code gets the SDK's default, as in production.
+  // Built-in workloads do not reopen an expired session, so that operations of different sessions belong to
+  // different clients. Custom workloads get the SDK's default, as in production.
   const sessions = { reopenSession: workload.module !== undefined, onStateChange: () => undefined };
   const quorate = await connect(endpoints, { ...options.connect, ...sessions, signal });
   const openAs = (token: string) => connect(endpoints, { ...options.connect, token });

@@ -53,7 +53,7 @@ function listenFlags({ client, peer, http }: Ports): string[] {
 
 /** A cluster of real server processes behind proxies. */
 export class Cluster extends StartedCluster {
-  /** Every connection, for faults to cut. */
+  /** The proxies of all connections, through which network faults are injected. */
   readonly network: Network;
   /** The servers' wall clocks; undefined if they cannot be set. */
   readonly clocks: WallClocks | undefined;
@@ -121,7 +121,8 @@ export class Cluster extends StartedCluster {
         administrator,
       });
     } catch (error) {
-      // A crashed server, say because its port was taken, tells more than the errors that follow from it.
+      // If a server crashed, for example because its port was taken, report the crash rather than the errors
+      // that it caused.
       const [crash] = servers.flatMap(({ crashes }) => crashes);
       await Promise.all(servers.map((server) => server.kill()));
       network.close();

@@ -1,14 +1,14 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { ContainerEngine } from "./container-engine.js";
 
-/** Takes a moment for any command, during which the tests advance the clock. */
+/** A fake engine whose commands run just long enough for a test to advance the clock. */
 const engine = new ContainerEngine("node --print 'done'");
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
 test.each(["create", "run", "rm"])(
-  "%s may take minutes, to copy or delete an image's files",
+  "the container command %s is allowed minutes, since it copies or deletes an image's files",
   async (command) => {
     const result = engine.run(command, "c1");
     vi.advanceTimersByTime(300_000);
@@ -16,7 +16,7 @@ test.each(["create", "run", "rm"])(
   },
 );
 
-test("a command that exceeds its time limit says so", async () => {
+test("a container command that exceeds its time limit reports a timeout", async () => {
   const result = engine.run("pause", "c1");
   vi.advanceTimersByTime(300_000);
   await expect(result).rejects.toThrow("pause c1: timed out after 120 s");

@@ -36,8 +36,8 @@ export class ContainerEngine {
   }
 
   /**
-   * The engine of this command, or else the first one found, that has this image. If there is none, throws
-   * {@link InputError} with the errors of each.
+   * Returns the engine given by `command`, or by default the first installed engine that has the image. If
+   * none has it, throws {@link InputError} with each engine's error.
    */
   static find(command: string | undefined, image: string): ContainerEngine {
     const reasons: string[] = [];
@@ -55,7 +55,7 @@ export class ContainerEngine {
     );
   }
 
-  /** The words of a command, for the caller to run. */
+  /** Returns the program and arguments of an engine command, without running it. */
   commandOf(...args: readonly string[]): [program: string, ...args: string[]] {
     return [this.#program, ...this.#options, ...args];
   }

@@ -15,11 +15,11 @@ const LABEL = "quorate-jepsen";
  * there.
  */
 const SUBNETS = 32;
-/** The first node address in a subnet: the engine uses some of those below. */
+/** The host number of the first node in a subnet. The engine uses some of the lower addresses. */
 const FIRST_HOST = 10;
 /**
- * How often to look for containers when this process exits: a command in progress may still create or change
- * one.
+ * Number of cleanup passes at process exit. One is not enough, because a command in progress may still create
+ * or change a container.
  */
 const CLEANUP_PASSES = 3;
 /** The most attempts to find an unused subnet. */
@@ -34,7 +34,7 @@ function addressIn(subnet: number, host: number): string {
 export interface ContainerOptions {
   readonly engine: ContainerEngine;
   readonly image: string;
-  /** Options of `docker create` for each, such as `--memory=512m`. */
+  /** Additional `docker create` options for every container, such as `--memory=512m`. */
   readonly createOptions: readonly string[];
 }
 
@@ -87,8 +87,8 @@ export class ContainerFactory {
       this.#subnet = randomInt(SUBNETS);
       const flags = ["--subnet", `${addressIn(this.#subnet, 0)}/20`, "--label", `${LABEL}=${this.#id}`];
       try {
-        // Internal: otherwise podman would route clients through it, too, and cut them off when a node is
-        // disconnected.
+        // The network must be internal. Otherwise podman would also route client traffic through it, and
+        // disconnecting a node would cut off its clients.
         await this.#options.engine.run("network", "create", "--internal", ...flags, this.#id);
         return;
       } catch (error) {

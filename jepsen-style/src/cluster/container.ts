@@ -21,7 +21,7 @@ export class Container {
   readonly #attachment: Attachment;
   #lastTurn: Promise<void> = Promise.resolve();
   #isPaused = false;
-  /** The number of faults that want it disconnected. */
+  /** The number of active faults that disconnect this container. */
   #cuts = 0;
   #isDisconnected = false;
 
@@ -33,13 +33,13 @@ export class Container {
 
   /** The command that starts the server, forwards its output, and exits when it does. */
   get startCommand(): [program: string, ...args: string[]] {
-    // Ctrl-C is for the suite, which stops the containers gracefully.
+    // Do not forward signals: the suite handles Ctrl-C, and stops the containers gracefully.
     return this.#engine.commandOf("start", "--attach", "--sig-proxy=false", this.#name);
   }
 
   /**
-   * Sends the server a signal, unless the end of `waiting`, the process of {@link startCommand}, shows that
-   * it is gone.
+   * Sends a signal to the server, unless it has exited. `waiting` is the process that runs {@link
+   * startCommand}, which exits with the server.
    */
   signal(signal: NodeJS.Signals, waiting: ChildProcess): Promise<void> {
     return this.#inTurn(async () => {
@@ -64,7 +64,7 @@ export class Container {
     return this.#inTurn(() => this.#attach());
   }
 
-  /** Ends one {@link disconnect}. */
+  /** Undoes one call of {@link disconnect}. */
   connect(): Promise<void> {
     this.#cuts -= 1;
     return this.#inTurn(() => this.#attach());
@@ -78,8 +78,8 @@ export class Container {
   }
 
   /**
-   * Connects or disconnects it as faults demand. A paused container has to wait until it resumes: podman
-   * would silently do nothing.
+   * Connects or disconnects the container according to the active faults. For a paused container this is
+   * deferred until it resumes, because podman would silently ignore the command.
    */
   async #attach(): Promise<void> {
     const isCut = this.#cuts > 0;

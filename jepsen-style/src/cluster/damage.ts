@@ -6,7 +6,7 @@ import type { Random } from "../random/seeded-random.js";
 export interface Damage {
   /** A human-readable description. */
   readonly description: string;
-  /** Restores the file, unless it was written to at that place since. */
+  /** Restores the file, unless the damaged bytes have been overwritten since. */
   undo(): void;
 }
 

@@ -20,7 +20,7 @@ export type Endpoints = Readonly<Record<Api, readonly string[]>>;
 
 /** A cluster that runs already. The suite is only its client, and starts and stops nothing. */
 export class ExistingCluster implements Subject {
-  /** The endpoints, which are all that is known of the nodes. */
+  /** The endpoints, used as node names because nothing else is known about the nodes. */
   readonly names: readonly string[];
   readonly problems: string[] = [];
   readonly credentials: Credentials;
@@ -83,7 +83,7 @@ export class ExistingCluster implements Subject {
     await this.#observer?.close();
   }
 
-  /** Why etcd endpoints do not serve a linearizable read. */
+  /** Tries a linearizable read at the etcd endpoints, and returns the failures. */
   async #etcdProblems(): Promise<string[]> {
     const problems = this.#endpoints.etcd.map(async (endpoint) => {
       const connection = new EtcdConnection([endpoint], this.credentials);

@@ -17,7 +17,7 @@ export class Network {
   readonly #names: readonly string[];
   /** By "from to": the proxy through which `from` dials `to`. */
   readonly #peers: ReadonlyMap<string, TcpProxy>;
-  /** By node and API. */
+  /** The proxies for client connections, by node and API. */
   readonly #clients: ReadonlyMap<string, ReadonlyMap<Api, TcpProxy>>;
 
   private constructor(
@@ -76,21 +76,21 @@ export class Network {
     this.#peer(to, from).hold("inbound");
   }
 
-  /** Ends one `block`. */
+  /** Undoes one call of `block`. */
   unblock({ from, to }: Link): void {
     this.#peer(from, to).release("outbound");
     this.#peer(to, from).release("inbound");
   }
 
   /**
-   * Only the connections that `from` dials to `to` fail, in these directions, until `unblockDialed`; those
-   * that `to` dials keep working. Bytes are held, also on new connections.
+   * Blocks the given directions of the connections that `from` opens to `to`, including new ones, until
+   * `unblockDialed`. Data is held back, not dropped. Connections that `to` opens keep working.
    */
   blockDialed({ from, to }: Link, directions: readonly Direction[]): void {
     for (const direction of directions) this.#peer(from, to).hold(direction);
   }
 
-  /** Ends one `blockDialed` in these directions. */
+  /** Undoes one call of `blockDialed` for these directions. */
   unblockDialed({ from, to }: Link, directions: readonly Direction[]): void {
     for (const direction of directions) this.#peer(from, to).release(direction);
   }
@@ -124,7 +124,7 @@ export class Network {
     }
   }
 
-  /** Ends one `blockClients`. */
+  /** Undoes one call of `blockClients`. */
   unblockClients(name: string): void {
     for (const proxy of this.#clientsOf(name)) {
       proxy.release("outbound");

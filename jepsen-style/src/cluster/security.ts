@@ -10,7 +10,7 @@ import { FORBIDDEN, OWN_PATH } from "../workloads/forbidden.js";
 /** How a client authenticates, and verifies the cluster. */
 export type Credentials = Pick<ConnectOptions, "tls" | "token">;
 
-/** The user of the clients of workloads. */
+/** The user as which workload clients authenticate. */
 const USER = "workloads";
 
 /** The name in the certificate of all clients. It is not a user: their tokens identify them. */
@@ -75,8 +75,8 @@ export async function enableAuthentication(
   const timeoutMs = FIRST_TIMEOUT_MS;
   await using nobody = await connect([...endpoints], { tls, session: false, connectTimeoutMs: timeoutMs });
   const administrator = { tls, token: (await nobody.auth.enable("root", { timeoutMs })).token };
-  // A node that has not applied this yet treats callers as anonymous. Once it has answered this request, it
-  // has.
+  // Wait until every node has applied the change, by sending each a request. Until then, a node treats
+  // callers as anonymous.
   for (const endpoint of endpoints) {
     await using one = await connect(endpoint, { ...administrator, session: false, followLeader: false });
     await one.auth.whoAmI({ timeoutMs });

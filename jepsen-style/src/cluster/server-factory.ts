@@ -13,11 +13,11 @@ export interface ServerFactoryOptions {
   readonly unsafeTest: string | undefined;
   /** Path of the server program; undefined for the installed one. */
   readonly program: string | undefined;
-  /** Sets their wall clocks; undefined if nothing does. */
+  /** Controls the servers' wall clocks; undefined if the run does not change them. */
   readonly clocks: WallClocks | undefined;
-  /** Records their unsynced writes; undefined if none are to be lost. */
+  /** Records the servers' unsynced writes; undefined if the run does not simulate power loss. */
   readonly unsynced: UnsyncedWrites | undefined;
-  /** Issues their certificates; undefined if they have none. */
+  /** Issues the servers' certificates; undefined without TLS. */
   readonly certificates: Certificates | undefined;
 }
 

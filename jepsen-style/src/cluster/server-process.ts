@@ -18,7 +18,9 @@ export interface ServerProcessOptions {
   readonly logPath: string;
   /** Files that a killed process with that id leaves behind, to be removed. */
   readonly leftoversOf: (pid: number) => readonly string[];
-  /** Sends a signal to the server, if the process is not the server itself but only waits for its end. */
+  /**
+   * Sends a signal to the server. Needed when the child process is only a wrapper, such as `docker start`.
+   */
   readonly signal?: (signal: NodeJS.Signals, waiting: ChildProcess) => Promise<void>;
 }
 
@@ -26,7 +28,7 @@ export interface ServerProcessOptions {
 export class ServerProcess {
   readonly #options: ServerProcessOptions;
   #child: ChildProcess | undefined;
-  /** Resolves when the last process, which is being ended, is gone. */
+  /** Resolves when the process that is being stopped has exited. */
   #ending: Promise<void> | undefined;
   /** Whether to start a new process once the old one has exited. */
   #startsAgain = false;
@@ -91,7 +93,7 @@ export class ServerProcess {
     child.on("exit", (code, signal) => {
       for (const path of leftoversOf(child.pid ?? 0)) rmSync(path, { force: true });
       if (this.#child !== child) return;
-      // Nobody stopped this process: `kill` and `stop` clear `#child` first.
+      // The exit was not requested, since `kill` and `stop` clear `#child` first.
       this.#child = undefined;
       if (code !== null && this.#excused.includes(code)) return;
       this.#crashes.push(`${name} exited unexpectedly with ${signal === null ? `code ${code}` : signal}`);

@@ -17,7 +17,9 @@ const TRANSFER_TIMEOUT_MS = 2_000;
 /** Interval between polls of a cluster that is not ready, in milliseconds. */
 const READY_POLL_MS = 100;
 
-/** A server that is neither a member nor started yet. The caller that makes it a member also ends it. */
+/**
+ * A server that has not been started or added to the cluster yet. The caller is responsible for stopping it.
+ */
 export interface Newcomer {
   readonly server: ServerProcess;
   /** The address at which its peers dial it. */
@@ -102,7 +104,7 @@ export abstract class StartedCluster implements Subject {
     return server;
   }
 
-  /** Unexpected exits, such as "n1 exited by itself with code 1", and all complaints. */
+  /** Unexpected exits, such as "n1 exited by itself with code 1", and the problems recorded by `complain`. */
   get problems(): string[] {
     return [...[...this.servers, ...this.#newcomers].flatMap(({ crashes }) => crashes), ...this.#complaints];
   }

@@ -19,9 +19,9 @@ const SECTOR_BYTES = 512;
 
 /** What a file contained before an unsynced write: one line of a journal. */
 export interface ReplacedBytes {
-  /** Their offset in the file. */
+  /** The offset of the write in the file. */
   readonly at: number;
-  /** In base64. Missing ones were beyond the end of the file. */
+  /** The previous contents in base64. Shorter than the write if the write extended the file. */
   readonly bytes: string;
 }
 
@@ -42,7 +42,7 @@ export class UnsyncedWrites {
     new URL("./write-recorder.js", import.meta.url).href,
   ];
 
-  /** The environment variables that a server needs for this. */
+  /** The environment variables that a server needs to record its writes. */
   environmentOf(name: string): Readonly<Record<string, string>> {
     const folder = join(this.#directory, name);
     mkdirSync(folder, { recursive: true });
@@ -72,7 +72,10 @@ function replacedIn(journal: string): ReplacedBytes[] {
   return lines.slice(0, -1).map((line) => JSON.parse(line) as ReplacedBytes);
 }
 
-/** Undoes writes, the latest first. Once a sector is kept, the disk has it: no older contents come back. */
+/**
+ * Undoes writes, newest first. Once a write to a sector is chosen to survive, earlier writes to that sector
+ * are not undone.
+ */
 function takeBack(
   file: string,
   replaced: readonly ReplacedBytes[],

@@ -51,7 +51,7 @@ Object.assign(fs, {
     fdatasyncSync(descriptor);
     forgetReplaced(descriptor);
   },
-  /** Covers only the writes that came before the call. A log has one sync in progress at a time. */
+  /** A sync covers only the writes made before it began. The log runs one sync at a time. */
   fdatasync(descriptor: number, done: fs.NoParamCallback): void {
     const journal = journals.get(descriptor);
     const coveredBytes = journal === undefined ? 0 : fs.statSync(journal, { throwIfNoEntry: false })?.size;

@@ -51,7 +51,7 @@ export async function runCheck(args: CheckArguments): Promise<void> {
   } catch (error) {
     progress.end();
     if (!(error instanceof InputError)) throw error;
-    // Among several files, the error names its own.
+    // With several input files, the error message already includes the file name.
     const source = args.more?.length ? "" : `${args.file === STDIN ? "stdin" : args.file}: `;
     console.error(source + error.message);
     process.exitCode = EXIT_CODES.input;

@@ -5,7 +5,7 @@ import { InputError } from "../checks/input-error.js";
 import { checkCommand } from "./check.js";
 import { EXIT_CODES } from "./exit-codes.js";
 
-// yargs would find the manifest of the project that installed this package.
+// Read the version explicitly: yargs would use the package.json of the project that installed this package.
 const { version }: { version: string } = JSON.parse(
   readFileSync(new URL("../../package.json", import.meta.url), "utf8"),
 );
@@ -16,7 +16,7 @@ const parser = yargs(argv)
   .version(version)
   .usage("$0 <command>\n\nTest Quorate under faults, and check histories for linearizability.")
   .command(checkCommand);
-// These load the SDK and gRPC, which takes longer than most checks.
+// The other commands load the SDK and gRPC, which takes longer than most checks, so `check` skips them.
 if (argv[0] !== "check") {
   parser
     .command((await import("./run.js")).runCommand)

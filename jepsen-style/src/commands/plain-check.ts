@@ -25,7 +25,8 @@ function plainArguments(args: string[]): CheckArguments | undefined {
     const { values, positionals } = parseArgs({ args, options, allowPositionals: true });
     const { model, initial, report, output = "human", independent, "time-limit": seconds } = values;
     const [file, ...more] = positionals;
-    // With a second word, yargs would read `--independent false` differently. It also strips quotes.
+    // Leave extra positional arguments and quoted arguments to yargs, which parses them differently: it reads
+    // `--independent false` as one option, and strips quotes.
     if (!file || more.length > 0 || args.some((word) => /(?:^|=)["']/.test(word))) return undefined;
     if (model === undefined || (output !== "human" && output !== "json")) return undefined;
     const defaults = { dialect: undefined, realtime: true, memory: MEMORY_MIB.standard };

@@ -132,7 +132,7 @@ export function ownClusterOf(args: LoadArguments): OwnCluster {
   return { nodes, secure, containers };
 }
 
-/** The number of clients for so many workloads. */
+/** The number of clients to run for the given number of workloads. */
 export function clientsOf({ concurrency }: LoadArguments, workloads: number): number {
   return Math.max(concurrency, workloads * CLIENTS_PER_WORKLOAD);
 }
@@ -143,8 +143,8 @@ export function partsOf(value: string): string[] {
 }
 
 /**
- * The workloads in a list; `all` means every one that is possible there. Throws {@link InputError} for an
- * unknown name, and for a workload that is not possible.
+ * Parses a list of workloads. `all` selects every workload that the cluster supports. Throws {@link
+ * InputError} for an unknown or unsupported workload.
  */
 export function parseWorkloads(
   value: string,
@@ -191,8 +191,8 @@ export interface FaultTarget {
 }
 
 /**
- * The nemeses in a list; `all` means every one that is possible there on this machine, `none` none. Throws
- * {@link InputError} for an unknown name, and for a nemesis that is not possible.
+ * Parses a list of nemeses, or `none`. `all` selects every nemesis that the cluster and this machine support.
+ * Throws {@link InputError} for an unknown or unsupported nemesis.
  */
 export function parseNemeses(value: string, { isOwn, secure, inContainers = false }: FaultTarget): Nemesis[] {
   if (value.trim() === "none") return [];

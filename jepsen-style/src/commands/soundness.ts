@@ -14,7 +14,7 @@ interface SoundnessArguments {
   readonly model: string | undefined;
 }
 
-/** `quorate-jepsen soundness`: tests the checker against the definition. */
+/** `quorate-jepsen soundness`: compares the checker with a brute-force test of linearizability. */
 export const soundnessCommand: CommandModule<object, SoundnessArguments> = {
   command: "soundness",
   describe: "Compare the checker's verdicts with a brute-force search, on many small histories",

@@ -21,7 +21,7 @@ describe("format detection from the first line", () => {
     [":nemesis\t:info\t:start\tnil", "log"],
     ["INFO  jepsen.util - 0 :invoke :read nil", "log"],
     ["2016-01-01 INFO  jepsen.core - Running test", "log"],
-  ])("detects %s as %s", (line, dialect) => {
+  ])("detects the history format of the line %s as %s", (line, dialect) => {
     expect(dialectOf(line, 1)).toBe(dialect);
   });
 
@@ -142,7 +142,7 @@ describe("porcupine's log format", () => {
     }
   });
 
-  test("refuses an operation that it cannot read", () => {
+  test("rejects a malformed operation in a Jepsen log", () => {
     expect(() => read("INFO  jepsen.util - 3 :okay :read nil")).toThrow(/^line 1: /);
   });
 });

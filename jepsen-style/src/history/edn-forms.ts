@@ -1,6 +1,6 @@
 import { HistoryError } from "./history-error.js";
 
-/** The most characters of one map: a file with a longer one is no history. */
+/** Maximum length of one EDN map, in characters. No real history has a longer one. */
 const FORM_CHARACTERS_MAX = 64 * 2 ** 20;
 
 /** What may occur between the maps of a history: brackets around all of them, and tags before them. */
@@ -22,7 +22,7 @@ export class EdnForms {
   #startedAt = 0;
   #isDiscarded = false;
 
-  /** `told` gets each map with the line where it begins. */
+  /** The callback receives the text of each map and the line on which it begins. */
   constructor(told: (form: string, line: number) => void) {
     this.#told = told;
   }

@@ -16,7 +16,7 @@ const NUMBER = /^[+-]?\d+(?:\.\d*)?(?:[eE][+-]?\d+)?[MN]?$/;
 
 const WHOLE = /^[+-]?\d+N?$/;
 
-/** The deepest nesting: no history needs more, and it could overflow the stack. */
+/** Maximum nesting depth. No history needs more, and deeper nesting could overflow the stack. */
 const DEPTH_MAX = 200;
 
 /**

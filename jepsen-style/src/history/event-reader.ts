@@ -35,7 +35,10 @@ export class EventReader {
   readonly #sink: EventSink;
   readonly #dialect: DialectName | undefined;
   readonly #records = new TimedRecords();
-  /** Processes with a name that have invoked something, and so are clients. */
+  /**
+   * Processes that have a name instead of a number, but count as clients because they have invoked an
+   * operation.
+   */
   readonly #namedClients = new Set<string>();
   #hasEvents = false;
   #file: string | undefined;
@@ -73,7 +76,7 @@ export class EventReader {
       if (++this.lines % LINES_PER_CHECK === 0 && shouldStop()) return false;
       if (text.trim() === "") continue;
       parser ??= this.#parserOf(this.#dialect ?? dialectOf(text, line));
-      // A log may hold any bytes outside its events.
+      // A Jepsen log may contain invalid UTF-8 in lines that are not events.
       if (!(parser instanceof JepsenLog)) requireText(text, line);
       parser.read(text, line);
     }

@@ -19,7 +19,10 @@ export interface HistoryEvent {
   readonly key?: number | string | undefined;
   /** The argument, and for an ok read the value read. */
   readonly value?: unknown;
-  /** In place of `value` in a completion: what the call returned, which is never just its argument. */
+  /**
+   * The call's return value. A completion can use it instead of `value`, which may merely repeat the
+   * argument.
+   */
   readonly output?: unknown;
   /** For an ok compare-and-swap: whether it swapped; absent means that it did. */
   readonly result?: boolean | undefined;
@@ -39,7 +42,10 @@ export interface LocatedEvent {
   readonly event: HistoryEvent;
   /** Whether the file marks the value as a pair of a key and the actual value. */
   readonly independent?: boolean;
-  /** Pairs the two events of a record, since the operations of its process may overlap. */
+  /**
+   * Links the invocation and completion made from one timed record. The process cannot link them, since its
+   * operations may overlap.
+   */
   readonly pair?: number | undefined;
 }
 
@@ -69,7 +75,7 @@ export function eventOf(fields: Fields, line: number): HistoryEvent {
   if (!isEventType(type)) {
     throw new HistoryError(line, `expected "type" as one of ${TYPES.join(", ")}, found ${show(type)}`);
   }
-  // Elle's transactions need no function.
+  // Transactions in Elle's format may omit `f`.
   const f = fields.f ?? "txn";
   if (typeof f !== "string") throw new HistoryError(line, `expected "f" as a string, found ${show(f)}`);
   const key = fields.key ?? undefined;

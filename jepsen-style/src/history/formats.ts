@@ -14,7 +14,7 @@ export interface Dialect {
 /** Receives each event or record. `independent`: the file marks the value as a key and the actual value. */
 export type OnFields = (fields: Fields, line: number, independent?: boolean) => void;
 
-/** Jepsen's tag for such a value. */
+/** Jepsen's EDN tag for a pair of a key and a value. */
 export const INDEPENDENT = "#jepsen.independent/tuple";
 
 /** One JSON object on each line. */
@@ -22,7 +22,10 @@ export function jsonLines(onFields: OnFields): Dialect {
   return { read: (text, line) => onFields(parseObject(text, line), line) };
 }
 
-/** EDN maps or JSON objects in any layout, in sequence or in one array. A lone bracket may begin either. */
+/**
+ * Parses EDN maps or JSON objects in any layout, in sequence or in one array. One parser handles both,
+ * because an opening bracket does not reveal the format.
+ */
 export function forms(onFields: OnFields): Dialect {
   return new EdnForms((form, line) => {
     if (/^\{\s*"[^"]*":|^\{\s*"[^"]*"\s*:\s/.test(form)) {

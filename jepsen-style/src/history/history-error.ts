@@ -13,7 +13,7 @@ export class HistoryError extends Error {
 /** Stands for bytes of a file that are not UTF-8. It is not a character, so no text contains it. */
 export const NOT_TEXT = "\ufffe";
 
-/** Rejects such bytes: different values would look alike. */
+/** Throws if the line contained invalid UTF-8, because different values could then compare as equal. */
 export function requireText(text: string, line: number): void {
   if (text.includes(NOT_TEXT))
     throw new HistoryError(line, "expected text in UTF-8: save the file in that encoding");

@@ -44,7 +44,7 @@ describe("a register history", () => {
     expect(registerVerdict(...cas({ result: false }))).toBe("illegal");
   });
 
-  test("drops failed operations, and leaves those without a completion open", () => {
+  test("drops failed operations, and treats operations without a completion as indeterminate", () => {
     const read = [
       { process: 1, type: "invoke", f: "read" },
       { process: 1, type: "ok", f: "read", value: 1 },

@@ -8,7 +8,7 @@ const MEANINGS = {
 
 type Kind = keyof typeof MEANINGS;
 
-/** Counts the input that does not enter the verdict. */
+/** Counts the input that the check ignores. */
 export class Notes {
   readonly #counts = new Map<Kind, { count: number; readonly line: number }>();
 

@@ -4,8 +4,8 @@ import { type ObjectModelName, withModel } from "../checks/model-choice.js";
 import { readHistory } from "./operations.js";
 
 /**
- * The verdict on operations that follow each other: function, argument, what it returned, and result where
- * there is one.
+ * Checks a sequential history. Each operation is given as its function, argument, return value and optional
+ * result.
  */
 function verdict(
   model: { readonly name: ObjectModelName; readonly initial?: unknown },

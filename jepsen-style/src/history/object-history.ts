@@ -102,8 +102,8 @@ export function decodeMutexCall(invocation: Invocation): MutexCall {
 }
 
 /**
- * Decodes `acquire`, which returns a token, and `write` and `release` under one; a refused write is ok with
- * `result: false`.
+ * Decodes `acquire`, which returns a fencing token, and `write` and `release`, which take one. A rejected
+ * write is an `ok` event with `result: false`.
  */
 export function decodeLockCall(invocation: Invocation, outcome: Outcome): LockCall {
   const { invoke, line, completion } = invocation;

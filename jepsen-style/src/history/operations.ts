@@ -32,7 +32,10 @@ export interface History<Call> {
   readonly operations: readonly Operation<Call>[];
   /** The place of an operation in the file. */
   originOf(operation: Operation<Call>): Origin;
-  /** How many operations happened or may have, including those on unwanted keys. */
+  /**
+   * The number of operations that did or may have taken effect, including those on keys that `wants`
+   * excludes.
+   */
   readonly count: number;
   /** How many of them have an unknown outcome. */
   readonly indeterminate: number;
@@ -65,7 +68,7 @@ export class HistoryReader<Call> {
   readonly #options: ReadOptions;
   readonly #open = new OpenInvocations();
   readonly #operations: Operation<Call>[] = [];
-  /** By the operation's id. */
+  /** The location of each operation in the file, indexed by operation ID. */
   readonly #origins: Origin[] = [];
   #looksIndependent = true;
   #events = 0;
@@ -149,7 +152,7 @@ function isPair(value: unknown): value is [unknown, unknown] {
 
 function withKey(event: LocatedEvent["event"], line: number): LocatedEvent["event"] {
   const pair: unknown = event.value;
-  // A completion need not repeat the pair.
+  // A completion need not repeat the key-value pair of its invocation.
   if (event.type !== "invoke" && (pair === null || pair === undefined)) return event;
   if (!isPair(pair)) {
     // Jepsen may write the reason in place of the value.

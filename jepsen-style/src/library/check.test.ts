@@ -22,7 +22,7 @@ it("checks recorded calls against a custom model that modifies its state", async
   expect(check(await pushTwiceAndPop("b"), stack).explanation).toContain('the state is ["b","a"]');
 });
 
-it("shows a history's own faults in the report, as text", async () => {
+it("the report shows faults recorded in the history as plain text", async () => {
   const recorder = await pushTwiceAndPop("b");
   const page = report(recorder, check(recorder, stack));
   expect(page).toMatch(/class="strike"[^>]*><title>start-partition/);
@@ -35,7 +35,7 @@ it.each([
   ["timed out", () => new Promise(() => undefined), "ok"],
   ["threw", () => Promise.reject(new Error("reset")), "ok"],
   ["definitely failed", () => Promise.reject(new RangeError("rejected")), "illegal"],
-])("judges a read of a write that %s", async (_, write, verdict) => {
+])("checks a read of the value of a write that %s", async (_, write, verdict) => {
   const recorder = new Recorder({ timeoutMs: 5, isFailure: (error) => error instanceof RangeError });
   await expect(recorder.record({ f: "write", input: 1 }, write)).rejects.toThrow();
   await recorder.record({ f: "read" }, () => undefined);

@@ -14,7 +14,10 @@ export interface CustomWorkload extends AttemptOptions {
     readonly keys: readonly string[];
     readonly client: number;
   }): Invocation;
-  /** Performs it, and returns its output. With client faults, this runs in other processes than `next`. */
+  /**
+   * Performs an operation and returns its output. When client faults are injected, this runs in a different
+   * process from `next`.
+   */
   perform(quorate: Quorate, operation: Invocation, signal: AbortSignal): unknown;
   /** Functions that must each succeed at least once, or else the verdict is `unknown`. */
   readonly functions?: readonly string[];

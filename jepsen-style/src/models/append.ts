@@ -81,7 +81,8 @@ class PrefixStates {
     while (low < high) {
       const middle = (low + high) >>> 1;
       const output = this.#outputs[middle] ?? "";
-      // Outputs from `first` on are never below the prefix; those without it are above every extension of it.
+      // Outputs from `first` on sort at or after the prefix. Those that do not start with it sort after every
+      // string that does.
       const below = output.startsWith(prefix) && output.slice(length, length + value.length) < value;
       if (below) low = middle + 1;
       else high = middle;
@@ -93,7 +94,8 @@ class PrefixStates {
   }
 
   #intern(first: number, length: number): number {
-    // A string is at most 2^29 characters in V8 and there are fewer outputs than 2^24, so the name is exact.
+    // V8 strings have at most 2^29 characters and there are fewer than 2^24 outputs, so this number fits a
+    // double exactly.
     const name = length * 2 ** 24 + first;
     let state = this.#ids.get(name);
     if (state === undefined) {
@@ -111,7 +113,7 @@ function compile(operations: readonly Operation<AppendCall>[]): Machine {
   const classes = new Map<string, number>();
   const classOfOp = new Int32Array(operations.length);
   const calls = operations.map(({ call }) => call);
-  // For a get the state it must find, for a put the state it leaves.
+  // For each get, the state that it requires; for each put, the state that it produces.
   const target = new Int32Array(operations.length);
   for (const [op, call] of calls.entries()) {
     const name = `${call.f} ${call.value}`;

@@ -63,7 +63,7 @@ export function bankModel(initial: Balances): Model<BankCall> {
     describeStateAfter: (calls) => {
       const balances = new Map(initial);
       for (const call of calls) {
-        // An order contains transfers of unknown outcome only if they moved the money.
+        // A transfer with an unknown outcome appears in a linearization only if it succeeded.
         if (call.f === "read" || call.succeeded === false) continue;
         balances.set(call.from, (balances.get(call.from) ?? 0) - call.amount);
         balances.set(call.to, (balances.get(call.to) ?? 0) + call.amount);

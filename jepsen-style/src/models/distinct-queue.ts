@@ -49,7 +49,8 @@ export function decideQueue(operations: readonly QueueOperation[], empty: string
     .filter(({ completedAt }) => completedAt === undefined)
     .sort((a, b) => a.invokedAt - b.invokedAt);
   const blind = unknown.filter(({ call }) => call.value === undefined);
-  // Minimisation forgets that a dequeue completed, but not its value.
+  // Minimisation can drop the completion of a dequeue, so a dequeue with an unknown outcome may still have a
+  // known value.
   const named = unknown.filter(({ call }) => items.get(call.value)?.dequeueEnd === NEVER);
   const namedStarts = new Map(
     named.toReversed().map(({ call, invokedAt }) => [items.get(call.value), invokedAt]),
@@ -57,7 +58,7 @@ export function decideQueue(operations: readonly QueueOperation[], empty: string
   const left = byEnqueueEnd.filter(({ dequeueEnd }) => dequeueEnd === NEVER);
   const isLegal = (): boolean => keepsOrder(byEnqueueEnd) && allowsEmpties(byEnqueueEnd, empties);
 
-  // A value that was enqueued earlier must be gone earlier, so it gets the earlier unknown dequeue.
+  // Values leave the queue in FIFO order, so match earlier values with earlier dequeues of unknown outcome.
   let used = 0;
   for (const item of left) item.dequeueStart = namedStarts.get(item) ?? blind[used++]?.invokedAt ?? NEVER;
   const verdict = isLegal();

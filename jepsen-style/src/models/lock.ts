@@ -14,7 +14,10 @@ export type LockCall =
       readonly key: string;
       readonly token: number;
       readonly accepted: true | undefined;
-      /** Whether the write depends on the owner's lease, which must keep the lock while it lives. */
+      /**
+       * Whether the write is conditional on the owner's lease. While that lease is alive, the owner must
+       * still hold the lock.
+       */
       readonly byLease?: true;
     }
   | { readonly f: "release"; readonly key: string; readonly token: number };
@@ -38,7 +41,7 @@ function stepOf(state: string, call: LockCall): string | undefined {
   }
 }
 
-/** Not 0, since some systems issue tokens from 0. */
+/** The initial token is below 0, since some systems issue tokens from 0. */
 const INITIAL = stateOf(Number.MIN_SAFE_INTEGER, false);
 
 /**
@@ -61,6 +64,6 @@ export const lockModel: Model<LockCall> = modelOf<LockCall>({
     const after = calls.reduce((state, call) => stepOf(state, call) ?? state, INITIAL);
     return after === INITIAL ? "free, never held" : after;
   },
-  // An owner that does not know its token can do nothing with it.
+  // Drop acquisitions with an unknown token: the client cannot have used the token.
   prune: (operations) => operations.filter(({ call }) => call.f !== "acquire" || call.token !== undefined),
 });

@@ -34,15 +34,20 @@ export interface Machine {
   step(state: number, op: number): number;
   /** Whether `op` leaves every state as it is. */
   readOnly(op: number): boolean;
-  /** A number shared by exactly the operations that act alike in every state. */
+  /**
+   * Returns the operation's equivalence class. Two operations are in the same class if they have the same
+   * effect in every state.
+   */
   classOf(op: number): number;
-  /** Memory for the states reached so far, in 32-bit words; it counts towards the search's. */
+  /**
+   * Memory used by the states reached so far, in 32-bit words. It counts towards the search's memory limit.
+   */
   memoryWords(): number;
 }
 
 /**
- * The parts of an object, if they can be left out of all calls. A legal history stays legal without them,
- * since every order that explained it still does.
+ * Splits an object into independent parts, such as the elements of a set. Removing a part from all calls must
+ * keep a legal history legal.
  */
 export interface Parts<Call> {
   /** The parts that a call names. */

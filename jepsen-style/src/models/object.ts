@@ -1,7 +1,7 @@
 import type { Model, Operation, Parts } from "./model.js";
 import { machineOf } from "./text-states.js";
 
-/** The behaviour of an object, with states as texts: equal states have equal texts. */
+/** The behaviour of an object, with states encoded as strings. Equal states must have equal strings. */
 export interface Behaviour<Call> {
   /** The state before any operation. */
   readonly initial: string;
@@ -13,7 +13,10 @@ export interface Behaviour<Call> {
 export interface ObjectKind<Call> {
   /** The name by which users select the model. */
   readonly name: string;
-  /** Creates its behaviour for the calls of one partition, which it may number. */
+  /**
+   * Creates the object's behaviour for one partition. It receives all calls, so that it can assign numbers to
+   * their values.
+   */
   behaviour(calls: readonly Call[]): Behaviour<Call>;
   /** Whether the call leaves every state as it is. */
   readsOnly(call: Call): boolean;
@@ -28,7 +31,8 @@ export interface ObjectKind<Call> {
 }
 
 /**
- * The model of a kind of object. Indeterminate reads are left out: they promise nothing and change nothing.
+ * Builds the model for a kind of object. Reads with an unknown outcome are dropped, since they neither
+ * constrain nor change the state.
  */
 export function modelOf<Call extends { readonly key: string }>(kind: ObjectKind<Call>): Model<Call> {
   return {

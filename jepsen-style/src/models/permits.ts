@@ -19,10 +19,10 @@ function stateOf(text: string): State {
 }
 
 /**
- * Semaphores with fencing, one per key, with so many permits: tokens increase from holder to holder, and a
- * write is accepted only under the token of a current one. A holder may lose its permit at any time, so the
- * holders are unknown. But whoever has a write accepted later holds a permit now, and there are never more
- * such holders than permits.
+ * Models one semaphore per key, with the given number of permits. Fencing tokens increase from holder to
+ * holder, and a write is accepted only with the token of a current holder. A holder may lose its permit at
+ * any time, so the exact holders are unknown. However, a holder whose write is accepted later must still have
+ * its permit now, and the number of such holders must not exceed the permits.
  */
 export function permitsModel(permits: number): Model<LockCall> {
   return modelOf<LockCall>({
@@ -57,7 +57,7 @@ export function permitsModel(permits: number): Model<LockCall> {
             return holders.has(call.token) ? undefined : text;
         }
       };
-      // Not 0, since some systems issue tokens from 0.
+      // The initial token is below 0, since some systems issue tokens from 0.
       return { initial: textOf({ last: Number.MIN_SAFE_INTEGER, holders: new Map() }), step };
     },
     readsOnly: (call) => call.f === "write" && call.accepted === undefined,
@@ -72,8 +72,8 @@ export function permitsModel(permits: number): Model<LockCall> {
         last === undefined ? "no token issued yet" : `the last permit issued has token ${last.token}`;
       return `${permits} permits, ${given}`;
     },
-    // A holder that does not know its token can do nothing with it, and a write with an unknown outcome is
-    // not observed.
+    // Drop acquisitions with an unknown token, which the client cannot have used, and writes with an unknown
+    // outcome, which nothing observes.
     prune: (operations) =>
       operations.filter(({ call, completedAt }) =>
         call.f === "acquire" ? call.token !== undefined : call.f !== "write" || completedAt !== undefined,

@@ -12,7 +12,7 @@ export type QueueCall =
 /** What a dequeue of an empty queue returns; no value can have this text. */
 export const QUEUE_EMPTY = "null";
 
-/** How many values of a queue an explanation shows: the next ones. */
+/** Maximum number of values that an explanation shows from the head of a queue. */
 const SHOWN_VALUES_MAX = 10;
 
 /**

@@ -38,7 +38,10 @@ function observedValues(operations: readonly Operation<RegisterCall>[]): Set<str
   return observed;
 }
 
-/** The most passes over the operations: each may allow the next to leave out more, but rarely for long. */
+/**
+ * Maximum number of pruning passes. Each pass may let the next one remove more operations, but a few are
+ * usually enough.
+ */
 const PRUNING_PASSES_MAX = 8;
 
 /**
@@ -119,7 +122,8 @@ function stepOf(call: RegisterCall, stateOf: (value: string) => number): Step {
     case "write":
       return { kind: "set", value: stateOf(call.value) };
     case "cas":
-      // An indeterminate one whose comparison fails has no effect, so only the swap needs a step.
+      // A compare-and-swap with an unknown outcome is modelled as successful, since a failed one has no
+      // effect.
       if (call.succeeded === false) return { kind: "differ", value: stateOf(call.from) };
       return { kind: "exchange", from: stateOf(call.from), to: stateOf(call.to) };
   }
@@ -142,15 +146,16 @@ function describeStateAfter(calls: readonly RegisterCall[], initial: string): st
   let value = initial;
   for (const call of calls) {
     if (call.f === "write") value = call.value;
-    // An order contains those of unknown outcome only if they swapped.
+    // A compare-and-swap with an unknown outcome appears in a linearization only if it succeeded.
     else if (call.f === "cas" && call.succeeded !== false) value = call.to;
   }
   return value;
 }
 
 /**
- * Registers, one per key: read, write and compare-and-swap, with this initial value. With `ignoresNullReads`
- * a read of null says nothing, as in Knossos: its clients did not note what they had read.
+ * Models one register per key, with read, write and compare-and-swap, and the given initial value. With
+ * `ignoresNullReads`, a read of null is always legal, as in Knossos, where null means that the result was not
+ * recorded.
  */
 export function registerModelFrom(initial: string, ignoresNullReads = false): Model<RegisterCall> {
   const isTelling = ({ call }: Operation<RegisterCall>): boolean =>

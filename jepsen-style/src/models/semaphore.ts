@@ -10,8 +10,8 @@ export interface SemaphoreCall {
 }
 
 /**
- * Semaphores, one per key, with so many permits: no permit is acquired twice, and only acquired ones can be
- * released.
+ * Models one semaphore per key, with the given number of permits. Only free permits can be acquired, and only
+ * acquired ones released.
  */
 export function semaphoreModel(permits: number): Model<SemaphoreCall> {
   return modelOf<SemaphoreCall>({

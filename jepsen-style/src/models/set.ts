@@ -8,7 +8,7 @@ export type SetCall =
   /** All elements, in any order. */
   | { readonly f: "read"; readonly key: string; readonly elements: readonly string[] };
 
-/** Elements per character of a state. */
+/** A state is a bit set stored in a string, with this many bits per character. */
 const BITS = 16;
 
 /** How many elements of a set an explanation shows. */

@@ -1,6 +1,6 @@
 import { ILLEGAL, type Machine } from "./model.js";
 
-/** The effect of one partition's operations on states as texts: equal states have equal texts. */
+/** The transitions of one partition, with states encoded as strings. Equal states must have equal strings. */
 export interface TextStates {
   /** The state before any operation. */
   readonly initial: string;
@@ -8,7 +8,9 @@ export interface TextStates {
   step(state: string, op: number): string | undefined;
   /** Whether `op` leaves every state as it is. */
   readOnly(op: number): boolean;
-  /** A text shared by exactly the operations that act alike in every state. */
+  /**
+   * Returns a string that is equal for two operations exactly if they have the same effect in every state.
+   */
   actionOf(op: number): string;
 }
 
@@ -21,10 +23,10 @@ const STATE_WORDS = 32;
 /** Memory for a cached step, in 32-bit words: an entry in a map that may just have grown. */
 const STEP_WORDS = 24;
 
-/** The number of steps at which a map is nearly full. */
+/** Maximum number of cached transitions, just below the size limit of a Map. */
 const STEPS_MAX = 2 ** 24 - 2 ** 20;
 
-/** Makes a machine from states as texts: each step is computed only once. */
+/** Builds a Machine from string-encoded states, and caches its transitions. */
 export function machineOf(states: TextStates, operations: number): Machine {
   const texts: string[] = [];
   const numbers = new Map<string, number>();

@@ -1,6 +1,6 @@
 /**
- * Numbers texts, and writes each number as a symbol of fixed length, so that a state can be a text of
- * symbols.
+ * Assigns a number to each distinct string, and encodes the number as a fixed-length symbol, so that a state
+ * can be a string of symbols.
  */
 export class Vocabulary {
   /** Characters in a symbol: two of 16 bits suffice for more values than any history has. */

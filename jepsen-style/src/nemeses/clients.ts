@@ -3,7 +3,10 @@ import type { Subject } from "../cluster/subject.js";
 import { seededRandom } from "../random/seeded-random.js";
 import type { Nemesis } from "./nemesis.js";
 
-/** Attacks about half of the clients, which run in separate processes for this, a few in each. */
+/**
+ * Creates a nemesis that affects about half of the clients. The clients run in child processes, a few per
+ * process.
+ */
 function clientNemesis(
   name: string,
   verb: string,
@@ -31,8 +34,8 @@ function clientNemesis(
 }
 
 /**
- * Faults of programs that use a cluster. One that is paused for longer than its session lasts resumes as if
- * it still had its locks and leaderships. Its writes must then be refused.
+ * Faults of client processes. A client that is paused for longer than its session TTL resumes as if it still
+ * held its locks and leaderships. Its writes must then be rejected.
  */
 export const clientFaults: readonly Nemesis<Subject>[] = [
   clientNemesis(

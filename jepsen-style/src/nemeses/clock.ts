@@ -5,7 +5,7 @@ import { chooseTargets } from "./targets.js";
 /** How far to set clocks forward or back, in seconds: from less than a lease to a year. */
 const JUMPS_S = [2, 60, 3_600, 86_400, 31_536_000];
 
-/** How fast they run afterwards; mostly at normal speed. */
+/** Clock speeds after a jump. Normal speed is the most likely. */
 const RATES = [1, 1, 0.5, 10];
 
 /**

@@ -39,7 +39,7 @@ function argumentsOf(command: string, action: "strike" | "heal"): string[] {
 async function run(command: string, action: "strike" | "heal"): Promise<void> {
   const child = spawn("sh", argumentsOf(command, action), {
     stdio: ["ignore", "inherit", "inherit"],
-    // Not interrupted by Ctrl-C: the run itself heals what it did.
+    // Detached, so that Ctrl-C does not interrupt the command. The run heals the fault itself.
     detached: true,
   });
   const [code, signal]: unknown[] = await once(child, "close");

@@ -18,9 +18,8 @@ const shapes: readonly Shape[] = [
 ];
 
 /**
- * Only one of the two connections between a pair of nodes fails, as behind a firewall: bytes on connections
- * that one node dials are held, or those are reset and new ones held, while those that the other dials keep
- * working.
+ * Breaks only one of the two connections between a pair of nodes, as a firewall might. Connections opened by
+ * one node stall, possibly after a reset, while those opened by the other keep working.
  */
 export const connection: Nemesis = {
   name: "connection",
@@ -38,7 +37,10 @@ export const connection: Nemesis = {
   },
 };
 
-/** Mostly a follower's connection to the leader: it keeps hearing heartbeats, but is not heard. */
+/**
+ * Usually picks a follower's connection to the leader, so that the follower receives heartbeats but its
+ * responses do not arrive.
+ */
 async function chooseDialed(cluster: Cluster, random: Random): Promise<Link> {
   const names = random.shuffle(cluster.names);
   const leader = (await cluster.leader()) ?? names[0] ?? "";

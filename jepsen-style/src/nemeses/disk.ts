@@ -59,7 +59,7 @@ function diskNemesis(name: string, { calls, effect, describe }: Injection): Neme
     missing: missingStrace,
     strike: async (cluster, random) => {
       const targets = (await chooseTargets(cluster, random)).map((target) => cluster.server(target));
-      // Another fault may have killed some.
+      // Another fault may have killed some of the targets.
       const servers = targets.filter((server) => server.alive && !traced.has(server));
       if (servers.length === 0) return undefined;
       for (const server of servers) traced.add(server);

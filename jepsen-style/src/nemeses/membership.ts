@@ -68,8 +68,8 @@ export const membership: Nemesis<StartedCluster> = {
 };
 
 /**
- * Repeats a change until it is known to have succeeded: after an error of the SDK it may or may not have.
- * Resolves to false, and complains, after {@link CHANGE_TIMEOUT_MS}.
+ * Retries a membership change until it is known to have succeeded. After {@link CHANGE_TIMEOUT_MS}, records a
+ * cluster problem and resolves to false.
  */
 async function change(
   cluster: StartedCluster,

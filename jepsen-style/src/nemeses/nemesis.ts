@@ -6,7 +6,7 @@ import type { Random } from "../random/seeded-random.js";
 export interface Fault {
   /** A human-readable description of the fault. */
   readonly description: string;
-  /** Undoes it. */
+  /** Undoes the fault. */
   heal(): Promise<void>;
 }
 
@@ -20,7 +20,7 @@ export interface Nemesis<in Target extends Subject = Cluster> {
   readonly secureOnly?: boolean;
   /** Whether it attacks clients, which then run in separate processes. */
   readonly targetsClients?: boolean;
-  /** Why this machine cannot do it; if absent or undefined, it can. */
+  /** Returns why the nemesis cannot run on this machine, or undefined if it can. */
   missing?(): string | undefined;
   /** Causes a fault chosen by the random source; undefined if none was possible. */
   strike(cluster: Target, random: Random): Promise<Fault | undefined>;

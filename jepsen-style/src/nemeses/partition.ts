@@ -32,10 +32,7 @@ const leaderCut: ChooseCut = async (names, cluster) => isolate([await leaderOf(n
 /** A minority is cut off from the majority. */
 const majorityCut: ChooseCut = async (names) => isolate(names.slice(0, minoritySize(names.length)));
 
-/**
- * All messages from one node, or all to it, are lost, but not those in the other direction. The leader, if
- * there is one.
- */
+/** Drops either all messages from one node or all messages to it. The node is the leader, if there is one. */
 const oneWayCut: ChooseCut = async (names, cluster, random) => {
   const name = await leaderOf(names, cluster);
   return random.chance(0.5)
@@ -61,7 +58,7 @@ const ringCut: ChooseCut = async (ring) => ({
   loses: ({ from, to }) => ring[(ring.indexOf(from) + 1) % ring.length] !== to,
 });
 
-/** Any of the cuts that leave a majority, most often the leader's. */
+/** Picks a random partition that leaves a connected majority. Most often it isolates the leader. */
 const anyCut: ChooseCut = (names, cluster, random) => {
   const kind = random.next();
   const cut = kind < 0.35 ? leaderCut : kind < 0.6 ? majorityCut : kind < 0.85 ? oneWayCut : bridgeCut;

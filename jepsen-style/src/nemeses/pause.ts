@@ -7,7 +7,7 @@ export const pause: Nemesis<StartedCluster> = {
   name: "pause",
   strike: async (cluster, random) => {
     const targets = (await chooseTargets(cluster, random)).map((name) => cluster.server(name));
-    // Another fault may have killed some.
+    // Another fault may have killed some of the targets.
     const servers = targets.filter(({ alive }) => alive);
     if (servers.length === 0) return undefined;
     await Promise.all(servers.map((server) => server.pause()));

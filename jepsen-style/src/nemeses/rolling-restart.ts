@@ -13,7 +13,7 @@ export const rollingRestart: Nemesis<StartedCluster> = {
       for (const name of order) {
         await cluster.server(name).stop();
         cluster.server(name).start();
-        // Another fault may keep it from being ready; then this acts like an operator who gives up waiting.
+        // Another fault may keep a node from becoming ready. In that case, continue after the timeout.
         await cluster
           .waitUntilReady(READY_TIMEOUT_MS, AbortSignal.timeout(READY_TIMEOUT_MS))
           .catch(() => false);

@@ -43,8 +43,8 @@ function* rounds<Each>(nemeses: readonly Each[], random: Random): Generator<Each
 }
 
 /**
- * Strikes and heals on a schedule drawn from the seed, until the signal; then heals all remaining faults. It
- * also does so before it rejects because a fault could not be caused or healed.
+ * Injects and heals faults on a schedule derived from the seed, until the signal is aborted. Rejects if a
+ * fault cannot be injected or healed. In both cases, it first heals all remaining faults.
  */
 export async function runNemeses<Target extends Subject>(
   nemeses: readonly Nemesis<Target>[],
@@ -55,8 +55,8 @@ export async function runNemeses<Target extends Subject>(
 ): Promise<void> {
   if (nemeses.length === 0) return;
   /**
-   * The end of each active fault, by nemesis. None rejects, since nobody may be waiting for it: errors go to
-   * `failures`.
+   * For each nemesis, a promise that resolves when its active fault is healed. These promises may not be
+   * awaited, so errors go to `failures` instead.
    */
   const active = new Map<string, Promise<void>>();
   const failures: unknown[] = [];
@@ -70,7 +70,7 @@ export async function runNemeses<Target extends Subject>(
       const { name } = nemesis;
       if (active.has(name)) {
         await active.get(name);
-        // With a single nemesis, nothing else would give clients time to observe the result.
+        // Pause after the fault, so that clients can observe its effects even when there is only one nemesis.
         await pauseFor(gapMs, signal);
       }
       while (active.size >= ACTIVE_FAULTS_MAX) await Promise.race(active.values());

@@ -5,12 +5,12 @@ const ROW_HEIGHT = 30;
 const WIDTH = 1_000;
 /** Space for the calls, left of the bars. */
 const LEFT = 330;
-/** The most operations to draw, counted from the end: nobody would look at more. */
+/** Maximum number of operations to draw. The last ones are shown. */
 const ROWS_MAX = 40;
 
 /**
- * Draws, for each order that gets stuck, when the operations ran, at which moment each took effect, and which
- * one has no possible moment left.
+ * Draws a timeline for each order that cannot be extended. It shows when each operation ran and took effect,
+ * and which operation cannot be linearized.
  */
 export function drawCounterexample({ abridged, operations, orders }: Counterexample): Markup {
   const rows = operations.slice(-ROWS_MAX);
@@ -49,7 +49,7 @@ export function drawCounterexample({ abridged, operations, orders }: Counterexam
   return html`${note}${figures}${hidden > 0 ? html`<p>${hidden} earlier operations are not drawn.</p>` : html``}`;
 }
 
-/** Moments of effect, as ranks: each within its operation and after the one before. */
+/** Chooses a linearization point for each operation, within its interval and after the previous point. */
 function momentsOf(operations: readonly { readonly begins: number }[]): number[] {
   let latest = 0;
   return operations.map(({ begins }, place) => {

@@ -10,7 +10,7 @@ import { readRecord } from "./run-record.js";
 
 const HOSTILE = '</script><img src="http://example.org/">';
 
-/** A stale read during a pause, in milliseconds. */
+/** A history with a stale read during a pause. Times are in milliseconds. */
 const events = [
   [0, "invoke", "write", HOSTILE],
   [10, "ok", "write", HOSTILE],

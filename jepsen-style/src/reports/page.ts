@@ -63,12 +63,13 @@ export function renderReport({ title, verdict, reasons, facts, check, record }: 
     ...(anomalies ?? []).flatMap(({ transactions }) => transactions),
   ];
   const linesShown = showing.map(({ invokeLine }) => invokeLine);
-  // Lines alone are ambiguous among several files. Transactions have their own names.
+  // Number the operations, because line numbers are ambiguous with several files. Transactions already have
+  // names.
   const labels = (illegal?.counterexample.operations ?? []).map(({ process, invokeLine }, at) => [
     `${process} ${invokeLine}`,
     at + 1,
   ]);
-  // Within a script element only "<" could end it.
+  // Only "<" needs escaping, since nothing else can close the script element.
   const data = {
     html: JSON.stringify({ ...timelineOf(record), linesShown, labels }).replaceAll("<", "\\u003c"),
   };

@@ -7,7 +7,9 @@ import { EventReader, type HistoryText } from "../history/event-reader.js";
 import { type Invocation, OpenInvocations } from "../history/invocation.js";
 import { type OutcomeCounts, outcomeOf, Tally } from "./tally.js";
 
-/** The most operations in a report: a browser can draw as many at once, and the page has some ten MiB. */
+/**
+ * Maximum number of operations in a report. A browser can still draw this many, and the page is about 10 MiB.
+ */
 export const OPERATIONS_MAX = 100_000;
 
 /** Nanoseconds per millisecond: histories use nanoseconds, like Jepsen's. */
@@ -127,7 +129,7 @@ export function recordOfTexts(
   };
 }
 
-/** How an operation ended; one that never did may have happened. */
+/** Returns an operation's outcome, which is unknown if it never completed. */
 function answerOf({ completion }: Invocation): Parameters<typeof outcomeOf>[0] {
   const type = completion?.event.type;
   return type === "ok" || type === "fail" ? { type, result: completion?.event.result } : { type: "info" };

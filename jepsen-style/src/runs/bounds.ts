@@ -9,7 +9,7 @@ export const RUN_BOUNDS = {
    * longer.
    */
   concurrency: { min: 1, max: 100, standard: 10 },
-  /** Objects of each workload. */
+  /** The number of keys that each workload uses. */
   keys: { min: 1, max: 1_000, standard: 5 },
 } as const;
 
@@ -45,5 +45,7 @@ export const PROGRESS_INTERVAL_MS = 5_000;
  */
 export const OVERTIME_MAX = 4;
 
-/** A run proves nothing when fewer than this share of the operations asked for by rate and time succeeded. */
+/**
+ * A run is inconclusive if less than this fraction of the expected operations (rate × duration) succeeded.
+ */
 export const OK_SHARE_MIN = 0.1;

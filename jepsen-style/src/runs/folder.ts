@@ -2,8 +2,8 @@ import { existsSync, mkdirSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 
 /**
- * Creates a folder and its missing parents. Not by the `recursive` option: with it, Node.js 20 never returns
- * where the system allows no new folders, as in /proc or where they are mounted on demand.
+ * Creates a directory and its missing parents. It avoids mkdir's `recursive` option, which hangs in Node.js
+ * 20 where directories cannot be created, such as in /proc or under an automount point.
  */
 export function makeFolder(path: string): void {
   const parent = dirname(resolve(path));

@@ -11,7 +11,7 @@ export interface WorkloadActivity {
   readonly byApi?: Readonly<Record<string, Tally>> | undefined;
   /** The functions that must have succeeded. */
   readonly functions: readonly string[];
-  /** How many operations each one counts as; default 1. */
+  /** The factor by which the workload's operations count towards the run's minimum activity; default 1. */
   readonly weight?: number | undefined;
 }
 
@@ -44,7 +44,7 @@ export interface Judgement {
   readonly reasons: readonly string[];
 }
 
-/** Reasons why a run proves nothing. */
+/** Returns the reasons why a run had too little activity to be conclusive. */
 export function vacuities({ workloads, faults, nemeses, asked }: Activity): string[] {
   const floor = Math.max(1, Math.floor(asked * OK_SHARE_MIN));
   const ok = workloads.reduce((sum, { tally, weight = 1 }) => sum + weight * tally.total("ok"), 0);
@@ -64,7 +64,10 @@ export function vacuities({ workloads, faults, nemeses, asked }: Activity): stri
   ];
 }
 
-/** Illegal if anything proves it; ok only if there are no doubts either. */
+/**
+ * The verdict is `illegal` if any violation was found, `unknown` if the run had problems or was inconclusive,
+ * and otherwise `ok`.
+ */
 export function judge(evidence: Evidence): Judgement {
   const { workloads, convergence, problems } = evidence;
   const told = (verdict: CheckReport["verdict"]): string[] =>

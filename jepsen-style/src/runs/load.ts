@@ -30,12 +30,12 @@ export interface LoadOptions {
 export interface Experiment {
   readonly random: Random;
   readonly recordings: readonly [Recording, ...Recording[]];
-  /** Strikes by nemesis, counted here. */
+  /** The number of faults injected by each nemesis, updated during the run. */
   readonly faults: Record<string, number>;
   readonly keys: readonly string[];
   /** Log file of the nemeses, with times on the clock of the first history. */
   readonly nemesisLog: string;
-  /** Attacks the cluster until the signal. */
+  /** Injects faults until the signal is aborted. */
   readonly injectFaults: (
     random: Random,
     log: (event: NemesisEvent) => void,
@@ -67,7 +67,10 @@ function apiOf(worker: number, workloads: number, choice: ApiChoice): Api {
   return (Math.floor((worker >>> 1) / workloads) + worker) % 2 === 0 ? "native" : "etcd";
 }
 
-/** Loads and attacks the cluster until the time limit has passed and enough was done, within bounds. */
+/**
+ * Runs the clients and nemeses until the time limit. If there was too little activity by then, the run is
+ * extended for a limited time.
+ */
 export async function runLoadAndFaults(
   {
     timeLimitS,
@@ -143,7 +146,7 @@ export async function runLoadAndFaults(
   try {
     await Promise.all(parts);
   } finally {
-    // Even if one of them failed: the others and their clients must not continue.
+    // Stop all workers and nemeses, also when one of them has failed.
     end();
     clearTimeout(timer);
     signal.removeEventListener("abort", end);

@@ -4,7 +4,7 @@ import { HistoryWriter } from "../history/writer.js";
 import { Tally } from "../reports/tally.js";
 import type { Workload } from "../workloads/workload.js";
 
-/** One workload of a run with its records. */
+/** The history and outcome counts of one workload in a run. */
 export class Recording {
   readonly workload: Workload;
   readonly history: HistoryWriter;

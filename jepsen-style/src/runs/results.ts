@@ -15,7 +15,7 @@ export interface RunResults extends Judgement {
   readonly keys: number;
   readonly seed: number;
   readonly unsafeTest: string | null;
-  /** By workload and function. */
+  /** Outcome counts by workload and function. */
   readonly operations: Readonly<Record<string, Readonly<Record<string, OutcomeCounts>>>>;
   readonly faults: Readonly<Record<string, number>>;
   /** How long the healed cluster took until every node was ready; null if that never happened. */

@@ -189,9 +189,10 @@ export async function run(
     directory,
   };
   for (const { name, check } of evidence) writeReport(results, name, check);
-  // Written last: if it exists, everything else does.
+  // results.json is written last, so its existence implies that all other files are complete.
   writeFileSync(join(directory, "results.json"), `${JSON.stringify(results, null, 2)}\n`);
-  // Tens of megabytes per node, and a matrix has hundreds of nodes.
+  // Delete the data of a successful run: it takes tens of megabytes per node, and a matrix starts hundreds of
+  // nodes.
   if (results.verdict === "ok") rmSync(join(directory, "data"), { recursive: true, force: true });
   return results;
 }

@@ -26,7 +26,7 @@ export interface WorkerOptions {
   readonly credentials: Credentials;
   /** Opens its client, and a new one when that has ended. */
   readonly open: (workload: Workload, options: ClientOptions, signal: AbortSignal) => Promise<Client>;
-  /** Its workload, and the records of it. */
+  /** The worker's workload, with its history and outcome counts. */
   readonly recording: Recording;
   readonly keys: readonly string[];
   readonly random: Random;
@@ -58,7 +58,7 @@ export async function recordOperation(
   return completion;
 }
 
-/** Performs one operation after the other, at a given rate, whatever happens, until the signal. */
+/** Performs operations sequentially at a given rate, regardless of errors, until the signal is aborted. */
 export class Worker {
   readonly #options: WorkerOptions;
   readonly #generator: Generator;

@@ -5,7 +5,7 @@ import { isLinearizableByDefinition } from "./definition.js";
 import { confuse, generateHistory } from "./generated-history.js";
 import type { Reference } from "./reference.js";
 
-/** The verdicts on one small history, by the search and by the definition. */
+/** The verdicts of the checker and of the brute-force reference on one small history. */
 export interface Comparison {
   readonly found: "ok" | "illegal" | "unknown";
   readonly expected: "ok" | "illegal";

@@ -9,19 +9,22 @@ import type { Random } from "../random/seeded-random.js";
 export interface ObjectReference<Call> {
   /** The state before any call. */
   readonly initial: string;
-  /** Functions that nobody can observe when their outcome is unknown. */
+  /** Functions whose calls have no observable effect when their outcome is unknown. */
   readonly silent: readonly string[];
   /** A random call, still without its result; `value` is the one to write, if it writes. */
   draw(random: Random, key: string, value: string): Call;
-  /** The call with its result in this state, and the state after it; undefined while it has to wait. */
+  /**
+   * Applies the call, and returns it with its result and the next state. Returns undefined if the call would
+   * block.
+   */
   answer(state: string, call: Call): { readonly call: Call; readonly state: string } | undefined;
-  /** The call as known to a client that never learned its outcome; if absent, the result is ignored. */
+  /** Removes the result from a call whose outcome is unknown. If this is absent, the result is ignored. */
   forget?(call: Call): Call;
   /** A call to make once all others have ended, if any. */
   readonly last?: Call;
 }
 
-/** An object with the model to test against it. */
+/** A reference implementation, and the model that is tested against it. */
 export interface Reference<Call> extends ObjectReference<Call> {
   readonly model: Model<Call>;
 }

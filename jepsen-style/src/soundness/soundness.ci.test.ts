@@ -9,7 +9,7 @@ const HISTORIES = 3_000;
 const SHARE_MIN = 1 / 10;
 
 test.each(Object.entries(COMPARISONS))(
-  "on small histories the checker agrees with the definition: %s",
+  "the checker agrees with a brute-force search on small histories: %s",
   (_, compare) => {
     const { ok, illegal, disagreement } = soundnessOf(compare, 0, HISTORIES);
     expect(disagreement?.comparison.describe()).toBeUndefined();

@@ -42,7 +42,7 @@ const listsReference: ObjectReference<TransactionCall> = {
     });
     return { call: { ...call, steps }, state: JSON.stringify(Object.fromEntries([...lists].sort())) };
   },
-  // With an unknown outcome, nothing was read.
+  // A transaction with an unknown outcome has no read results.
   forget: (call) => ({ ...call, steps: call.steps.filter(([f]) => f === "append") }),
 };
 

@@ -33,7 +33,7 @@ export type Anomaly =
         | "G1b"
         /** A transaction that contradicts its own reads and appends. */
         | "internal"
-        /** Two reads of a key of which neither begins with the other. */
+        /** Two reads of a key, neither of which is a prefix of the other. */
         | "incompatible-order"
         /** A list that contains an element twice. */
         | "duplicate-elements"

@@ -7,7 +7,10 @@ export interface CycleEdge {
   readonly bit: number;
 }
 
-/** The most edges to follow in the search for a short cycle: then it settles for the shortest so far. */
+/**
+ * Maximum number of edges to visit when searching for a short cycle. After that, the shortest cycle found so
+ * far is used.
+ */
 const EDGES_VISITED_MAX = 20_000_000;
 
 const NONE = -1;

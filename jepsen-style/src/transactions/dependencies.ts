@@ -68,14 +68,16 @@ export function writerAt({ order, appends }: KeyLog, place: number): Transaction
   return writer?.outcome === "failed" ? undefined : writer;
 }
 
-/** The transaction that appended the last element by others in a read. */
+/**
+ * Returns the transaction that appended the last element of a read, not counting the reader's own appends.
+ */
 export function lastSeen({ log, length, own }: Read): Transaction | undefined {
   return writerAt(log, length - own - 1);
 }
 
 /**
- * A transaction that ended before another began comes before it. Each is linked only to the latest ones,
- * which follow all others: at most as many as ran concurrently.
+ * Adds real-time edges: a transaction precedes those that began after it ended. Edges implied by transitivity
+ * are omitted, so each transaction gets at most as many as there were concurrent transactions.
  */
 function addRealtime(operations: readonly Operation<Transaction>[], graph: DependencyGraph): void {
   const events = operations.flatMap(({ invokedAt, completedAt }, node) => [

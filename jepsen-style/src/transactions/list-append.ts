@@ -25,7 +25,7 @@ export function findAnomalies(
 }
 
 function* dirtyReads(operations: readonly Operation<Transaction>[]): Iterable<Anomaly> {
-  // Each element is checked only once: all longer reads saw the same.
+  // Reads of a key are prefixes of the same list, so each element needs to be checked only once.
   const checked = new Map<object, number>();
   for (const { call: transaction } of operations) {
     for (const step of transaction.steps) {

@@ -20,9 +20,9 @@ interface GrowingLog extends KeyLog {
 
 /** What a transaction has done to a key so far. */
 interface OwnView {
-  /** What it appended. */
+  /** The transaction's own appends to the key. */
   readonly appended: Append[];
-  /** The length of the list without these, when it was read. */
+  /** The length of the list when the transaction read it, excluding its own appends. */
   others: number | undefined;
 }
 
@@ -113,7 +113,8 @@ export class ListLogs {
   }
 
   /**
-   * A list that contradicts others or its own transaction is an anomaly, and cannot be used for dependencies.
+   * Records a read. A list that contradicts other reads or its own transaction is reported as an anomaly, and
+   * yields no dependencies.
    */
   #read(
     log: GrowingLog,

@@ -41,12 +41,12 @@ export interface Transaction {
   readonly steps: readonly (Append | Read)[];
 }
 
-/** Whether a step read. */
+/** Whether the step is a read. */
 export function isRead(step: Append | Read): step is Read {
   return "length" in step;
 }
 
-/** The most elements of a list to show: the last ones, which say the most. */
+/** Maximum number of elements shown from the end of a list. */
 const SHOWN_ELEMENTS_MAX = 8;
 
 /** Formats a transaction for display, such as `r x [1 2], append y 3`. */

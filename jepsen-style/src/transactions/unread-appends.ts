@@ -2,17 +2,20 @@ import type { DependencyGraph } from "./dependency-graph.js";
 import { isRead, type KeyLog, type Transaction } from "./transaction.js";
 
 /**
- * Transactions that happened but whose appends to a key were never read: those that read the whole list came
- * before them. Auxiliary nodes, which represent no transaction, come before many of them at once, so that
- * each reader needs at most two dependencies.
+ * The committed transactions whose appends to a key were never read. Every transaction that read the whole
+ * list must precede them. To avoid an edge for each such pair, auxiliary graph nodes precede whole groups of
+ * these writers, so that each reader needs at most two edges.
  */
 export class UnreadAppends {
   readonly #graph: DependencyGraph;
   /** The position of each transaction's node in this list. */
   readonly #places: ReadonlyMap<number, number>;
-  /** A node that comes before all of them. */
+  /** An auxiliary node that precedes all of the writers. */
   #all: number | undefined;
-  /** For each position, a node before all transactions from there on, and one before all up to there. */
+  /**
+   * For each position in the list of writers, one auxiliary node that precedes the writers from that position
+   * on, and one that precedes those up to it.
+   */
   #parts: { readonly from: readonly number[]; readonly upTo: readonly number[] } | undefined;
 
   constructor(log: KeyLog, graph: DependencyGraph, nodeOf: (transaction: Transaction) => number) {
@@ -33,7 +36,7 @@ export class UnreadAppends {
       this.#graph.add(reader, this.#all, "rw");
       return;
     }
-    // The reader is one of them: it came before the others.
+    // The reader is itself one of the writers, so it precedes only the other writers.
     this.#parts ??= this.#chains();
     const before = this.#parts.upTo[own - 1];
     const behind = this.#parts.from[own + 1];

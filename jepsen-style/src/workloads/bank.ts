@@ -74,8 +74,8 @@ async function transfer(
 }
 
 /**
- * Banks under `/jepsen/bank`: transactions move money between accounts, and every list of them has the same
- * sum.
+ * Banks under `/jepsen/bank`. Transactions move money between accounts, and every read of all accounts must
+ * show the same total.
  */
 export const bankWorkload: Workload = {
   name: "bank",

@@ -8,7 +8,7 @@ const PREFIX = "/jepsen/config/";
 /** Share of reads. */
 const READ_SHARE = 0.6;
 
-/** A document that is a text, or was never published. */
+/** The schema of a document that is either a string or missing. */
 const text = {
   "~standard": {
     version: 1,
@@ -23,7 +23,10 @@ const text = {
 /** Two documents that are always published together, with the same text. */
 const schemas = { left: text, right: text } satisfies Schemas;
 
-/** The configurations that a client follows, by key: it publishes on top of the state that it sees there. */
+/**
+ * The configurations that each client has open, by key. A client publishes on top of the version that it has
+ * seen.
+ */
 const followed = new WeakMap<Quorate, Map<string, Config<typeof schemas>>>();
 
 async function follow(quorate: Quorate, key: string): Promise<Config<typeof schemas>> {
@@ -48,8 +51,8 @@ async function publish(quorate: Quorate, key: string, value: string, timeoutMs: 
 }
 
 /**
- * Reads what a new client finds. Documents that were not published together are reported as a text that
- * nobody ever wrote.
+ * Reads the configuration as a new client would. If its two documents differ, returns a value that was never
+ * written, which makes the history illegal.
  */
 async function read(quorate: Quorate, key: string, timeoutMs: number): Promise<Completion> {
   const config = await quorate.config(PREFIX + key, schemas, { signal: AbortSignal.timeout(timeoutMs) });

@@ -8,7 +8,10 @@ const PREFIX = "/jepsen/counter/";
 /** Share of reads. */
 const READ_SHARE = 0.4;
 
-/** Adds one by a put; if its outcome is unknown, asks the cluster for it. */
+/**
+ * Increments the key's version with a put. If the put's outcome is unknown, queries the cluster for the
+ * outcome.
+ */
 async function add(quorate: Quorate, path: string, timeoutMs: number): Promise<Completion> {
   try {
     await quorate.put(path, "", { timeoutMs });

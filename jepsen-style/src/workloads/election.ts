@@ -2,7 +2,7 @@ import { clientSideQueue, electionService } from "../apis/etcd-queue-protocols.j
 import { etcdOwnership } from "./etcd-ownership.js";
 import { ownershipWorkload } from "./ownership.js";
 
-/** Leaders of elections. */
+/** The ownership workload for leader elections. */
 export const electionWorkload = ownershipWorkload({
   name: "election",
   acquire: async (quorate, key, limits) => {

@@ -29,13 +29,17 @@ async function acquire(
   if (short !== undefined) {
     const granted = await protocol.acquire(contender, short).catch(ignoreCallError);
     if (granted !== undefined) return { granted, isRetry: false };
-    // There is no retry unless this succeeds: a delayed delete would remove the retry's entry.
+    // Retry the acquisition only if this withdrawal succeeds. Otherwise a delayed delete could remove the
+    // retry's entry.
     await protocol.withdraw?.(contender, limits);
   }
   return { granted: await protocol.acquire(contender, limits), isRetry: short !== undefined };
 }
 
-/** After a failure the lease may have an entry in the queue, or a request in flight that deletes one. */
+/**
+ * Abandons the lease if the call fails, because the lease may still have a queue entry, or a delete of one in
+ * flight.
+ */
 async function abandoningOnFailure<T>(session: EtcdSession, call: () => Promise<T>): Promise<T> {
   try {
     return await call();
@@ -52,7 +56,8 @@ export function etcdOwnership(name: string, protocols: readonly QueueProtocol[])
   const protocolOf = async (session: EtcdSession, { random }: CallContext): Promise<QueueProtocol> => {
     const last = chosen.get(session);
     const next = last === undefined || random.chance(SWITCH_SHARE) ? random.pick(protocols) : last;
-    // A service cannot know that an entry is also in use by the client-side protocol.
+    // Use a new lease when switching protocols: the server's services cannot know that the client-side
+    // protocol uses the same entry.
     if (next !== last) await session.abandonLease();
     chosen.set(session, next);
     return next;

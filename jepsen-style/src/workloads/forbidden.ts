@@ -16,9 +16,9 @@ export const FORBIDDEN = {
 } as const;
 
 /**
- * A workload of attempts that must all be refused. It is modelled as reads of sets to which nobody ever adds
- * anything. `letThrough` makes an attempt, and resolves with the names of everything that was not refused:
- * none, if all is well.
+ * Creates a workload of requests that must all be denied. `letThrough` makes the requests, and returns the
+ * names of those that were allowed. The history records that list as a read of an empty set, so any allowed
+ * request makes it illegal.
  */
 export function forbiddenWorkload<Attempt>(
   name: string,

@@ -70,7 +70,10 @@ async function askForOutcome(quorate: Quorate, sessionId: number, timeoutMs: num
   if (kind === "forgotten") throw new SessionExpired(`session ${sessionId} is over`);
 }
 
-/** A node that is behind learns of the change later, but must refuse within the timeout of an operation. */
+/**
+ * Retries until access is denied. A lagging node learns of a revocation late, but must deny access within the
+ * operation timeout.
+ */
 async function letThroughForLong({ client, key }: Guest, timeoutMs: number): Promise<string[]> {
   const deadline = performance.now() + timeoutMs;
   for (;;) {
@@ -78,7 +81,7 @@ async function letThroughForLong({ client, key }: Guest, timeoutMs: number): Pro
       if (await isRefused(() => client.put(key, "", { timeoutMs }))) return [];
       if (performance.now() > deadline) return ["put"];
     } catch (error) {
-      // From the operation in progress when the session ended.
+      // The operation that was in flight when the session ended fails with OutcomeUnknown.
       if (!(error instanceof OutcomeUnknown) || performance.now() > deadline) throw error;
     }
     await sleep(RETRY_MS);

@@ -9,9 +9,9 @@ const PREFIX = "/jepsen/lease/";
  * Time to live of each lease, in milliseconds: some end during a fault, and others are renewed through it.
  */
 const TTL_MS = 3_000;
-/** The lease is renewed before one in so many reads. */
+/** The number of reads per lease renewal. */
 const READS_PER_RENEWAL = 4;
-/** Share of writes while the last value still exists: the new one gets its own lease. */
+/** Probability of a write while the previous value still exists. The new value gets its own lease. */
 const WRITE_SHARE = 0.1;
 
 /** The lease of a client's last write. */
@@ -30,9 +30,10 @@ interface Living {
 const leases = new WeakMap<Store, Map<string, Living>>();
 
 /**
- * Keys under `/jepsen/lease`, each of one client, on leases that are renewed now and then. Judged as a
- * register, since no key may disappear before its lease can have expired, however often the leader changes,
- * nor with an earlier lease. Later reads are ignored.
+ * Each client writes its own keys under `/jepsen/lease`, attached to leases that it renews occasionally. The
+ * keys are checked as registers: a key must not disappear before its current lease can have expired, even if
+ * the leader changes or a previous lease of the key ends. Reads after the earliest possible expiry are
+ * ignored.
  */
 export const leaseWorkload: Workload = {
   name: "lease",
@@ -59,7 +60,8 @@ export const leaseWorkload: Workload = {
         if (living === undefined) return { type: "fail", error: "nothing is known of its lease" };
         living = { ...living, reads: living.reads + 1 };
         if (living.reads % READS_PER_RENEWAL === 0) {
-          // If the cluster says that it has expired, the read shows whether that was possible.
+          // If a renewal reports the lease as expired, the following read detects whether it expired too
+          // early.
           const renewals = [living.beside, living.id].map((id) => store.renewLease(id, limits));
           const isRenewed = (await Promise.allSettled(renewals)).at(-1)?.status === "fulfilled";
           if (isRenewed) living = { ...living, untilMs };

@@ -65,7 +65,7 @@ export const listAppendWorkload: Workload = {
         const list = Math.floor(transactions++ / TRANSACTIONS_PER_LIST) % LISTS_PER_KEY;
         const steps = Array.from({ length: 1 + random.below(STEPS_MAX) }, (): Step => {
           const name = `${random.pick(keys)}-${list}`;
-          // Elements are unique: their last digits are the worker's.
+          // Elements are unique, because they end in the worker's number.
           return random.chance(0.5) ? ["r", name, null] : ["append", name, ++appended * 1_000 + worker];
         });
         return { f: "txn", value: steps };

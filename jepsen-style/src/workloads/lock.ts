@@ -2,7 +2,7 @@ import { clientSideQueue, lockService } from "../apis/etcd-queue-protocols.js";
 import { etcdOwnership } from "./etcd-ownership.js";
 import { ownershipWorkload } from "./ownership.js";
 
-/** Mutexes. */
+/** The ownership workload for locks. */
 export const lockWorkload = ownershipWorkload({
   name: "lock",
   acquire: async (quorate, key, limits) => {

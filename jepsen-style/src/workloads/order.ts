@@ -17,7 +17,7 @@ function numberedWrite(quorate: Quorate, counter: string, timeoutMs: number): Pr
   const path = `${PREFIX}/sessions/${quorate.sessionId}`;
   const number = String(++calls).padStart(12, "0");
   const isOvertaken = compare.value(path).greaterThan(number);
-  // The lease excludes a call that waited for the client's next session.
+  // Compare the lease, so that a call that ran on the client's next session is not counted.
   const isSameSession = { lease: quorate.sessionId };
   return quorate.txn(
     {

@@ -12,8 +12,8 @@ const WRITES_PER_HOLD = 4;
 const CONFIRM_SHARE = 0.4;
 
 /**
- * Interruptions of acquisitions: frequent, and spread so widely that on fast and slow machines alike some
- * come while the entry is written and some while it waits.
+ * Acquisitions are interrupted often, after widely varying delays. On both fast and slow machines, some are
+ * then interrupted while writing their queue entry and others while waiting.
  */
 export const ACQUIRE_ODDS: Odds = { share: 0.6, withinMs: [50, 300, 1_000] };
 
@@ -47,7 +47,7 @@ export interface Recipe {
    * interrupted and retried, and owners confirm their leases.
    */
   readonly etcdClient?: EtcdPerform;
-  /** The fence for writes by the key's owner, from the token; by default that of the key. */
+  /** Builds the fence for the owner's writes from its token. By default the fence names the key itself. */
   readonly fenceOf?: (key: string, token: number) => Ownership;
   /** The model to judge the history by; by default a lock. */
   readonly model?: ModelChoice;
@@ -112,7 +112,7 @@ export function ownershipWorkload({
         }
         case "release": {
           const present = mine.get(key);
-          // The session that acquired it is over, and another client has replaced the worker's.
+          // The session that acquired the key has ended, and the worker now has a new client.
           if (present === undefined) return { type: "fail", error: "it was lost with its session" };
           mine.delete(key);
           await present.release();

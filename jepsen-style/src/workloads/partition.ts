@@ -5,8 +5,8 @@ import type { Limits } from "../apis/limits.js";
 import { type Owned, ownershipWorkload } from "./ownership.js";
 
 /**
- * How long a group's membership must be stable before its partition moves, in milliseconds: short, like the
- * time it is held.
+ * How long a group's membership must be stable before its partition is reassigned, in milliseconds. It is
+ * short because workers hold the partition only briefly.
  */
 const SETTLE_MS = 100;
 

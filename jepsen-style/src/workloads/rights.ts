@@ -40,7 +40,10 @@ const ATTEMPTS: Readonly<Record<string, Attempt>> = {
   "get-unlisted": (quorate, timeoutMs) => quorate.get(unlisted.key, { timeoutMs }),
 };
 
-/** What the attempt achieved: nothing if it was refused, as it must be. */
+/**
+ * Runs a forbidden request, and returns what was wrongly allowed or revealed. The result is empty if the
+ * request was denied.
+ */
 async function letThrough(attempt: Attempt, quorate: Quorate, timeoutMs: number): Promise<string[]> {
   try {
     await attempt(quorate, timeoutMs);
@@ -53,7 +56,10 @@ async function letThrough(attempt: Attempt, quorate: Quorate, timeoutMs: number)
   }
 }
 
-/** Everything that the clients' user may not do, tried again and again, and finally at every node. */
+/**
+ * Repeatedly attempts every operation that the clients' user is not permitted, and at the end does so at
+ * every node.
+ */
 export const rightsWorkload: Workload = {
   ...forbiddenWorkload("rights", ATTEMPTS, letThrough),
   finalGenerator: () => Object.keys(ATTEMPTS).map((key) => ({ f: "read", key, value: null })),

@@ -3,7 +3,7 @@ import { ownershipWorkload } from "./ownership.js";
 /** Permits of each semaphore: more than one, but fewer than its clients. */
 const PERMITS = 2;
 
-/** Permits of semaphores. */
+/** The ownership workload for semaphore permits. */
 export const semaphoreWorkload = ownershipWorkload({
   name: "semaphore",
   acquire: async (quorate, key, limits) => {

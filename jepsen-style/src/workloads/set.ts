@@ -5,7 +5,10 @@ import { clientOf, noSuchFunction } from "./workload-client.js";
 /** The path of the sets: each is a directory, and its children are the elements. */
 const PREFIX = "/jepsen/set/";
 
-/** Share of reads: the lists get long, and adds are what can be lost. */
+/**
+ * Fraction of operations that are reads. It is low because reads are large, and the workload looks for lost
+ * adds.
+ */
 const READ_SHARE = 0.2;
 
 /** Elements per page: few, so that sets are read in several pages as of one revision. */

@@ -32,7 +32,7 @@ function storeShowing(deletes: number): Store {
 }
 
 test.each(["list", "watch"])(
-  "a %s that sees part of a delete reads a value that no client wrote",
+  "a %s that sees a partly deleted subtree is recorded as an illegal read",
   async (value) => {
     const read = (deletes: number) =>
       performOnSubtree(storeShowing(deletes), { f: "read", key: "x", value }, { timeoutMs: 1_000 });

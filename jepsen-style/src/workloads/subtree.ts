@@ -37,7 +37,10 @@ function sizeOf(version: string | null | undefined): number {
   return Number(version?.split(":")[1] ?? 0);
 }
 
-/** The version if the subtree has the size that it states, and otherwise a value that no client writes. */
+/**
+ * Returns the version if the subtree has the size recorded in it. Otherwise returns a value that no client
+ * writes, which makes the history illegal.
+ */
 function observed(version: string | null, size: number): string | null {
   return size === sizeOf(version) ? version : `${size} keys at version ${version}`;
 }

@@ -55,14 +55,14 @@ export const watchWorkload: Workload = {
         const number = operations++;
         const key = `${random.pick(keys)}-${Math.floor(number / OPERATIONS_PER_KEY)}`;
         const isWatch = random.chance(WATCH_SHARE);
-        // Elements are unique: their last digits are the worker's.
+        // Elements are unique, because they end in the worker's number.
         const step: Step = isWatch ? ["r", key, null] : ["append", key, number * 1_000 + worker];
         return { f: "txn", value: [step] };
       },
       completed: () => undefined,
     };
   },
-  // Revisions compacted meanwhile can no longer be watched.
+  // No final operations: the keys' first revisions may have been compacted by then.
   finalGenerator: () => [],
   model: { name: "list-append" },
 };

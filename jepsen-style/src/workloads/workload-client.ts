@@ -9,9 +9,9 @@ import type { CallContext, Completion, EtcdPerform, Invoke, NativePerform } from
 type Perform<Client, Context> = (client: Client, invoke: Invoke, context: Context) => Promise<Completion>;
 
 /**
- * The client of a workload. Every error of a call but an unknown outcome means that the operation
- * did not happen. The history relies on this: if such an operation shows up after all, the history is
- * illegal. A failed read (one of the functions in `reads`) always counts as failed, never as unknown.
+ * Creates the client function of a workload. Any error other than an unknown outcome is recorded as "did not
+ * happen", so the history is illegal if that operation takes effect anyway. A failed read (a function in
+ * `reads`) is always recorded as failed, never as unknown.
  */
 export function clientOf<Client, Context>(
   reads: readonly string[],

@@ -29,7 +29,7 @@ export type Completion =
 export interface Generator {
   /** The next operation. */
   next(): Invoke;
-  /** Called with the outcome of an operation, to choose more revealing ones next. */
+  /** Reports an operation's outcome, which the generator can use to choose the next operations. */
   completed(invoke: Invoke, completion: Completion): void;
 }
 
@@ -64,9 +64,12 @@ export interface Workload {
   readonly name: string;
   /** For a user's workload: the path of its module. */
   readonly module?: string;
-  /** The functions it calls; a run in which one never succeeds proves nothing. */
+  /** The functions that the workload calls. A run is inconclusive if one of them never succeeds. */
   readonly functions: readonly string[];
-  /** How many operations each one counts as, because it makes at least as many calls; default 1. */
+  /**
+   * The factor by which each operation counts towards the run's minimum activity, for operations that make
+   * several calls; default 1.
+   */
   readonly weight?: number;
   /** Whether it needs clients with tokens, on a cluster that the run starts. */
   readonly secureOnly?: boolean;

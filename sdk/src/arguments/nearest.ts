@@ -1,8 +1,8 @@
 import leven from "leven";
 
-/** Most edits between two names that still count as a typo. */
+/** Maximum edit distance at which a name counts as a typo. */
 const EDITS_MAX = 2;
-/** Letters that a name must have for each edit allowed. Two swapped letters are two edits. */
+/** One edit is allowed per this many letters of the name. Swapping two letters counts as two edits. */
 const LETTERS_PER_EDIT = 2.5;
 
 /** The name that was probably meant; undefined when none is near. */

@@ -3,7 +3,7 @@ import { isSeenUndefined, type Reader, readAt } from "./readers.js";
 import { unexpected } from "./refusal.js";
 import { warnOfStray } from "./stray-options.js";
 
-/** A reader for every option, optional ones included: without one, this does not compile. */
+/** A validator for each option. Omitting one, even for an optional option, is a compile error. */
 export type OptionReaders<Options> = { readonly [Name in keyof Options]-?: Reader<Options[Name]> };
 
 /** A reader that knows the names of its options. */
@@ -65,7 +65,8 @@ function fieldOf(value: object, name: string): unknown {
 }
 
 /**
- * Also true for plain objects of other realms: they have no prototype, or one without a prototype of its own.
+ * Whether the value is a plain object, including one from another realm: its prototype is null or has no
+ * prototype itself.
  */
 function isPlainObject(value: unknown): value is Readonly<Record<string, unknown>> {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return false;

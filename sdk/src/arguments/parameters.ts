@@ -9,7 +9,10 @@ import { Refusal } from "./refusal.js";
 /** Options of every call that waits. */
 export const callOptions = optionsOf<CallOptions>({ timeoutMs: timeout, signal: abortSignal });
 
-/** The path of a queue of contenders. Not the root directory, which is not a key that a fence could name. */
+/**
+ * Validates the path of a lock, semaphore or election. The root is rejected, because a fence cannot refer to
+ * it.
+ */
 export const queueKey: Reader<string> = (given) => {
   const key = absolutePath(given);
   if (key === "/") throw new Refusal('expected a path below the root, such as "/locks/a", got "/"');

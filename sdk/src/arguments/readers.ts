@@ -4,8 +4,7 @@ import { Refusal, refusalOf, unexpected } from "./refusal.js";
 import { shown } from "./shown.js";
 
 /**
- * Validates an argument and returns the value to use, which the caller can no longer change. Throws a
- * Refusal.
+ * Validates an argument and returns its value, copied if the caller could modify it later. Throws a Refusal.
  */
 export type Reader<T> = (value: unknown) => T;
 
@@ -18,7 +17,7 @@ function checkWellFormed(text: string): void {
   }
 }
 
-/** A text of moderate length: a path, a name, an address. */
+/** Validates a string of limited length, such as a path, name or address. */
 export function text(value: unknown): string {
   if (typeof value !== "string") throw unexpected("a string", value);
   if (value.length > bounds.textUnitsMax) {
@@ -43,14 +42,14 @@ export function absolutePath(value: unknown): string {
   return given;
 }
 
-/** The last part of a path. */
+/** Validates a single path segment. */
 export function pathSegment(value: unknown): string {
   const given = text(value);
   if (given === "" || given.includes("/")) throw unexpected('a path segment without "/"', value);
   return given;
 }
 
-/** A text that is not empty. */
+/** Validates a non-empty string. */
 export function nonEmptyText(value: unknown): string {
   const given = text(value);
   if (given === "") throw new Refusal("expected a string that is not empty");
@@ -97,7 +96,7 @@ function isWholeFrom(value: unknown, from: number): value is number {
   return typeof value === "number" && Number.isSafeInteger(value) && value >= from;
 }
 
-/** The id of a history. */
+/** Validates a history ID. */
 export function historyId(value: unknown): string {
   if (typeof value !== "string" || !/^[0-9a-f]{16}$/.test(value)) {
     throw unexpected("a history ID of 16 hexadecimal digits, as in `historyId`", value);
@@ -105,7 +104,7 @@ export function historyId(value: unknown): string {
   return value;
 }
 
-/** Proof that the caller may ask about a session's mutations. */
+/** Validates the proof that authorises a caller to query the outcomes of a session's mutations. */
 export function sessionProof(value: unknown): string {
   if (typeof value !== "string" || !/^[0-9a-f]{64}$/.test(value)) {
     throw unexpected("the `proof` of a mutation, 64 hexadecimal digits", value);
@@ -258,7 +257,7 @@ export function listOf<T>(reader: Reader<T>, itemsMax: number): Reader<T[]> {
   };
 }
 
-/** Validates one part of an argument. A Refusal then names its place. */
+/** Validates a field or element of an argument, and adds its location to any Refusal. */
 export function readAt<T>(reader: Reader<T>, value: unknown, place: string): T {
   try {
     return reader(value);

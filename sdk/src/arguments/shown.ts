@@ -1,9 +1,9 @@
-/** Characters of a text that a message shows. */
+/** Maximum number of characters of a string shown in an error message. */
 const SHOWN_UNITS_MAX = 40;
 
 /**
- * A short description of any value, for messages. Of an object it shows only the kind, since it may hold
- * secrets, and with `fields` also the names of its fields.
+ * Describes any value briefly for an error message. Objects may hold secrets, so only their type is shown
+ * and, with `fields`, their field names.
  */
 export function shown(value: unknown, { fields = false } = {}): string {
   switch (typeof value) {

@@ -29,7 +29,7 @@ import type {
   UserOptions,
 } from "./auth.js";
 
-/** A token is sent in a header: a line end in it could add a second one. */
+/** Validates a token. Tokens are sent in a header, so a line break could inject another header. */
 export const token: Reader<string> = (given) => {
   const content = nonEmptyText(given);
   if (/^[\x21-\x7e]+$/.test(content)) return content;
@@ -46,7 +46,7 @@ const ownToken: Reader<string> = (given) => {
   throw new Refusal(`expected at least ${OWN_TOKEN_MIN} random characters`);
 };
 
-/** A password. Messages never show what was given. */
+/** Validates a password. Error messages never include the value. */
 export const password: Reader<string> = (given) => {
   if (typeof given === "string" && given !== "" && given.length <= bounds.textUnitsMax) return given;
   throw new Refusal("expected a password as a non-empty string");

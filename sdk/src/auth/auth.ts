@@ -46,7 +46,10 @@ export interface User {
   readonly name: string;
   /** The names of its roles. */
   readonly roles: readonly string[];
-  /** Requests per second that each node accepts from it; undefined for the nodes' general limit. */
+  /**
+   * Maximum requests per second that each node accepts from the user; undefined if the node's default limit
+   * applies.
+   */
   readonly requestsPerSecondMax: number | undefined;
 }
 

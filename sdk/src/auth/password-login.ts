@@ -11,7 +11,7 @@ import type { ClientOptions } from "../options/options.js";
 export interface GivenToken {
   /** "" while authentication is off. */
   readonly token: string;
-  /** Milliseconds for which it is valid; 0 without one. */
+  /** The token's lifetime in milliseconds; 0 if there is no token. */
   readonly ttlMs: number;
 }
 
@@ -30,8 +30,8 @@ export class PasswordLogin implements TokenSource {
   #pendingLogin: Promise<string> | undefined;
 
   /**
-   * `requestToken` gets the last token, "" for none: a client that shows it is not locked out when others
-   * guess passwords.
+   * `requestToken` receives the previous token, or "". Presenting it exempts the client from a lockout caused
+   * by other clients' wrong passwords.
    */
   constructor(requestToken: (last: string) => Promise<GivenToken>) {
     this.#requestToken = requestToken;

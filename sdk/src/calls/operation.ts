@@ -86,7 +86,7 @@ function mutates(txn: TxnRequest): boolean {
   return false;
 }
 
-/** Most bytes that tags, lengths and numbers add to an operation. */
+/** Upper bound on the bytes that protobuf tags, lengths and numbers add to an operation. */
 const OPERATION_OVERHEAD_BYTES = 96;
 
 /** Upper bound of a text's bytes: one UTF-16 unit takes up to three. */

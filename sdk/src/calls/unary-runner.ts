@@ -48,11 +48,11 @@ export interface UnaryCall<Request extends Message, Response extends Message> {
   /** Whether a response with any history ID is accepted. */
   readonly unbound?: boolean;
   /**
-   * Whether it is expensive for a node: the first node asked gets all the time left before another one is
-   * tried.
+   * Whether the call is expensive for the server. If so, the first node gets the whole remaining timeout
+   * instead of a share.
    */
   readonly expensive?: boolean;
-  /** Makes each attempt, if the call is not unary. */
+  /** Overrides how each attempt is sent, for streaming calls. */
   readonly send?: typeof sendUnary<Request, Response>;
 }
 
@@ -260,8 +260,8 @@ export class UnaryRunner implements OperationRunner {
       pause: async (ms) => {
         if (deadline.passed) throw endpointErrors.gaveUp(gaveUpMessage);
         const waitMs = retryAfterMsOf(endpointErrors.mostInformative) + ms;
-        // If that pause would outlast the deadline, pause for less: a node that comes back before the
-        // deadline should be found.
+        // Shorten a backoff that would pass the deadline, so that a node that recovers in time is still
+        // tried.
         hurried = waitMs >= deadline.leftMs;
         await pause(hurried ? Math.max(deadline.leftMs / 2, bounds.lastTriesMs) : waitMs);
       },
@@ -274,8 +274,8 @@ export class UnaryRunner implements OperationRunner {
   }
 
   /**
-   * Returns why the attempt failed if another may follow; throws if none may. `passable`: whether a timeout
-   * is just one failed attempt among several, rather than the result of the call.
+   * Returns the attempt's error if the call can be retried, and throws otherwise. `passable` is true if a
+   * timeout fails only this attempt rather than the whole call.
    */
   #retryable<Request extends Message, Response extends Message>(
     call: EncodedCall<Request, Response>,
@@ -338,8 +338,8 @@ type EncodedCall<Request extends Message, Response extends Message> = UnaryCall<
 };
 
 /**
- * The error for a mutation applied by a node without history IDs, where it is unknown which history it was
- * applied in.
+ * The error for a mutation applied by a node that reports no history ID, and so may belong to a different
+ * cluster.
  */
 function unknownHistoryError(name: string, cause: QuorateError): OutcomeUnknown {
   return new OutcomeUnknown(

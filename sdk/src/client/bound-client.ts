@@ -10,7 +10,7 @@ import type { SessionClient, SessionSource } from "../recipes/ownership/queue-cl
 import type { Session } from "../session/session.js";
 import type { RecipeWatchOptions, Watch } from "../watch/watch-event.js";
 
-/** A client's calls on one of its sessions, and that session's state. It never switches to another one. */
+/** A view of a client that is bound to one session, and never switches to a later session. */
 export class BoundClient implements SessionClient {
   readonly session: Session;
   readonly kv: KvClient;

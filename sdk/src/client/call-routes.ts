@@ -29,7 +29,7 @@ interface RouteParts {
   /** Undefined for a client without a session. */
   readonly sessions: SessionSuccession | undefined;
   readonly unary: UnaryRunner;
-  /** Renews leases when there is no session whose keepalives could. */
+  /** Renews the leases of a client that has no session. */
   readonly keepAlives: KeepAlives;
   readonly watch: SessionClient["watch"];
   /** Aborted once the client is closed. */
@@ -78,7 +78,7 @@ export class CallRoutes implements SessionSource, TransactionClient {
     return this.#boundTo(session);
   }
 
-  /** Refuses an undefined fence that may be what `tryLock` returned for a lock that is taken. */
+  /** Rejects `fence: undefined` if the value may have come from a failed `tryLock`. */
   checkFence(action: string, options: MutationOptions): void {
     if (!this.#triesLocks || !("fence" in options) || options.fence !== undefined) return;
     throw new InvalidArgument(
@@ -86,7 +86,7 @@ export class CallRoutes implements SessionSource, TransactionClient {
     );
   }
 
-  /** Begins a call on keys. */
+  /** Starts a key-value call. */
   onKeys<Options extends MutationOptions, Result>(
     action: string,
     options: Options,
@@ -95,14 +95,14 @@ export class CallRoutes implements SessionSource, TransactionClient {
     this.checkFence(action, options);
     const { sessions } = this.#parts;
     if (sessions === undefined) return begin(this.#plain, options);
-    // On the hot path a call costs one promise, the runner's.
+    // Fast path: return the runner's promise without allocating another.
     if (!sessions.isUnsettled) return begin(this.#boundTo(sessions.current).kv, options);
     return this.#onNext(sessions, action, options, ({ kv }, left) => begin(kv, left));
   }
 
   /**
-   * Begins a read. A serializable one needs no session: while the session has no stream, any node will do. If
-   * a read names a history before the client knows its own, the answering node checks it.
+   * Starts a read. While the session is disconnected, a serializable read goes to any node. If the read
+   * specifies a history ID before the client has learned the cluster's, the responding node checks it.
    */
   toRead<Options extends ReadOptions, Result>(
     action: string,
@@ -204,7 +204,7 @@ export class CallRoutes implements SessionSource, TransactionClient {
     },
   };
 
-  /** Renews leases that are independent of the session, and outlive it if another one follows. */
+  /** Renews explicitly granted leases, which survive when the session is replaced. */
   readonly renewer: Renewer = {
     renew: (leaseId, options) => {
       const { sessions, keepAlives } = this.#parts;

@@ -270,7 +270,7 @@ describe("a client without a session", () => {
     const given = expect(client.delete("/a", { timeoutMs: 20 })).rejects.toMatchObject({ code: "CLOSED" });
     await client.close();
     await given;
-    // Its deadline would fire, and throw, after that time: an uncaught exception fails the run.
+    // Wait past the call's deadline. A leaked timer would throw an uncaught exception and fail the test run.
     await new Promise((resolve) => setTimeout(resolve, 60));
     expect(node.store.entries.has("/a")).toBe(true);
   });
@@ -297,7 +297,7 @@ describe("a client without a session", () => {
     const node = await startNode();
     const client = await open(node.endpoint, { session: false });
     node.stop();
-    // Time enough for the next try, which may come some seconds after the node.
+    // The timeout allows for the next retry, which may come several seconds after the node restarts.
     const reading = client.get("/a", { timeoutMs: 15_000 });
     await new Promise((resolve) => setTimeout(resolve, 4_000));
     await node.start();

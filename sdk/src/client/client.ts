@@ -147,7 +147,7 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
     return this.#options.requestTimeoutMs;
   }
 
-  // Not async: on the hot path a call costs one promise, the runner's.
+  // Not async, to avoid allocating a second promise on the hot path.
   get(...given: Parameters<Quorate["get"]>): Promise<Entry | undefined> {
     return attempt(() => {
       const [key, read] = clientCalls.get(...given);
@@ -225,7 +225,7 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
     });
   }
 
-  /** The client with which a cache continues after a change of history. */
+  /** The client that a cache uses after the cluster's history ID has changed. */
   get successor(): CachedClient {
     if (this.#successor === undefined) {
       const { endpoints, learns, security } = this.#pool;
@@ -236,7 +236,7 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
     return this.#successor;
   }
 
-  /** Reads without the session: a watch outlives it. */
+  /** The client for relisting. It reads without the session, because watches outlive sessions. */
   get #relisted(): RelistedClient {
     const kv = new KvClient(this.#unary);
     return {

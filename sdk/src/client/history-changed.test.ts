@@ -90,7 +90,7 @@ describe("a client without a session", () => {
   it("a read at a revision fails unless the given history ID matches", async () => {
     const first = await open({ session: false });
     await expect(first.get("/a", { revision: 1, history: b })).rejects.toBeInstanceOf(HistoryChanged);
-    // A history ID that one call passed and no node has does not bind the client.
+    // The wrong history ID passed to one call must not affect later calls.
     await first.put("/a", "1");
     expect((await first.get("/a", { history: a }))?.text()).toBe("1");
     await expect(first.get("/a", { history: b })).rejects.toBeInstanceOf(HistoryChanged);
@@ -160,7 +160,7 @@ describe("a session", () => {
     await expect(client.get("/a", { timeoutMs: 60_000 })).rejects.toBeInstanceOf(HistoryChanged);
   });
 
-  it("another cluster neither renews nor ends a session while its own node is silent", async () => {
+  it("responses from a different cluster neither renew nor end a session whose own node is unresponsive", async () => {
     const client = await open({ sessionTtlMs: 1_500 });
     const own = nodes.find(({ sessionStreams }) => sessionStreams > 0);
     if (own === undefined) throw new Error("no node has the session");

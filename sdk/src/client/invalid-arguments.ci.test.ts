@@ -290,7 +290,7 @@ afterAll(async () => {
   process.off("unhandledRejection", note);
 });
 
-/** Rejects when a call takes far longer than it was given, so that the one at fault is named. */
+/** Rejects if a call runs far past its timeout, so that the failure identifies the call. */
 async function inTime(attempted: Promise<void>): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {
@@ -341,7 +341,7 @@ describe("argument validation of public calls", () => {
         // Every validator must reject at least a symbol.
         expect(isRefusedBy(place, Symbol("s")), `${call.name}: ${place.name}`).toBe(true);
         for (const value of nonsense()) await attempt(call, place, value);
-        // Refusals end within one turn of the event loop, and the session needs its keepalives.
+        // Validation errors never yield to the event loop, so yield here to let the session send keepalives.
         await new Promise(setImmediate);
       }
     }
