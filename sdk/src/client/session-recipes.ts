@@ -17,9 +17,11 @@ import { clientCalls } from "./arguments.js";
 import type { CallRoutes } from "./call-routes.js";
 import type { Quorate } from "./quorate.js";
 
-/** Calls whose results live on the client's session, or on successive ones. */
+/**
+ * The client's recipe methods, whose keys are attached to the current session or recreated on each new one.
+ */
 export abstract class SessionRecipes extends Handle implements CachedClient {
-  /** The routes that the calls take. */
+  /** Routes each call to the session that should run it. */
   protected abstract get routes(): CallRoutes;
   // Required by the recipes that cache a subtree.
   abstract watch(path: string, options: ProgressWatchOptions): Watch<WatchEvent | WatchProgress>;

@@ -109,6 +109,6 @@ it("lists members", async () => {
   expect(await client.members()).toEqual([{ ...learner, memberId: "000000000000000f" }]);
 });
 
-it("says that a server without snapshots may be too old", async () => {
+it("a snapshot request that the server does not implement reports that the server may be too old", async () => {
   await expect(client.saveSnapshot({ timeoutMs: 1_000 }).next()).rejects.toThrow("too old");
 });

@@ -32,7 +32,10 @@ export class ClusterClient implements Cluster {
     this.#pool = pool;
   }
 
-  /** Called when a node has served a client without a connected session: it may know of other members. */
+  /**
+   * Called when a node responds to a client without a connected session. May refresh the member list from
+   * that node.
+   */
   served(endpoint: string): void {
     if (this.#pool.learns) this.#refresh.served(endpoint, performance.now());
   }
@@ -46,7 +49,7 @@ export class ClusterClient implements Cluster {
       method: service.status,
       request: { $typeName: "quorate.v1.StatusRequest" as const },
       mutation: false,
-      // A node of another history can be inspected, too.
+      // Accept any history ID, so that a node of a different cluster can be inspected too.
       unbound: true,
     };
     return this.#unary.call(call, options, endpoint);

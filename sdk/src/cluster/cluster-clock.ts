@@ -8,8 +8,8 @@ interface Measurement {
 }
 
 /**
- * A larger drift between the wall clock and the monotonic clock means that the wall clock was set, in
- * milliseconds.
+ * If the wall clock and the monotonic clock diverge by more than this many milliseconds, the wall clock was
+ * changed.
  */
 const DRIFT_MAX_MS = 1_000;
 

@@ -32,7 +32,7 @@ export interface ImportedPut {
   readonly value: string | Uint8Array;
   readonly createRevision: number;
   readonly version: number;
-  /** A lease that exists, or is in the batch. Default none. */
+  /** The key's lease, which must already exist or be in the batch. Default: none. */
   readonly lease?: LeaseId | undefined;
   /** See `Entry.queued`. Requires feature level 14. Default false. */
   readonly queued?: boolean | undefined;

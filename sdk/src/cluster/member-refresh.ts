@@ -10,7 +10,7 @@ export class MemberRefresh {
   #dueAtMs = Number.NEGATIVE_INFINITY;
   #isRefreshing = false;
 
-  /** `listMembers` lists the members at the node of an endpoint, and learns them. */
+  /** `listMembers` fetches the member list from an endpoint, and updates the known endpoints. */
   constructor(listMembers: (endpoint: string) => Promise<unknown>) {
     this.#listMembers = listMembers;
   }

@@ -69,7 +69,7 @@ export interface NodeReport {
   /** The highest number of watches on one connection, and the limit per connection. */
   readonly clientWatches: number;
   readonly clientWatchesMax: number;
-  /** Audit records that it has lost since it last wrote any; absent if none. */
+  /** The number of audit records lost since the node last wrote one successfully; absent if none. */
   readonly auditRecordsLost?: number;
   /** True if its console serves keys to other machines without authentication; otherwise absent. */
   readonly consoleExposed?: boolean;

@@ -21,7 +21,7 @@ const setups = fc.record({
 type Setup = typeof setups extends fc.Arbitrary<infer Value> ? Value : never;
 const small: Setup = { seed: 1, sessions: 1, ttlMs: 10_000, latencyMs: 5 };
 
-/** A machine in virtual time, whose keepalives use only the current stream. */
+/** Runs a ConnectionMachine in virtual time. Keepalives are sent only on the current stream. */
 class World {
   readonly machine: ConnectionMachine;
   readonly actions: ConnectionAction[] = [];
@@ -139,13 +139,14 @@ function play(world: World, script: readonly [ConnectionEvent, Health[], number]
   }
 }
 
-it("bounds the dials in flight and their rate, after any events", () => {
+it("limits the number and rate of connection attempts for any sequence of events", () => {
   const property = fc.property(setups, scripts, (setup, script) => {
     const world = new World(setup);
     play(world, script);
     const before = world.count("dial");
     world.run(20_000);
-    // Two rounds a second at the longest backoff, and the quick rounds that lead up to it.
+    // The limit allows two rounds per second at the maximum backoff, plus the faster rounds before the
+    // backoff reaches it.
     expect(world.count("dial") - before).toBeLessThan((2 * 20 + 15) * MEMBERS.length);
   });
   fc.assert(property, RUNS);
@@ -166,7 +167,7 @@ it("cancels every dial when the connection ends, and emits no actions afterwards
   fc.assert(property, RUNS);
 });
 
-it("settles on a stream once all nodes are healthy, unless most belonged to another cluster", () => {
+it("connects once all nodes are healthy, unless most endpoints had responded as a different cluster", () => {
   const property = fc.property(setups, scripts, (setup, script) => {
     fc.pre(script.every(([, [, ...others]]) => !others.includes("foreign")));
     const world = new World(setup);
@@ -209,7 +210,7 @@ it("resumes after an outage during which one endpoint belonged to another cluste
   expect(new Set(reported)).toEqual(new Set(["UNAVAILABLE", "HISTORY_CHANGED"]));
 });
 
-it("redials a Service address first, since the members' own may be unreachable", () => {
+it("reconnects through the load balancer first, since the members' direct addresses may be unreachable", () => {
   const world = new World(small, ["service:1"]);
   world.healthOf = (endpoint) => (endpoint === "service:1" ? "healthy" : "hung");
   world.step({ kind: "streamLost" });

@@ -74,8 +74,8 @@ export class ConnectionMachine {
   }
 
   /**
-   * The error to show callers for a failed attempt. Applications treat HistoryChanged as final, so a few
-   * responses of another cluster count as unavailable.
+   * Returns the error to report for a failed attempt. Applications treat HistoryChanged as final, so it is
+   * reported as Unavailable while only a few responses have come from a different cluster.
    */
   reportable(error: QuorateError): QuorateError {
     if (this.#rejections.isPersistentlyForeign) return error;
@@ -118,7 +118,8 @@ export class ConnectionMachine {
       case "close":
         this.#state = { name: "closing", link };
         if (link !== undefined) this.#loop.stop(this.#actions);
-        // The delay of a reconnect may outlast `close`, which would leave the session's locks held.
+        // Reconnect immediately. Otherwise `close` could time out during the reconnect delay, and leave the
+        // session's locks held.
         if (state.name === "reconnecting")
           this.#loop.start(connectPlan(this.#planInputs, state.broken), nowMs);
         break;
@@ -134,7 +135,8 @@ export class ConnectionMachine {
       this.#loop.poll(this.#nowMs, this.#options.pool.pacing.headStartMs(this.#validMs), this.#actions);
       const state = this.#state;
       if (state.name !== "migrating" || !this.#loop.isIdle) return;
-      // Its only round has failed. If the cause persists, it triggers another migration.
+      // The migration's single round of attempts has failed. If the cause persists, it triggers another
+      // migration.
       state.link.triggers.clear(state.reason);
       this.#state = { name: "ready", link: state.link };
     }
@@ -152,7 +154,7 @@ export class ConnectionMachine {
     if (reason === undefined || (previous !== undefined && !isUrgent(reason))) {
       this.#loop.stop(this.#actions);
       this.#state = { name: "ready", link };
-      // Another reason has to pass the rate limit first.
+      // A migration for a different reason is still subject to the rate limit.
       this.#updateMigration();
       return;
     }
@@ -223,7 +225,8 @@ export class ConnectionMachine {
     const { name, link } = this.#state;
     if (link !== undefined) return false;
     const hasLapsed = name !== "connecting" && this.#validMs <= 0;
-    // A live session may only be waiting for the client's next token.
+    // An authentication error is final only for a new session. An existing session may recover once the
+    // client has a new token.
     if (isAuthError(error)) return name === "connecting" || hasLapsed;
     if (error.code !== "HISTORY_CHANGED") return error.code === "INVALID_ARGUMENT";
     return this.#rejections.isUnanimous(error.code) || (hasLapsed && this.#isHistoryLost(error));

@@ -22,7 +22,7 @@ export class DialLoop {
   #lastDial = 0;
   #plan: DialPlan | undefined;
   #round = 0;
-  /** The rest of the round; undefined between rounds. */
+  /** The endpoints still to be tried in this round; undefined between rounds. */
   #targets: string[] | undefined;
   #nextAtMs = 0;
 
@@ -46,7 +46,9 @@ export class DialLoop {
     return this.#dials.size > 0;
   }
 
-  /** Replaces the plan. Dials in flight continue, since their streams serve any plan. */
+  /**
+   * Replaces the plan. Connection attempts in flight continue, since the new plan can use their streams too.
+   */
   start(plan: DialPlan, atMs: number): void {
     this.#plan = plan;
     this.#round = 0;
@@ -68,7 +70,7 @@ export class DialLoop {
     return endpoint;
   }
 
-  /** Starts the next dial if it is due. That dial runs alone for `headStartMs`. */
+  /** Starts the next connection attempt if it is due. No concurrent attempt starts for `headStartMs`. */
   poll(nowMs: number, headStartMs: number, actions: ConnectionAction[]): void {
     const plan = this.#plan;
     if (plan === undefined || nowMs < this.wakeAtMs) return;

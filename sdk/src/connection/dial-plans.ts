@@ -14,9 +14,15 @@ export interface PlanInputs {
   readonly leader: string | undefined;
 }
 
-/** Share of the TTL after which a failed migration is first retried. It begins with a third left. */
+/**
+ * Initial retry delay of a failed migration, as a fraction of the TTL. A migration starts with a third of the
+ * TTL left.
+ */
 const MIGRATION_BACKOFF_SHARE = 1 / 16;
-/** Doublings of that backoff that are skipped without a quorum, when dials would only slow an election. */
+/**
+ * Without a quorum, the backoff starts this many doublings higher, because connection attempts would only
+ * slow the election.
+ */
 const NO_QUORUM_STEPS = 4;
 
 /** The dial plan for a session without a stream. `broken` is the endpoint of its last stream. */
@@ -56,7 +62,10 @@ export function migrationPlan(inputs: PlanInputs, current: string, reason: Migra
   };
 }
 
-/** The leader, or a random endpoint: the pool's rotation would send all sessions of a node to the next. */
+/**
+ * Returns the leader's endpoint, or a random one. Round-robin order would send all sessions of a failed node
+ * to the same node.
+ */
 function firstChoice({ pool, random, leader }: PlanInputs, excluded: string): string | undefined {
   if (leader !== undefined && leader !== excluded) return leader;
   const others = pool.endpoints.filter((endpoint) => endpoint !== excluded);

@@ -16,7 +16,7 @@ export type ConnectionEvent =
   /** The current stream delivered a message. */
   | {
       readonly kind: "received";
-      /** `rejected`: the node has no quorum. `none`: the message ended no operation. */
+      /** `rejected`: the node has no quorum. `none`: the message completed no operation. */
       readonly outcome: "served" | "rejected" | "none";
       /** A new leader's endpoint; "" for no change. */
       readonly leader: string;
@@ -29,7 +29,9 @@ export type ConnectionEvent =
   | { readonly kind: "renewed"; readonly sentAtMs: number }
   /** The session may have expired, by the client's clock. */
   | { readonly kind: "lapsed" }
-  /** The application is closing the session, which needs a stream but no better one. */
+  /**
+   * The application is closing the session. It still needs a stream, but no longer migrates to a better node.
+   */
   | { readonly kind: "close" }
   | { readonly kind: "end" };
 

@@ -68,13 +68,16 @@ export class MigrationTriggers {
     if (forMs >= this.#silenceTimeoutMs + this.#pacing.suspicionMs) this.set("silent", nowMs);
   }
 
-  /** The silent node turned out to be merely slow, so it gets more time from now on. */
+  /** Raises the silence threshold after a node turned out to be slow rather than hung. */
   tolerateSilence(): void {
     this.clear("silent");
     this.#silenceTimeoutMs = Math.min(2 * this.#silenceTimeoutMs, bounds.silenceTimeoutMaxMs);
   }
 
-  /** The next keepalive is due after a third of the TTL, and gets a third. A third remains to migrate. */
+  /**
+   * Records a renewal. The next keepalive is due after a third of the TTL, and may take another third. That
+   * leaves a third for migrating to another node.
+   */
   renewed(sentAtMs: number, nowMs: number): void {
     const thirdMs = this.#pacing.ttlMs / 3;
     this.set("unrenewed", Math.max(sentAtMs + thirdMs, nowMs) + thirdMs);

@@ -13,7 +13,7 @@ export interface TlsOptions {
   readonly ca?: string | Uint8Array | undefined;
   /** The client's own certificate in PEM, with any intermediate certificates. Needs `key`. */
   readonly cert?: string | Uint8Array | undefined;
-  /** Its private key, in PEM. */
+  /** The private key for `cert`, in PEM. */
   readonly key?: string | Uint8Array | undefined;
   /** The name that the servers' certificates must have, in place of the host of each endpoint. */
   readonly serverName?: string | undefined;

@@ -30,9 +30,9 @@ export function openChannel(endpoint: string, security: ChannelSecurity): Client
     ...options,
     "grpc.use_local_subchannel_pool": 1,
     "grpc.enable_channelz": 0,
-    // Retrying is this SDK's business: only it knows what is safe to send again.
+    // Disable gRPC's retries: only the SDK knows which requests are safe to resend.
     "grpc.enable_retries": 0,
-    // A local cluster must be found whatever `http_proxy` says.
+    // Ignore `http_proxy`, which could make a local cluster unreachable.
     "grpc.enable_http_proxy": 0,
     "grpc.service_config_disable_resolution": 1,
     "grpc-node.flow_control_window": WINDOW_BYTES,
@@ -122,7 +122,7 @@ function hasFailed(client: Client): boolean {
 
 interface Cached {
   readonly channel: Client;
-  /** When dialling began; pauses between tries are part of it. */
+  /** When the channel started to connect. Its internal retries do not reset this. */
   dialledAtMs: number;
 }
 

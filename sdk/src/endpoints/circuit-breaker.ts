@@ -35,7 +35,7 @@ export class CircuitBreaker {
     return nowMs < this.#openUntilMs ? "open" : "half-open";
   }
 
-  /** When it stops being open; in the past when it is not. */
+  /** When the open state ends; in the past if the breaker is not open. */
   get openUntilMs(): number {
     return this.#openUntilMs;
   }

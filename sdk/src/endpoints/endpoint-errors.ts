@@ -12,7 +12,7 @@ export class EndpointErrors {
 
   /** `wasCutShort`: the attempt was ended by the call's deadline. */
   add(endpoint: string, error: QuorateError, wasCutShort = false): void {
-    // The attempt found out nothing: the earlier reason says more.
+    // An attempt that was cut short says nothing about the endpoint, so keep the earlier error.
     if (wasCutShort && error.code === "UNAVAILABLE" && this.#endpointErrors.has(endpoint)) return;
     this.#endpointErrors.set(endpoint, mostInformativeError(this.#endpointErrors.get(endpoint), error));
     this.#mostInformative = mostInformativeError(this.#mostInformative, error);

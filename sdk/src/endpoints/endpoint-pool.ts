@@ -4,7 +4,7 @@ import { type BreakerOptions, CircuitBreaker } from "./circuit-breaker.js";
 import { FleetPacing } from "./fleet-pacing.js";
 import { HistoryBinding } from "./history-binding.js";
 
-/** Most endpoints remembered, given and learned together: a cluster has far fewer. */
+/** Maximum number of endpoints, both configured and discovered. A cluster has far fewer. */
 export const ENDPOINTS_MAX = 64;
 
 /**
@@ -86,13 +86,13 @@ export class EndpointPool {
     return [...this.#breakers.keys()];
   }
 
-  /** Whether an endpoint appears to be in front of all members, as a Kubernetes Service is. */
+  /** Whether the endpoint appears to be a load balancer for all members, such as a Kubernetes Service. */
   isBalancer(endpoint: string): boolean {
     const isOnlyGiven = this.given.length === 1 && this.given[0] === endpoint;
     return isOnlyGiven && this.#members.length > 1 && !this.#members.includes(endpoint);
   }
 
-  /** Whether a new connection to the endpoint may reach a better node than the one that failed like this. */
+  /** Whether reconnecting to the same endpoint after this error might reach a different, working node. */
   needsRedial(endpoint: string, { code }: QuorateError): boolean {
     if (code === "HISTORY_CHANGED" || code === "UNAUTHENTICATED") return true;
     return (code === "NO_QUORUM" || code === "DEADLINE_EXCEEDED") && this.isBalancer(endpoint);
@@ -113,7 +113,7 @@ export class EndpointPool {
     return () => this.#onSession.delete(listener);
   }
 
-  /** Adds the endpoint of a member that a server named, if it named one. Ignored once the pool is full. */
+  /** Adds a member's endpoint that a server reported. Does nothing if it is empty or the pool is full. */
   learn(endpoint: string): void {
     if (this.#learns && endpoint !== "") this.#add(endpoint);
   }

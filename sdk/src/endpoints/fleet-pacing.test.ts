@@ -8,7 +8,7 @@ function suspicionMs(sessions: number, place: number): number {
   return pacing.suspicionMs;
 }
 
-it("limits how many sessions per second suspect a silent node, without delaying a single session", () => {
+it("limits how many sessions per second probe for a replacement of an unresponsive node, without delaying a lone session", () => {
   const sessions = 5 * bounds.suspectingPerSecond;
   const waits = Array.from({ length: sessions }, (_, i) => suspicionMs(sessions, i / sessions));
   for (const second of [0, 1, 2, 3]) {
@@ -16,7 +16,7 @@ it("limits how many sessions per second suspect a silent node, without delaying 
     expect(suspecting).toHaveLength(bounds.suspectingPerSecond);
   }
   expect(suspicionMs(1, 0.999)).toBeLessThan(100);
-  // A server that does not say how many there are.
+  // An older server does not report its session count.
   expect(suspicionMs(0, 0.999)).toBe(0);
 });
 

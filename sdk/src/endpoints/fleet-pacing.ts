@@ -3,23 +3,27 @@ import { bounds } from "../bounds.js";
 /** The session counts that a node reports. */
 export interface Fleet {
   readonly nodeSessions: number;
-  /** 0 from an older server. */
+  /** The number of sessions in the cluster; 0 if the server is too old to report it. */
   readonly clusterSessions: number;
 }
 
-/** Share of the TTL within which every session of a lost node has begun to dial. */
+/** Fraction of the TTL within which all sessions of a failed node start to reconnect. */
 const RECONNECT_SHARE = 1 / 4;
-/** Share of that time which is random, for fleets that started together and renew together. */
+/**
+ * Fraction of the reconnect delay that is random. It spreads out clients that started, and therefore renew,
+ * at the same time.
+ */
 const RANDOM_SHARE = 1 / 3;
-/** Share of the TTL for which a dial runs alone, at least. */
+/** Minimum delay before a second, concurrent connection attempt, as a fraction of the TTL. */
 const HEAD_START_SHARE = 1 / 10;
 
 /**
- * The delays of a client, as a function of the number of sessions and of its random place among them.
+ * Computes a client's reconnect delays from the number of sessions (the "fleet") and the client's random rank
+ * among them.
  *
- * A node that is slow for a moment is silent to all its sessions at once. If all of them dialled another
- * node, the new connections would slow the cluster further, and it would not recover. So the larger the
- * fleet, the longer a client waits, within what its TTL allows.
+ * When a node stalls briefly, all its sessions notice at once. If they all connected to another node, the new
+ * connections would slow the cluster further, and it would not recover. So the more sessions there are, the
+ * longer a client waits, as far as its TTL allows.
  */
 export class FleetPacing {
   #place = 0;
@@ -27,7 +31,10 @@ export class FleetPacing {
   #nodeSessions = 0;
   #sessions = 0;
 
-  /** The session has joined a node. `place` is its place among the sessions there, from 0 to 1. */
+  /**
+   * Called when the session connects to a node. `place` is its random rank among that node's sessions, from 0
+   * to 1.
+   */
   joined(fleet: Fleet, ttlMs: number, place: number): void {
     this.#ttlMs = ttlMs;
     this.#place = place;
@@ -44,12 +51,18 @@ export class FleetPacing {
     return this.#ttlMs;
   }
 
-  /** A large fleet spreads over the nodes, so that the loss of the leader does not disconnect all of it. */
+  /**
+   * Whether the session should move to the leader. With many sessions it does not, so that a leader failure
+   * does not disconnect them all.
+   */
   get prefersLeader(): boolean {
     return this.#sessions <= bounds.largeFleetSessions;
   }
 
-  /** `small` up to half of `largeFleetSessions`, `large` from there on, and linear in between. */
+  /**
+   * Returns `small` for up to half of `largeFleetSessions` sessions and `large` from `largeFleetSessions` on,
+   * and interpolates linearly in between.
+   */
   scaled(small: number, large: number): number {
     const weight = Math.max(
       0,

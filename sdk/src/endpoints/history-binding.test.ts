@@ -27,7 +27,7 @@ describe("a client's binding to a history", () => {
   it("rejects a response without a history ID if the request specified one", () => {
     const binding = new HistoryBinding(a);
     expect(binding.mismatch("", a, "n1")).toBeInstanceOf(HistoryChanged);
-    // Sent before the history was known, to a node that had not applied its id yet.
+    // The request was sent before the client knew the history ID, to a node that did not have one yet.
     expect(binding.mismatch("", "", "n1")).toBeUndefined();
   });
 

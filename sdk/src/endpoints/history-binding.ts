@@ -14,17 +14,17 @@ export class HistoryBinding {
   #id: string;
   #seenRevision = 0n;
 
-  /** `history` is the one that the application continues from. */
+  /** `history` is the history ID that the application expects, if any. */
   constructor(history?: string) {
     this.#id = history ?? "";
   }
 
-  /** "" while it is not known. */
+  /** The history ID; "" while it is unknown. */
   get id(): string {
     return this.#id;
   }
 
-  /** The newest revision of it that this client has seen; 0 for none. */
+  /** The highest revision that this client has seen under this history ID; 0 for none. */
   get seenRevision(): bigint {
     return this.#seenRevision;
   }
@@ -51,7 +51,7 @@ export class HistoryBinding {
    * error if the response must be discarded.
    */
   mismatch(reported: string, named: string, endpoint: string): HistoryChanged | undefined {
-    // A node that supports histories refuses requests that name another one than its own.
+    // A node that supports history IDs rejects requests that carry a different ID.
     const expected = named === "" ? this.#id : named;
     if (reported === "" ? named === "" : expected === "" || reported === expected) {
       if (this.#id === "") this.#id = reported;

@@ -26,7 +26,9 @@ export class HostAddresses {
     return host?.listeners !== undefined && host.known === undefined;
   }
 
-  /** Looks a name up ahead of its first use: the failure of a node may take a name server with it. */
+  /**
+   * Resolves a name before its first use, because the machine that fails later may also host the DNS server.
+   */
   prefetch(name: string): void {
     if (!this.#hosts.has(name)) this.#lookUp(name);
   }

@@ -10,7 +10,7 @@ function mockLookup() {
   return vi.spyOn(resolver, "lookup");
 }
 
-it("names DNS in the error of a slow lookup, and uses its late result for the next dial", async () => {
+it("a slow DNS lookup is reported in the error, and its late result is used for the next connection", async () => {
   const endpoint = `slow.test:${(await startNode()).port}`;
   const pending: ((addresses: LookupAddress[]) => void)[] = [];
   mockLookup().mockImplementation(() => new Promise((resolve) => pending.push(resolve)));

@@ -6,7 +6,7 @@ type Code = QuorateError["code"];
 /** The endpoints among which a node is sought. */
 export interface KnownEndpoints {
   readonly endpoints: readonly string[];
-  /** Those that the application named. The others were learned, and may have vanished with their cluster. */
+  /** The endpoints that the application configured. The others were discovered, and may no longer exist. */
   readonly given: readonly string[];
 }
 
@@ -51,7 +51,7 @@ export class Rejections {
     );
   }
 
-  /** Whether an endpoint has responded for another cluster several times in a row. */
+  /** Whether an endpoint has responded with a different history ID several times in a row. */
   get isPersistentlyForeign(): boolean {
     return [...this.#last.values()].some(
       ({ error, repeats }) => error.code === "HISTORY_CHANGED" && repeats >= bounds.foreignResponsesMin,

@@ -38,7 +38,7 @@ it("a connection that was still being dialled when its channel was closed is not
   await expect(connect(new Socket())).rejects.toThrow(/closed/);
 });
 
-it("throws if the internal method of grpc-js is gone", () => {
+it("throws if grpc-js no longer has the internal method that the SDK relies on", () => {
   const changed = Object.assign(Object.create(credentials.createInsecure()), {
     _createSecureConnector: undefined,
   });

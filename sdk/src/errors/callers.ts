@@ -3,7 +3,7 @@ import { QuorateError } from "./quorate-error.js";
 /** The original stack of an error, and the lines added since. */
 interface StackParts {
   readonly stack: string;
-  /** Undefined before any were added; "" once several calls have added theirs. */
+  /** The added caller frames. Undefined before any are added, and "" if several calls share the error. */
   readonly callers: string | undefined;
 }
 
@@ -26,8 +26,8 @@ export function withCallers(error: unknown): unknown {
   // The lines are there already if an inner call added them, or if the error was thrown where its stack shows
   // them.
   if (`${stack}${callers ?? ""}`.endsWith(now)) return error;
-  // Different lines mean that the same error ended several calls, as when the client is closed: show the
-  // lines of none.
+  // Different frames mean that several calls failed with the same error object, as when the client is closed.
+  // Show no caller then.
   const added = callers === undefined ? now : "";
   stacks.set(error, { stack, callers: added });
   error.stack = `${stack}${added}`;

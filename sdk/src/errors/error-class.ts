@@ -70,7 +70,10 @@ export function errorName(code: QuorateErrorCode): string {
   return code.toLowerCase().replace(/(?:^|_)([a-z])/g, (_, letter: string) => letter.toUpperCase());
 }
 
-/** Creates the base class for the named class of a code. `Parent` is what it has in common with others. */
+/**
+ * Creates the base class for the error with the given code. `Parent` is a superclass shared with related
+ * errors.
+ */
 export function errorClass<Code extends QuorateErrorCode>(
   code: Code,
   Parent: typeof QuorateError = QuorateError,

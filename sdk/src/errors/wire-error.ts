@@ -64,8 +64,8 @@ function trailer(metadata: Metadata, name: string): string | undefined {
 export interface CallFailure {
   readonly error: QuorateError;
   /**
-   * True when Quorate's server said it (the trailer `quorate-error` was there), so that its "did not happen"
-   * can be relied on. False for what gRPC itself reports, for example a broken connection.
+   * True if the error came from a Quorate server (it has the `quorate-error` trailer), so that an outcome of
+   * "did not happen" is reliable. False for errors from gRPC itself, such as a broken connection.
    */
   readonly fromServer: boolean;
 }
@@ -85,7 +85,7 @@ export function failureOfStatus(
     return { error: errorOfCode(code, status.details, revision), fromServer: true };
   }
   if (status.code === grpcStatus.UNIMPLEMENTED) {
-    // A gRPC server refuses what it does not know before anything is done. Another node may know it.
+    // An unimplemented method is rejected before it has any effect. Another node may implement it.
     const message = `${endpoint}: the server does not support this call: check that this is the client port of a node, and that the node is not too old`;
     return { error: new Unavailable(message), fromServer: true };
   }

@@ -19,8 +19,8 @@ import type { Config } from "../recipes/config/config.js";
 import { flagSchemas, flagStorage } from "./flag-definitions.js";
 
 /**
- * The flags may be out of date when no node has confirmed them for so long, in milliseconds: usually one does
- * every five seconds.
+ * The flags count as stale after this many milliseconds without confirmation from a node. Confirmations
+ * normally arrive every five seconds.
  */
 const SILENT_MAX_MS = 15_000;
 /** The interval between staleness checks, in milliseconds. */

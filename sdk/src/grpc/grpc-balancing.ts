@@ -1,4 +1,4 @@
-/** A gRPC service config as resolvers report it, as far as it is known here. */
+/** The fields of a gRPC service config that this module uses. */
 interface ServiceConfig {
   readonly loadBalancingConfig: readonly object[];
   readonly methodConfig: readonly object[];
@@ -21,7 +21,7 @@ const balancing: readonly object[] = [
       child_policy: [inTurn],
     },
   },
-  // For a process in which outlier detection is turned off.
+  // The fallback if outlier detection is disabled in this process.
   inTurn,
 ];
 

@@ -198,7 +198,10 @@ class ServiceResolver implements Resolver {
     if (endpoints.length === 0) this.#refuse("no instance is up");
   }
 
-  /** Makes calls fail while there is no instance; while the channel knows one, it keeps using it. */
+  /**
+   * Reports a resolution error to the channel. Calls then fail, unless the channel still has an instance from
+   * an earlier resolution.
+   */
   #refuse(why: string): void {
     const details = `${this.#service}: ${why}`;
     this.#report(this.#grpc.statusOrFromError({ code: unavailable, details }), details);

@@ -3,7 +3,7 @@ import { EntrySchema } from "@quorate/proto";
 import { expect, it } from "vitest";
 import { Entry } from "./entry.js";
 
-/** An entry as it comes out of a message of that many bytes. */
+/** Builds an entry whose value is a view into a message of `messageBytes` bytes. */
 function received(value: Uint8Array, messageBytes: number): Entry {
   const message = Buffer.allocUnsafeSlow(messageBytes);
   message.set(value, 100);
@@ -39,7 +39,7 @@ it("transferring a value cannot detach the message buffer that it shares", () =>
   try {
     port1.postMessage(buffer, [Object(buffer)]);
   } catch (error) {
-    // Up to Node 20 it is copied instead.
+    // Node.js 20 and earlier copy the buffer instead of throwing.
     expect(error).toMatchObject({ name: "DataCloneError" });
   }
   for (const port of [port1, port2]) port.close();

@@ -4,7 +4,7 @@ import { TooLarge } from "../errors/quorate-error.js";
 import { keptBytes } from "./kept-bytes.js";
 import { exactLeaseId } from "./lease-id.js";
 
-/** Keeps a byte order mark: what is read is what was put. */
+/** Preserves a byte order mark, so that values are read back exactly as written. */
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
 /** A key with its value, as it stood at one revision. */
@@ -75,7 +75,7 @@ export class Entry {
   }
 }
 
-/** The entry of an optional field. */
+/** Converts an optional entry from its wire form. */
 export function entryOf(wire: WireEntry | undefined): Entry | undefined {
   return wire === undefined ? undefined : new Entry(wire);
 }

@@ -1,6 +1,9 @@
 import { markAsUntransferable } from "node:worker_threads";
 
-/** Memory that a value may keep alive besides itself: as much as Node.js's own small buffers do. */
+/**
+ * Maximum extra bytes of its message that a value may keep in memory. Node.js's pooled buffers have a similar
+ * overhead.
+ */
 const BESIDES_BYTES_MAX = 16 * 1024;
 
 /**

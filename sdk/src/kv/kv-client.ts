@@ -30,7 +30,7 @@ export class KvClient {
     this.#runner = runner;
   }
 
-  // Not async: on the hot path a call costs one promise, the runner's.
+  // Not async, to avoid allocating a second promise on the hot path.
   get(path: string, options: GetOptions): Promise<Entry | undefined> {
     return this.#runner.run({ case: "get", value: getRequest(path, options) }, toEntry, options);
   }

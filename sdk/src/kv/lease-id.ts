@@ -6,12 +6,15 @@ import { InvalidArgument } from "../errors/quorate-error.js";
  */
 export type LeaseId = number | `${bigint}`;
 
-/** The text of an id that is not a number; undefined for any other id. */
+/** Returns the ID as a decimal string if it is negative or too large for a number; otherwise undefined. */
 export function exactLeaseId(id: bigint): `${bigint}` | undefined {
   return id >= 0n && Number.isSafeInteger(Number(id)) ? undefined : `${id}`;
 }
 
-/** Whether a value is the decimal text of a 64-bit integer other than 0, and not one that a number holds. */
+/**
+ * Whether the value is a lease ID in string form: a decimal 64-bit integer that is negative or too large for
+ * a number.
+ */
 export function isLeaseIdText(value: unknown): value is `${bigint}` {
   if (typeof value !== "string" || !/^-?[1-9]\d{0,18}$/.test(value)) return false;
   return exactLeaseId(BigInt.asIntN(64, BigInt(value))) === value;

@@ -62,7 +62,7 @@ const reading = {
 
 export const getOptions = optionsOf<GetOptions>({ ...reading, keysOnly: flag });
 
-// On the wire, a limit of 0 means the server's own.
+// A limit of 0 selects the server's default.
 const listing = { recursive: flag, limit: wholeNumber, after: text, keysOnly: flag };
 export const listOptions = optionsOf<ListOptions>({ ...reading, ...listing });
 export const txnListOptions = optionsOf<

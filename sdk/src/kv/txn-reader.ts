@@ -30,8 +30,8 @@ const attribute = oneOf("value", "version", "createRevision", "modRevision", "le
 const kind = oneOf("get", "list", "put", "delete", "txn");
 
 /**
- * Validates one transaction and counts its parts: reading one that contains itself, or the same operations
- * many times over, would never end.
+ * Validates a transaction, and limits its total number of operations and compares. Without the limit,
+ * validating a cyclic or heavily repeated structure would never finish.
  */
 class TxnReading {
   #parts = 0;

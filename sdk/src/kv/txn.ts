@@ -29,7 +29,7 @@ export type TxnOp =
   | { readonly kind: "delete"; readonly path: string; readonly options: DeleteFields }
   | { readonly kind: "txn"; readonly spec: TxnBranches };
 
-/** A put in a transaction. An id in text form becomes an object, the only form that a `TxnOp` has for it. */
+/** Builds a put operation. A lease ID given as a string is wrapped in an object, as `TxnOp` requires. */
 export function putOperation(path: string, value: string | Uint8Array, fields: PutFields): TxnOp {
   const { lease, ...others } = fields;
   if (lease === undefined) return { kind: "put", path, value, options: others };
@@ -60,11 +60,14 @@ export interface TxnSpec extends TxnBranches, MutationOptions {}
 /** A transaction of a recipe. */
 export interface RecipeTxn extends TxnSpec {
   /**
-   * Whether its puts of empty values may exceed quotas and the space limit by a small reserve: for keys
-   * without which nothing could be deleted.
+   * Whether puts of empty values may exceed quotas and the space limit by a small reserve. This is for keys
+   * that must be written before data can be deleted, such as the lock on a queue message.
    */
   readonly usesReserve?: true;
-  /** Whether its sequential puts may queue behind etcd clients, because the caller waits for those. */
+  /**
+   * Whether sequential puts may join a lock queue that contains etcd clients. The caller must then wait for
+   * those clients.
+   */
   readonly waitsForEtcd?: boolean;
 }
 

@@ -1,9 +1,9 @@
 import { QuorateError } from "../errors/quorate-error.js";
 import type { Renewal } from "./renewer.js";
 
-/** How long, in milliseconds, keepalives to an endpoint are gathered after one was sent there. */
+/** After a keepalive is sent to an endpoint, further ones are batched for this many milliseconds. */
 const GATHER_MS = 10;
-/** Most leases that one call renews; servers accept several times as many. */
+/** Maximum leases renewed by one call. Servers accept several times as many. */
 const LEASES_MAX = 10_000;
 
 /** The timeouts of a call and of its connection, in milliseconds. */

@@ -54,7 +54,7 @@ class KeepAliveConnection {
   /** When the connection last received a response. */
   heardAtMs = Number.NEGATIVE_INFINITY;
   usedAtMs = 0;
-  /** Takes no further calls. */
+  /** Set once the connection must not be used for further calls. */
   broken = false;
 
   constructor(endpoint: string, security: ChannelSecurity) {

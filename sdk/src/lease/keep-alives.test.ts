@@ -102,7 +102,7 @@ describe("a keepalive", () => {
     expect(serving.keepAlives).toHaveLength(1);
   });
 
-  it("a keepalive dials a hung node once per two hedge delays, and fails at its deadline", async () => {
+  it("a keepalive limits how often it reconnects to a hung node, and fails at its deadline", async () => {
     const hung = await silent();
     const sent = keepAlives([hung.endpoint]);
     await expect(sent.renew(7, { timeoutMs: 1_000, hedgeDelayMs: 100 })).rejects.toMatchObject({
@@ -187,7 +187,7 @@ describe("keepalives and history IDs", () => {
     expect(unknowing.node.keepAlives).toHaveLength(1);
   });
 
-  it("a keepalive response binds an unbound client to its history ID", async () => {
+  it("a client without a history ID adopts the one in a keepalive response", async () => {
     const own = await nodeOf(a, 9_000n);
     const sent = keepAlives([own.node.endpoint]);
     await sent.renew(own.id, patiently);

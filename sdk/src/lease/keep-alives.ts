@@ -17,7 +17,7 @@ import type { Renewal, Renewer, RenewOptions } from "./renewer.js";
 
 /** A connection that has been silent for this many hedge delays gets no further keepalives. */
 const REDIAL_AFTER_HEDGE_DELAYS = 2;
-/** How often a keepalive is sent to a node that rejects it, at most, within its timeout. */
+/** Maximum attempts of one keepalive at a preferred node that keeps rejecting it. */
 const PREFERRED_ATTEMPTS_MAX = 20;
 
 /**
@@ -90,7 +90,7 @@ export class KeepAlives implements Renewer {
     });
   }
 
-  /** There is a preferred node again: the keepalives that waited for one continue. */
+  /** Resumes the keepalives that were waiting for the session to connect to a node. */
   resume(): void {
     for (const renewing of this.#underWay) renewing.resume();
   }
@@ -144,7 +144,10 @@ export class KeepAlives implements Renewer {
 
 /** Errors that every node of the lease's cluster would return. */
 const final: ReadonlySet<string> = new Set(["INVALID_ARGUMENT", "TOO_LARGE", "PERMISSION_DENIED"]);
-/** Errors that a node keeps returning though others may not, since it may belong to another cluster. */
+/**
+ * Errors that are permanent for one node but not necessarily for the others, since that node may belong to a
+ * different cluster.
+ */
 const lasting: ReadonlySet<string> = new Set(["HISTORY_CHANGED", "UNAUTHENTICATED"]);
 
 /** The inputs of one renewal. */
@@ -214,8 +217,9 @@ class Renewing {
   }
 
   /**
-   * Uses only the preferred node for a while, or waits for one. In a large fleet, keepalives that dialled
-   * during every election or reconnect would multiply the connections. Returns the endpoint asked last.
+   * For a limited time, tries only the preferred node, or waits until there is one. With many sessions,
+   * trying other nodes during every election or reconnect would multiply the connections. Returns the last
+   * endpoint tried.
    */
   async #tryPreferred(preferredOnlyMs: number): Promise<string | undefined> {
     let tried: string | undefined;

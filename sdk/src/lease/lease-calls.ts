@@ -89,8 +89,8 @@ export async function revokeLease(
 
 /**
  * Renews a lease and resolves with its TTL. Rejects with LeaseNotFound if it does not exist, and with
- * HistoryChanged if the nodes have another history. Another user's lease is refused with PermissionDenied, or
- * counts as missing if it was asked about together with leases of this client.
+ * HistoryChanged if the history ID differs. Another user's lease fails with PermissionDenied, or with
+ * LeaseNotFound if the renewal was batched with this client's own leases.
  */
 export async function keepLeaseAlive(renewer: Renewer, id: LeaseId, options: RenewOptions): Promise<number> {
   leaseId(id);

@@ -25,14 +25,17 @@ export class LeaseClock {
   readonly #sleep: Pick<SleepMeter, "poll">;
   /** When a system suspend was detected. Keepalives sent before then may be too old to count. */
   #wokenAtMs = Number.NEGATIVE_INFINITY;
-  /** The shared deadline at that time, which is too late by the length of the suspend. */
+  /**
+   * The shared deadline when the suspend was detected. It is invalid, because it does not account for the
+   * suspend.
+   */
   #outdatedMs = Number.NEGATIVE_INFINITY;
   #validUntilMs: number;
   #timer: NodeJS.Timeout | undefined;
   #lapsed = false;
   #stopped = false;
 
-  /** `onLapse` is called each time the clock runs out, again only after a renewal in between. */
+  /** `onLapse` is called when the lease may have expired, and at most once between renewals. */
   constructor(
     sentAtMs: number,
     ttlMs: number,

@@ -32,17 +32,19 @@ export interface LeaseKeeperOptions {
   readonly onRenewed?: ((sentAtMs: number) => void) | undefined;
   /** The lease was renewed after it had lapsed. */
   readonly onRevival?: (() => void) | undefined;
-  /** A server said that the lease does not exist, or all servers have another history than the lease. */
+  /**
+   * Called when a server reports that the lease does not exist, or all servers have a different history ID.
+   */
   readonly onGone: (changed: HistoryChanged | undefined) => void;
 }
 
 /**
- * Keeps one lease alive, for example a session's own, and knows how long it is sure to live.
+ * Keeps one lease alive, such as a session's, and tracks how long it is guaranteed to be valid.
  *
- * Invariant: a lease is renewed as long as this process runs and knows a node, connected to a majority, that
- * answers in time. That is a TTL, less a third of it until the next keepalive and a sixth (at most
- * `keepAliveHedgeDelayMaxMs`) for each silent node tried before. A keepalive counts until a TTL after it was
- * sent, however late the answer.
+ * Invariant: the lease is renewed as long as this process runs and some known node with a quorum responds in
+ * time. The node has two thirds of the TTL, minus a sixth of the TTL (at most `keepAliveHedgeDelayMaxMs`) for
+ * each unresponsive node tried first. A successful keepalive is valid for one TTL from when it was sent,
+ * however late its response arrives.
  */
 export class LeaseKeeper {
   readonly #options: LeaseKeeperOptions;

@@ -12,7 +12,7 @@ it("stops renewing a lease once it has reported that the lease may have expired"
   await until(() => lease.signal.aborted);
   node.onOperation = () => ({ kind: "serve" });
 
-  // The keepalives of another lease serve as the clock.
+  // Measure elapsed time by counting the keepalives of another lease.
   const other = await client.lease(10 * TTL_MS);
   const renewals = (id: number): number =>
     node.keepAlives.filter(({ leaseIds }) => leaseIds.includes(BigInt(id))).length;

@@ -144,7 +144,10 @@ function revokeHadNoEffect(error: unknown): boolean {
   return !isWithoutSession(error) && error instanceof QuorateError && error.outcome === "did-not-happen";
 }
 
-/** Whether nothing is left that could renew the lease: its session or client is gone, or its history. */
+/**
+ * Whether the lease can no longer be renewed, because the session expired, the client was closed or the
+ * history ID changed.
+ */
 function isWithoutSession(error: unknown): boolean {
   return error instanceof SessionExpired || error instanceof HistoryChanged || error instanceof Closed;
 }

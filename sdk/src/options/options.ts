@@ -115,7 +115,7 @@ export interface ClientOptions {
   readonly connectTimeoutMs: number;
   readonly backoff: BackoffOptions;
   readonly followLeader: boolean;
-  /** Undefined if sessions carry none. */
+  /** Undefined if sending client information is disabled. */
   readonly clientInfo?: ClientInfo | undefined;
   readonly onStateChange: (change: StateChange) => void;
   readonly reopenSession: boolean;

@@ -29,7 +29,8 @@ export class Deadline {
   #passed = false;
 
   /**
-   * Passes `timeoutMs` from now, never for Infinity. Keeps the process alive until it passes or is cancelled.
+   * The deadline expires after `timeoutMs`, or never for Infinity. It keeps the process alive until it
+   * expires or is cancelled.
    */
   constructor(timeoutMs: number, onPass: () => void = () => undefined) {
     this.#onPass = onPass;
@@ -85,16 +86,16 @@ export class DeadlineTicks {
   }
 
   /**
-   * Deadlines up to the returned time have passed. While the process catches up, that is the time before the
-   * stall.
+   * Returns the time against which deadlines are checked. During the grace period after a process pause, this
+   * is the time before the pause.
    */
   tick(nowMs: number): number {
     const beforeMs = this.#tickedAtMs;
     this.#tickedAtMs = nowMs;
     if (this.#stall !== undefined) {
       if (nowMs < this.#stall.untilMs) return this.#stall.sinceMs;
-      // Judge deadlines once before the next stall counts, so that they also pass in a process that is always
-      // late.
+      // Check the deadlines once before granting another grace period, so that they still expire if timers
+      // are always late.
       this.#stall = undefined;
       return nowMs;
     }

@@ -1,9 +1,9 @@
 import { onAbort } from "./abort-listeners.js";
 
 /**
- * A generator that can be left while it waits. A native one handles `return()` only at its next `yield`,
- * which may never come. This one aborts what it waits for, through the signal passed to `run`; so does the
- * caller's `signal`, with its reason.
+ * An async generator whose `return()` takes effect while it is waiting. A native generator handles `return()`
+ * only at its next `yield`, which may never come. Here, both `return()` and the caller's `signal` abort the
+ * signal that is passed to `run`.
  */
 export function interruptible<T>(
   run: (signal: AbortSignal) => AsyncGenerator<T, void, undefined>,

@@ -27,7 +27,9 @@ export class RefusalWarning {
     return this.#refusal;
   }
 
-  /** Settles as the attempt does. Warns once when refusals last, and again only after a success. */
+  /**
+   * Returns the attempt's result. Warns once if attempts keep being rejected, and again only after a success.
+   */
   async of<Result>(attempt: Promise<Result>): Promise<Result> {
     try {
       const result = await attempt;

@@ -33,7 +33,7 @@ export class RefusalPause {
     if (!isTemporary(error)) this.#nextMs = Math.min(2 * this.#nextMs, REFUSED_PAUSE_MAX_MS);
   }
 
-  /** The last attempt was not refused. */
+  /** Resets the delay after an attempt that was not rejected. */
   reset(): void {
     this.#nextMs = DISTURBED_PAUSE_MS;
   }
@@ -44,7 +44,9 @@ export class RefusalPause {
  */
 const restartPauses: BackoffOptions = { baseMs: DISTURBED_PAUSE_MS, maxMs: 5_000 };
 
-/** The pauses between runs of work that fails: they grow as long as it fails soon after it began. */
+/**
+ * The backoff before failed work is restarted. It grows while the work keeps failing soon after it starts.
+ */
 export class RestartPause {
   #failures = 0;
 
@@ -90,11 +92,14 @@ export async function retryTemporary<T>(call: () => Promise<T>, signal: AbortSig
 
 /** How long a read is retried. */
 interface ServedOptions {
-  /** How long no node may serve it, in milliseconds. Default as for a watch. */
+  /**
+   * How long to retry while no node can serve the read, in milliseconds. The default is the same as for a
+   * watch.
+   */
   readonly unservedTimeoutMs?: number | undefined;
   /**
-   * How long its revision may be in the future, in milliseconds: a lagging node soon gets there, but a
-   * revision of another store never comes. Default `unservedTimeoutMs`.
+   * How long to retry after FutureRevision, in milliseconds. A lagging node catches up soon, but a revision
+   * from a different store may never be reached. Default: `unservedTimeoutMs`.
    */
   readonly futureTimeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;

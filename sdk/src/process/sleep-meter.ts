@@ -47,7 +47,8 @@ export class SleepMeter {
 
   /** Milliseconds for which the machine was suspended since the last call. */
   poll(): number {
-    // In this order: a process stopped between the two must not seem to have been suspended.
+    // Read the wall clock first, so that a process pause between the two readings is not mistaken for a
+    // system suspend.
     const wallMs = this.#clocks.wallMs();
     const monotonicMs = this.#clocks.monotonicMs();
     const wallJumpMs = wallMs - monotonicMs - this.#wallAheadMs;

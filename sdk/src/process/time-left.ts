@@ -1,6 +1,9 @@
 import type { CallOptions } from "./call-options.js";
 
-/** Gives each of several calls what is left of their common timeout. Without one, each call has its own. */
+/**
+ * Returns a function that gives the remaining part of a timeout shared by several calls. Without a timeout,
+ * each call uses its default.
+ */
 export function timeLeft({ timeoutMs }: CallOptions): () => Pick<CallOptions, "timeoutMs"> {
   if (timeoutMs === undefined) return () => ({});
   const endMs = performance.now() + timeoutMs;

@@ -12,7 +12,7 @@ export function giveUpOnAbort(queue: OperationQueue, operation: PendingOperation
       new Cancelled(`${callName(operation.request.case)}: aborted`, { cause: signal.reason }),
     );
   });
-  // Long-lived signals must not collect listeners of operations long gone.
+  // Unsubscribe when the operation ends, so that listeners do not accumulate on a long-lived signal.
   const { succeed, fail } = operation;
   operation.succeed = (response) => {
     forget();

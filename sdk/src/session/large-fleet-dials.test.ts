@@ -80,7 +80,7 @@ describe("a session in a large fleet whose stream breaks late in its TTL", () =>
     expect(connected).toEqual([dials[1]]);
   });
 
-  it("a session keeps its dial to a slow node, and dials only one other", async () => {
+  it("a session keeps waiting for a slow node's connection, and tries only one other node concurrently", async () => {
     const { dials, connected } = await resumed(() => 3_900);
     expect(dials).toHaveLength(2);
     expect(connected).toEqual([dials[0]]);
@@ -116,7 +116,7 @@ describe("a session in a large fleet whose keepalive is stuck", () => {
   it.each([
     ["no node has a quorum", new NoQuorum("no leader"), 5],
     ["no node can be reached", down, 9],
-  ])("a session limits its dials while %s", async (_, error, dialsPerTtlMax) => {
+  ])("a session limits its connection attempts while %s", async (_, error, dialsPerTtlMax) => {
     const { dials } = await largeFleetSession(() => error);
     await vi.advanceTimersByTimeAsync(6 * TTL_MS);
     expect(dials.length).toBeGreaterThan(6);

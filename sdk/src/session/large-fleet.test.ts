@@ -16,7 +16,7 @@ async function largeFleetNodes() {
   return [first, second] as const;
 }
 
-it("a session in a large fleet does not move to the leader", async () => {
+it("a session does not move to the leader in a cluster with many sessions", async () => {
   const [follower, leader] = await largeFleetNodes();
   follower.leaderEndpoint = leader.endpoint;
   const client = await open(follower.endpoint);
@@ -25,7 +25,7 @@ it("a session in a large fleet does not move to the leader", async () => {
   expect(leader.requests).toEqual([]);
 });
 
-it("an early session stops following the leader once its node reports that the fleet has grown", async () => {
+it("a session stops following the leader once its node reports many sessions", async () => {
   const own = await startNode();
   const leader = await startNode(own.store);
   const client = await open(own.endpoint);
@@ -36,7 +36,7 @@ it("an early session stops following the leader once its node reports that the f
   expect(leader.requests).toEqual([]);
 });
 
-it("in a large fleet, a keepalive is retried on the same node during an election", async () => {
+it("with many sessions, a keepalive is retried on the same node during an election", async () => {
   const nodes = await largeFleetNodes();
   let rejections = 2;
   const renewedAt: number[] = [];
@@ -52,7 +52,7 @@ it("in a large fleet, a keepalive is retried on the same node during an election
   expect(new Set(renewedAt).size).toBe(1);
 });
 
-it("in a large fleet, a session waits for a slow welcome on one connection, and watches wait for it", async () => {
+it("with many sessions, a client waits for a slow session handshake on one connection, and delays its watches until then", async () => {
   const [node] = await largeFleetNodes();
   const client = await open(node.endpoint, { sessionTtlMs: 60_000 });
   await using _watch = client.watch("/a");
@@ -73,7 +73,7 @@ it("in a large fleet, a session waits for a slow welcome on one connection, and 
   await until(() => node.watches.creates.length === 2);
 });
 
-it("in a large fleet, a session migrates and stays valid when its node ignores keepalives", async () => {
+it("with many sessions, a session migrates and stays valid when its node ignores keepalives", async () => {
   const nodes = await largeFleetNodes();
   const client = await open(
     nodes.map(({ endpoint }) => endpoint),

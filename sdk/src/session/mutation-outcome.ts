@@ -60,14 +60,14 @@ export async function outcomeOf(
     { ...options, history },
   );
   const outcome = outcomeFrom(response);
-  // Now that it is known, the servers need not keep the result.
+  // The outcome is now known, so the servers can discard the result.
   own?.settleDoubt(mutation.sequence);
   return outcome;
 }
 
 /**
- * Refuses to ask about a sequence that is pending or not used yet: if nothing was applied under it, asking
- * would use it up, and the mutation would be lost.
+ * Rejects an outcome query for a pending or unused sequence number. The query would invalidate that number,
+ * and the mutation sent with it would be lost.
  */
 function checkGivenUp(session: Session, sequence: number): void {
   if (!session.isPending(sequence) && sequence < session.nextSequence) return;

@@ -58,7 +58,7 @@ const errorCodes = Object.values(ErrorCode).filter(
 );
 
 describe("the operation queue", () => {
-  it("resends the last write under a new sequence if it was withdrawn, and settles it once", () => {
+  it("resends the last write with a new sequence number if the server invalidated the old one, and resolves it once", () => {
     const harness = new Harness();
     const stream = {};
     const [first, second] = [harness.add(put), harness.add(get)];
@@ -74,7 +74,7 @@ describe("the operation queue", () => {
     expect([harness.done, harness.queue.size]).toEqual([["put", "put"], 0]);
   });
 
-  it("numbers operations from 1 and hands each out once", () => {
+  it("numbers operations from 1, and puts each in only one batch", () => {
     const harness = new Harness();
     harness.add(put);
     harness.add(get);
@@ -109,7 +109,7 @@ describe("the operation queue", () => {
     expect(harness.queue.lowestPending).toBe(4);
   });
 
-  it("retains an in-doubt sequence until it is settled or too many operations follow", () => {
+  it("does not acknowledge a mutation with an unknown outcome until it is resolved or too many operations follow", () => {
     const harness = new Harness();
     const stream = {};
     const doubtful = harness.add(put);
@@ -140,7 +140,7 @@ describe("the operation queue", () => {
     expect(harness.queue.lowestPending).toBe(3);
   });
 
-  it("drops in-doubt sequences when the session is full", () => {
+  it("stops retaining the results of mutations with unknown outcomes after SESSION_FULL", () => {
     const harness = new Harness();
     const stream = {};
     const doubtful = harness.add(put);
@@ -381,7 +381,7 @@ describe("write order", () => {
     expect(harness.take(next)).toEqual([1, 2]);
   });
 
-  it("fails a withdrawn write instead of retrying it after a later one", () => {
+  it("fails a write whose sequence number was invalidated, rather than resend it after a later write", () => {
     const harness = new Harness();
     const [first] = [harness.add(put), harness.add(put)];
     harness.take(stream);
@@ -389,7 +389,7 @@ describe("write order", () => {
     expect(harness.errors).toMatchObject([{ code: "UNAVAILABLE", outcome: "did-not-happen" }]);
   });
 
-  it("restarts with a small window after a rejection, and reports that rejection for held writes", () => {
+  it("shrinks the write window after a rejection, and fails unsent writes with that rejection", () => {
     const harness = new Harness();
     const writes = Array.from({ length: bounds.writeWindowMin + 1 }, () => harness.add(put));
     harness.take(stream);

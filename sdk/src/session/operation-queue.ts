@@ -73,7 +73,7 @@ export class OperationQueue {
   readonly #writes = new WritePipeline();
   /** The sequence of the newest mutation. */
   #lastMutation = 0;
-  /** Why the pipeline restarted; undefined once it has caught up. */
+  /** The rejection that caused writes to be resent; undefined once the backlog has been sent. */
   #writeRejection: QuorateError | undefined;
   /** Latency of the last write that ended while others waited in the pipeline. */
   #writeLatencyMs: number | undefined;
@@ -389,7 +389,7 @@ export class OperationQueue {
   }
 
   #fail(operation: PendingOperation, error: QuorateError): void {
-    // In this order, so that the sequence is always pending or in doubt.
+    // Mark the sequence as in doubt before removing the operation, so that `lowestPending` cannot pass it.
     if (error instanceof OutcomeUnknown) this.#doubts.add(operation.sequence);
     this.#settle(operation);
     operation.fail(error);

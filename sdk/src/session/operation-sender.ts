@@ -110,7 +110,7 @@ export class OperationSender {
     });
   }
 
-  /** Sends in this turn of the event loop, once. */
+  /** Schedules a single flush for this event-loop iteration. */
   scheduleFlush(): void {
     if (this.#flushScheduled) return;
     this.#flushScheduled = true;
@@ -151,7 +151,7 @@ export class OperationSender {
     return Math.min(unheardMs, nowMs - (this.queue.inFlightSinceMs(stream) ?? nowMs));
   }
 
-  /** An operation cannot be encoded. */
+  /** Fails an operation that cannot be encoded. */
   unsendable({ sequence, operation }: Operation, cause: unknown): void {
     const message = `${callName(operation.case ?? "")}: cannot send the request: ${String(cause)}`;
     this.queue.unsendable(Number(sequence), new InvalidArgument(message, { cause }));

@@ -18,7 +18,7 @@ export interface PendingOperation {
   readonly bytes: number;
   /** The caller's deadline, on the queue's clock. */
   readonly deadlineMs: number;
-  /** Deadline minus start, for messages. */
+  /** The original timeout, for error messages. */
   readonly timeoutMs: number;
   succeed: (response: OperationResponse) => void;
   fail: (error: QuorateError) => void;
@@ -38,7 +38,7 @@ export interface PendingOperation {
   settled: boolean;
   /** Whether it goes through the `WritePipeline`. */
   readonly isPipelined: boolean;
-  /** Its neighbours in that pipeline. */
+  /** The previous and next operations in the `WritePipeline`. */
   earlier: PendingOperation | undefined;
   later: PendingOperation | undefined;
 }

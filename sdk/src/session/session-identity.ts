@@ -13,7 +13,7 @@ export class SessionIdentity {
   readonly #client: ClientInfo | undefined;
   readonly #secret = freshSecret();
 
-  /** `history` is the one that the client continues in. */
+  /** `history` holds the history ID that the client expects. */
   constructor(history: HistoryBinding, ttlMs: number, client: ClientInfo | undefined) {
     this.#client = client;
     this.#history = history;

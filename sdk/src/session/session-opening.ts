@@ -4,7 +4,7 @@ import { Cancelled, type QuorateError } from "../errors/quorate-error.js";
 import { onceAborted } from "../process/abort-listeners.js";
 import { Deadline } from "../process/deadline.js";
 
-/** The wait of `connect` for a session's first stream. */
+/** Tracks a `connect` call until the session has its first stream. */
 export class SessionOpening {
   /** Rejects after the timeout with each endpoint's error, with Cancelled, or with the error of `end`. */
   readonly done: Promise<void>;

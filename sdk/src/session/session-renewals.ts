@@ -10,7 +10,10 @@ import type { ClientOptions } from "../options/options.js";
 import type { OperationQueue } from "./operation-queue.js";
 import type { SessionStream } from "./session-stream.js";
 
-/** With more operations pending, a keepalive would have to wait for them on the session's stream. */
+/**
+ * Keepalives use the session's stream only up to this many pending operations, so that they are not delayed
+ * behind them.
+ */
 const FEW_OPERATIONS = 8;
 /**
  * The fraction of a keepalive's hedge delay after which a silent node counts as hung. Below 1, since
@@ -18,8 +21,8 @@ const FEW_OPERATIONS = 8;
  */
 const SILENT_SHARE = 0.75;
 /**
- * Share of a lease's TTL for which its keepalive uses only the session's node, in a large fleet. It begins
- * with two thirds left, so it can still dial another node afterwards.
+ * In a cluster with many sessions, the fraction of the TTL for which a keepalive tries only the session's
+ * node. A keepalive starts with two thirds of the TTL left, so there is still time to try another node.
  */
 const PREFERRED_ONLY_SHARE = 1 / 6;
 
@@ -65,7 +68,8 @@ export class SessionRenewals implements Renewer {
     // However many sessions the node has, a second node is tried in the last quarter of the TTL.
     const staggerMs = Math.min(pacing.suspicionMs, timeoutMs / 4);
     const resumeMs = stream() === undefined && staggerMs > bounds.tickMs ? staggerMs : 0;
-    // A migration renews the session itself. Relying on that costs a large fleet one dial for each client.
+    // Migrating to another node also renews the session. Relying on that needs only one new connection per
+    // client.
     const isOwn = leaseId === sessionId();
     const preferredOnlyMs = pacing.scaled(resumeMs, isOwn ? timeoutMs : timeoutMs * PREFERRED_ONLY_SHARE);
     const hedgeDelayMs = Math.max(options.hedgeDelayMs + staggerMs, isOwn ? preferredOnlyMs : 0);

@@ -30,7 +30,7 @@ export interface Hello {
   readonly sessionId: number;
   readonly ttlMs: number;
   readonly secret: string;
-  /** The history to continue in; "" for any. */
+  /** The expected history ID; "" accepts any. */
   readonly historyId: string;
   /** The newest revision of that history that the client has seen; 0 for none. */
   readonly seenRevision: bigint;
@@ -38,7 +38,7 @@ export interface Hello {
   readonly client?: ClientInfo | undefined;
 }
 
-/** A stream with its welcome. */
+/** A newly opened stream, and the server's welcome message. */
 export interface Dialled {
   readonly stream: SessionStream;
   readonly welcome: SessionWelcome;
@@ -75,7 +75,7 @@ export class SessionStream {
   #writable = true;
   #heardAtMs = performance.now();
   readonly #historyId: string;
-  /** Whether its hello creates the session. */
+  /** Whether this stream creates the session rather than resumes it. */
   readonly #isNew: boolean;
   readonly #keepAlives = new StreamKeepAlives();
 
@@ -108,7 +108,7 @@ export class SessionStream {
       this.#writable = true;
       if (!this.#ended) handlers.onDrain(this);
     });
-    // Every error is followed by its status.
+    // Errors are handled in the `status` event, which always follows.
     this.#call.on("error", () => undefined);
     this.#call.on("status", (status: StatusObject) => {
       // Replies that came before the status may still sit in the readable buffer.
@@ -188,12 +188,12 @@ export class SessionStream {
     return this.#ended;
   }
 
-  /** Whether its node has announced that it stops. */
+  /** Whether the node has announced that it is shutting down. */
   get isStopping(): boolean {
     return this.#isStopping;
   }
 
-  /** When the node was last heard on it. */
+  /** When the stream last received a message. */
   get heardAtMs(): number {
     return this.#heardAtMs;
   }

@@ -10,8 +10,8 @@ import { Session } from "./session.js";
 import { WaitingCalls } from "./waiting-calls.js";
 
 /**
- * A session and the state changes reported so far. They are passed on only once the client has the session,
- * since a listener may look at it.
+ * A new session, with its state changes buffered until the client has adopted it, because a listener may
+ * access the session.
  */
 interface Opened {
   readonly session: Session;
@@ -20,12 +20,12 @@ interface Opened {
 }
 
 /**
- * The sessions of a client, one after the other.
+ * Replaces a client's session when it expires.
  *
- * Invariant: a client has one session at a time. Another one is opened only after the last has ended for the
- * client, which has then given up everything that lived on it, and only in the same history. Nothing
- * carries over by itself: no operation, since its outcome may be unknown, no key, and no ownership, since
- * others may have held it in between. Whatever must exist again has to re-create itself.
+ * Invariant: a client has one session at a time. A new one is opened only under the same history ID, and only
+ * after the client has abandoned everything tied to the old one. Nothing carries over: operations may have
+ * unknown outcomes, keys are deleted, and locks may have had other owners in between. Recipes must recreate
+ * their own state.
  */
 export class SessionSuccession {
   readonly #pool: EndpointPool;
@@ -38,7 +38,7 @@ export class SessionSuccession {
   #current: Session;
   /** Pending while the next session is being opened; stays rejected if there can be no other. */
   #next: Promise<void> | undefined;
-  /** The last error that kept the next one from being opened. */
+  /** The last error from an attempt to open the next session. */
   #lastError: QuorateError | undefined;
 
   private constructor(pool: EndpointPool, options: ClientOptions, first: Opened) {
@@ -81,14 +81,14 @@ export class SessionSuccession {
   }
 
   /**
-   * The session to start something on, once there is one. Rejects with the reason why there will be no
-   * further session; on timeout, with what keeps the next one from being opened; or with Cancelled.
+   * Resolves with a usable session. Rejects with the reason if no further session can be opened, with the
+   * last connection error on timeout, or with Cancelled.
    */
   ready(action: string, options: CallOptions): Promise<Session> {
     return this.whenReady(action, options, async (session) => session);
   }
 
-  /** Calls `begin` with that session. Calls that had to wait begin in their order, ahead of new ones. */
+  /** Calls `begin` once a session is usable. Waiting calls start in arrival order, ahead of new calls. */
   async whenReady<Result>(
     action: string,
     options: CallOptions,
@@ -123,7 +123,7 @@ export class SessionSuccession {
   }
 
   readonly #report = (change: StateChange): void => {
-    // Before the report, so that calls made by the listener already wait for the next session.
+    // Start reopening before notifying the listener, so that its calls wait for the new session.
     if (change === "expired") this.#reopen();
     this.#options.onStateChange(change);
   };
@@ -143,8 +143,8 @@ export class SessionSuccession {
   }
 
   /**
-   * Another cluster is at the endpoints, perhaps only for a while. Calls fail at once, and the client keeps
-   * looking for its own history, without keeping the process alive between attempts.
+   * The endpoints lead to a different cluster, perhaps temporarily. Calls fail immediately, while the client
+   * keeps checking whether its own cluster is back. The retry timer does not keep the process alive.
    */
   #recheckLater(error: unknown): void {
     if (this.#closing.signal.aborted || (error instanceof QuorateError && isRollback(error))) return;

@@ -289,7 +289,7 @@ describe("a session", () => {
       renewed[id === BigInt(lease.id) ? "lease" : "session"] += 1;
       return serve;
     };
-    // By then, a TTL has passed for each since the first refusal.
+    // Wait until both the session and the lease have outlived a full TTL since the first rejection.
     await until(() => Math.min(renewed.session, renewed.lease) >= 4);
     expect([client.sessionSignal.aborted, lease.signal.aborted]).toEqual([false, false]);
     expect(client.state).toBe("connected");

@@ -359,7 +359,7 @@ export class Session implements OperationRunner, Renewer {
   #lapsed(): void {
     if (this.#endReason === undefined) {
       this.#connection.step({ kind: "lapsed" });
-      // If that ended the session, the listeners have been called.
+      // If the session has just ended, the listeners were already notified.
       if (this.#states.over) return;
     }
     const reason =
@@ -371,8 +371,8 @@ export class Session implements OperationRunner, Renewer {
 
   #expire(error: QuorateError): void {
     if (this.#states.over) return;
-    // SessionExpired would be true but hide the cause: with another history, everything else that was read is
-    // void too.
+    // Prefer HistoryChanged to SessionExpired, because it also tells the application that everything it has
+    // read is invalid.
     const reason =
       error.code === "HISTORY_CHANGED"
         ? new HistoryChanged(`session ${this.sessionId} is gone: ${error.message}`, { cause: error })

@@ -47,7 +47,7 @@ export class WritePipeline {
 
   /** Adapts the window to the latency of a successful write. */
   succeeded(latencyMs: number): void {
-    // Either step applies to each write, so the window doubles or halves in a round trip.
+    // The adjustment is made for every write, so the window doubles or halves within one round trip.
     this.#window =
       latencyMs < bounds.writeLatencyTargetMs
         ? Math.min(bounds.writeWindowMax, this.#window + 1)
@@ -55,8 +55,8 @@ export class WritePipeline {
   }
 
   /**
-   * A write in flight has to be sent again. Returns whether sending restarts from it; if not, it merely
-   * follows an earlier write that failed.
+   * Marks an in-flight write for resending. Returns true if sending restarts at this write, and false if it
+   * already restarts at an earlier one.
    */
   returned(write: PendingOperation): boolean {
     this.#inFlight -= 1;

@@ -40,7 +40,7 @@ const durationBuckets = [0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10];
 
 type Call = (...given: readonly unknown[]) => Promise<unknown>;
 
-/** A client's method as a function of its own, for any arguments. */
+/** Returns a client method as a standalone function that accepts any arguments. */
 function callOf(client: object, name: string): Call {
   const method: unknown = Reflect.get(client, name);
   if (typeof method !== "function")

@@ -1,7 +1,7 @@
 import { bounds } from "../bounds.js";
 import type { Delivered } from "./watch-event.js";
 
-/** Bytes an event takes besides its entries' values, about. */
+/** Approximate size of an event in bytes, excluding its values. */
 const OVERHEAD_BYTES = 256;
 
 /** The parts of an event whose bytes count: its value and the previous one. */

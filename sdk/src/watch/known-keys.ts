@@ -1,7 +1,7 @@
 import { bounds } from "../bounds.js";
 import { TooLarge } from "../errors/quorate-error.js";
 
-/** Bytes a remembered key takes besides its path, about. */
+/** Approximate memory per tracked key in bytes, excluding its path. */
 const KEY_OVERHEAD_BYTES = 128;
 
 /**

@@ -12,7 +12,7 @@ class Versions implements RelistedClient {
   /** Asked before each read; throws to make it fail. */
   onRead: (read: { kind: "get" | "list"; revision: number | undefined }) => void = () => undefined;
   compactedRevision = 0;
-  /** Nodes in a page of a list, at most. */
+  /** Maximum number of keys in a page. */
   pageNodes = 1_000;
   readonly #changes: { readonly path: string; readonly deleted: boolean }[] = [];
 
@@ -42,7 +42,7 @@ class Versions implements RelistedClient {
     const nodes = below
       .slice(0, this.pageNodes)
       .map(([each, entry]) => ({ path: each, entry, childCount: 0 }));
-    // The store's revision, also for a read of the past.
+    // Like a server, return the current revision even for a read at an earlier one.
     return { revision: this.revision, nodes, more: nodes.length < below.length };
   }
 

@@ -27,7 +27,7 @@ async function take(watch: Watch, count: number): Promise<[string, string, boole
   return events.map(({ kind, path, synthesized }) => [kind, path, synthesized]);
 }
 
-/** While no watch is served, changes are made and their history is compacted. */
+/** Disconnects all watches, makes the changes, and compacts them, so that the watches miss them. */
 async function missing(node: FakeNode, change: () => Promise<unknown>): Promise<void> {
   node.watches.refusal = ErrorCode.UNAVAILABLE;
   node.watches.end(ErrorCode.UNAVAILABLE);

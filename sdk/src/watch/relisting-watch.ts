@@ -34,8 +34,8 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
   readonly #path: string;
   readonly #options: WatcherOptions;
   /**
-   * Whether known keys are remembered: only they reveal deletes. Puts alone need no memory, except during a
-   * relist.
+   * Whether the watch tracks existing keys, which is needed to detect compacted deletes. A put-only watch
+   * tracks them only during a relist.
    */
   readonly #remembers: boolean;
   readonly #started: Promise<boolean>;
@@ -121,7 +121,8 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
   }
 
   /**
-   * Learns what exists before the first event. Resolves with false when history no longer goes back that far.
+   * Reads the keys that exist before the first event. Resolves with false if that revision has been
+   * compacted.
    */
   async #start(): Promise<boolean> {
     const { initial, fromRevision, knownPaths } = this.#options;
@@ -142,8 +143,7 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
       } catch (error) {
         if (!(error instanceof Compacted)) throw error;
         if (position === undefined) continue;
-        // `position` may be just too old to be read while all events after it are still there: then read the
-        // revision after it.
+        // If `position` is compacted but all later events are retained, read at the next revision instead.
         if (at !== position || error.revision > position + 1) return false;
         at = position + 1;
       }
@@ -151,9 +151,9 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
   }
 
   /**
-   * Learns which keys exist as of the position; if that cannot be read, as of the revision after it; without
-   * a position, as of the current revision. Keys that the revision after the position deleted are known only
-   * from its events, for as long as history has them.
+   * Reads the keys that exist at the watch's position, or at the current revision if it has none. If the
+   * position is compacted, reads at the next revision; keys deleted in that revision are then known only from
+   * its events.
    */
   async #learn(at: number | undefined): Promise<void> {
     await this.#untilServed(async () => {
@@ -168,7 +168,7 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
     });
   }
 
-  /** The events from the position on, for as long as history has them. */
+  /** Yields the events after the current position, until the watch hits a compacted revision. */
   async *#follow(): AsyncGenerator<Delivered, void, undefined> {
     const { signal } = this.#stop;
     if (signal.aborted) throw new Cancelled(`watch ${this.#path}: aborted`, { cause: signal.reason });
@@ -195,8 +195,8 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
   /** Delivers the difference between what was delivered and what exists now, and moves the position there. */
   async *#relist(): AsyncGenerator<WatchEvent, void, undefined> {
     const position = this.#position ?? 0;
-    // Remembers, if `#known` does not, what an attempt delivered before it broke off, so that the next does
-    // not repeat it.
+    // Track delivered keys even for a put-only watch, so that a retry after an interrupted relist does not
+    // repeat them.
     const known = this.#remembers ? this.#known : new KnownKeys(this.#path);
     for (let attempt = 1; ; attempt += 1) {
       const present = new KnownKeys(this.#path);
@@ -251,8 +251,8 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
   }
 
   /**
-   * The current revision; undefined if the client may not list there: then the watch starts only when it is
-   * first iterated.
+   * Returns the current revision, or undefined if the client lacks permission to list the path. In that case
+   * the watch starts when it is first iterated.
    */
   async #presentRevision(): Promise<number | undefined> {
     const { history, recursive } = this.#options;

@@ -74,7 +74,8 @@ export class WatchConnection implements WatchFeed, StreamUser {
   get prefersLeader(): boolean {
     let awaitsTurn = false;
     for (const watcher of this.#wanted) {
-      // The application's own watches are not interrupted for this.
+      // Move the stream to the leader only if all its watches belong to locks, so that application watches
+      // are not interrupted.
       if (!watcher.isOfLock) return false;
       awaitsTurn ||= watcher.awaitsTurn;
     }
@@ -92,7 +93,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
     return watcher;
   }
 
-  /** Ends a watch whose application continues in another history than the client's. */
+  /** Ends the watch if it specifies a different history ID from the client's. */
   #endsForHistory(watcher: Watcher): boolean {
     try {
       this.#pool.history.named(watcher.wanted);
@@ -140,8 +141,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
     clearTimeout(this.#retries.get(watcher));
     this.#retries.delete(watcher);
     if (this.#wanted.size > 0 || this.#active.size > 0 || !this.#stream.isOpen) return;
-    // Another watch may have started this timer a moment ago: if it were forgotten, it would end the stream
-    // of the next watch.
+    // Clear any earlier idle timer, which would otherwise close the stream under a later watch.
     clearTimeout(this.#idle);
     if (this.#idleMs === 0) this.#disconnect();
     else this.#idle = setTimeout(() => this.#disconnect(), this.#idleMs);
@@ -266,9 +266,8 @@ export class WatchConnection implements WatchFeed, StreamUser {
   }
 
   /**
-   * The node has another history than the one that a watch continues in. It may be there by mistake, beside
-   * nodes of the client's own history: then every watch moves elsewhere. If all nodes have another history,
-   * every watch ends.
+   * Handles a node whose history ID differs from a watch's. The endpoint may be misconfigured, so all watches
+   * move to another node. If every node has a different history ID, all watches fail.
    */
   #stranger(watcher: Watcher, error: QuorateError): void {
     if (watcher.named !== this.#pool.history.id) {
@@ -281,8 +280,8 @@ export class WatchConnection implements WatchFeed, StreamUser {
   }
 
   /**
-   * Whether a revision that the node calls future may just not have reached it yet. Surely so for a watch
-   * that has received events; otherwise for as long as a request may take.
+   * Whether a FutureRevision error may only mean that the node is lagging. This is certain if the watch has
+   * already received events; otherwise it is assumed for one request timeout.
    */
   #mayCatchUp(watcher: Watcher): boolean {
     const nowMs = performance.now();

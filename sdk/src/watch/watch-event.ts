@@ -118,7 +118,7 @@ export interface RecipeWatchOptions extends WatchOptions {
    * or with undefined if the server cannot report that.
    */
   readonly onTurn?: ((revision: number | undefined) => void) | undefined;
-  /** Whether it watches a contender's own entry. */
+  /** Whether the watch is on a lock contender's own queue entry. */
   readonly isOfLock?: boolean;
 }
 

@@ -22,7 +22,7 @@ interface Present {
   readonly endpoint: string;
   readonly channel: Client;
   readonly call: ClientDuplexStream<WatchRequest, WatchReply>;
-  /** Whether its server has admitted the client, that is, served a watch. */
+  /** Whether the server has accepted a watch on this stream, which shows that the client is authenticated. */
   letIn: boolean;
   heardAtMs: number;
   /** Stops listening to the pool. */
@@ -33,7 +33,10 @@ interface Present {
 export interface StreamUser {
   /** Whether any watch needs a stream. */
   readonly wantsStream: boolean;
-  /** Whether they wait for locks. The leader reports a release one message earlier than a follower. */
+  /**
+   * Whether the watches belong to lock waiters. They prefer the leader, which reports a release one network
+   * hop sooner than a follower.
+   */
   readonly prefersLeader: boolean;
   /** Called when a new stream opens, before any watch is created on it. */
   opened(): void;
@@ -41,9 +44,9 @@ export interface StreamUser {
   receive(reply: WatchReply): void;
   /** An endpoint could not be reached; others are tried. */
   unserved(reason: QuorateError): void;
-  /** The stream is gone, and another one follows if wanted. */
+  /** Called when the stream breaks. It is reopened if any watch still needs it. */
   lost(reason: QuorateError): void;
-  /** The stream was ended for a reason that would end any other one, too. */
+  /** Called when the stream fails with an error that reconnecting cannot fix. */
   refused(error: QuorateError): void;
 }
 

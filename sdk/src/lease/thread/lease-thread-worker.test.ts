@@ -15,7 +15,7 @@ it("the lease thread sends its slow first keepalive early, regardless of its clo
   const ttlMs = 3_600_000;
   const { id } = await (await open(node)).grantLease(ttlMs);
   const lease = new SharedLease();
-  // As under Bun and Deno, the clocks of the application's thread have run for longer.
+  // Simulate Bun and Deno, where the main thread's clock starts earlier than a worker's.
   const clockMs = (): number => performance.now() + 0.5 * ttlMs;
   lease.extend(clockMs() + 0.9 * ttlMs);
   lease.markResponsive();
@@ -39,7 +39,7 @@ it("the lease thread sends its slow first keepalive early, regardless of its clo
     if (message === "clock") worker.postMessage({ clockMs: clockMs() });
   });
   vi.doMock("node:worker_threads", () => ({ parentPort, workerData }));
-  // Its timer would outlive the test.
+  // Fake setInterval, because the worker's polling timer would outlive the test.
   vi.useFakeTimers({ toFake: ["setInterval"] });
   await import("./lease-thread-worker.js");
   await until(() => lease.validUntilMs > beforeMs);

@@ -25,7 +25,7 @@ it("instances that share memory see the same lease, with the latest deadline", (
   expect(other.responsiveAtMs).toBeLessThan(performance.now() + 1);
 });
 
-it("converts times of a thread whose clocks started later, and never to a later expiry", () => {
+it("converts expiry times between the clocks of two threads without ever extending the lease", () => {
   const own = new SharedLease();
   // The application's clock shows 10,100 now, this thread's 100. The first reading took 300 ms to arrive.
   const other = new SharedLease({ memory: own.memory, clockMs: 9_800 });

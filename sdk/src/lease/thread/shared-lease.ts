@@ -15,7 +15,7 @@ export class SharedLease {
   readonly memory: SharedArrayBuffer;
   /** In microseconds of the clock of the application's thread. */
   readonly #times: BigInt64Array;
-  /** How far that clock is ahead of this thread's, at least. */
+  /** A lower bound on how far the application thread's clock is ahead of this thread's. */
   #offsetMicros = 0;
 
   /** Another thread passes the `memory` of the application's instance, and a reading of its clock. */
@@ -25,7 +25,10 @@ export class SharedLease {
     if (shared !== undefined) this.#offsetMicros = microsAhead(shared.clockMs);
   }
 
-  /** Takes a past reading of the application thread's clock. The one that arrived fastest counts. */
+  /**
+   * Updates the clock offset from a reading of the application thread's clock. The least delayed reading is
+   * used.
+   */
   synchronize(clockMs: number): void {
     this.#offsetMicros = Math.max(this.#offsetMicros, microsAhead(clockMs));
   }
@@ -40,7 +43,7 @@ export class SharedLease {
     return this.#read(RESPONSIVE_AT);
   }
 
-  /** The lease is sure to live until then. A time earlier than the known one changes nothing. */
+  /** Extends the time until which the lease is known to be valid. An earlier time is ignored. */
   extend(validUntilMs: number): void {
     const until = this.#micros(validUntilMs);
     for (;;) {

@@ -44,7 +44,7 @@ export class Barrier extends Handle implements AsyncDisposable {
   readonly #over = lazyAbortController(() => this.#client.lapsed);
   readonly #unsubscribe: () => void;
   #departure: Promise<void> | undefined;
-  /** Whether everybody has left. */
+  /** Whether all parties of the round have left. */
   #isOver = false;
 
   private constructor(client: SessionClient, cache: Cache, entry: QueueEntry, round: number) {
@@ -131,7 +131,7 @@ export class Barrier extends Handle implements AsyncDisposable {
   }
 }
 
-/** The round that an entry is in; 0 while it waits. */
+/** The barrier round that a party's entry was admitted to; 0 while the party is waiting. */
 function roundOf(entry: Entry): number {
   return Number(entry.text());
 }
@@ -191,7 +191,10 @@ class Entrance {
     });
   }
 
-  /** The entries of the next round; undefined while too few parties wait, or another one is the first. */
+  /**
+   * Returns the entries for the next round; undefined if too few parties are waiting, or this party is not
+   * the first.
+   */
   #complete(): Entry[] | undefined {
     if (this.#cache.signal.aborted) return undefined;
     const waiting = this.#cache

@@ -161,7 +161,7 @@ describe("a barrier", () => {
     await Promise.all([waiting, third?.barrier("/b", 2)]);
   });
 
-  it("begins a round with the given number of parties when more are waiting", async () => {
+  it("a barrier admits exactly the configured number of parties when more are waiting", async () => {
     const [blocker, opener] = [await one(), await one()];
     // Parties that wait for a larger number never begin a round.
     state(blocker.barrier("/b", 9));
@@ -176,7 +176,7 @@ describe("a barrier", () => {
     expect(waiting.map((entry) => Number(entry?.text()))).toEqual([round, round, 0]);
   });
 
-  it("begins no round with a party that leaves while the round is being opened", async () => {
+  it("a barrier does not start a round with a party that leaves just as the round starts", async () => {
     const [opener, leaver] = [await one(), await one()];
     state(opener.barrier("/b", 2));
     await until(() => entries("/b").length === 1);

@@ -70,8 +70,8 @@ async function follow(
 }
 
 /**
- * Refuses a promise, which would count as true: not every function that returns one can be recognised
- * beforehand.
+ * Evaluates the condition, and throws if it returns a promise, which would be truthy. Argument validation
+ * cannot detect every function that returns a promise.
  */
 function evaluate(path: string, holds: Condition, entry: Entry | undefined): boolean {
   const answer: unknown = holds(entry);

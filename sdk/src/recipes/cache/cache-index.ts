@@ -58,7 +58,7 @@ export class CacheIndex<Key> {
       if (keys === undefined) return [];
       return isList(keys) ? keys : [keys];
     } catch {
-      // Otherwise, anybody who may write below the path could end everybody's cache with an unreadable value.
+      // Leave the entry out of the index. Otherwise one malformed value would end the cache of every client.
       return [];
     }
   }

@@ -154,7 +154,7 @@ describe("a cache", () => {
     expect(contents(cache)).toEqual({ "/a/changed": "2", "/a/kept": "1", "/a/new": "1" });
   });
 
-  it("the cache survives and reports a history change, unlike its client", async () => {
+  it("the cache reloads and reports a changed history ID, although its client fails", async () => {
     const [old, later] = ["aaaaaaaaaaaaaaaa", "bbbbbbbbbbbbbbbb"];
     const node = await startNode(undefined, { historyId: old });
     const client = await open(node, { session: false });

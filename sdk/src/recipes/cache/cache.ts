@@ -242,7 +242,9 @@ export class Cache extends Handle implements AsyncDisposable {
     return changes;
   }
 
-  /** Settles the waiters. `left` is the history that the cache has just left, if any. */
+  /**
+   * Settles the callers that wait for a revision. `left` is the previous history ID, if it has just changed.
+   */
   #wake(left: string | undefined): void {
     for (const { revision, resolve, reject } of this.#waiters) {
       if (left !== undefined) {

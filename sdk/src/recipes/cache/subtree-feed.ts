@@ -17,7 +17,7 @@ export interface CachedClient {
 /** A revision and its history ID. */
 export interface Position {
   readonly revision: number;
-  /** Undefined while the cluster has none. */
+  /** The history ID; undefined while the cluster has none. */
   readonly history: string | undefined;
 }
 
@@ -39,9 +39,9 @@ export interface FeedOptions {
 }
 
 /**
- * Follows a subtree: first its state, then the changes of each later revision. After compaction or a change
- * of history, it starts again with a state. Before the first state is complete, it fails like a watch; later
- * it waits out every error that may pass, including a lost right.
+ * Yields a snapshot of a subtree, and then the changes of each later revision. After a compaction or a change
+ * of history ID, it yields a new snapshot. Until the first snapshot is complete, it fails as a watch does.
+ * After that it retries every recoverable error, including a revoked permission.
  */
 export async function* feedSubtree(
   client: CachedClient,

@@ -277,7 +277,7 @@ describe("a configuration", () => {
       issues: [{ document: "limits", path: ["requests"] }],
     });
     await other.publish({ limits: { requests: 9 } });
-    // Published under a schema that is not the newest any more.
+    // Publish while the stored schema is being changed, so that validation uses an outdated schema.
     const told = config.keepSchema(undefined);
     await expect(other.publish({ limits: { requests: 1 } })).rejects.toBeInstanceOf(CompareFailed);
     await told;

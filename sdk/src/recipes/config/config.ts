@@ -226,7 +226,8 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     const { revision, versions } = stored;
     const present = changed(stored);
     const [last] = versions;
-    // Deleting a document by hand leaves no newer revision, only fewer documents.
+    // A document that is deleted directly, without `publish`, does not raise the revision, so compare the
+    // document counts too.
     if (last?.revision === revision && Object.keys(last.documents).length === present.size)
       return [...versions];
     return [{ revision, note: undefined, documents: Object.fromEntries(present) }, ...versions];
@@ -282,7 +283,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
 
   #version(revision: number): ConfigVersion {
     const versions = this.versions();
-    // If two have this revision, take the published one.
+    // If two versions have this revision, prefer the published one.
     const found = versions.findLast((each) => each.revision === revision);
     if (found !== undefined) return found;
     const kept = versions.map((each) => each.revision);
@@ -331,7 +332,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     await within(shown, "publish", options, requestTimeoutMs).catch(() => undefined);
   }
 
-  /** Throws InvalidDocument if the kept schema refuses something. */
+  /** Throws InvalidDocument if validation against the stored schema found issues. */
   #mustPass(action: string, issues: readonly DocumentIssue[]): void {
     if (issues.length === 0) return;
     const message = `${action} ${this.#path}: the schema stored in the cluster rejects ${issuesShown(issues)}`;
@@ -343,7 +344,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     throw new CompareFailed(message, undefined);
   }
 
-  /** Reads states until the newest one is read, one at a time, so that none overtakes another. */
+  /** Validates new states one at a time until it reaches the newest, so that they are applied in order. */
   #catchUp(): Promise<void> {
     this.#behind = true;
     this.#catchingUp ??= this.#readStates();
@@ -390,7 +391,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
   #show(state: ConfigState<Of>): void {
     if (this.signal.aborted) return;
     const before = this.#shown;
-    // After a document was deleted by hand, those left may be older than what was shown.
+    // Never lower the revision: after a document is deleted directly, the remaining ones may all be older.
     const revision =
       before?.history === state.history ? Math.max(before?.revision ?? 0, state.revision) : state.revision;
     this.#shown = { ...state, revision };

@@ -12,7 +12,7 @@ function namedValues(value: unknown): Readonly<Record<string, unknown>> {
   return { ...value };
 }
 
-/** A JSON Schema as readers will get it from JSON. */
+/** Validates a JSON Schema, and returns it after a round trip through JSON. */
 export function jsonSchema(value: unknown): JsonSchema {
   const written = typeof value === "object" && value !== null ? asWritten(value) : undefined;
   if (typeof written !== "object" || written === null || Array.isArray(written)) {
@@ -21,7 +21,10 @@ export function jsonSchema(value: unknown): JsonSchema {
   return { ...written };
 }
 
-/** Documents by their names as readers will get them from JSON; undefined for those to delete. */
+/**
+ * Validates documents by name, and returns them after a round trip through JSON. An undefined document is to
+ * be deleted.
+ */
 export function documentValues(value: unknown): Readonly<Record<string, unknown>> {
   return Object.fromEntries(
     Object.entries(namedValues(value)).map(([name, each]) => [

@@ -13,10 +13,10 @@ function left(ejections: Ejections, nowMs: number): string {
     .join("");
 }
 
-it("an ejection lasts a second at first, and longer after each further failure", () => {
+it("a failed instance is skipped for a second at first, and for longer after each further failure", () => {
   const ejections = new Ejections(() => 1);
   expect(left(ejections, 0)).toBe("abc");
-  // Ten requests were under way.
+  // Ten concurrent requests fail together.
   for (let n = 0; n < 10; n += 1) ejections.failed("b", n);
   expect([left(ejections, 999), left(ejections, 1_000)]).toEqual(["ac", "abc"]);
   ejections.failed("b", 1_000);
@@ -36,7 +36,7 @@ it("the ejection backoff resets after an instance has worked for a while or rest
   expect(left(ejections, 61_001)).toBe("abc");
 });
 
-it("ejections are ignored if no instance would remain", () => {
+it("failed instances are still picked if no other instance remains", () => {
   const ejections = new Ejections(() => 1);
   for (const id of ["a", "b"]) ejections.failed(id, 0);
   expect(left(ejections, 1)).toBe("c");

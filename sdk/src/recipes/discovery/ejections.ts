@@ -8,7 +8,7 @@ import type { ServiceInstance } from "./instance.js";
  */
 const ejection: BreakerOptions = { failuresMax: 1, open: { baseMs: 1_000, maxMs: 30_000 } };
 
-/** The instances of a service that failed their callers, until they may be tried again. */
+/** Tracks the service instances that are temporarily skipped (ejected) after a reported failure. */
 export class Ejections {
   readonly #random: () => number;
   readonly #breakers = new Map<string, CircuitBreaker>();

@@ -15,7 +15,7 @@ export type Health = { readonly status: "up" } | { readonly status: "unhealthy";
 /** Options of a {@link HealthCheck}, with times in milliseconds. */
 export interface HealthCheckOptions {
   readonly check: Check;
-  /** From the end of one check to the next. */
+  /** The delay from the end of one check to the start of the next. */
   readonly intervalMs: number;
   /** A check that takes longer has failed. */
   readonly timeoutMs: number;

@@ -56,7 +56,8 @@ export class PersistentKey {
    */
   #modRevision: number | undefined;
   /**
-   * Mod revision of its last put, on any session: the key may still be there if that session is not over yet.
+   * The mod revision of this object's last put. The key may still exist if the session of that put has not
+   * expired on the servers.
    */
   #ownRevision = 0;
   /** The newest revision at which the key was seen deleted, or put by somebody else. */
@@ -122,7 +123,7 @@ export class PersistentKey {
     return this.#value;
   }
 
-  /** Changes the value. A refused one is tried again and again, until another one is set. */
+  /** Changes the value. A rejected put is retried until it succeeds or another value is set. */
   set(value: string): void {
     this.#value = value;
     this.#version += 1;
@@ -259,7 +260,10 @@ export class PersistentKey {
     }
   }
 
-  /** Triggers a put whenever somebody else deletes or puts the key; the put finds out which. */
+  /**
+   * Triggers a conditional put whenever another client deletes or overwrites the key. The put's result shows
+   * which of the two happened.
+   */
   async #watch(client: SessionClient, signal: AbortSignal): Promise<void> {
     const lasting = {
       onCompacted: "relist",
@@ -279,8 +283,8 @@ export class PersistentKey {
           this.#wake();
         }
       } catch (error) {
-        // Aborted, or the client or its history has ended, which the session reports. Otherwise try again: a
-        // lost right may be restored.
+        // Stop if aborted, or if the client was closed or the history ID changed, which the session reports.
+        // Retry other errors, since a revoked permission may be restored.
         if (signal.aborted || isFinal(error)) return;
         await refusal.wait(error);
       }

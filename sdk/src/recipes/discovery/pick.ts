@@ -24,7 +24,7 @@ export class Picker {
   /** `random` returns a number from 0 to below 1. */
   constructor(random: () => number) {
     this.#random = random;
-    // So that callers that start together do not all begin with the same instance.
+    // Start at a random position, so that clients that start together do not all pick the same instance.
     this.#turn = Math.floor(random() * 2 ** 16);
   }
 

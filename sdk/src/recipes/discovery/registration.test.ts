@@ -261,7 +261,7 @@ describe("a registration", () => {
     await until(() => registered(node).length === 0);
   });
 
-  it("leaves nothing registered when the call that replaces it is rejected", async () => {
+  it("no instance stays registered when a second register() with the same ID is rejected", async () => {
     const node = await startNode();
     const client = await open(node);
     const replaced = await client.register(service, "a:1", { id: "1" });

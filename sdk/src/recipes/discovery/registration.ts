@@ -121,8 +121,8 @@ export class Registration extends Handle implements AsyncDisposable {
       await this.#key.written();
       this.#accepted = published;
     } catch (error) {
-      // Revert a refused update, so that later ones do not include it. One made meanwhile does, and is
-      // refused as well.
+      // Revert a rejected update, so that later updates do not include its fields. An update made in the
+      // meantime already includes them, and is rejected too.
       const { metadata, weight, load } = this.#accepted;
       if (isAlike(published, this.#details)) this.#publish({ metadata, weight, load });
       throw error;
@@ -178,7 +178,10 @@ function healthCheck({ check, checkIntervalMs, checkTimeoutMs }: RegisterOptions
   return new HealthCheck({ check, intervalMs: checkIntervalMs ?? 5_000, timeoutMs: checkTimeoutMs ?? 2_000 });
 }
 
-/** Ten characters: for two of a service to be equal, it would need some ten million instances. */
+/**
+ * Returns a random ID of ten characters. A collision becomes likely only at about ten million instances of a
+ * service.
+ */
 function randomId(): string {
   return Math.random().toString(36).slice(2, 12).padEnd(10, "0");
 }

@@ -83,8 +83,8 @@ async function* leaders(
       }
       return;
     } catch (error) {
-      // Disconnected for longer than history is kept: the leaders in between are lost, but not the present
-      // one.
+      // The missed events were compacted. Intermediate leaders cannot be reported, so continue with the
+      // current one.
       if (!(error instanceof Compacted)) throw error;
     }
   }

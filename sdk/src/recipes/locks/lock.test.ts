@@ -188,7 +188,7 @@ describe("a lock", () => {
     await expect(client.lock("/l", { timeoutMs: 50 })).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED" });
   });
 
-  it("rejects a lock on a path that holds the items of a sequence", async () => {
+  it("rejects a lock on a path that already has sequential keys without a lease", async () => {
     const client = await open(await startNode());
     await client.put("/l/a", "two shirts", { sequential: true });
     await expect(client.lock("/l/a")).rejects.toMatchObject({
@@ -423,7 +423,7 @@ describe("a lock", () => {
     await released.promise;
   });
 
-  it("a lock does not count as released while its session only may have expired", async () => {
+  it("a lock does not count as released while the expiry of its session is unconfirmed", async () => {
     const node = await startNode();
     const owner = await open(node, { sessionTtlMs: 200, requestTimeoutMs: 500 });
     const lock = await owner.lock("/l");

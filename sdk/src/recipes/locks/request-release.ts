@@ -26,7 +26,7 @@ export async function requestRelease(
   { note = "", ...options }: ReleaseRequestOptions,
 ): Promise<boolean> {
   const owners = await ownersOf(client, key, options);
-  // An etcd client does not read the request, and would leave it behind for its successors to wait for.
+  // Skip etcd clients: they neither read nor delete the request key, and later waiters would block on it.
   const listening = owners.filter((owner) => !isEtcdContender(key, owner));
   await Promise.all(
     listening.map(({ path, createRevision, lease }) => {

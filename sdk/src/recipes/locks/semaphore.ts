@@ -91,7 +91,7 @@ async function takePermit(
   }
 }
 
-/** Resolves once a permit was seen free. Only the caller, whose turn it is, can take it. */
+/** Resolves once a permit is free. The caller is first in the queue, so no other client can take it. */
 async function waitForFreePermit(semaphore: Semaphore, signal: AbortSignal): Promise<void> {
   const { client, holders, permits, onWait } = semaphore;
   for (;;) {

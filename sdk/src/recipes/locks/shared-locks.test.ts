@@ -77,7 +77,7 @@ describe("a read-write lock", () => {
     await expect(at(clients, 0).writeLock("/rw", { timeoutMs: 50 })).rejects.toThrow(/already holds it/);
   });
 
-  it("read and write locks pass the fence only until they are released", async () => {
+  it("writes fenced by a read or write lock succeed only until it is released", async () => {
     const { clients } = await cluster(2);
     const [mine, other] = [at(clients, 0), at(clients, 1)];
     const [first, second] = [await mine.readLock("/rw"), await other.readLock("/rw")];

@@ -40,7 +40,7 @@ export class Contender implements Ownership {
   readonly #unsubscribe: () => void;
   readonly #disown: () => void;
   #isReleased = false;
-  /** Resolves once its entry is gone; undefined as long as it owns. */
+  /** Resolves once the queue entry is deleted; undefined while the contender still owns the key. */
   #departure: Promise<void> | undefined;
 
   private constructor(client: QueueClient, { key, path, token }: QueueEntry, own: OwnEntry, shared: boolean) {
@@ -76,7 +76,7 @@ export class Contender implements Ownership {
     return whileWaiting(client, key, options, contend, [key, ...turn.others]);
   }
 
-  /** Like `acquire`, but waits until `stop` is aborted, as it is when the entry is deleted. */
+  /** Like `acquire`, but waits until `stop` is aborted. Deleting the queue entry also aborts `stop`. */
   static async contend(
     client: QueueClient,
     key: string,
@@ -108,7 +108,7 @@ export class Contender implements Ownership {
     return this.#lost.signal;
   }
 
-  /** Whether it was released before it could be lost. */
+  /** Whether the ownership ended by an explicit release rather than by being lost. */
   get isReleased(): boolean {
     return this.#isReleased;
   }

@@ -43,7 +43,7 @@ export abstract class Held extends Handle implements Ownership, AsyncDisposable 
     return this.#contender.releaseRequested;
   }
 
-  /** Whether the owner released it before it could be lost. */
+  /** Whether the ownership ended by an explicit release rather than by being lost. */
   get isReleased(): boolean {
     return this.#contender.isReleased;
   }

@@ -5,9 +5,9 @@ import type { Held } from "./held.js";
 import type { SessionClient } from "./queue-client.js";
 
 /**
- * Whether a transient error of owned work comes from an outage or from the loss of its ownership, so that
- * another run can succeed. The work's own timeout, or a stale fence, would fail every run of a healthy
- * cluster.
+ * Whether work that ran under a lock failed because of an outage or the loss of the lock, so that a restart
+ * can succeed. The work's own timeout or an unrelated stale fence does not count, since it would recur on a
+ * healthy cluster.
  */
 export async function isCausedByOutage(
   error: QuorateError,

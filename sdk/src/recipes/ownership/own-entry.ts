@@ -50,8 +50,8 @@ export class OwnEntry {
   }
 
   /**
-   * Sets the only listener, called once the entry is gone or can no longer be watched: at once if it already
-   * is.
+   * Sets the listener to call when the entry is deleted or can no longer be watched. If that has already
+   * happened, it is called immediately.
    */
   set onGone(listener: (reason: QuorateError) => void) {
     this.#onGone = listener;
@@ -132,7 +132,7 @@ export class OwnEntry {
     const { key, path } = this.#entry;
     if (entry?.path !== releaseRequestPath(path)) return;
     const note = entry.text();
-    // The recipes of released versions print this text.
+    // Keep this wording: released versions of the recipes print it.
     const message = `${key}: ${entry.user || "somebody"} asks for it${note === "" ? "" : `: ${note}`}`;
     this.#releaseRequest.abort(new DOMException(message, "AbortError"));
   }

@@ -7,9 +7,7 @@ import type { CallOptions } from "../../process/call-options.js";
 import type { Departures } from "../../process/departures.js";
 import type { RecipeWatchOptions, Watch } from "../../watch/watch-event.js";
 
-/**
- * What ownership, and everything built on it, needs from a client: some calls and the state of its session.
- */
+/** The client methods and session state that locks, and the recipes built on them, use. */
 export interface QueueClient {
   list(path: string, options?: ListOptions): Promise<Listing>;
   put(path: string, value: string | Uint8Array, options?: PutOptions): Promise<PutOutcome>;

@@ -44,7 +44,10 @@ export interface QueuePlace {
 /** The size of the first page, and of the first backward scan in revisions. Most queues are shorter. */
 const FRONT_NODES = 16;
 
-/** Nodes listed on entering an exclusive queue. Every member builds, hashes and stores them. */
+/**
+ * The number of keys listed when joining an exclusive lock's queue. It is small because every member
+ * computes, hashes and stores the result.
+ */
 const ENTERING_NODES = 2;
 
 /** The factor by which each backward scan widens. */
@@ -69,8 +72,8 @@ export function isContender(key: string, entry: Entry | undefined): entry is Ent
 }
 
 /**
- * Whether an entry is an item of a sequence: those are stored in the same place. Contenders' entries are on a
- * session from the beginning; an item is not, and would never leave the queue.
+ * Whether the entry is an ordinary sequential key rather than a lock contender. Both are named alike, but a
+ * contender's entry is created with a lease. An ordinary key would block the queue forever.
  */
 function isItem({ lease, version }: Entry): boolean {
   return lease === 0 && version === 1;
@@ -94,7 +97,9 @@ export function frontOfQueue(key: string, isShared: boolean): TxnOp {
   };
 }
 
-/** Whether the front of a queue shows a contender ahead of an entry, and no item of a sequence. */
+/**
+ * Whether the front of the queue has a contender ahead of the given entry, and no ordinary sequential key.
+ */
 export function isBehindContender({ key, token }: QueueEntry, { nodes }: Listing): boolean {
   const ahead = nodes.flatMap(({ entry }) =>
     isContender(key, entry) && entry.createRevision < token ? entry : [],
@@ -138,7 +143,7 @@ export function readSince(since: number | undefined): ListOptions {
 }
 
 interface ScanResult extends QueuePlace {
-  /** Whether the entry's own place was reached. */
+  /** Whether the scan reached the contender's own position. */
   readonly complete: boolean;
 }
 

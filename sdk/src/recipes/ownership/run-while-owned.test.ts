@@ -35,7 +35,7 @@ describe("runWhileLocked and runWhileLeading", () => {
     expect(queue(node)).toEqual(["/led"]);
   });
 
-  it("fails on an initial rejection, but retries a later one until it is fixed", async () => {
+  it("runWhileLocked fails if its first acquisition is rejected, but retries later rejections", async () => {
     const node = await startNode();
     const client = await open(node);
     const isPut = ({ operation }: { operation: { case?: string | undefined } }): boolean =>

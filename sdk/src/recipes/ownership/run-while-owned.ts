@@ -25,7 +25,10 @@ const FAILURES_TO_WARN = 3;
 
 /** Options of {@link runWhileOwned}. */
 interface RunWhileOwnedOptions extends RunOptions {
-  /** Whether the application has already stored data there. Default false. */
+  /**
+   * Whether the recipe has already written keys successfully, so that an initial rejection does not indicate
+   * a misconfiguration. Default false.
+   */
   readonly hasStoredData?: boolean;
 }
 
@@ -75,7 +78,7 @@ export async function runWhileOwned<Owned extends Held, Result>(
       if (failure !== undefined && !(await isCausedByOutage(failure, client, owned))) throw error;
     } finally {
       forget();
-      // If this takes too long, it goes on in the background until the entry is gone.
+      // If the release times out, it continues in the background.
       await owned[Symbol.asyncDispose]().catch(() => undefined);
     }
     if (failure === undefined) continue;

@@ -86,7 +86,8 @@ export async function enterQueue(
     const { revision, results } = await client.txn({ then, waitsForEtcd }, options);
     const [, front] = results;
     if (front?.kind !== "list") throw new Internal(`${key}: the queue was not listed`);
-    // A cluster with members of an older version does not reject the first put.
+    // Also check the listing: a cluster with older members does not reject the put when an etcd client is
+    // queued.
     const isBehindEtcd =
       waitsForEtcd || front.nodes.some(({ entry }) => entry && isEtcdContender(key, entry));
     return { entry: { key, path: entryPath(key, revision), token: revision }, front, isBehindEtcd };
@@ -135,7 +136,8 @@ export async function waitForTurn(
   const { entry } = entered;
   const { token } = entry;
   const isBlocking = blocking ?? true;
-  // Outdated by the time the other queues are clear.
+  // The initial listing is usable only if there are no other queues to wait for. Otherwise it is outdated by
+  // then.
   let front = others.length === 0 ? entered.front : undefined;
   // The newest revision known: the queue is never read as of an older one. Undefined if none is known.
   let since: number | undefined = token;
@@ -187,7 +189,7 @@ export async function waitForTurn(
     const place = shared ? await readPosition(entry) : await step(entry);
     if (!place.present) throw goneError(client, entry);
     if (!shared && place.predecessor !== undefined) continue;
-    // After the sequential entries, so that only the first of those watches an etcd client.
+    // Wait for etcd clients last, so that only the first native contender watches an etcd client's entry.
     const etcdQueue = etcdQueues.pop();
     if (etcdQueue !== undefined) {
       await waitForEtcd(etcdQueue);
@@ -201,7 +203,7 @@ export async function waitForTurn(
   }
 }
 
-/** Repeats a read of several pages while compaction overtakes it, or the cluster is unavailable. */
+/** Retries a paginated read if its revision is compacted or the cluster is unavailable. */
 async function latest<T>(read: () => Promise<T>, signal: AbortSignal): Promise<T> {
   for (;;) {
     try {

@@ -37,7 +37,8 @@ export async function whileWaiting<T>(
   const abort = (): void =>
     stop.abort(new Cancelled(`${key}: aborted while waiting`, { cause: signal?.reason }));
   const lapse = client.onLapse((reason) => {
-    // A session that only may have expired can recover: the place in the queue is checked before it counts.
+    // Keep waiting if the expiry is unconfirmed: the session may recover, and the queue entry is verified
+    // before the lock is granted.
     if (client.state === "expired" || client.state === "closed") stop.abort(reason);
   });
   if (signal?.aborted) abort();

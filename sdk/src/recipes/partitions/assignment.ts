@@ -38,8 +38,8 @@ export function assign(before: Assignment, workers: readonly Share[], count: num
 }
 
 /**
- * How many partitions each worker gets. Those left over by rounding go first to workers that have more
- * already, so that they stay there, and then to those that lost most by rounding.
+ * Computes how many partitions each worker gets. The remainder after rounding down goes first to workers that
+ * already have more than their share, to avoid moves, and then to those with the largest fractional share.
  */
 function partsOf(
   workers: readonly Share[],

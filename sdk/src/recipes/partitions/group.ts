@@ -9,7 +9,7 @@ export interface Group {
   readonly assignment: Assignment;
   /** The revision at which the assignment was made; 0 while there is none. */
   readonly epoch: number;
-  /** The value of the next assignment; undefined if the present one fits. */
+  /** The encoded next assignment; undefined if the current one needs no change. */
   readonly next: string | undefined;
   /** Everything that the next assignment depends on. */
   readonly cause: string;
@@ -26,7 +26,7 @@ export function readGroup(paths: GroupPaths, entries: readonly Entry[]): Group {
     const id = entry.path.slice(paths.workers.length + 1);
     if (id === "" || id.includes("/") || details === undefined) continue;
     workers.push({ id, weight: details.weight });
-    // While workers are replaced by others that want a different number, the greater one holds.
+    // If workers disagree on the partition count, as during a rollout, the highest count applies.
     partitions = Math.max(partitions, details.partitions);
   }
   workers.sort((a, b) => (a.id < b.id ? -1 : 1));

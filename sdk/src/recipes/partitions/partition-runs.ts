@@ -24,11 +24,11 @@ export interface PartitionRunsOptions extends RunListeners {
 }
 
 /**
- * The partitions that a worker has to work on, or is still working on.
+ * Runs the work for a worker's partitions, including those that it is giving up.
  *
- * Invariant: it starts work on a partition only while it owns the partition's lock, and keeps that until the
- * work has ended or `drainMs` is over. The next worker begins only then, whatever either knows of
- * assignments.
+ * Invariant: work on a partition starts only while the worker holds the partition's lock. The lock is held
+ * until the work ends or `drainMs` elapses. The next worker cannot start before then, even if the two have
+ * seen different assignments.
  */
 export class PartitionRuns {
   readonly #options: PartitionRunsOptions;
@@ -63,7 +63,7 @@ export class PartitionRuns {
     return this.#wanted.size > 0 && this.owned.length === 0;
   }
 
-  /** Why the last partition was not taken, if it was refused. */
+  /** The error with which the last attempt to lock a partition was rejected, if any. */
   get refusal(): QuorateError | undefined {
     return this.#refusals.refusal;
   }
@@ -91,7 +91,8 @@ export class PartitionRuns {
           );
         },
         (signal, owned) => this.#work(signal, owned),
-        // The worker's own key is stored there already.
+        // The worker has already written its membership key, so a rejection does not indicate a
+        // misconfiguration.
         { signal: stop.signal, hasStoredData: true, onFailure },
       );
     } catch (error) {

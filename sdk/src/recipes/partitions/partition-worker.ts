@@ -158,7 +158,7 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
     partitionWorkerCalls.leave(...given);
     this.#left ??= this.#leave();
     if (!this.#ownWork.isCalling) return this.#left;
-    // `signal` has the reason, too.
+    // Avoid an unhandled rejection. The error is also available as the reason of `signal`.
     this.#left.catch(() => undefined);
     return Promise.resolve();
   }
@@ -179,7 +179,7 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
     }
     this.#end(new Closed(`partitions: the worker ${this.id} left`));
     await this.#ended(Number.POSITIVE_INFINITY, () => false);
-    // If this takes too long, it goes on in the background until the key is gone.
+    // If the delete times out, it continues in the background.
     await key.leave().catch(() => undefined);
     if (this.#failure !== undefined) throw this.#failure.reason;
   }
@@ -219,7 +219,7 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
 
   #fail(reason: unknown): void {
     if (this.signal.aborted) return;
-    // A closed client or another history is not a failure of the work.
+    // A closed client or a changed history ID is not a failure of the work.
     if (!(reason instanceof Closed || reason instanceof HistoryChanged)) this.#failure = { reason };
     this.#end(reason);
   }

@@ -28,16 +28,16 @@ export interface PlannerOptions {
 }
 
 /**
- * Writes the next assignment once the workers have settled. Every worker has a planner, and no particular one
- * is needed: the next assignment follows from the present one and the workers, and is written only over the
- * one that it was made from.
+ * Writes the next assignment once the set of workers is stable. Every worker runs a planner, and any of them
+ * can do the write: the result depends only on the current assignment and workers, and the write succeeds
+ * only if that assignment is unchanged.
  */
 export class Planner {
   readonly #options: PlannerOptions;
   readonly #refusals: RefusalWarning;
   readonly #stopped = new AbortController();
   #timer: NodeJS.Timeout | undefined;
-  /** The `cause` of the change that is waited for. */
+  /** The `Group.cause` for which the settle timer is running. */
   #cause: string | undefined;
   /** When the assignment first became outdated. */
   #sinceMs: number | undefined;

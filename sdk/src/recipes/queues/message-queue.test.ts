@@ -213,7 +213,7 @@ describe("a message queue", () => {
     const node = await startNode();
     const client = await open(node);
     const mail = client.queue(path, { attemptsMax: 2 });
-    // One message becomes a dead letter from its original lane, the other from a delayed lane.
+    // One message becomes a dead letter directly, and the other after having been delayed.
     await mail.send("5", { priority: 5 });
     for (let attempt = 1; attempt <= 2; attempt += 1) await (await mail.receive()).retry({ delayMs: 1 });
     await mail.send("7", { priority: 7 });
@@ -408,7 +408,7 @@ describe("a message queue", () => {
     expect(await sent).toMatchObject({ path: expect.stringContaining(path) });
   });
 
-  it("cancelled receives leave no claim behind and do not count as deliveries", async () => {
+  it("cancelled receives leave no message locked and do not count as deliveries", async () => {
     const node = await startNode();
     const mail = (await open(node)).queue(path, { attemptsMax: 2 });
     await mail.send("a");

@@ -54,12 +54,12 @@ export interface MessageClient {
 export class MessageQueue extends Handle {
   readonly #client: MessageClient;
   readonly #sessions: SessionSource;
-  /** Due times are by the servers' clocks, so that a sender whose own is wrong delays nothing. */
+  /** Due times use the servers' clocks, so that a wrong clock on the sender does not affect delivery. */
   readonly #clock: ClusterClock;
   readonly #paths: QueuePaths;
   readonly #attemptsMax: number;
   readonly #lengthMax: number;
-  /** The claimant of each session that receives messages. */
+  /** For each session, the object that claims messages on behalf of its receivers. */
   readonly #claimants = new WeakMap<QueueClient, Claimant>();
   /** How many messages may be sent before the length is measured again. */
   #credit = 0;
@@ -128,7 +128,7 @@ export class MessageQueue extends Handle {
     return this.#receive("queue.receive", options);
   }
 
-  /** `action` is the call that asks for it. */
+  /** `action` is the name of the public call, for error messages. */
   async #receive(
     action: string,
     { signal, timeoutMs = Number.POSITIVE_INFINITY }: AcquireOptions,
@@ -189,13 +189,14 @@ export class MessageQueue extends Handle {
       for (const { path } of nodes) {
         const place = this.#paths.place(path);
         if (place !== undefined) {
-          // Only messages that were delayed have a time, and need a clock.
+          // Fetch the cluster's time only if a delayed message is found.
           if (place.dueMs > 0) nowMs ??= await this.#clock.now();
           last = { path, kind: place.dueMs > (nowMs ?? 0) ? "delayed" : "ready" };
           count[last.kind] += 1;
         } else if (this.#paths.isDeadLetter(path)) count.dead += 1;
         else if (last !== undefined && messageOfClaim(path) === last.path) {
-          // A claim directly follows its message; other entries may wait behind the claim.
+          // A receiver's claim key sorts directly after its message. Further entries may be queued behind the
+          // claim.
           count[last.kind] -= 1;
           count.taken += 1;
           last = undefined;
@@ -301,8 +302,8 @@ export class MessageQueue extends Handle {
     const timeoutMs = Math.max(1, this.#sessions.requestTimeoutMs / 2);
     const { keys } = await this.#client.stat(this.#paths.messages, { timeoutMs }).catch(async (error) => {
       this.#lastError = error;
-      // Pause here, while others share this measurement, so that later senders stay behind those that wait
-      // already.
+      // Pause inside the shared measurement, so that later senders cannot overtake those that are already
+      // waiting.
       if (isTemporary(error)) await pause(DISTURBED_PAUSE_MS);
       throw error;
     });
@@ -379,7 +380,7 @@ function untilReported(report: Promise<void>, { stopped, departures }: Consuming
   });
 }
 
-/** UTF-16 units of an error's text that are stored with a failed message. */
+/** Maximum length, in UTF-16 units, of the error text stored with a failed message. */
 const REASON_UNITS_MAX = 1_000;
 
 /**

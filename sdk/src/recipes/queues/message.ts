@@ -14,7 +14,7 @@ import type { QueueClient } from "../ownership/queue-client.js";
 import { messageCalls } from "./arguments.js";
 import type { RetryOptions } from "./options.js";
 
-/** A message that was claimed. */
+/** A message, and the key (claim) that locks it for one receiver. */
 export interface Claim {
   readonly place: MessageLocation;
   readonly entry: Entry;
@@ -174,8 +174,8 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
   }
 
   /**
-   * Ends this receiver's hold on the message. Deletes the claim unless it is `gone`: left there, it would
-   * keep the message from everybody for as long as the session lives.
+   * Releases the message. Deletes the receiver's claim key unless it is already `gone`, because it would
+   * block other receivers until the session ends.
    */
   #end(reason: QuorateError, gone?: Promise<void>): void {
     if (this.#lost.signal.aborted) return;

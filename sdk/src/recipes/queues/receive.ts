@@ -24,11 +24,16 @@ import { type Claim, giveBack } from "./message.js";
 const FREE_MIN = 32;
 const FREE_MAX = 1_024;
 
-/** Keys read in the first page, and the most in any: a message that is being worked on has three. */
+/**
+ * The initial and maximum page sizes of a scan, in keys. A message that is being processed has three keys.
+ */
 const PAGE_NODES = 128;
 const PAGE_NODES_MAX = 4_096;
 
-/** The cap on consecutive lost claim races, which limits how far down the queue receivers pick. */
+/**
+ * Cap on the count of consecutive races lost to other clients. The higher the count, the further down the
+ * queue receivers pick a message.
+ */
 const MISSES_MAX = 8;
 
 /** The messages that can be delivered. */
@@ -37,7 +42,7 @@ interface ScanResult {
   readonly free: readonly MessageLocation[];
   /** Changes after this revision may have been missed. */
   readonly revision: number;
-  /** When the next one is due; Infinity if there is none. */
+  /** When the next delayed message is due; Infinity if there is none. */
   readonly dueMs: number;
 }
 
@@ -170,8 +175,8 @@ async function findUnclaimed(queue: ScanContext, wanted: number): Promise<ScanRe
 }
 
 /**
- * Reads unclaimed messages after a path, up to `count` or the next one that is not due; without a path, only
- * those delayed or retried.
+ * Reads up to `count` unclaimed messages after a path, and stops at the first that is not due. Without a
+ * path, it reads only delayed and retried messages.
  */
 async function scan(
   { client, paths, clock, signal }: ScanContext,
@@ -190,11 +195,11 @@ async function scan(
     for (const { path } of nodes) {
       if (from !== paths.ready && path > paths.ready)
         return { free, revision: seen, dueMs: Number.POSITIVE_INFINITY };
-      // A claim directly follows its message.
+      // A receiver's claim key sorts directly after its message.
       if (messageOfClaim(path) === free.at(-1)?.path && free.length > 0) free.pop();
       const place = paths.place(path);
       if (place === undefined) continue;
-      // Only messages that were delayed have a time, and need a clock.
+      // Fetch the cluster's time only if a delayed message is found.
       if (place.dueMs > 0) nowMs ??= await clock.now();
       if (place.dueMs > (nowMs ?? 0) || free.length > count)
         return { free: free.slice(0, count), revision: seen, dueMs: place.dueMs };
@@ -276,7 +281,10 @@ async function waitForMessage(
   }
 }
 
-/** Whether a message was added, or a claim ended without its message, whose delete would come first. */
+/**
+ * Whether the event makes a message available: a message was added, or a receiver's claim was deleted while
+ * its message remains. If both are deleted, the message's event comes first.
+ */
 function freesMessage({ kind, path }: WatchEvent, paths: QueuePaths, gone: string): boolean {
   if (kind === "put") return paths.place(path) !== undefined;
   const message = messageOfClaim(path);

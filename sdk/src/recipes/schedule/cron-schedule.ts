@@ -17,8 +17,8 @@ export class CronSchedule {
   }
 
   /**
-   * The time of the next run after the one at `last`: if several have passed since, the latest stands for
-   * all. Undefined if none will come.
+   * Returns the next scheduled time after `last`, or the latest one if several were missed. Undefined if
+   * there are no more.
    */
   next(last: Date, now: Date): Date | undefined {
     const next = this.#cron.nextRun(last) ?? undefined;

@@ -15,8 +15,8 @@ import { runWhileOwned } from "../ownership/run-while-owned.js";
 import type { CronSchedule } from "./cron-schedule.js";
 
 /**
- * How far the clocks of working machines differ at most, in milliseconds. A last run further in the future
- * comes from a wrong clock.
+ * Maximum expected clock skew between machines, in milliseconds. A run recorded further in the future
+ * indicates a wrong clock.
  */
 const CLOCKS_DIFFER_MAX_MS = 600_000;
 
@@ -94,7 +94,8 @@ async function lastOf(record: RunRecord, key: string, signal: AbortSignal): Prom
 }
 
 /**
- * Records the run that begins. Retries all but an initial refusal: nobody else writes there under this lock.
+ * Records the start of a run. Retries every error except an initial rejection, which is safe because only the
+ * lock holder writes this key.
  */
 async function note(write: () => Promise<PutOutcome>, signal: AbortSignal, isFirst: boolean): Promise<void> {
   while (!signal.aborted) {

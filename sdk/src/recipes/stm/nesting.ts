@@ -4,8 +4,9 @@ const holders = new AsyncLocalStorage<{ isRunning: boolean }>();
 let running = 0;
 
 /**
- * Runs the function of a transaction that has the turn for a key. Tracking its asynchronous calls slows every
- * promise of the process, so the tracking is on only while such a function runs.
+ * Runs the function of a transaction that is first in a key's queue, and tracks its async context to detect
+ * nested transactions. Tracking slows every promise in the process, so it is enabled only while such a
+ * function runs.
  */
 export async function holdingTurn<Result>(work: () => Promise<Result>): Promise<Result> {
   const holder = { isRunning: true };
@@ -20,7 +21,8 @@ export async function holdingTurn<Result>(work: () => Promise<Result>): Promise<
 }
 
 /**
- * Whether the caller runs inside a transaction that has a turn: it must not queue behind that transaction.
+ * Whether the caller is nested in a transaction that is first in a key's queue. Queueing behind that
+ * transaction would deadlock.
  */
 export function isInsideTurn(): boolean {
   return holders.getStore()?.isRunning === true;

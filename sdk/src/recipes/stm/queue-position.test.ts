@@ -73,7 +73,7 @@ it("skips a slow transaction, which may be waiting for the next one in the queue
 it("a queued transaction without a timeout waits as long as others get responses", async () => {
   const [first, patient, hurried] = [place(), place(), place(5_000)];
   await first.queueFor("/a");
-  // Each keeps its turn for a second.
+  // Each earlier transaction blocks the queue for a second.
   const before = Array.from({ length: 10 }, () => place().queueFor("/a"));
   const waiting = patient.queueFor("/a");
   const refused = expect(hurried.queueFor("/a")).rejects.toMatchObject({

@@ -23,7 +23,7 @@ export class QueuePosition {
   #turn: Turn | undefined;
   #left: Snapshot | undefined;
 
-  /** `stop` ends its waiting. */
+  /** Aborting `stop` cancels the wait in the queue. */
   constructor(turns: Turns, txnDeadline: TransactionDeadline, stop: AbortSignal) {
     this.#turns = turns;
     this.#txnDeadline = txnDeadline;
@@ -60,7 +60,7 @@ export class QueuePosition {
     return this.#left;
   }
 
-  /** The key to read after the writes, for the next one in line; undefined for none. */
+  /** The key to read after the writes, as a prefetch for the next queued transaction; undefined for none. */
   wantedNext({ compares = [], then = [] }: TxnSpec): string | undefined {
     const turn = this.#turn;
     const isFull = then.length >= SHARING_OPS_MAX || then.some(({ kind }) => kind === "txn");

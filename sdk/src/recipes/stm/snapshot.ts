@@ -2,7 +2,7 @@ import type { Entry } from "../../kv/entry.js";
 import type { TxnOutcome } from "../../kv/outcome.js";
 import type { TxnSpec } from "../../kv/txn.js";
 
-/** The store as of one revision, as far as it is known. */
+/** The entries that have been read at one revision. */
 export interface Snapshot {
   readonly revision: number;
   readonly entries: ReadonlyMap<string, Entry | undefined>;

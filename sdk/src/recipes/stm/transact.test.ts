@@ -69,7 +69,7 @@ describe("transact", () => {
     await client.transact(async (tx) => {
       await increment("/count")(tx);
       runs += 1;
-      // After this conflict, the outer transaction has the turn for the key.
+      // After this conflict, the outer transaction is first in the key's queue.
       if (runs === 1) await other.put("/count", "5");
       else
         await client.transact(async (inner) => inner.put("/seen", (await inner.get("/count"))?.text() ?? ""));

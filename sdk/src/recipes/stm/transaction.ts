@@ -75,9 +75,8 @@ export class Transaction extends Handle {
       if (known !== undefined) return known;
       const read = this.#read(path);
       this.#reads.set(path, read);
-      // A failed read counts at the end even if the function does not await it, such as the second of two
-      // reads when the first has failed. Return this very promise: another one could cause an unhandled
-      // rejection.
+      // A failed read fails the transaction even if the function never awaits it. Return this same promise,
+      // because a derived one could cause an unhandled rejection.
       read.catch(() => undefined);
       return read;
     });
@@ -164,7 +163,7 @@ export class Transaction extends Handle {
 
 const encoder = new TextEncoder();
 
-/** An entry that is not written yet. */
+/** Builds the entry that a transaction sees for its own uncommitted put. */
 function unwritten(path: string, value: string | Uint8Array): Entry {
   return new Entry({
     $typeName: "quorate.v1.Entry",
@@ -179,7 +178,7 @@ function unwritten(path: string, value: string | Uint8Array): Entry {
   });
 }
 
-/** The first key that was no longer as the transaction had read it. */
+/** Returns the first key that has changed since the transaction read it. */
 export function changedKey({ results }: TxnOutcome, { compares = [] }: TxnSpec): string | undefined {
   return compares.find(({ target }, index) => {
     const result = results[index];

@@ -13,19 +13,19 @@ export interface PreviousTxnState {
   readonly sentAtMs: number;
 }
 
-/** A place in the line for a key. */
+/** A transaction's position in the queue for a key. */
 export interface Turn {
   readonly key: string;
   /**
-   * Resolves once it is this one's turn, with the state that the one before it has left; undefined if that is
-   * not known.
+   * Resolves when the transaction reaches the front of the queue, with the snapshot that its predecessor
+   * passed on, if any.
    */
   readonly begun: Promise<Snapshot | undefined>;
-  /** Whether others are in line behind it. */
+  /** Whether other transactions are queued behind this one. */
   readonly isFollowed: () => boolean;
-  /** Whether it has ended, perhaps because it took too long. */
+  /** Whether the transaction has left the queue, or was removed for taking too long. */
   readonly isOver: () => boolean;
-  /** Leaves the line; the next one may begin. */
+  /** Leaves the queue, so that the next transaction can start. */
   readonly end: (previous?: PreviousTxnState) => void;
 }
 
@@ -58,7 +58,7 @@ export class Turns {
     this.#lastResponseAtMs = performance.now();
   }
 
-  /** Joins the line for a key. */
+  /** Joins the queue for a key. */
   join(key: string): Turn {
     const line = this.#lines.get(key) ?? new Set();
     this.#lines.set(key, line);
@@ -76,7 +76,8 @@ export class Turns {
     const begun = new Promise<Snapshot | undefined>((resolve) => {
       begin = (previous) => {
         timer = setTimeout(end, TURN_MAX_MS);
-        // A state from before this transaction began could lack what its caller has seen.
+        // Do not reuse a snapshot from before this transaction was queued: it could miss writes that the
+        // caller has already seen.
         const isOfItsTime = previous !== undefined && joinedAtMs <= previous.sentAtMs;
         resolve(isOfItsTime ? previous.snapshot : undefined);
       };
