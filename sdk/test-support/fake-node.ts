@@ -79,7 +79,10 @@ export class FakeNode {
   answersAfter: Promise<void> | undefined;
   /** Every keepalive received. */
   readonly keepAlives: KeepAliveRequest[] = [];
-  /** The node's history: requests that name another one are refused. "" for a node that knows of none. */
+  /**
+   * The node's history ID; requests with a different one are rejected. "" simulates a node without history
+   * IDs.
+   */
   historyId = "";
   onOperation: (operation: Operation) => OperationVerdict = () => ({ kind: "serve" });
   /** Client endpoints of the members it lists, and how often it was asked for them. */

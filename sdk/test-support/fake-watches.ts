@@ -14,7 +14,10 @@ interface WatchedNode {
 
 /** The watches of a fake node, which misbehave as a test scripts it. */
 export class FakeWatches {
-  /** Whether it promises to notify a contender of its turn. It never does notify. */
+  /**
+   * Whether the node claims to notify lock waiters when they acquire the lock. It never sends the
+   * notification.
+   */
   promisesTurns = false;
   /** Every watch that was asked for. */
   readonly creates: WatchCreate[] = [];
@@ -25,7 +28,7 @@ export class FakeWatches {
   /** Entries per page of a watch's initial snapshot, and whether to break the stream after the first page. */
   initialPageEntries = 1_000;
   breakInitialOnce = false;
-  /** Events in one reply: a revision with more comes in parts. */
+  /** Maximum events per reply. Larger revisions are split over several replies. */
   replyEvents = 1_000;
   /** Breaks the streams after the first part of a revision. */
   breakPartsOnce = false;

@@ -1,6 +1,6 @@
 import type { Argument } from "../src/arguments/call.js";
 
-/** The place of an argument, or of a field inside one. */
+/** Identifies an argument of a call, or a nested field of an argument. */
 export interface Place {
   readonly argument: number;
   /** Names of fields, from the argument inwards. */

@@ -75,7 +75,7 @@ export class WatchStream {
   #followed: SessionPlace;
   readonly #retryPause = new InterruptiblePause();
 
-  /** `served` is called with the endpoint that serves watches, again and again while it does. */
+  /** `served` is called with the endpoint each time that it serves a watch. */
   constructor(
     pool: EndpointPool,
     options: ClientOptions,
@@ -124,7 +124,7 @@ export class WatchStream {
     this.open();
   }
 
-  /** The leader's endpoint, if the stream belongs there and the session shows that it can be reached. */
+  /** The leader's endpoint, if the watches prefer the leader and the session is already connected to it. */
   get #leader(): string | undefined {
     const { session, pacing } = this.#pool;
     if (typeof session !== "object" || !session.isLeader || this.#avoided.has(session.endpoint))
@@ -187,8 +187,8 @@ export class WatchStream {
       new Metadata(),
       {},
     );
-    // The connection itself reveals a hanging node only after some twelve seconds, since a watch may be
-    // silent for long.
+    // React to hangs that the session detects. Silence is normal for a watch, so this connection would need
+    // about twelve seconds to notice.
     const forgetHangs = this.#pool.onHang((hanging) => {
       const isSilent = performance.now() - present.heardAtMs >= bounds.silenceTimeoutMs;
       if (hanging !== endpoint || present !== this.#present || !isSilent) return;
@@ -233,7 +233,7 @@ export class WatchStream {
     this.#search.served();
   }
 
-  /** Notes that the present node has another history. Returns whether all nodes have. */
+  /** Records that the current node has a different history ID. Returns whether all nodes do. */
   recordForeignNode(error: QuorateError): boolean {
     return this.#search.isRefusedEverywhere(this.endpoint, error);
   }
@@ -241,7 +241,8 @@ export class WatchStream {
   #broken(present: Present, status: StatusObject): void {
     if (present !== this.#present) return;
     const { error } = failureOfStatus(status, present.endpoint);
-    // A client whose token has expired since it was admitted may have the next one by now.
+    // If the token expired after the stream was authenticated, reconnect: the client may have a new token by
+    // now.
     const isOutdated = error.code === "UNAUTHENTICATED" && present.letIn;
     if (error.code === "INVALID_ARGUMENT" || (error.code === "UNAUTHENTICATED" && !isOutdated)) {
       // The request itself is invalid, or no node admits the client.

@@ -257,7 +257,7 @@ describe("a watch", () => {
     await using watch = client.watch("/a", { fromRevision: 3 });
     const next = watch.next();
     await until(() => creates.length === 5);
-    // Half of 50, 100, 200 and 400 ms, at least.
+    // Each of the backoffs of 50, 100, 200 and 400 ms lasts at least half that long.
     expect(performance.now() - beganMs).toBeGreaterThan(370);
     for (const value of ["1", "2", "3"]) await client.put("/a", value);
     expect(await next).toMatchObject({ value: { revision: 3 } });
@@ -384,7 +384,7 @@ describe("a watch", () => {
     },
   );
 
-  it("a watch's revision is that of the next progress notification, not of the events after it", async () => {
+  it("a watch's revision does not advance past an unconsumed progress notification", async () => {
     const { client, store, members } = await cluster(1);
     await using watch = client.watch("/a", { fromRevision: 1, progress: true });
     await using second = client.watch("/a", { fromRevision: 1 });

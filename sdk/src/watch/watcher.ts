@@ -75,7 +75,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
   #history: string | undefined;
   /** When the server first rejected the start revision as being in the future. */
   futureSinceMs: number | undefined;
-  /** How often in a row a server has refused it. */
+  /** The number of consecutive times that a server has rejected the watch. */
   refusals = 0;
 
   constructor(path: string, options: WatcherOptions, feed: WatchFeed) {
@@ -131,9 +131,9 @@ export class Watcher extends Handle implements Watch<Delivered> {
   }
 
   /**
-   * Whether the watch may start over although history was compacted. It may if its initial entries were never
-   * complete: none of them was delivered, so those of a newer revision do as well. Attempts are limited, in
-   * case compaction overtakes every reading.
+   * Whether the watch can restart after a compaction. It can if its initial snapshot was incomplete: nothing
+   * has been delivered, so a newer snapshot is just as good. Restarts are limited, in case every attempt is
+   * compacted.
    */
   beginsAgain(): boolean {
     if (this.#options.initial !== true || this.#position !== undefined) return false;
@@ -150,9 +150,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
     return this.#history ?? this.#options.history;
   }
 
-  /**
-   * The request that starts it, or continues it after the last event received, in the history `historyId`.
-   */
+  /** Builds the request that starts the watch, or resumes it after the last event received. */
   create(watchId: bigint, historyId: string): WatchCreate {
     this.named = historyId;
     this.#initialEntries = [];
@@ -175,18 +173,24 @@ export class Watcher extends Handle implements Watch<Delivered> {
     };
   }
 
-  /** The watched entry held its lock at `revision`; 0 if the server cannot report that. */
+  /**
+   * Called when the server reports that the watched queue entry held its lock at `revision`; 0 if the server
+   * does not support this.
+   */
   turn(revision: number): void {
     this.#onTurn?.(revision === 0 ? undefined : revision);
     this.#onTurn = undefined;
   }
 
-  /** A server named the history of the watch, or "" for none. */
+  /** Records the history ID that a server reported; "" for none. */
   setHistory(history: string): void {
     if (history !== "") this.#history = history;
   }
 
-  /** The server has started the watch; without a snapshot to come, its revision is the position. */
+  /**
+   * Called when the server has created the watch. Unless an initial snapshot follows, `revision` is its
+   * starting position.
+   */
   created(revision: number): void {
     this.futureSinceMs = undefined;
     this.refusals = 0;
@@ -203,7 +207,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
     const asked = this.#options.unservedTimeoutMs ?? bounds.watchUnservedMs;
     const waits = !Number.isFinite(asked);
     if (this.#over !== undefined || this.#unserved !== undefined) return;
-    // Even a watch that waits for ever does not do so if only nodes with another history are left.
+    // Even a watch without a timeout fails if all reachable nodes have a different history ID.
     if (waits && this.#lastError?.code !== "HISTORY_CHANGED") return;
     const timeoutMs = waits ? bounds.watchUnservedMs : asked;
     this.#unserved = new Deadline(timeoutMs, () => {

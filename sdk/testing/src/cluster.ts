@@ -23,9 +23,7 @@ const fillerPath = "/quorate-testing/filler";
 const FILLER_BYTES = 1_048_576;
 /** The size of a put that must succeed for the cluster to count as having free space. */
 const FREE_BYTES_MIN = 65_536;
-/**
- * Pause between two checks whether the servers have reached a state, in milliseconds, and the most checks.
- */
+/** The interval in milliseconds, and the maximum number, of polls for a server state. */
 const POLL_INTERVAL_MS = 20;
 const POLLS_MAX = 250;
 /** The time allowed for a request whose response will be dropped, in milliseconds. */
@@ -48,7 +46,7 @@ export class TestCluster implements AsyncDisposable {
   readonly endpoints: readonly string[];
   readonly #bundle: ServerBundle;
   readonly #parts: Parts;
-  /** Bypasses the proxies: what a test does to its clients does not affect it. */
+  /** An administrative client that bypasses the proxies, so that injected faults do not affect it. */
   readonly #operator: Quorate;
   #delayMs = 0;
   /** Whether everything that the servers send to clients is lost. */
@@ -144,7 +142,7 @@ export class TestCluster implements AsyncDisposable {
       this.#bundle.advanceClock(Math.min(left, CLOCK_STEP_MS));
       await sleep(HEARTBEAT_MS);
     }
-    // Leases end through the log: this read waits for that.
+    // Lease expiry goes through the log, and this linearizable read waits until it is applied.
     await this.#operator.get(readyPath);
   }
 
@@ -177,8 +175,8 @@ export class TestCluster implements AsyncDisposable {
 
   /** Writes until the cluster is full: puts then fail with SpaceExceeded, until `freeSpace`. */
   async fillSpace(): Promise<void> {
-    // After servers refuse a put, they compact their history and have room again: that must be filled, too.
-    // Without any history they compact nothing, so make some first.
+    // A rejected put triggers a compaction, and the space that this frees must be filled too. Create some
+    // history first, or there would be nothing to compact.
     await this.#operator.put(fillerPath, "");
     const { revision } = await this.#operator.delete(fillerPath);
     await this.#fill();
@@ -196,8 +194,8 @@ export class TestCluster implements AsyncDisposable {
   /** Deletes the keys that `fillSpace` wrote, and resolves when writes are accepted again. */
   async freeSpace(): Promise<void> {
     await this.#operator.delete(fillerPath, { recursive: true });
-    // Deleted data takes room until the servers compact it. Before that they accept one put, to have a
-    // revision up to which they can compact.
+    // Deleted data uses space until it is compacted. The servers accept one put before then, which gives them
+    // a revision to compact to.
     await this.#eventually(
       async () => (await this.#puts(FREE_BYTES_MIN)) && (await this.#puts(FREE_BYTES_MIN)),
     );

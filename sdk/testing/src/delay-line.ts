@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-// Not the globals, which a test may have replaced with fake timers.
+// Imported explicitly, because a test may have replaced the globals with fake timers.
 import { performance } from "node:perf_hooks";
 import { clearTimeout, setTimeout } from "node:timers";
 

@@ -9,7 +9,10 @@ const memoryFolder = "/dev/shm";
  * 64 MiB, which four would fill.
  */
 const MEMORY_BYTES_MIN = 268_435_456;
-/** Precedes the process id, and tells containers apart, where the same ids belong to other processes. */
+/**
+ * The prefix of directory names. It includes the PID namespace, because different containers can use the same
+ * PIDs.
+ */
 const prefix = `quorate-testing-${processNamespace()}-`;
 /**
  * Age at which folders from another container are removed, in milliseconds: whether their processes still run

@@ -8,7 +8,7 @@ import { createServer } from "node:net";
  */
 const PORT_MIN = 20_000;
 const PORT_MAX = 32_000;
-/** Far more attempts than ports in use could explain. */
+/** Maximum attempts to find free ports, far more than normal collisions require. */
 const ATTEMPTS_MAX = 1_000;
 
 /**

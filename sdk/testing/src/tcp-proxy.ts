@@ -20,7 +20,7 @@ export interface Disturbance {
 
 interface Connection {
   readonly dialer: Socket;
-  /** Undefined until bytes may flow outbound: a held link lets no connection through. */
+  /** The connection to the target. It is not opened while outbound traffic is held. */
   target: Socket | undefined;
   /** The bytes in transit in each direction; undefined while there is no target. */
   lines: Readonly<Record<Direction, DelayLine>> | undefined;
@@ -75,7 +75,7 @@ export class TcpProxy implements Disposable {
     }
   }
 
-  /** Ends one hold; the bytes flow again once none is left. */
+  /** Undoes one call of `hold`. Traffic resumes when no holds remain. */
   release(direction: Direction): void {
     if (this.#holds[direction] === 0) throw new Error(`release of a link that is not held ${direction}`);
     this.#holds[direction] -= 1;

@@ -9,7 +9,7 @@ import {
 
 /** Maximum number of node ids in a run; none is reused. */
 const IDS_MAX = 9;
-/** Messages kept to be delivered again much later. */
+/** Maximum number of messages saved for a much later replay. */
 const REPLAYS_MAX = 200;
 
 /** Event counts, to verify that a run exercised the cluster. */
@@ -165,7 +165,7 @@ export class Chaos {
     node.raft.readIndex(context);
   }
 
-  /** A node finds its connections with its leader closed, whether or not the leader is alive. */
+  /** Simulates the loss of a node's connections to its leader, whether or not the leader is alive. */
   #disconnect(): void {
     const node = this.#pickAlive();
     if (node === undefined || node.raft.isLeader || node.raft.leader === 0) return;
@@ -204,7 +204,7 @@ export class Chaos {
   #cut(): void {
     const node = this.#pickAlive();
     if (node === undefined || node.appliedIndex <= node.storage.position.index + 3) return;
-    // The log is cut only after the state machine's own writes.
+    // Compact the log only after the state machine's pending writes have completed.
     if (node.disk.some(({ persist }) => persist?.snapshot !== undefined)) return;
     node.raft.cut(node.storage.cut(node.appliedIndex - 2));
   }
@@ -315,8 +315,8 @@ export class Chaos {
   }
 
   /**
-   * Stops a node that applied its own removal, as the driver does, but only sometimes: the driver may not get
-   * to it.
+   * Stops a node that has applied its own removal, as the driver does. This is sometimes skipped, because the
+   * real driver may not stop in time.
    */
   #retireIfRemoved(node: Node): void {
     const { configuration, index } = this.network.configurationAt(node, node.appliedIndex);

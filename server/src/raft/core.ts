@@ -15,7 +15,7 @@ import type { ReadState } from "./ready.js";
 /** A leadership transfer in progress. */
 interface Transfer {
   readonly to: number;
-  /** Ticks since it began. */
+  /** Ticks since the transfer began. */
   ticks: number;
 }
 
@@ -200,7 +200,7 @@ export class RaftCore {
         // Never beyond the follower's match index: its log may differ from there on.
         commitIndex: Math.min(progress.matchIndex, this.log.committed),
         readRound: this.reads.newestRound,
-        // Without an echo, a follower whose version does not know `stalled` stops serving, too.
+        // Echo no tick during a stall, so that an older follower that ignores `stalled` also stops serving.
         heardTick: isStalled ? 0 : progress.heardTick,
         stalled: isStalled,
       });

@@ -1,10 +1,13 @@
 import type { RaftConfig } from "./config.js";
 
-/** Early campaigns after each loss of a leader, or start: two, since the first may fail. */
+/** Maximum early campaigns after startup or the loss of a leader. The second is in case the first fails. */
 const CAMPAIGNS_MAX = 2;
 
 // The following are fractions of an election timeout.
-/** Delay before the first campaign: time for the other followers to notice as well, or they would refuse. */
+/**
+ * Delay before the first campaign. The other followers need time to notice the leader's loss, or they would
+ * reject the pre-vote.
+ */
 const FIRST_DELAY = 1 / 20;
 /**
  * Delay between the first campaigns of two voters, long enough for an election. Staggering them avoids split
@@ -64,7 +67,7 @@ export class EarlyCampaigns {
     this.#turn = Math.min(turn, TURNS_MAX - 1);
   }
 
-  /** A leader was heard, or this node became one. */
+  /** Called when this node hears from a leader or becomes the leader. */
   leaderHeard(): void {
     this.#gone = false;
     this.#left = 0;
@@ -75,14 +78,16 @@ export class EarlyCampaigns {
     if (this.#left > 0) this.#left--;
   }
 
-  /** This node granted another one a pre-vote: it now waits as long as after a first campaign of its own. */
+  /**
+   * Called after granting a pre-vote. Delays this node's next campaign as if it had just campaigned itself.
+   */
   otherCampaigned(): void {
     this.#left = Math.min(this.#left, CAMPAIGNS_MAX - 1);
   }
 
   /**
-   * The next campaign waits for the election timeout after all: this node voted for another one, or a
-   * majority refused.
+   * Cancels the early campaigns, because this node voted for another candidate or a majority rejected it. The
+   * normal election timeout applies again.
    */
   giveWay(): void {
     this.#left = 0;

@@ -7,7 +7,7 @@ export function campaign(raft: RaftCore): void {
   if (raft.leader !== 0) raft.cause = raft.early.isLeaderGone ? "disconnection" : "silence";
   raft.early.campaigned();
   if (!raft.isPromotable) {
-    // A learner, a removed node or a joining one only waits, but it has no leader any more.
+    // Learners, removed nodes and joining nodes do not campaign. They only forget their leader.
     raft.becomeFollower(raft.term, 0);
     return;
   }

@@ -58,10 +58,10 @@ export function handleInstallSnapshot(raft: RaftCore, from: number, snapshot: In
 }
 
 /**
- * Takes a snapshot whatever its sender and term: its content is committed, so it stays valid when its leader
- * has been replaced. This breaks no promise of this node. Entries that it acknowledged to the current leader
- * match that leader's log, which holds every committed entry: if they reach the snapshot's last entry, the
- * log matches the snapshot and is kept.
+ * Accepts a snapshot from any sender and term: its content is committed, so it stays valid after a leader
+ * change. No acknowledged entry is lost. Entries acknowledged to the current leader match that leader's log,
+ * which has every committed entry. So if they extend to the snapshot's last entry, the log matches the
+ * snapshot and is kept.
  */
 export function takeSnapshot(raft: RaftCore, snapshot: InstallSnapshot): void {
   const { log } = raft;

@@ -26,7 +26,7 @@ describe("a follower whose responses do not reach its leader", () => {
     return network.node(id).reads.length === 0 ? -1 : network.node(id).reads[0]?.index;
   };
 
-  test("a follower is not marked unheard while its responses reach the leader", () => {
+  test("a follower does not report lost contact while its responses reach the leader", () => {
     for (const id of [1, 2, 3])
       expect(network.node(id).raft).toMatchObject({ isLed: true, isUnheard: false, isHeard: true });
   });
@@ -80,7 +80,7 @@ describe("a follower whose responses do not reach its leader", () => {
     expect(network.node(2).raft.isUnheard).toBe(true);
   });
 
-  test("contact with a new leader is unconfirmed until the leader echoes a tick", () => {
+  test("contact with a new leader is unconfirmed until the leader acknowledges a heartbeat response", () => {
     cut(2, 3);
     network.node(1).raft.transferLeadership(3);
     network.settle();
@@ -140,7 +140,7 @@ describe("the tick that a leader echoes", () => {
   const leaderContact = (random: number): LeaderContact =>
     new LeaderContact({ electionTicks: 10, heartbeatTicks: 2, random: () => random });
 
-  test("accepts an echoed tick from this run of the process, but not from an earlier run", () => {
+  test("a follower ignores a heartbeat that echoes a tick from before its restart", () => {
     const [earlier, now] = [leaderContact(0.9), leaderContact(0.1)];
     now.follows(0);
     now.echoed(0, 1);

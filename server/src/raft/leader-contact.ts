@@ -1,13 +1,13 @@
 import type { RaftConfig } from "./config.js";
 
 /**
- * Age of the newest echo when all is well, in heartbeats: one until the echo arrives, and one until the next
- * echo does.
+ * The normal maximum age of the latest echoed tick, in heartbeat intervals: one for the echo to arrive, and
+ * one until the next echo.
  */
 const ECHO_HEARTBEATS = 2;
 /**
- * The range of the random tick offset, large enough that echoes from an earlier run are not mistaken for this
- * run's.
+ * The range of the random tick offset. It is large enough that echoes of ticks from before a restart are not
+ * mistaken for current ones.
  */
 const ORIGINS = 2 ** 32;
 
@@ -35,7 +35,7 @@ export class LeaderContact {
   #heardTick = 0;
   /** Whether the leader's version echoes ticks. */
   #echoes = false;
-  /** Whether this leader echoed a tick of this run, or has a version that cannot. */
+  /** Whether this leader has echoed a tick sent by this process, or is too old to echo ticks. */
   #confirmed = false;
   /** Whether the last heartbeat reported that the entries of the leader do not reach this node. */
   isStalled = false;
@@ -45,7 +45,7 @@ export class LeaderContact {
     this.#origin = 1 + Math.floor(random() * ORIGINS);
   }
 
-  /** This node now follows another leader, or none, or entered another term. */
+  /** Resets the tracking when the leader or the term changes. */
   follows(nowTick: number): void {
     this.#heardTick = nowTick;
     this.#echoes = false;
@@ -58,7 +58,7 @@ export class LeaderContact {
     return this.#origin + tick;
   }
 
-  /** The leader echoed `number`; undefined if its version echoes nothing. */
+  /** Records the tick that the leader echoed; undefined if the leader is too old to echo ticks. */
   echoed(number: number | undefined, nowTick: number): void {
     if (number === undefined) {
       this.#confirmed = true;

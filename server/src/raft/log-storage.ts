@@ -5,8 +5,8 @@ export interface LogStorage {
   /** The hard state as last persisted; term 0, vote 0 on a new node. */
   hardState(): HardState;
   /**
-   * The entry right before the first one kept: where the log was cut or a snapshot was installed; 0/0 at
-   * first.
+   * The position just before the first retained entry, set by log compaction or a snapshot install. Initially
+   * index 0, term 0.
    */
   start(): LogPosition;
   /** Index of the last entry; start().index when there is none. */

@@ -6,7 +6,7 @@ import { ConfigurationHistory } from "./members/configuration-history.js";
 
 /** A batch of entries handed out to be persisted and not yet reported durable. */
 interface Writing {
-  /** Its last entry. */
+  /** The position of the batch's last entry. */
   readonly last: LogPosition;
   /** Entries of the batch after this index have since been truncated. */
   validTo: number;
@@ -173,7 +173,7 @@ export class RaftLog {
     let candidate = Math.min(index, this.lastIndex);
     for (;;) {
       const own = this.term(candidate);
-      // Below the log's start everything is committed, so it agrees.
+      // Entries before the log's start are committed, so they match the leader's.
       if (own === undefined) return { index: candidate, term: 0 };
       if (own <= term) return { index: candidate, term: own };
       candidate--;
@@ -191,7 +191,10 @@ export class RaftLog {
     return this.#handedOut < this.lastIndex;
   }
 
-  /** The entries not yet handed out to be persisted; handed out now. They are always in memory. */
+  /**
+   * Returns the entries that have not been handed to the storage yet, and marks them as handed over. They are
+   * always in memory.
+   */
   takeUnpersisted(): LogEntry[] {
     const entries = this.#cache.slice(this.#handedOut + 1 - this.#cacheStart);
     this.#handedOut = this.lastIndex;
@@ -232,12 +235,12 @@ export class RaftLog {
   }
 
   appliedTo(index: number): void {
-    // Entries that were still being applied when a snapshot replaced them.
+    // Ignore entries that were still being applied when a snapshot replaced them.
     if (index <= this.#startPosition.index) return;
     invariant(index >= this.applied && index <= this.#applying, () => `applied ${index} out of order`);
     this.applied = index;
     while (this.#cacheBytes > this.#cacheBytesMax || this.#cache.length > CACHE_ENTRIES_MAX) {
-      // Drops half at once, so that the rest is rarely moved.
+      // Evict half of the cache at once, so that the remaining entries are rarely moved.
       const droppable = Math.min(this.applied, this.persisted) - this.#cacheStart + 1;
       const count = Math.min(droppable, Math.ceil(this.#cache.length / 2));
       if (count <= 0) return;
@@ -246,7 +249,7 @@ export class RaftLog {
     }
   }
 
-  /** The storage cut the log up to this position. */
+  /** Called after the storage has compacted the log up to this position. */
   cutTo(position: LogPosition): void {
     invariant(position.index <= this.applied, "the log would be cut past the applied index");
     if (position.index <= this.#startPosition.index) return;

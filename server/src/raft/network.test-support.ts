@@ -34,8 +34,8 @@ interface DiskWork {
 }
 
 /**
- * Where in a write a node crashes: with only the snapshot installed, before Raft is told, or before the
- * answers are sent.
+ * The point during a disk write at which a node crashes: after installing only the snapshot, before notifying
+ * Raft, or before sending the responses.
  */
 export type CrashPoint = "afterSnapshot" | "beforeReport" | "beforeAnswer";
 
@@ -73,7 +73,7 @@ const member = (id: number, role: "voter" | "learner"): Configuration["members"]
 /** Some nodes and the messages between them: nothing moves unless the test says so. */
 export class Network {
   readonly nodes = new Map<number, Node>();
-  /** The configurations of entries, which the checks ask for at every step. */
+  /** Caches decoded configuration entries, which the invariant checks read at every step. */
   readonly #decoded = new WeakMap<LogEntry, Configuration>();
   inTransit: Envelope[] = [];
   /** Whether a message is lost on its way. */

@@ -21,7 +21,7 @@ export class Progress {
    * of that.
    */
   standing: "voter" | "learner" | "leaving" = "learner";
-  /** In `leaving`: index of the configuration without it. */
+  /** In `leaving`: the index of the configuration entry that removed the member. */
   removalIndex = 0;
   /**
    * In `leaving`: a periodic check found the removal committed. The next one, an election timeout later,

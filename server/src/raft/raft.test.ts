@@ -1,10 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { type Envelope, encode, isKind, Network } from "./network.test-support.js";
 
-/**
- * Three nodes that were stopped with a log of which nothing was applied: it is in their storage, not in
- * memory.
- */
+/** Returns three restarted nodes whose log entries are all unapplied, and exist only in storage. */
 function restarted(): Network {
   const network = new Network(3);
   network.elect(1);
@@ -453,7 +450,7 @@ describe("replication", () => {
     network.heal();
     network.tick([1, 2, 3], 5);
     expect(network.commands(1)).toHaveLength(6);
-    // More than the bound: taken only by a leader with nothing uncommitted.
+    // This proposal exceeds the limit, so it is accepted only if no bytes count as uncommitted.
     expect(network.node(1).raft.propose(encode("y".repeat(20_000))).accepted).toBe(true);
   });
 });

@@ -24,7 +24,7 @@ export interface RaftStatus {
   readonly id: number;
   readonly role: Role;
   readonly term: number;
-  /** 0 for none known. */
+  /** The leader's ID; 0 if unknown. */
   readonly leader: number;
   /** Whether that leader no longer receives this node's messages. */
   readonly unheard: boolean;
@@ -41,14 +41,18 @@ export interface FollowerStatus {
   readonly id: number;
   /** A `leaving` member was removed, but may not know it yet. */
   readonly standing: "voter" | "learner" | "leaving";
-  /** In this order: finding where the logs match, following the log, or waiting for a snapshot. */
+  /**
+   * `probe`: searching for the last matching entry. `replicate`: streaming entries. `snapshot`: waiting for a
+   * snapshot.
+   */
   readonly state: "probe" | "replicate" | "snapshot";
-  /** The highest index known to be durable there. */
+  /** The highest index known to be durable on the follower. */
   readonly matchIndex: number;
   /** Whether it was heard from within the last election timeout. */
   readonly active: boolean;
   /**
-   * Whether it also follows the log, close behind the commit index: it could vote, or lead, without a pause.
+   * Whether the follower is active and close to the commit index, so that it could become a voter or the
+   * leader without delaying commits.
    */
   readonly caughtUp: boolean;
 }
@@ -122,12 +126,15 @@ export class Raft {
     return this.#core.isStalled;
   }
 
-  /** Whether this node follows a leader whose committed entries its own disk does not finish writing. */
+  /** Whether this node is a follower whose disk is stuck writing entries that are already committed. */
   get isDiskStalled(): boolean {
     return this.#core.isDiskStalled && this.leader !== 0 && !this.isLeader;
   }
 
-  /** Whether this node is unheard or stalled: it has a leader, but cannot serve requests that need one. */
+  /**
+   * Whether this node has a leader but cannot serve requests through it, because its messages do not reach
+   * the leader, or replication or its disk has stalled.
+   */
   get isDetached(): boolean {
     return this.#core.isUnheard || this.#core.isStalled || this.isDiskStalled;
   }
@@ -146,7 +153,7 @@ export class Raft {
     return this.#core.log.applied;
   }
 
-  /** Whether this node leads, or follows a leader and, as far as it knows, is not detached from it. */
+  /** Whether this node is the leader, or a follower for which `isDetached` is false. */
   get isLed(): boolean {
     return this.#core.leader !== 0 && !this.isDetached;
   }
@@ -231,7 +238,8 @@ export class Raft {
       if (!replicatesToMajority(core)) {
         core.cause = "stall";
         core.becomeFollower(core.term, 0);
-        // This node has the longest log and its vote requests are small, so it would be elected again.
+        // Do not campaign for a while. This node has the longest log, and its small vote requests still get
+        // through, so it would be re-elected.
         core.standsBackUntilTick = core.ticks + STAND_BACK_TIMEOUTS * core.config.electionTicks;
         return;
       }
@@ -289,8 +297,8 @@ export class Raft {
   }
 
   /**
-   * Whether no leadership transfer of this term can still make this voter the leader. Abandoned transfers
-   * count, too: the target may still act on the TimeoutNow that it was sent.
+   * Whether it is certain that no leadership transfer from this term will make this voter the leader. An
+   * abandoned transfer can still succeed if the target was sent a TimeoutNow.
    */
   cannotTakeOver(to: number): boolean {
     return cannotTakeOver(this.#core, to);
@@ -459,7 +467,9 @@ export class Raft {
     this.#core.log.appliedTo(index);
   }
 
-  /** The storage cut its log: nothing at or below this position can be read any more. */
+  /**
+   * Called after the storage has compacted the log. Entries at or below this position can no longer be read.
+   */
   cut(position: LogPosition): void {
     this.#core.log.cutTo(position);
   }

@@ -4,8 +4,8 @@ import { majorityReached } from "./quorum.js";
 
 // The leader's side of linearizable reads (thesis, section 6.4).
 //
-// Invariant: a read gets an index only once a majority of the voters is known to have been in no later term
-// at some time after the read began. So no later leader had committed anything when it began.
+// Invariant: a read gets an index only after a majority of voters has shown, since the read began, that they
+// have not moved to a later term. So no later leader can have committed anything before the read began.
 
 /** Handles a read request at the leader, its own or a follower's. */
 export function requestRead(raft: RaftCore, from: number, context: number): void {
@@ -17,9 +17,9 @@ export function requestRead(raft: RaftCore, from: number, context: number): void
 }
 
 /**
- * Whether a follower's request needs no heartbeats, because its sender and this node are a majority, as among
- * three voters. A follower asks only the leader of its own term, so it was in no later term than this node
- * when it sent the request. That says nothing about other reads, which may have begun since.
+ * Whether a follower's read can skip the heartbeat round, because that follower and this node form a
+ * majority, as with three voters. A follower sends requests only to the leader of its own term, so the
+ * request itself confirms the leadership. It does not confirm other reads, which may have begun later.
  */
 function confirmsItself(raft: RaftCore, from: number): boolean {
   const requester = raft.progress.get(from);

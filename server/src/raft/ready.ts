@@ -30,7 +30,7 @@ export interface Ready {
    * another node may lead by then.
    */
   readonly snapshotsTo: readonly number[];
-  /** The node's term when this was taken. */
+  /** The node's term when this Ready was created. */
   readonly term: number;
 }
 

@@ -20,7 +20,7 @@ test.each([1, 2])(
   },
 );
 
-test("a stalled disk detaches a follower, but neither a leader nor a node without one", () => {
+test("a stalled disk stops a follower from serving, but does not affect a leader or a leaderless node", () => {
   const network = new Network(3);
   const { raft, reads } = network.node(2);
   for (const id of [1, 2]) network.node(id).raft.reportDisk("stalled");

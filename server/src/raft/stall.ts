@@ -1,6 +1,9 @@
-/** Election timeouts without progress after which a broken connection counts as the reason for it. */
+/** Number of election timeouts without progress after which a broken connection is treated as the cause. */
 const WAIT_TIMEOUTS = 2;
-/** Election timeouts that the next attempt has to make progress. */
+/**
+ * Number of election timeouts that the new connection gets to make progress before the follower counts as
+ * stalled.
+ */
 const RETRY_TIMEOUTS = 1;
 /** Election timeouts for which a leader does not campaign after it stepped down because of a stall. */
 export const STAND_BACK_TIMEOUTS = 5;

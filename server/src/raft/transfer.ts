@@ -37,8 +37,8 @@ export function furtherTransfer(raft: RaftCore, from: number, progress: Progress
 }
 
 /**
- * Whether no transfer can make this voter the leader in place of this node: it was sent no TimeoutNow in this
- * term, and no transfer to it is in progress. Otherwise only a newer term shows how a transfer ended.
+ * Whether it is certain that no transfer will make this voter the leader: none is in progress, and it was
+ * sent no TimeoutNow in this term. Otherwise the outcome is known only in a later term.
  */
 export function cannotTakeOver(raft: RaftCore, to: number): boolean {
   return raft.role === "leader" && raft.transfer?.to !== to && !raft.timeoutNowSentTo.has(to);

@@ -18,7 +18,7 @@ export class Application<Applied> {
     return this.#applied;
   }
 
-  /** Takes all steps that are left, for a reader that did not wait for the end of the entry. */
+  /** Runs all remaining steps at once, for a reader that cannot wait until the entry is applied. */
   finish(): Applied {
     this.#applied ??= finish(this.#steps);
     return this.#applied;

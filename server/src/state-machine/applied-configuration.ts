@@ -21,7 +21,7 @@ export class AppliedConfiguration {
     return this.#index;
   }
 
-  /** Empty for none yet. */
+  /** The encoded configuration; empty if none has been applied yet. */
   get encoded(): Uint8Array {
     return this.#encoded;
   }

@@ -83,7 +83,7 @@ export class Applier {
   /** Whether the current entry has imported keys. */
   hasImported = false;
 
-  /** `budget` divides the steps of commands. */
+  /** `budget` limits the work done in each step. */
   constructor(tables: StateTables, budget: StepBudget) {
     this.#budget = budget;
     this.#mvcc = tables.mvcc;
@@ -126,8 +126,8 @@ export class Applier {
     if (lease === undefined || session === undefined) {
       return refuse("SESSION_EXPIRED", `session ${sessionId} does not exist`);
     }
-    // Checked before kept results are returned: they are only for the session's owner. To others the session
-    // does not exist.
+    // Check ownership before returning a retained result. Other users are told that the session does not
+    // exist.
     if (this.#auth.refusalOfLease(command.user ?? "", sessionId) !== undefined) {
       return refuse(
         "SESSION_EXPIRED",
@@ -199,7 +199,7 @@ export class Applier {
 
   #applyAllowed(command: Command): Outcome {
     const { user = "", fence } = command;
-    // The proposer has resolved the aliases that it knew, but it may have been lagging.
+    // Resolve lease aliases again: the proposing node may have been lagging, and not known all of them.
     const body =
       this.#members.clusterLevel === 0 ? command.body : this.#leases.aliases.resolveIn(command.body);
     if (command.byOperator !== true) {
@@ -246,9 +246,9 @@ export class Applier {
   }
 
   /**
-   * A member is tied to one data directory for ever: another one would not know what the first had promised.
-   * The first record of a member in the log decides which; later ones with another incarnation are refused,
-   * on every node alike.
+   * A member is permanently tied to one data directory, because a different one would lack its votes and
+   * acknowledged entries. The member's first record in the log sets the directory's ID (`incarnation`). Every
+   * node rejects later records with a different ID.
    */
   #setMember(member: SetMember): Result {
     const claimed = this.#members.get(member.memberId)?.incarnation;
@@ -303,7 +303,7 @@ export class Applier {
 
   #grant(grant: Grant, user: string): Result {
     const existing = this.#leases.get(grant.lease);
-    // A restore that is run again finds the leases of its first run.
+    // Restoring is idempotent: a repeated restore accepts the leases that the first one created.
     if (
       existing?.isSession === false &&
       existing.owner === grant.restored?.owner &&
@@ -365,9 +365,9 @@ export class Applier {
   }
 
   /**
-   * Invariant: no revision handed out before is readable afterwards, and none that follows was ever handed
-   * out. So in a cluster made from a backup, revisions learned from the old cluster are reported as
-   * compacted, and fencing tokens of the old cluster are lower than all new ones.
+   * Invariant: all earlier revisions become unreadable, and no later revision has been used before. So a
+   * cluster restored from a backup reports the old cluster's revisions as compacted, and issues higher
+   * fencing tokens than the old cluster did.
    */
   *#raising({ revision }: Raise): Steps<Result> {
     if (revision < 0 || revision > RAISED_REVISION_MAX) {

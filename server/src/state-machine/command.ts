@@ -15,8 +15,8 @@ export interface Command {
    */
   readonly user?: string | undefined;
   /**
-   * Whether its changes are stored with that name while authentication is on; undefined if some member's
-   * version would not do so.
+   * Whether to record `user` with the command's changes while authentication is on. Undefined if any member
+   * is too old to support this.
    */
   readonly attributed?: true | undefined;
   /**
@@ -28,7 +28,10 @@ export interface Command {
   readonly sequence: number;
   /** The session no longer waits for results below this sequence. */
   readonly lowestPending: number;
-  /** The sequence that must be executed first, or 0; undefined if unordered. See `leases/write-order.ts`. */
+  /**
+   * The sequence number of the mutation that must be executed before this one, or 0. Undefined for an
+   * unordered mutation. See `leases/write-order.ts`.
+   */
   readonly after?: number | undefined;
   /** Ownership to check before anything is applied. */
   readonly fence: Fence | undefined;
@@ -43,8 +46,8 @@ export interface Fence {
   readonly key: Key;
   readonly token: number;
   /**
-   * Which of the keys below `key` owns it. A command carries the newest rule that every member knows, so that
-   * all nodes apply the same one.
+   * The rule that determines which key below `key` owns the lock. A command carries the newest rule that all
+   * members support, so that every node applies the same one.
    */
   readonly owner: OwnerRule;
 }
@@ -123,7 +126,9 @@ export interface Range extends KeyRange {
   readonly uncounted?: true;
   /** Set by the state machine on a read of children that is not part of a log entry. */
   readonly isUnlogged?: true;
-  /** Outside the log: large values are read only if they are used, which must be before the state changes. */
+  /**
+   * Only for reads outside the log: load large values lazily. They must be accessed before the state changes.
+   */
   readonly defersValues?: true;
   /**
    * End the page after the entry with which its keys and values exceed this many bytes, or earlier if values
@@ -144,13 +149,13 @@ export interface Txn {
   readonly then: readonly TxnOperation[];
   readonly otherwise: readonly TxnOperation[];
   /**
-   * Whether it may exceed quotas and the space limit by their reserve, if it puts only empty values. Counts
-   * only for the outermost transaction.
+   * Whether a transaction that puts only empty values may exceed quotas and the space limit by a small
+   * reserve. Ignored in nested transactions.
    */
   readonly usesReserve?: true | undefined;
   /**
-   * Whether it is rejected if it reads more than `TXN_PAST_BYTES_MAX` at past revisions; undefined if some
-   * member's version would not reject it. Counts only for the outermost transaction.
+   * Whether to reject the transaction if it reads more than `TXN_PAST_BYTES_MAX` at past revisions. Undefined
+   * if any member is too old to enforce this. Ignored in nested transactions.
    */
   readonly limitsPastReads?: true | undefined;
   /** Like the field above, for `TXN_COMPARED_BYTES_MAX` and `TXN_KEPT_BYTES_MAX`. */
@@ -190,9 +195,11 @@ export interface Grant {
    * instead of its owner.
    */
   readonly isShared?: true;
-  /** A random id at which generated ids start, unless the history has such a start already. */
+  /** A random starting point for generated lease IDs. Ignored if the cluster already has one. */
   readonly firstId?: number;
-  /** Present if the lease comes from a backup: `lease` may then be an id that another history generated. */
+  /**
+   * Present if the lease is restored from a backup. `lease` may then be an ID that another cluster generated.
+   */
   readonly restored?: RestoredLease;
   /**
    * Whether `lease` may be any 64-bit integer. Grants of older formats are refused above 2^52 and below 0.
@@ -213,20 +220,23 @@ export interface Revoke {
   readonly lease: LeaseId;
 }
 
-/** The leader of `term` saw these leases run out. Void when the entry that carries it is of another term. */
+/**
+ * Expires leases that timed out on the leader of `term`. It has no effect in a log entry of a different term.
+ */
 export interface Expire {
   readonly kind: "expire";
   readonly term: number;
   readonly leases: readonly LeaseId[];
   /**
-   * The leader's applied index at that moment: a lease granted later under the same id is a different one.
+   * The leader's applied index when it detected the expiry. A lease granted later with the same ID is not
+   * affected.
    */
   readonly asOfIndex: number;
 }
 
 /**
- * The remaining time of leases, as the leader of `term` saw it. The next leader gives them that instead of
- * their full TTL. Void when the entry that carries it is of another term.
+ * Records the remaining time of leases as measured by the leader of `term`, so that the next leader does not
+ * reset them to their full TTL. It has no effect in a log entry of a different term.
  */
 export interface Checkpoint {
   readonly kind: "checkpoint";
@@ -243,7 +253,7 @@ export interface Compact {
   readonly revision: number;
 }
 
-/** Where a member is and which role it should have, as set by its operator. */
+/** A member's zone, leader priority and automatic promotion, as configured by the operator. */
 export interface Placement {
   /** Members that may fail together share a zone; "" for none. */
   readonly zone: string;
@@ -262,11 +272,11 @@ export interface SetMember {
   readonly clientEndpoint: string;
   /** The newest command format it understands. */
   readonly format: number;
-  /** Random number of its data directory, the same for as long as the member exists. */
+  /** The random ID of the member's data directory. It never changes while the member exists. */
   readonly incarnation: string;
-  /** Absent if its operator set nothing, and until every member understands it. */
+  /** Absent if the operator configured none of these settings, or any member is too old to support them. */
   readonly placement?: Placement | undefined;
-  /** The feature level that it has seen the whole cluster reach. Absent below level 14. */
+  /** The feature level that this member has seen all members reach. Absent below level 14. */
   readonly clusterLevel?: number | undefined;
 }
 
@@ -283,12 +293,12 @@ export interface SetLimits extends Omit<Limits, "alarms"> {
 /** Raises or clears the NOSPACE alarm of a member. */
 export interface SetAlarm {
   readonly kind: "alarm";
-  /** Any unsigned 64-bit integer, in decimal digits. */
+  /** The member's ID in decimal. Any unsigned 64-bit integer is accepted. */
   readonly member: string;
   readonly isRaised: boolean;
 }
 
-/** Gives the history an id, 16 hexadecimal digits, unless it has one. */
+/** Sets the cluster's history ID (16 hexadecimal digits), unless it is already set. */
 export interface SetHistoryId {
   readonly kind: "historyId";
   readonly id: string;
@@ -306,7 +316,7 @@ export interface Raise {
 /** Writes keys and leases of another store under their own revisions, versions and ids: see `importing`. */
 export interface Import {
   readonly kind: "import";
-  /** The revision at which the batch takes place. Afterwards the store is at the next one. */
+  /** The revision at which the batch is applied. The store's revision afterwards is one higher. */
   readonly revision: number;
   readonly changes: readonly ImportedChange[];
   readonly leases: readonly ImportedLease[];

@@ -5,7 +5,7 @@ import { del, put, TestMachine, txn } from "./machine.test-support.js";
 
 const queued = (key: string, token: number): Fence => ({ key, token, owner: "firstQueued" });
 
-/** The tokens among the first revisions that the fence accepts. */
+/** Tries the first few revisions as fencing tokens, and returns those that the fence accepts. */
 function accepted(t: TestMachine, key: string, owner: OwnerRule): number[] {
   const tokens = Array.from({ length: t.machine.revision }, (_, at) => at + 1);
   const nothing = del("/nothing");

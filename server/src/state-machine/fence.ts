@@ -22,11 +22,11 @@ export function checkFence(mvcc: Mvcc, fence: Fence): ErrorResult | undefined {
 }
 
 /**
- * Rejects a new entry in the queue at `key` while an etcd client is in that queue or, for the queues of a
- * read-write lock, in the queue of the lock above them.
+ * Rejects a new entry in the lock queue at `key` while an etcd client is in that queue or, for a read-write
+ * lock, in the queue of the parent key.
  *
- * Invariant: a client that ignores the entries of etcd clients never has one ahead of it. Those that come
- * later wait for it, because etcd clients wait for every older key below the lock.
+ * Invariant: a client that ignores etcd clients' entries is never queued behind one. An etcd client that
+ * arrives later waits for that client, because it waits for every older key below the lock.
  */
 export function checkNoEtcdContender(mvcc: Mvcc, key: Key): ErrorResult | undefined {
   const locks = [key, key.replace(/\/(?:read|write)$/, "")];
@@ -97,8 +97,8 @@ function firstQueued(mvcc: Mvcc, key: Key): Entry | undefined {
 }
 
 /**
- * The owner by the rule of versions before format 5, which treat a lock below another lock as a contender for
- * both.
+ * The lock's owner as determined before command format 5, where the entries of a nested lock also contend for
+ * the outer lock.
  */
 function firstBelow(mvcc: Mvcc, key: Key): Entry | undefined {
   const first = mvcc.live.ceiling(subtreeStart(key));

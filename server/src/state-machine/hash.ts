@@ -2,8 +2,8 @@ import type { Value } from "./keys/value.js";
 import type { LeaseId } from "./leases/lease-id.js";
 
 /**
- * Digest of one element of the state: two lanes of 32 bits, so that every step is one integer multiplication.
- * Instances are reused: start, feed, finish, then read the lanes.
+ * Hashes one element of the state into two 32-bit halves (lanes), so that each step needs only integer
+ * multiplication. Instances are reused: call `start`, feed the data, call `finish`, and read the lanes.
  */
 export class Digest {
   a = 0;

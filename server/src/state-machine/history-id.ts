@@ -1,11 +1,11 @@
 import { Digest, HISTORY_ID_TAG, type StateHash } from "./hash.js";
 
 /**
- * The id of the log's history; "" while it has none, for example while some member's version does not know
- * such ids. Revisions, sessions and tokens of another history mean nothing in this one.
+ * The cluster's history ID; "" until it is set, for example while a member is too old to support it.
+ * Revisions, sessions and fencing tokens are valid only under the history ID that issued them.
  *
- * Invariant: once there is an id, no command changes it. Only a new history, made from a backup for example,
- * gets another one.
+ * Invariant: no command changes the ID once it is set. Only a new cluster, such as one restored from a
+ * backup, gets a different ID.
  */
 export class HistoryId {
   readonly #hash: StateHash;
@@ -29,7 +29,7 @@ export class HistoryId {
     this.#changed = true;
   }
 
-  /** Ends the history and begins another. */
+  /** Replaces the history ID, for a new cluster that is created from this state. */
   renew(id: string): void {
     if (this.#id !== "") {
       const { a, b } = digestOf(this.#id);

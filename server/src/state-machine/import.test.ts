@@ -53,7 +53,7 @@ describe("an import", () => {
     expect(t.text("/a", 91)).toBe("/a");
   });
 
-  it("an import compacts all history that would lack its changes", () => {
+  it("an import compacts all earlier revisions, so that no read or watch misses its changes", () => {
     const t = used();
     t.run(batch(5, [imported("/a", 2), deleted("/own", 3)]));
     expect(t.applied).toMatchObject({ changes: [], hasImported: true });
@@ -128,7 +128,7 @@ describe("an import", () => {
     expect(t.run(batch(7, [imported("/q/b", 3)]))).toMatchObject({ code: "QUOTA_EXCEEDED" });
   });
 
-  it("importing an existing lease updates its TTL, keeps its keys, and voids its pending expiry", () => {
+  it("importing an existing lease updates its TTL, keeps its keys, and cancels its pending expiry", () => {
     const t = new TestMachine();
     t.run(
       batch(5, [imported("/lock", 2, { lease: LEASE })], [{ id: LEASE, ttlMs: 3_600_000, remainingMs: 0 }]),

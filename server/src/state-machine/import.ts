@@ -92,7 +92,7 @@ function defectOf(
   return isOlder ? `the store has a newer version of it, from revision ${current.modRevision}` : undefined;
 }
 
-/** The ordinary write that takes the same space. */
+/** Converts an imported change to the equivalent put or delete, for quota and space checks. */
 export function asWrite({ key, entry }: ImportedChange): Put | DeleteRange {
   if (entry === undefined)
     return { kind: "delete", key, end: undefined, subtree: false, returnPrevious: false };

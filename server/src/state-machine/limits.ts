@@ -11,12 +11,12 @@ export const SESSION_RESULTS_MAX = 65_536;
 export const RESULT_BYTES_MAX = 4 * 1024 * 1024;
 
 /**
- * Bytes of stored values that the writes of one log entry return to callers without a session: as much as a
- * node has for large responses. Further values are omitted.
+ * Maximum bytes of values that one log entry loads from storage for callers without a session. It equals a
+ * node's budget for large responses. Further values are omitted.
  */
 export const SESSIONLESS_LOADED_BYTES_MAX = 256 * 1024 * 1024;
 
-/** Reads from the storage for one page of a paced range: some ten milliseconds on a network volume. */
+/** Maximum storage reads for one page of a range, which take about 10 ms on a network volume. */
 export const PAGE_STORAGE_READS_MAX = 16;
 
 /** Limits on all leases and sessions together. */
@@ -28,52 +28,61 @@ export interface LeaseBounds {
 }
 
 /**
- * The limits of a session do not limit how many sessions clients open. These limits do, and so bound the
- * memory of every node, at some 300 bytes a lease. Replicated: every node refuses the same grants and
- * mutations.
+ * Cluster-wide limits, needed because clients could otherwise open any number of sessions. They bound each
+ * node's memory, at about 300 bytes per lease. They must be the same on every node, so that all reject the
+ * same grants and mutations.
  */
 export const leaseBounds: LeaseBounds = { countMax: 1_000_000, resultBytesMax: 1_073_741_824 };
 
-/** Maximum number of raised alarms: one for each member, many times over. Replicated. */
+/** Maximum number of active alarms, far more than one per member. Must be the same on every node. */
 export const ALARMS_MAX = 64;
 
 /** Maximum number of quotas: lookups are by path, but all are written to disk together when one changes. */
 export const QUOTAS_MAX = 1_024;
 
 /**
- * Maximum number of keys in a subtree that is given a quota: every node counts them, in some 0.7 s, before it
- * applies anything else. An existing quota keeps count however large its subtree grows. Replicated.
+ * Maximum number of keys in a subtree when its quota is first set. Every node counts them before it applies
+ * anything else, which takes about 0.7 s. An existing quota has no such limit. Must be the same on every
+ * node.
  */
 export const QUOTA_COUNTED_KEYS_MAX = 1_000_000;
 
 /**
- * Keys and bytes by which a transaction that asks for it may exceed a quota, and bytes by which it may exceed
- * the space limit: enough for the claims of some hundred receivers, who empty a full queue. Replicated.
+ * The reserve by which a transaction with `usesReserve` may exceed a quota (keys and bytes) or the space
+ * limit (bytes). It lets a few hundred receivers lock messages in order to drain a full queue. Must be the
+ * same on every node.
  */
 export const RESERVE = { keys: 1_024, bytes: 262_144 } as const;
 
 /**
- * Bytes that a retained version counts towards the store's space besides its key and value: about what its
- * row and objects take. Replicated: the same on every node, for ever.
+ * Bytes charged for each retained version in addition to its key and value, roughly the size of its row and
+ * objects. Must be the same on every node, and must never change.
  */
 export const VERSION_OVERHEAD_BYTES = 64;
 
 /**
- * The space limit, in bytes, that a leader sets to stop all growth when too many nodes are low on disk or
- * memory. Every retained version takes more, so every put is refused, by older servers as well. Operators
- * cannot set it: their minimum is 1 MiB. Replicated.
+ * The space limit, in bytes, that the leader sets to stop all growth when too many nodes are low on disk or
+ * memory. Every put exceeds it, so older servers reject puts too. Operators cannot set it, since their
+ * minimum is 1 MiB. Must be the same on every node.
  */
 export const GROWTH_STOPPED_BYTES = 1;
 
-/** The highest revision that a store may be raised to: it leaves as many again for changes. Replicated. */
+/**
+ * The highest revision that a store can be raised to, which leaves half of the safe integers for later
+ * writes. Must be the same on every node.
+ */
 export const RAISED_REVISION_MAX = 2 ** 52;
 
-/** The highest lease id that a caller may choose below format 13. Generated ids are above it. Replicated. */
+/**
+ * The highest lease ID that a client may choose before command format 13. Generated IDs are above it. Must be
+ * the same on every node.
+ */
 export const LEASE_ID_MAX = 2 ** 52;
 
 /**
- * The range in which a history's generated lease ids start, at random. The gap below it is for counters that
- * a chosen id pushed past {@link LEASE_ID_MAX}; the gap above it leaves 2^48 safe integers. Replicated.
+ * The range from which a cluster's first generated lease ID is drawn. The gap below it is for old counters
+ * that a client-chosen ID pushed past {@link LEASE_ID_MAX}; the gap above it leaves 2^48 safe integers. Must
+ * be the same on every node.
  */
 export const FIRST_LEASE_ID_MIN = LEASE_ID_MAX + 2 ** 48;
 export const FIRST_LEASE_ID_MAX = 2 ** 53 - 2 ** 48;
@@ -82,32 +91,32 @@ export const FIRST_LEASE_ID_MAX = 2 ** 53 - 2 ** 48;
 export const TXN_OPERATIONS_MAX_DEFAULT = 128;
 
 /**
- * Bytes of keys and values that a transaction in the log may read at past revisions: every node copies them
- * from its disk into memory, and again when it replays the entry. Replicated.
+ * Maximum bytes of keys and values that a logged transaction may read at past revisions. Every node loads
+ * them from disk, and again when it replays the entry. Must be the same on every node.
  */
 export const TXN_PAST_BYTES_MAX = 64 * 1024 * 1024;
 
 /**
- * Bytes of stored values that the compares of a transaction may read, in about half a second on every node:
- * more than 128 compares of the largest single values need. Replicated.
+ * Maximum bytes of stored values that a transaction's compares may read. This takes about half a second, and
+ * allows 128 compares of maximum-size values. Must be the same on every node.
  */
 export const TXN_COMPARED_BYTES_MAX = 256 * 1024 * 1024;
 
 /**
- * A compared value above `fromBytes` counts at least `bytesMin`, since it takes a read of its own.
- * Replicated.
+ * A compared value larger than `fromBytes` is charged at least `bytesMin`, since it needs a separate read.
+ * Must be the same on every node.
  */
 export const COMPARED_VALUE = { fromBytes: 1_024, bytesMin: 4_096 } as const;
 
 /**
- * Bytes of stored values that the puts of a transaction may keep. Every node holds them in memory and writes
- * them twice, which must fit in the default disk reserve. Replicated.
+ * Maximum bytes of existing values that a transaction's puts may reuse with `ignoreValue`. Every node loads
+ * them and writes them twice, which must fit in the default disk reserve. Must be the same on every node.
  */
 export const TXN_KEPT_BYTES_MAX = 64 * 1024 * 1024;
 
 /**
- * Stored values that the compares and puts of one log entry may read without counting their bytes: so few
- * that even the largest stay within the limits of a transaction.
+ * Maximum number of stored values that one log entry's compares and puts may read without a byte limit. This
+ * many stay within a transaction's limits even at the maximum value size.
  */
 export const UNCOUNTED_VALUE_READS_MAX = 16;
 
@@ -118,18 +127,19 @@ export const UNCOUNTED_VALUE_READS_MAX = 16;
 export const TXN_DEPTH_MAX = 16;
 
 /**
- * Changes the change log keeps once they are on disk: some 0.3 s of history at 50,000 changes/s, for watches.
+ * Maximum number of persisted changes that the change log keeps for watches: about 0.3 s at 50,000 changes/s.
  */
 export const CHANGE_LOG_COUNT_MAX = 16_384;
 
 /**
- * Bytes of keys and values the change log keeps once they are on disk: bounds the window when values are
+ * Maximum bytes of persisted keys and values that the change log keeps. This limit applies when values are
  * large.
  */
 export const CHANGE_LOG_BYTES_MAX = 8 * 1024 * 1024;
 
 /**
- * Keys in a chunk of the ordered index: an insertion moves at most this many references, a fraction of 1 µs.
+ * Maximum keys per chunk of the ordered index. An insertion moves at most this many references, in under 1
+ * µs.
  */
 export const ORDERED_CHUNK_KEYS_MAX = 512;
 
@@ -140,7 +150,8 @@ export const ORDERED_CHUNK_KEYS_MAX = 512;
 export const SEQUENTIAL_DIGITS = 16;
 
 /**
- * Maximum number of keys outside a queue that a fence check skips to find its first entry, in some 0.1 s;
- * with more, the lock counts as not held. There are rarely any, and most sort behind the queue. Replicated.
+ * Maximum number of unrelated keys that a fence check skips to find a lock's first queue entry, which takes
+ * about 0.1 s. Beyond this, the lock counts as not held. Such keys are rare, and most sort after the queue.
+ * Must be the same on every node.
  */
 export const QUEUE_STRAYS_MAX = 100_000;

@@ -18,11 +18,12 @@ export class MemberTable {
   }
 
   /**
-   * The highest feature level that any member has recorded for the cluster; 0 below level 14, the first that
-   * is recorded. A version below it stops at that record, so later entries may be applied by newer rules.
+   * The highest cluster feature level that any member has recorded; 0 before level 14, the first to be
+   * recorded. A server that does not support the level stops at that record, so later entries can safely use
+   * newer rules.
    *
-   * Invariant: it never falls. Records outlive their members, and a new record keeps the level of the old
-   * one.
+   * Invariant: the level never decreases. Records of removed members are kept, and a replacement record
+   * inherits the level.
    */
   get clusterLevel(): number {
     return this.#clusterLevel;

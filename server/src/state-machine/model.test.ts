@@ -148,7 +148,7 @@ describe("the store against a naive model", () => {
       const model = new Model();
       const commands = new Commands(random, model);
       const t = new TestMachine();
-      // A twin that never restarts: equal entries must make equal hashes.
+      // A second machine that never restarts. The same entries must give it the same hash.
       const twin = new TestMachine();
       let restarts = 0;
       let compactions = 0;
@@ -193,7 +193,7 @@ describe("the store against a naive model", () => {
     }
     t.run({ kind: "compact", revision: model.revision });
     t.flush();
-    // What is live, and what ended or was deleted at the compacted revision itself.
+    // Expect only the live keys, and the versions superseded or deleted at the compacted revision.
     const changedLast = t.machine.changeLog.from(model.revision, Number.POSITIVE_INFINITY).length;
     expect(t.disk.changeCount).toBeLessThanOrEqual(model.current.size + 2 * changedLast);
   });

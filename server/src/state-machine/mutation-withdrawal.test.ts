@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { put, TestMachine } from "./machine.test-support.js";
 import { isWithdrawn, withdrawal } from "./mutation-withdrawal.js";
 
-it("a withdrawal replaces an unapplied mutation with a fixed error message", () => {
+it("cancelling an unapplied mutation stores an error with a fixed message as its result", () => {
   const machine = new TestMachine();
   const session = machine.session();
   machine.on(session, 1, withdrawal);
@@ -18,7 +18,7 @@ it("a withdrawal replaces an unapplied mutation with a fixed error message", () 
   expect(machine.text("/a")).toBeUndefined();
 });
 
-it("no other error is mistaken for a withdrawal", () => {
+it("no other error is mistaken for the result of a cancelled mutation", () => {
   const machine = new TestMachine();
   expect(isWithdrawn(machine.run({ kind: "revoke", lease: 7 }))).toBe(false);
   expect(isWithdrawn(machine.run(put("/a", "1")))).toBe(false);

@@ -3,15 +3,15 @@ import { refuse } from "./results/refusal.js";
 import type { ErrorResult, Result } from "./results/result.js";
 
 /**
- * A command that never changes anything, as no lease has the id 0. Applied under the sequence of a mutation
- * that was not applied yet, it takes the mutation's place: its refusal is kept as the result, and the
- * mutation is never applied.
+ * The command that cancels (withdraws) a mutation. It revokes lease 0, which never exists, so it changes
+ * nothing. When it is applied with the sequence number of an unapplied mutation, its error is stored as that
+ * mutation's result, and the mutation can never be applied.
  */
 export const withdrawal: CommandBody = { kind: "revoke", lease: 0 };
 
 /**
- * The message of that refusal. It is part of the replicated state and recognized by every later version, so
- * it must never change. A separate error code would stop members that do not know it.
+ * The error message of a withdrawn mutation. It is part of the replicated state, so it must never change. A
+ * new error code would instead stop members that do not know it.
  */
 const withdrawn = "lease 0 does not exist";
 

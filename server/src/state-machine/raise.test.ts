@@ -19,7 +19,7 @@ it("raising the revision compacts all earlier revisions and keeps the current ke
   expect(t.text("/a")).toBe("2");
   expect(t.text("/a", RAISED)).toBe("2");
   expect(t.machine.historyBytes).toBe(0);
-  // A token is the revision of a key: the next one is higher than any before.
+  // Fencing tokens are revisions, so the next token is higher than all earlier ones.
   expect(t.run(put("/lock", "", { sequential: true }))).toMatchObject({ revision: RAISED + 1 });
 });
 

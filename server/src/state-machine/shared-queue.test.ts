@@ -71,7 +71,7 @@ describe("the queue that both APIs share", () => {
 });
 
 describe("from feature level 14", () => {
-  it("an entry is queued until it is deleted, for fences and for readers", () => {
+  it("fences and reads treat an etcd lock entry as queued until it is deleted, even if its lease changes", () => {
     const leases = [0, 0xa, 0xb, "-5"] as const;
     const step = fc.record({
       action: fc.constantFrom("put", "put", "put", "delete", "revoke", "native", "restart"),

@@ -29,7 +29,10 @@ export interface LeaseImage {
   readonly ttlMs: number;
   /** Index of the log entry that granted it. */
   readonly grantedIndex: number;
-  /** The remaining time that the next leader gives it, in milliseconds; 0 for its full TTL. */
+  /**
+   * The checkpointed remaining time in milliseconds, which a new leader uses instead of the full TTL; 0 for
+   * none.
+   */
   readonly remainingMs: number;
   /** Name of the user who was granted it; "" for a call without credentials. */
   readonly owner: string;
@@ -44,7 +47,7 @@ export interface LeaseImage {
 
 export interface SessionImage {
   readonly lowestPending: number;
-  /** By sequence. */
+  /** The session's retained results, with their sequence numbers. */
   readonly results: readonly (readonly [number, Result])[];
 }
 
@@ -64,7 +67,10 @@ export interface StateImage {
   readonly historyId: string | undefined;
 }
 
-/** What a storage must hold, so that it can find missing rows without building the state. */
+/**
+ * A summary of the expected contents, with which the storage can detect missing rows without loading the
+ * state.
+ */
 export interface Inventory {
   /** The number of retained changes. */
   readonly changes: number;

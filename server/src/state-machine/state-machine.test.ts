@@ -55,7 +55,7 @@ describe("applying", () => {
 });
 
 describe("a member", () => {
-  it("the first incarnation claims a member, and any other is rejected", () => {
+  it("a member is bound to its first data directory, and a record from any other is rejected", () => {
     const t = new TestMachine();
     t.run(member(1, "a"));
     const { hash } = t.machine;
@@ -70,7 +70,7 @@ describe("a member", () => {
     expect(t.machine.member(2)).toBeUndefined();
   });
 
-  it("a member's placement is part of the state hash, which is unchanged without one", () => {
+  it("a member's zone and leader priority are part of the state hash only when they are set", () => {
     const t = new TestMachine();
     t.run(member(1, "a"));
     const { hash } = t.machine;
@@ -96,7 +96,7 @@ describe("the configuration", () => {
     t.machine.apply(1, 1, []);
     const encoded = Uint8Array.of(1, 2, 3);
     t.machine.apply(2, 1, [], encoded);
-    // A view of a buffer that is used again must not change what was applied.
+    // Reusing the caller's buffer must not change the applied configuration.
     encoded.fill(9);
     const kept = t.machine.configuration;
     expect([t.machine.configurationIndex, [...kept]]).toEqual([2, [1, 2, 3]]);

@@ -42,7 +42,7 @@ import { reachOf } from "./txn/txn-reach.js";
  */
 const COMMAND_UNITS = 1 / 8;
 
-/** For reads outside the log, which are bounded by their callers. */
+/** An unlimited step budget for reads outside the log, whose callers limit their size. */
 const atOnce = new StepBudget(Number.POSITIVE_INFINITY);
 
 /** The effects of applying one log entry. */
@@ -95,9 +95,9 @@ export class StateMachine {
   readonly #spaceGuard: SpaceGuard;
   readonly #applier: Applier;
   readonly #configuration = new AppliedConfiguration(this.#hash);
-  /** Divides the steps of entries. */
+  /** Limits the work done in each step of applying an entry. */
   readonly #budget = new StepBudget(Number.POSITIVE_INFINITY);
-  /** The entry that is applied in part. */
+  /** The partly applied entry, if any. */
   #underWay: Application<Applied> | undefined;
   #appliedIndex = 0;
   #appliedTerm = 0;
@@ -266,9 +266,9 @@ export class StateMachine {
   }
 
   /**
-   * Like apply(), but in steps: the entry is applied when `step()` of what this returns has returned its
-   * effects, and no other may begin before that. Unless `isAwaited`, results outside sessions omit their
-   * stored values.
+   * Like apply(), but in steps. Call `step()` on the returned object until it returns the entry's effects; no
+   * other entry may begin before then. Unless `isAwaited` is set, results outside sessions omit values that
+   * would have to be loaded from storage.
    */
   begin(
     index: number,
@@ -287,8 +287,8 @@ export class StateMachine {
   }
 
   /**
-   * From now on, a step ends after `units` of work, several entries together: a key that is changed or
-   * visited is one. Until this is called, an entry takes one step.
+   * Limits each later step to `units` of work, which may span several entries. Changing or visiting a key
+   * costs one unit. By default an entry is applied in a single step.
    */
   beginStep(units: number): void {
     this.#budget.restart(units);
@@ -359,8 +359,8 @@ export class StateMachine {
   }
 
   /**
-   * Whether no key from `from` to before `end` has changed after `revision`: "" for no end. False, too, if
-   * that is no longer known.
+   * Whether no key in [`from`, `end`) has changed after `revision`; "" means no upper bound. Also false if
+   * the change log no longer covers that period.
    */
   isUnchangedSince(revision: number, from: Key, end: Key | undefined): boolean {
     const mvcc = this.#whole(this.#mvcc);
@@ -437,7 +437,7 @@ export class StateMachine {
     return this.#whole(this.#quotas).all();
   }
 
-  /** The limits that the log set. */
+  /** The cluster-wide limits, as set through the log. */
   get limits(): Limits {
     return this.#limits.current;
   }
@@ -448,8 +448,8 @@ export class StateMachine {
   }
 
   /**
-   * Gives the state a new history id, and a new start for lease ids. Not for a state that follows a log: no
-   * command does this. It is for making a new cluster from the state of an old one, before there is a log.
+   * Assigns a new history ID and a new starting point for lease IDs. Use this only when creating a new
+   * cluster from an old cluster's state, before it has a log.
    */
   renewHistory(id: string, firstLeaseId: number): void {
     this.#historyId.renew(id);
@@ -472,9 +472,8 @@ export class StateMachine {
   }
 
   /**
-   * The revision at which a put was last refused for lack of space that compaction could have freed; 0 if
-   * that happened with none of the entries that this object applied. Not part of the replicated state: a
-   * restored one starts with 0.
+   * The last revision at which a put was rejected for lack of space that compaction could have freed; 0 for
+   * none. This is not replicated, and is reset to 0 by a restore.
    */
   get curableRefusalRevision(): number {
     return this.#whole(this.#spaceGuard).curableRefusalRevision;

@@ -4,9 +4,9 @@ import type { StateDelta, StateImage, StateMeta } from "./state-image.js";
 import type { Steps } from "./steps.js";
 
 /**
- * The copy of the state that outlives the process. Declared here, implemented by the storage.
+ * The persistent copy of the state. The storage layer implements this interface.
  *
- * Invariant: only what was written is ever returned.
+ * Invariant: reads return only data that was written.
  */
 export interface StateStorage extends HistoryReader {
   /** The size that a copy would have, if that is known. */
@@ -22,9 +22,9 @@ export interface StateStorage extends HistoryReader {
   load(): StateImage | undefined;
 
   /**
-   * Hands over a delta and its applied index in steps, between which the state may only be read and copied.
-   * The promise resolves when all of it is written; if it is rejected, nothing of it or of any later delta
-   * is. Until a later `sync` has ended, a power failure may undo it and everything written after it.
+   * Submits a delta and its applied index in steps, between which the state may only be read or copied. The
+   * promise resolves once the whole delta is written. If it rejects, neither this delta nor any later one is
+   * written. Until a later `sync` completes, a power failure may lose this delta and all later ones.
    */
   writing(delta: StateDelta): Steps<Promise<void>>;
 
@@ -47,9 +47,9 @@ export interface StateStorage extends HistoryReader {
   verify(): Promise<number>;
 
   /**
-   * Up to `limit` changes from `revision` on, in order and without `previous`, and none before `seq`. The
-   * last revision may have more, also if they are fewer: it may be that of a write under way. Changes
-   * of keys that `needsValue` rejects may have an empty value.
+   * Returns up to `limit` changes in order, starting at `revision` and not before `seq`, without `previous`.
+   * The last revision may be incomplete even below the limit, if it is still being written. Values may be
+   * empty for keys for which `needsValue` returns false.
    */
   changesFrom(revision: number, limit: number, seq?: number, needsValue?: (key: Key) => boolean): Change[];
 
@@ -71,8 +71,8 @@ export interface StateStorage extends HistoryReader {
   replaceWith(file: string): StateStorage;
 
   /**
-   * Ends its use. Resolves when every delta that was handed over completely is durable. A storage that was
-   * only read has released its file by the time this returns.
+   * Closes the storage. Resolves when every fully submitted delta is durable. If nothing was written, the
+   * file is released before this returns.
    */
   close(): Promise<void>;
 }

@@ -1,13 +1,10 @@
-/**
- * Number of keys that can be sorted in the time of one unit, and how many must add up before they are
- * charged.
- */
+/** The number of keys whose sorting costs one unit, and the batch size in which sorted keys are charged. */
 const KEYS_PER_UNIT = 32;
 const KEYS_PER_LOOK = 1_024;
 
 /**
- * Divides long work into steps, so that other work gets its turns in between. The unit is the work for a
- * small record, some microseconds: a change, a lease, a key.
+ * Splits long operations into steps, so that other work can run in between. One unit is the cost of handling
+ * one change, lease or key: a few microseconds.
  */
 export class StepBudget {
   #size: number;
@@ -21,7 +18,7 @@ export class StepBudget {
     this.#left = size;
   }
 
-  /** Begins a step, of `size` units from now on. */
+  /** Starts a new step, and sets the step size to `size` units. */
   restart(size: number): void {
     this.#size = size;
     this.#left = size;

@@ -5,7 +5,7 @@ import { valueLength } from "./keys/stored-entry.js";
 import { comparedBytes } from "./txn/compare.js";
 import { rangesOf } from "./writer.js";
 
-/** Keys in ranges whose values are measured for one command, and the fewest for each range. */
+/** The maximum number of keys sampled across a command's ranges, and the minimum for each range. */
 const SAMPLED_KEYS_MAX = 512;
 const SAMPLED_KEYS_MIN = 4;
 

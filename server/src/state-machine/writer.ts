@@ -18,7 +18,7 @@ import type { QuotaTable } from "./space/quota.js";
 import type { StepBudget } from "./step-budget.js";
 import type { Steps } from "./steps.js";
 
-/** Keys that a delete collects at a time. */
+/** The number of keys that a range delete collects per batch. */
 const COLLECTED_KEYS = 512;
 
 /** Changes entries and keeps leases, quotas and rights in step: the only way keys are written or deleted. */
@@ -37,7 +37,7 @@ export class Writer {
     this.#quotas = quotas;
   }
 
-  /** Why a put cannot be applied; undefined if it can. */
+  /** Returns an error if the put cannot be applied. */
   checkPut(put: Put): ErrorResult | undefined {
     if (put.ignoreValue || put.ignoreLease) {
       if (put.sequential)
@@ -91,7 +91,8 @@ export class Writer {
   }
 
   #keepQueued(key: Key, previous: Entry | undefined, isQueued = false): void {
-    // Members below level 14 write no markers. Nor do they apply an import with `isQueued`.
+    // Queue markers exist only from feature level 14. `isQueued` implies that level, since older members
+    // cannot apply such an import.
     if (this.#members.clusterLevel > 0 || isQueued) updateQueueMarker(this.#mvcc, key, previous, isQueued);
   }
 
@@ -104,7 +105,7 @@ export class Writer {
     }
   }
 
-  /** Applies a delete: at once that of a single key, in steps that of a range. */
+  /** Applies a delete: immediately for a single key, and in steps for a range. */
   delete(command: DeleteRange, budget: StepBudget): DeleteResult | Steps<DeleteResult> {
     if (command.end !== undefined || command.subtree) return this.#deletingRange(command, budget);
     const deleted = this.deleteKey(command.key);

@@ -10,14 +10,14 @@ export interface Member {
   /** A voter counts for elections, commits and reads; a learner only receives the log. */
   readonly role: "voter" | "learner";
   /**
-   * Present once a membership change has set its address, which is then newer than any that a node was
-   * started with.
+   * Set once a membership change has updated the address, which then overrides any address in a node's
+   * startup options.
    */
   readonly readdressed?: true;
   /**
-   * Only with `readdressed`: the member's former addresses, newest first. Its process stays at the old
-   * address until it is restarted, and nodes that start meanwhile must know that; there may be several, as a
-   * mistyped address is changed again. Addresses that another member now has are left out.
+   * The member's former addresses, newest first; only with `readdressed`. The member keeps listening at an
+   * old address until it restarts, so nodes that start in the meantime need these. There can be several if a
+   * mistyped address was corrected. Addresses now used by another member are excluded.
    */
   readonly movedFrom?: readonly string[];
 }
@@ -57,7 +57,7 @@ export type ImpossibleChange =
   | "lastVoter"
   | "addressTaken";
 
-/** Bytes of a log entry or a snapshot that hold no configuration this version can read. */
+/** Thrown when a log entry or snapshot contains a configuration that this version cannot decode. */
 export class InvalidConfiguration extends Error {
   override readonly name = "InvalidConfiguration";
 }
@@ -160,17 +160,19 @@ function areMembersValid(members: readonly Member[]): boolean {
   return true;
 }
 
-/** Maximum number of former addresses of a member: more than anybody mistypes in a row. */
+/**
+ * Maximum number of former addresses kept per member, enough for several corrections of a mistyped address.
+ */
 const FORMER_ADDRESSES_MAX = 4;
 
-/** The members once `address` is taken: it is no longer a former address of any of them. */
+/** Removes `address` from every member's former addresses, because it is now in use. */
 function leaving(members: readonly Member[], address: string): Member[] {
   return members.map((member) =>
     member.movedFrom?.includes(address) === true ? movedFrom(member, member.movedFrom, address) : member,
   );
 }
 
-/** The member with these former addresses, except `taken`, which it or another member now has. */
+/** Returns the member with the given former addresses, excluding `taken`, which is now in use. */
 function movedFrom(member: Member, former: readonly string[], taken: string): Member {
   const { movedFrom: _, ...rest } = member;
   const left = former.filter((address) => address !== taken).slice(0, FORMER_ADDRESSES_MAX);

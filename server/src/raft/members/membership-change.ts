@@ -58,7 +58,7 @@ export function changeMembership(raft: RaftCore, change: MembershipChange): Memb
   return { accepted: true, index, term };
 }
 
-/** Whether a follower follows the log, was heard from recently, and is close behind the commit index. */
+/** Whether a follower is replicating normally, has responded recently, and is close to the commit index. */
 export function hasCaughtUp(raft: RaftCore, progress: Progress | undefined): boolean {
   return (
     progress?.state === "replicate" &&

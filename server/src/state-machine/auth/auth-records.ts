@@ -5,12 +5,12 @@ import type { Value } from "../keys/value.js";
 // kept with their history like any other. Their keys begin with a zero byte, not with "/" as paths do, so no
 // path, quota, list or watch reaches them.
 
-/** No path lies below it, so no rule can allow anything there. */
+/** A key outside all paths, so that no rule can grant access to it. */
 export const noPath: Key = "\0";
 
 const prefix = `${noPath}auth/`;
 
-/** The range of all these entries. */
+/** The key range of all auth records. */
 export const authRange = { key: prefix, end: `${noPath}auth0` } as const;
 
 /** Exists while authentication is on. */
@@ -21,7 +21,7 @@ export function keyOfCluster(name: string): Key {
   return `${noPath}${name}`;
 }
 
-/** Whether a key belongs to these entries. */
+/** Whether a key is in the range of auth records. */
 export function isAuthKey(key: Key): boolean {
   return key.charCodeAt(0) === 0;
 }
@@ -63,7 +63,10 @@ export type Right = (typeof rights)[number];
 export interface Rule {
   readonly deny: boolean;
   readonly rights: readonly Right[];
-  /** "" with `recursive` is everything. `${user}` in it stands for the name of the user who has the role. */
+  /**
+   * The key that the rule covers; "" with `recursive` covers all paths. `${user}` is replaced by the user's
+   * name.
+   */
   readonly key: Key;
   readonly recursive: boolean;
   /**
@@ -77,15 +80,12 @@ export interface Rule {
 export interface RoleRecord {
   readonly administrator: boolean;
   readonly rules: readonly Rule[];
-  /** Marks etcd's built-in role `root` while users have it although nobody has added it. */
+  /** Marks etcd's built-in `root` role when it has been granted to users without being created explicitly. */
   readonly isImplicit?: true;
 }
 
 export interface UserRecord {
-  /**
-   * Random number of the user. A later user of the same name has another one, so old tokens are not valid for
-   * it.
-   */
+  /** A random ID. A user recreated with the same name gets a new ID, which invalidates the old tokens. */
   readonly id: string;
   readonly roles: readonly string[];
   /** Maximum requests per second from this user at each node; undefined for the node's general limit. */
@@ -97,7 +97,7 @@ export interface TokenRecord {
   /** Identifies the token where the token itself must not be shown. */
   readonly id: string;
   readonly user: string;
-  /** The random number of that user. */
+  /** The random ID of the token's user. */
   readonly userId: string;
   /** The token's purpose, as entered by its creator. */
   readonly note: string;
@@ -110,14 +110,14 @@ export interface TokenRecord {
  * The stored form of a user's password: its scrypt hash and the parameters. All bytes are hexadecimal digits.
  */
 export interface PasswordRecord {
-  /** The random number of the user. */
+  /** The random ID of the password's user. */
   readonly userId: string;
   readonly salt: string;
   readonly hash: string;
   readonly cost: number;
   readonly blockSize: number;
   readonly parallelization: number;
-  /** Signs the tokens issued for the password, which become invalid with it. */
+  /** The key that signs login tokens. Changing the password replaces it, which invalidates those tokens. */
   readonly tokenKey: string;
 }
 

@@ -20,16 +20,16 @@ import type { Scope } from "./rule-index.js";
 import { UserPermissions } from "./user-permissions.js";
 
 /**
- * Who may do what, according to the state. Commands are checked when they are applied, so that a revoked
- * right does not let through those already on their way; reads are checked against the state that they read.
+ * Checks permissions against the replicated state. Commands are checked when they are applied, so that
+ * revoking a permission also stops commands in flight. Reads are checked against the state that they read.
  *
- * Invariant: while authentication is on, no put, delete, transaction or read of a client is carried out
- * without a user who has the right to all of it.
+ * Invariant: while authentication is on, a client's put, delete, transaction or read runs only if its user
+ * has permission for all of it.
  */
 export class Auth {
   readonly #mvcc: Mvcc;
   readonly #leases: LeaseTable;
-  /** Caches of what was derived from the records since any of them last changed. */
+  /** Caches derived from the auth records. They are cleared whenever a record changes. */
   readonly #permissionsByUser = new Map<string, UserPermissions>();
   readonly #tokens = new Map<string, TokenRecord>();
   readonly #passwords = new Map<string, PasswordRecord>();
@@ -143,8 +143,8 @@ export class Auth {
   }
 
   /**
-   * Why a user may not use a lease or session. A shared lease requires `right` to all of its keys, as in
-   * etcd. Any other is for its owner, or for everybody if it has none.
+   * Returns an error if the user may not use the lease or session. A shared lease requires `right` on all its
+   * keys, as in etcd. Any other lease is restricted to its owner, if it has one.
    */
   refusalOfLease(user: string, id: LeaseId, right: Right | "none" = "write"): ErrorResult | undefined {
     if (!this.isOn) return undefined;
@@ -164,8 +164,8 @@ export class Auth {
   }
 
   /**
-   * Why a user may not end a session by its id. One with a secret is ended on its own stream, which has shown
-   * the secret, or by an administrator.
+   * Returns an error if the user may not revoke the session. A session with a secret can be ended only on its
+   * own authenticated stream, or by an administrator.
    */
   refusalOfEnd({ user = "", sessionId, body }: Command): ErrorResult | undefined {
     if (!this.isOn || user === "" || body.kind !== "revoke" || body.lease === sessionId) return undefined;
@@ -225,8 +225,8 @@ export class Auth {
 }
 
 /**
- * Whether a command without a user may be the cluster's own. The kinds in `ofClients` never are: such a call
- * may have arrived before authentication was turned on, and is refused if it is applied afterwards.
+ * Whether a command without a user can be an internal command. The kinds in `ofClients` never are: such a
+ * request arrived before authentication was enabled, and is rejected if it is applied afterwards.
  */
 function isOfCluster(body: CommandBody | Range): boolean {
   return body.kind === "grant" ? body.restored === undefined : !ofClients.has(body.kind);

@@ -68,10 +68,7 @@ export function scopeOf({ key, end }: KeyRange, subtree: boolean): Scope {
   return { key: key.slice(0, slash), recursive: true, part: range, range };
 }
 
-/**
- * The directory whose remaining keys the range covers, from its start to the directory's end; undefined for
- * other ranges.
- */
+/** If the range extends exactly to the end of a directory, returns that directory; otherwise undefined. */
 function restOfDirectory({ key, end = "" }: KeyRange): Key | undefined {
   const directory = end.slice(0, -1);
   return end.endsWith("0") && key.startsWith(`${directory}/`) ? directory : undefined;

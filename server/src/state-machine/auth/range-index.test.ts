@@ -22,7 +22,7 @@ it("allows a range exactly if every key in it is allowed and none is denied", ()
     return (state >>> 8) % count;
   };
   const bounds = ["/", "/a", "/a-", "/a/", "/a/b", "/a0", "/b", "0", "k", "\xff"];
-  // A key from every stretch between two boundaries that the rules can have.
+  // Sample a key from every interval between possible rule boundaries.
   const keys = bounds.flatMap((key) => [key, `${key}\0`, `${key}/`, `${key}0`]);
   const range = (): [string, string] => {
     const first = below(bounds.length);

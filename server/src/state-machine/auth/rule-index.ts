@@ -10,8 +10,8 @@ export interface Scope {
   /** Restricts the subtree to the range from `key` up to but not including `end`. */
   readonly part?: KeyRange & { readonly end: Key };
   /**
-   * The exact keys, if the fields above describe more; an `end` of "" is no upper bound. Only `RangeIndex`
-   * uses it.
+   * The exact key range, if the fields above cover more than the operation touches. An `end` of "" means no
+   * upper bound. Only `RangeIndex` uses this.
    */
   readonly range?: KeyRange & { readonly end: Key };
 }
@@ -27,8 +27,8 @@ export class RuleIndex {
   /** The keys of rules that deny. */
   readonly #denied = new OrderedKeys();
   /**
-   * Length of the longest key that a rule is about. Keys of clients can be a thousand times as long, and
-   * consist of slashes.
+   * Length of the longest key in any rule. It bounds the ancestor lookups, since a client's key can be far
+   * longer and consist entirely of slashes.
    */
   #lengthMax = 0;
 
@@ -50,7 +50,7 @@ export class RuleIndex {
     for (let end = longest; end >= 0; end = end === 0 ? -1 : key.lastIndexOf("/", end - 1)) {
       const isSame = end === key.length && part === undefined;
       for (const rule of this.#rules.get(key.slice(0, end)) ?? []) {
-        // A rule is about its key, and with `recursive` about all below as well.
+        // A rule on an ancestor applies only if it is recursive.
         if (!isSame && !rule.recursive) continue;
         if (rule.deny) return false;
         allowed ||= rule.recursive || !recursive;
@@ -64,7 +64,7 @@ export class RuleIndex {
     return first !== undefined && first < subtreeEnd(key);
   }
 
-  /** Whether a rule about a key below `directory` denies any of a range there. */
+  /** Whether a deny rule for a key below `directory` overlaps the given range. */
   #deniesIn({ key, end }: NonNullable<Scope["part"]>, directory: Key): boolean {
     const first = this.#denied.ceiling(key);
     if (first !== undefined && first < end) return true;

@@ -13,9 +13,12 @@ export class UserPermissions {
   /** Undefined for the node's general limit. */
   readonly requestsPerSecondMax: number | undefined;
   readonly #rules: readonly Rule[];
-  /** Whether any rule is a range. Only then do rules add up: older versions apply the log without that. */
+  /**
+   * Whether any rule is a range. Adjacent rules are merged only in that case, because older versions apply
+   * the same log without merging.
+   */
   readonly #hasRanges: boolean;
-  /** The rules about each right that was checked. */
+  /** A lazily built index of the rules for each permission. */
   readonly #byPath = new Map<Right, RuleIndex>();
   readonly #byRange = new Map<Right, RangeIndex>();
 
@@ -40,8 +43,8 @@ export class UserPermissions {
   }
 
   /**
-   * Whether the rules allow the whole scope, and none denies any part of it. A right to a part does not yield
-   * a partial response: the gaps would reveal something.
+   * Whether the rules allow the whole scope, and none denies any part of it. Partial permission does not give
+   * a filtered response, because the omissions would leak information.
    */
   may(right: Right, scope: Scope): boolean {
     if (this.isAdministrator) return true;
@@ -109,7 +112,10 @@ function segmentOf(user: string): Key {
   );
 }
 
-/** For a range, the directory at its start if the range includes everything below that. */
+/**
+ * Converts a range rule to a path rule for the directory at its start, if the range covers that whole
+ * directory.
+ */
 function asPathRule(rule: Rule): Rule[] {
   if (rule.end === undefined) return [rule];
   const key = rule.key.replace(/\/$/, "");

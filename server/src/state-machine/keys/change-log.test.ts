@@ -9,7 +9,7 @@ function change(seq: number, revision: number, size = 0): Change {
   return { seq, revision, key, entry, previous: undefined };
 }
 
-/** Changes by their revisions, with seqs from 1. */
+/** Builds a change log with one change per given revision, with sequence numbers from 1. */
 function logOf(revisions: number[], countMax: number): ChangeLog {
   const log = new ChangeLog(countMax);
   revisions.forEach((revision, at) => {
@@ -21,7 +21,7 @@ function logOf(revisions: number[], countMax: number): ChangeLog {
 const seqs = (changes: Change[]) => changes.map(({ seq }) => seq);
 
 describe("change log", () => {
-  it("the change log finds a change by its seq", () => {
+  it("the change log finds a change by its sequence number", () => {
     const log = logOf([1, 2, 2, 3], 10);
     expect(log.bySeq(3)?.revision).toBe(2);
     expect(log.bySeq(0)).toBeUndefined();
@@ -79,7 +79,7 @@ describe("change log", () => {
     expect([log.length, log.firstRevision, log.bySeq(4_950)?.seq]).toEqual([100, 4_901, 4_950]);
   });
 
-  it("the change log rejects a gap in seqs", () => {
+  it("the change log rejects a gap in sequence numbers", () => {
     const log = logOf([1], 10);
     expect(() => log.push(change(3, 2))).toThrow("follows");
   });

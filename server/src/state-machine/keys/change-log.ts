@@ -13,7 +13,8 @@ const OVERHEAD_BYTES = 200;
 export class ChangeLog {
   readonly #countMax: number;
   readonly #bytesMax: number;
-  // Changes of consecutive seqs; those before #head are dropped and wait for the array to be cut.
+  // The changes in sequence order. Those before #head are evicted, and are removed when the array is next
+  // compacted.
   #changes: Change[] = [];
   /** The size of each change, so that dropping a million changes reads none of them. */
   #sizes: number[] = [];

@@ -15,7 +15,10 @@ export interface Entry {
   readonly user?: string;
   /** The value was omitted because the result exceeded its size limit. Never set in the store. */
   readonly valueOmitted?: true;
-  /** It has a queue marker (`queue-markers.ts`). Set by reads outside the log, and never in the store. */
+  /**
+   * The entry is in a lock queue although its lease has changed; see `queue-markers.ts`. Set only in the
+   * results of reads outside the log.
+   */
   readonly queued?: true;
 }
 
@@ -42,7 +45,7 @@ export interface Change {
   readonly key: Key;
   /** The entry as the change left it; undefined for a delete. */
   readonly entry: Entry | undefined;
-  /** Name of the user who deleted the key, where that is known; never of a put. */
+  /** For a delete, the name of the user who deleted the key, if known. */
   readonly deletedBy?: string;
   /**
    * The entry before the change; undefined when there was none, or when read back from disk. It may be a
@@ -70,8 +73,11 @@ export interface HistoryReader {
   change(seq: number): Change | undefined;
   /** Like `change`, but does not read a large value if the storage keeps those separately. */
   summarized?(seq: number): ImageChange | undefined;
-  /** Current values above this many bytes are read from here as well; by default, none are. */
+  /**
+   * Current values larger than this many bytes are not kept in memory, and are also read through this reader.
+   * Default: no limit.
+   */
   readonly inlineValueBytesMax?: number | undefined;
-  /** Bytes of written changes that also stay in memory; by default `CHANGE_LOG_BYTES_MAX`. */
+  /** Maximum bytes of persisted changes that also stay in memory. Default: `CHANGE_LOG_BYTES_MAX`. */
   readonly changeLogBytesMax?: number | undefined;
 }

@@ -7,18 +7,21 @@ import { OrderedKeys } from "./ordered-keys.js";
 const markers = keyOfCluster("queued/");
 
 /**
- * An index of the entries by which etcd clients queue for locks and elections. A key `<lock>/<lease id in
- * hex>` enters the queue when it is written with that lease. While it has another lease, or none, a marker
- * stands for it (`queue-markers.ts`).
+ * An index of etcd clients' entries in lock and election queues. A key `<lock>/<lease id in hex>` joins the
+ * queue when it is written with that lease. If its lease changes later, an internal marker key keeps it in
+ * the queue (`queue-markers.ts`).
  *
- * The names sort among any other keys below the lock, so finding the oldest without an index would take time
- * that grows with the data. The index is derived from the current entries and is not stored.
+ * These keys sort among all other keys below the lock, so finding the oldest without an index would need a
+ * scan. The index is derived from the current entries and is not stored.
  */
 export class EtcdContenders {
   /** The positions of the entries: see `positionOf`. */
   readonly #positions = new OrderedKeys();
   readonly #marked = new OrderedKeys();
-  /** False if no retained revision has a marker, which spares most stores from looking for any. */
+  /**
+   * False if no retained revision has a queue marker (`queue-markers.ts`), so that most stores can skip the
+   * lookup.
+   */
   mayHaveMarkers = false;
 
   /** Updates the index for one change of a key. */
@@ -58,7 +61,10 @@ export function markerOf(entry: Pick<Entry, "key" | "createRevision">): Key | un
   return /^\/-?[1-9a-f][0-9a-f]{0,15}$/.test(name) ? markers + positionOf(entry) : undefined;
 }
 
-/** The length keeps the positions of a lock apart from those of the locks below it. */
+/**
+ * The index prefix of a lock's queue. It includes the key's length, so that nested locks do not share the
+ * prefix.
+ */
 function queueOf(lock: Key): Key {
   return `${lock.length}:${lock}`;
 }

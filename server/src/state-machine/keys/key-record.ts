@@ -21,7 +21,7 @@ const HASH_A = 5;
 const HASH_B = 6;
 const NUMBERS = 7;
 
-/** In place of a lease id that is in `largeLeases`. */
+/** A placeholder for a lease ID that is stored in `largeLeases`. */
 const LARGE_LEASE = -1;
 
 /**
@@ -34,7 +34,7 @@ export class RecordBlock {
   readonly keys = new Array<Key>(BLOCK_RECORDS).fill("");
   /** Undefined for a deleted key; the length for a value that stays in the storage. */
   readonly values = new Array<Value | number | undefined>(BLOCK_RECORDS).fill(undefined);
-  // These grow only as needed: they hold nothing for most keys.
+  // The following arrays grow on demand, since most keys have no value in them.
   /** The lease ids that are not numbers. */
   readonly largeLeases: (LeaseId | undefined)[] = [];
   readonly users: (string | undefined)[] = [];
@@ -85,7 +85,7 @@ export class KeyRecord {
     return typeof value === "number" ? new StoredEntry(full, this.seq, value, source) : full;
   }
 
-  /** Whether the current value is not in the record. */
+  /** Whether the current value is kept only in storage, not in memory. */
   get isStored(): boolean {
     return typeof this.#block.values[this.#row] === "number";
   }
@@ -95,7 +95,7 @@ export class KeyRecord {
     this.#block.values[this.#row] = length;
   }
 
-  /** Seq of the last change. */
+  /** The sequence number of the key's last change. */
   get seq(): number {
     return this.#number(SEQ);
   }
@@ -142,7 +142,7 @@ export class KeyRecord {
     if (entry?.user !== undefined || this.#row < users.length) users[this.#row] = entry?.user;
   }
 
-  /** Makes the last change an older version, before a newer one takes its place. */
+  /** Moves the key's latest change to its older versions, before a new change replaces it. */
   supersede(): void {
     const seq = this.exists ? this.seq : -this.seq;
     if (this.older === undefined) this.#block.older[this.#row] = new OlderVersions(this.revision, seq);

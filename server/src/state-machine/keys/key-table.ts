@@ -1,18 +1,17 @@
 import type { Key } from "./key.js";
 
 /**
- * Number of parts, a power of two: with a million keys, each holds some 16,000 and grows within a millisecond
- * or two.
+ * Number of shards, a power of two. With a million keys, each holds about 16,000 and can be resized in a
+ * millisecond or two.
  */
 const PARTS = 64;
 
 /**
- * A map by key, in parts. A Map that grows moves everything it holds at once, which at a million keys stops
- * the node for a tenth of a second and more; a part moves a sixty-fourth of that. Also, a Map cannot hold
- * more than 2^24 keys.
+ * A sharded map by key. A single Map rehashes all its entries when it grows, which blocks the node for 100 ms
+ * or more at a million keys; a shard takes 1/64 of that. A Map also cannot hold more than 2^24 keys.
  *
- * Not a hash table of our own, though that takes a third of the time: its hash function would be known, and
- * clients could choose keys that collide until every node stands still.
+ * A custom hash table would be three times as fast, but its hash function would be public, so clients could
+ * stall every node with colliding keys.
  */
 export class KeyTable<Value> {
   readonly #parts: Map<Key, Value>[] = Array.from({ length: PARTS }, () => new Map<Key, Value>());
@@ -29,7 +28,10 @@ export class KeyTable<Value> {
     this.#partOf(key).delete(key);
   }
 
-  /** Keys differ most at their ends. An uneven spread costs time, nothing else. */
+  /**
+   * Selects the shard by the end of the key, where keys differ most. An uneven distribution affects only
+   * performance.
+   */
   #partOf(key: Key): Map<Key, Value> {
     const { length } = key;
     let mix = length;

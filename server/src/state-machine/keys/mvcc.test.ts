@@ -54,7 +54,7 @@ describe("revisions and versions", () => {
     expect(t.applied.changes[0]).toMatchObject({ entry: undefined, previous: { modRevision: 2 } });
   });
 
-  it("returns what was replaced or deleted only when asked", () => {
+  it("puts and deletes return the previous entry only if requested", () => {
     const t = new TestMachine();
     t.run(put("/a", "1"));
     expect(t.run(put("/a", "2", { returnPrevious: true }))).toMatchObject({ previous: { version: 1 } });

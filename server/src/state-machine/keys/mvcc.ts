@@ -61,11 +61,11 @@ export class Mvcc {
   #user = "";
   readonly #names = new UserNames();
   #forgotten: number[] = [];
-  // Invariant: the two add up to the sum of versionBytes over all retained changes, so a restored store has
-  // the same values.
+  // Invariant: live bytes plus history bytes equal the sum of versionBytes over all retained changes, so a
+  // restored store computes the same values.
   #liveBytes = 0;
   #historyBytes = 0;
-  // Bytes that became history at #endedRevision, the newest revision at which any version became history.
+  // Bytes of the versions superseded at #endedRevision, the latest revision that superseded any.
   #endedBytes = 0;
   #endedRevision = 0;
 
@@ -118,9 +118,9 @@ export class Mvcc {
   }
 
   /**
-   * `spaceBytes` without the history that compaction cannot free yet, because it was superseded at the
-   * current revision and that revision is already the compacted one. Only another change makes it possible to
-   * free it, so it must not count against the space limit and block every change.
+   * `spaceBytes` minus the versions superseded at the current revision, if that is also the compacted
+   * revision. Compaction can free those only after another write, so counting them against the space limit
+   * could block all writes.
    */
   get heldBytes(): number {
     const stuck = this.#compactedRevision === this.#revision && this.#endedRevision === this.#revision;
@@ -186,7 +186,10 @@ export class Mvcc {
     else yield { seq, revision, key, entry: loaded(current), previous: undefined };
   }
 
-  /** A change that is not a current version, such as a delete: only the history knows who made it. */
+  /**
+   * Reads a change that is not a current version. Even a delete must be read from the history, since only
+   * that records its user.
+   */
   #past(seq: number): Change {
     return { ...this.versions.change(seq), previous: undefined };
   }
@@ -252,8 +255,8 @@ export class Mvcc {
     record.supersede();
     this.live.delete(key);
     this.deleted.add(key);
-    // Two items are queued for compaction: the version that ends here, and the delete itself, which is
-    // current but never needs to be kept longer than that version.
+    // Queue both the deleted version and its tombstone for compaction. The tombstone is not needed once that
+    // version is gone.
     this.#supersede(revision, record, previous);
     this.#bury(revision, record);
     this.#change(record, revision, undefined, previous);
@@ -315,10 +318,10 @@ export class Mvcc {
     // Ids of the records whose keys were attached to a lease, if only for a while.
     const onLease = new Set<number>();
     for (const change of changes) {
-      // Every KiB of a value takes as long as a small change.
+      // Charge each KiB of a value as one small change, which takes about as long.
       if (budget.ends(1 + ((change.entry?.value.length ?? 0) >>> 10))) yield;
       invariant(change.seq > this.#lastSeq, `change ${change.seq} is out of order`);
-      // Imported changes are in any order, but they and all changes before them are compacted.
+      // Imported changes may be out of revision order, but they are always below the compacted revision.
       const isInOrder = change.revision >= this.#revision || this.#revision < compactedRevision;
       invariant(isInOrder, `change ${change.seq} goes back in revision`);
       this.#lastSeq = change.seq;
@@ -444,7 +447,7 @@ export class Mvcc {
     if (entry === undefined) return;
     this.#hash.add(a, b);
     const { length } = summary ?? entry.value;
-    // The change log has the value until the storage does.
+    // The value can be dropped here: the change log keeps it until it is written to storage.
     if (summary !== undefined || staysInStorage(entry.key, length, this.versions.inlineBytesMax)) {
       record.dropValue(length);
     }

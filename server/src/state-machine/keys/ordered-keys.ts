@@ -9,7 +9,10 @@ import type { Key } from "./key.js";
 const SAMPLE_STRIDE = 61;
 /** Samples per part: a part has some 8,000 keys, which are sorted within some milliseconds. */
 const SAMPLES_PER_PART = 128;
-/** Keys in a newly filled chunk: leaves room, or the first insertion would split it. */
+/**
+ * Number of keys per chunk in a bulk load. Chunks are not filled completely, or the first insertion would
+ * split them.
+ */
 const FILLED_CHUNK_KEYS = (ORDERED_CHUNK_KEYS_MAX * 3) / 4;
 
 /**

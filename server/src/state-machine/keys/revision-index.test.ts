@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { del, put, seeded, TestMachine, txn } from "../machine.test-support.js";
 
-it("knows the first change of every readable revision, and the number of retained changes", () => {
+it("the revision index tracks the first change of every readable revision, and the number of retained changes", () => {
   const random = seeded(1);
   const t = new TestMachine();
   for (let step = 0; step < 400; step += 1) {

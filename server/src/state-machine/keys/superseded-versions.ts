@@ -1,7 +1,4 @@
-/**
- * Versions in a block: few enough that a full one is never copied for longer than a fraction of a
- * millisecond.
- */
+/** Number of versions per block, small enough that copying a block takes a fraction of a millisecond. */
 const BLOCK_VERSIONS = 4_096;
 
 /** Parallel arrays. */
@@ -47,7 +44,7 @@ export class SupersededVersions {
     return this.#blocks[Math.floor(at / BLOCK_VERSIONS)]?.revisions[at % BLOCK_VERSIONS];
   }
 
-  /** Takes the oldest one if its revision is below `revision`, and returns the number of its record. */
+  /** Removes the oldest version if it was superseded before `revision`, and returns its record ID. */
   takeBelow(revision: number): number | undefined {
     const block = this.#blocks[0];
     const at = block?.revisions[this.#head];

@@ -1,22 +1,22 @@
 import type { LeaseId } from "./lease-id.js";
 
 /**
- * Number of parts, a power of two: with a million leases, each holds some 16,000 and grows within a
+ * Number of shards, a power of two. With a million leases, each holds about 16,000 and can be resized in a
  * millisecond or two.
  */
 const PARTS = 64;
 /**
- * The number of consecutive ids that share a part. Leases granted together are renewed together, so this
+ * The number of consecutive IDs in the same shard. Leases granted together are renewed together, so this
  * keeps them close in memory.
  */
 const RUN_IDS = 256;
-/** The number of trailing digits that select the part of a string id. */
+/** The number of trailing digits of a string ID that select its shard. */
 const LAST_DIGITS = 15;
 
 /**
- * A map by id, in parts. A Map that grows moves everything it holds at once, which at a million leases stops
- * the node for a tenth of a second and more. Runs of ids are spread at random, since parts that fill up
- * evenly would all grow at the same moment.
+ * A sharded map by lease ID. A single Map rehashes all its entries when it grows, which blocks the node for
+ * 100 ms or more at a million leases. Blocks of IDs are scattered over the shards, because evenly filled
+ * shards would all resize at the same time.
  */
 export class IdTable<Value> {
   readonly #parts: Map<LeaseId, Value>[] = Array.from({ length: PARTS }, () => new Map<LeaseId, Value>());
@@ -42,8 +42,8 @@ export class IdTable<Value> {
   }
 
   /**
-   * All values, in no particular order. What is added or removed while they are read may be among them or
-   * not; all others are, once.
+   * Iterates over all values in no particular order. Values added or removed during the iteration may or may
+   * not appear; all others appear exactly once.
    */
   *values(): Generator<Value, void, undefined> {
     for (const part of this.#parts) yield* part.values();

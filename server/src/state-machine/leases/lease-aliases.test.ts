@@ -14,7 +14,7 @@ it("lease aliases are stable across versions", () => {
   `);
 });
 
-it("applies an alias as its lease from level 14 on, unless a lease has that number as its id", () => {
+it("from feature level 14, a numeric alias resolves to its lease, unless another lease has that number as its ID", () => {
   const t = new TestMachine();
   for (const lease of ids) t.lease({ lease, allowsAnyId: true });
   const attach = (id: (typeof ids)[number]) =>

@@ -3,14 +3,17 @@ import { Digest, LEASE_TAG } from "../hash.js";
 import { OrderedKeys } from "../keys/ordered-keys.js";
 import { type LeaseId, leaseIdOf } from "./lease-id.js";
 
-/** Aliases lie from here to twice this: below generated ids, and far above those that callers count up to. */
+/**
+ * Aliases range from this value to twice this value: below generated IDs, and far above IDs that clients
+ * choose with a counter.
+ */
 const ALIAS_MIN = 2 ** 51;
 
 const digest = new Digest();
 
 /**
- * The number that stands for an id that a JavaScript number cannot hold. It is a hash, because etcd's
- * consecutive ids round to the same number. Replicated.
+ * Returns a numeric alias for a lease ID that a JavaScript number cannot hold. It is a hash, because etcd's
+ * consecutive IDs would round to the same number. Every node and version must compute the same alias.
  */
 export function leaseAliasOf(id: `${bigint}`): number {
   digest.start(LEASE_TAG);

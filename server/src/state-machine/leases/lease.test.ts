@@ -5,7 +5,7 @@ import { del, put, TestMachine } from "../machine.test-support.js";
 const keysOf = (t: TestMachine, lease: number) => [...(t.machine.leaseInfo(lease)?.keys() ?? [])].sort();
 
 describe("granting", () => {
-  it("replays grants of older formats with ids above every id ever used", () => {
+  it("old-format lease grants get IDs above every ID used so far", () => {
     const t = new TestMachine();
     expect([t.lease(), t.session(), t.lease({ lease: 40 }), t.lease()]).toEqual([1, 2, 40, 41]);
     t.run({ kind: "revoke", lease: 41 });
@@ -25,7 +25,7 @@ describe("granting", () => {
     expect([...later, t.session()]).toEqual([firstId + 1, firstId + 2, firstId + 3]);
   });
 
-  it("restores a lease of another history without continuing that history's ids", () => {
+  it("restoring another cluster's lease does not affect which lease IDs are generated next", () => {
     const t = new TestMachine();
     const firstId = FIRST_LEASE_ID_MIN;
     const restored = { remainingMs: 4_000, owner: "anna" };
@@ -217,7 +217,7 @@ describe("checkpoints", () => {
   });
 });
 
-it("leases are listed in the order of their ids, whichever were granted first, from any id on", () => {
+it("leases are listed in ID order from any starting ID, regardless of grant order", () => {
   const t = new TestMachine();
   for (const lease of [2 ** 52, 7, 40, 9]) t.run({ kind: "grant", ttlMs: 1_000, lease, session: false });
   t.run({ kind: "revoke", lease: 9 });
@@ -229,7 +229,7 @@ it("leases are listed in the order of their ids, whichever were granted first, f
   expect(after(0, 9)).toEqual([7, 40, 2 ** 52]);
 });
 
-it("the keys of a lease are in order, from any key on", () => {
+it("a lease's keys are listed in order from any starting key", () => {
   const t = new TestMachine();
   const lease = t.lease();
   for (const key of ["/b", "/a/b", "/a", "/c"]) t.run(put(key, "", { lease }));

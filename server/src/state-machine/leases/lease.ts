@@ -23,7 +23,10 @@ const ID_DIGITS = 20;
 export interface LeaseInfo {
   readonly id: LeaseId;
   readonly ttlMs: number;
-  /** The remaining time that the next leader gives it, in milliseconds; 0 for its full TTL. */
+  /**
+   * The checkpointed remaining time in milliseconds, which a new leader uses instead of the full TTL; 0 for
+   * none.
+   */
   readonly remainingMs: number;
   /** Whether it is a session. */
   readonly isSession: boolean;
@@ -65,7 +68,7 @@ export class Lease implements LeaseInfo {
   attached: OrderedKeys | undefined = undefined;
   /** Whether it changed since the last delta. */
   dirty = false;
-  /** Its digest in the state hash, without the results. */
+  /** The lease's contribution to the state hash, excluding retained session results. */
   hashA = 0;
   hashB = 0;
 
@@ -105,16 +108,17 @@ export class Lease implements LeaseInfo {
 }
 
 /**
- * All leases, sessions included, and their changes since the last delta.
+ * All leases, including sessions, and their changes since the last delta.
  *
- * Invariant: a generated id is not one that a caller counts up to, nor one that another history generated.
- * Each history counts up from a random start among almost 2^52 ids, so two histories of n leases each share
- * an id with a probability of about n / 2^51. Grants of older formats carry no start, and count up from 1.
+ * Invariant: generated IDs do not collide with small IDs that clients choose, or with another cluster's IDs.
+ * Each cluster counts up from a random start among almost 2^52 IDs, so two clusters with n leases each share
+ * an ID with a probability of about n / 2^51. Grants in older formats carry no random start, and count up
+ * from 1.
  */
 export class LeaseTable {
   readonly #leases = new IdTable<Lease>();
   readonly aliases = new LeaseAliases((id) => this.#leases.get(id) !== undefined);
-  /** Their ids in order, for pages: see {@link idKey}. */
+  /** The lease IDs in order, for paginated listing. See {@link idKey}. */
   readonly #ids = new OrderedKeys();
   readonly #hash: StateHash;
   readonly #bounds: LeaseBounds;
@@ -183,8 +187,8 @@ export class LeaseTable {
   }
 
   /**
-   * Which limit this user has used at least half of: the number of leases or the bytes of session results.
-   * The other half is for other users. Undefined for neither.
+   * Returns the cluster-wide limit (lease count or session result bytes) of which this user has used at least
+   * half, or undefined. The other half is reserved for other users.
    */
   halfOf(owner: string): "leases" | "results" | undefined {
     const { leases, resultBytes } = this.#shares.of(owner);
@@ -251,8 +255,9 @@ export class LeaseTable {
   }
 
   /**
-   * Grants a lease that was checked, without an owner. It takes the place and the keys of one with its id,
-   * and counts as granted at `index`, so that a pending expiry or checkpoint of that one is void.
+   * Grants a validated imported lease, without an owner. It replaces any lease with the same ID and inherits
+   * its keys. It counts as granted at `index`, so a pending expiry or checkpoint of the old lease has no
+   * effect.
    */
   import({ id, ttlMs, remainingMs }: ImportedLease, index: number): void {
     const replaced = this.#leases.get(id);
@@ -329,7 +334,7 @@ export class LeaseTable {
     this.#touch(lease);
   }
 
-  /** How much the next delta holds. */
+  /** The number of changed and removed leases in the next delta. */
   get deltaSize(): number {
     return this.#dirty.length + this.#removed.length;
   }

@@ -35,7 +35,7 @@ it("never applies an abandoned write after a later one", () => {
   expect([isWithdrawn(write(1, 0)), t.text("/a")]).toEqual([true, "2"]);
 });
 
-it("does not let an outcome query advance the order", () => {
+it("an outcome query does not let later writes run ahead of earlier ones", () => {
   const { write } = setUp();
   write(2, undefined, withdrawal);
   expect(write(3, 2)).toMatchObject({ code: "OVERLOADED" });
@@ -47,7 +47,7 @@ it("applies the unordered writes of older clients in log order", () => {
   expect([write(2).kind, write(1).kind, t.text("/a")]).toEqual(["put", "put", "1"]);
 });
 
-it("detects an overtaken write in a restored session", () => {
+it("a restored session still rejects a write that arrives after a later one", () => {
   const session = new Session();
   session.restore(1, [[3, { kind: "done", revision: 1 }]]);
   expect([isOvertaken(session, 2), isOvertaken(session, 4)]).toEqual([true, false]);

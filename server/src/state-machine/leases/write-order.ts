@@ -21,7 +21,8 @@ export function isOvertaken(session: Session, sequence: number): boolean {
 export function refusalOfGap(session: Session, after: number): ErrorResult | undefined {
   if (after < session.lowestPending) return undefined;
   const result = session.results.get(after);
-  // A withdrawal does not wait for its own predecessor, so it says nothing about earlier mutations.
+  // A mutation cancelled by an outcome query did not wait for its own predecessor, so it does not prove that
+  // earlier mutations were executed.
   if (result !== undefined && !isWithdrawn(result)) return undefined;
   return refuse("OVERLOADED", "an earlier write of the session has not been applied: retry both in order");
 }

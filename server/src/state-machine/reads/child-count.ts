@@ -4,11 +4,11 @@ import type { Mvcc } from "../keys/mvcc.js";
 
 /** The result of counting one batch of a key's children. */
 export interface ChildCount {
-  /** How many direct children the part has. */
+  /** The number of direct children found in this batch. */
   readonly children: number;
   /** How many keys were visited. */
   readonly visits: number;
-  /** Where the next part begins; undefined at the end. */
+  /** The key at which the next batch starts; undefined at the end. */
   readonly next: Key | undefined;
 }
 
@@ -39,7 +39,7 @@ export function countChildren(
       continue;
     }
     const child = key.slice(0, end);
-    // A child with an entry of its own was already counted there.
+    // A child that is itself a key was counted when that key was visited.
     if (!cursor.exists(child)) children += 1;
     cursor.seek(subtreeEnd(child));
   }

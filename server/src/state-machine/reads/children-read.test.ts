@@ -57,7 +57,7 @@ describe("children of a directory", () => {
     expect(listed(t, "/")).toEqual([["/d", false, 5]]);
   });
 
-  it("an uncounted listing identifies leaves, whatever their names contain", () => {
+  it("a listing without child counts still identifies leaf keys, whatever their names contain", () => {
     const t = machineWith([
       "/d/a",
       "/d/a-b",

@@ -56,9 +56,9 @@ export function* readingChildren(
 }
 
 /**
- * The keys of a directory's children, in the order of their names. Key order is not quite name order: with
- * "a", "a-b" and "a/c" the subtree of "a" comes after "a-b", since "-" sorts before "/". So a pure directory
- * can hide behind a key that has its name as a prefix, and is looked for there.
+ * Iterates over a directory's children in name order, which differs slightly from key order: "a/c" sorts
+ * after "a-b", since "-" sorts before "/". So a directory "a" that is not itself a key appears late, and must
+ * be looked up before "a-b" is returned.
  */
 class Children {
   readonly #cursor: KeyCursor;
@@ -68,8 +68,8 @@ class Children {
   #lowest: string;
   #atLeaf = false;
   /**
-   * Length of the shortest name that is looked for behind other keys. "/c//d" has the empty name, which a
-   * logged read does not look for: its result is replicated, and must be that of older versions.
+   * The minimum name length in the lookup for directories that sort late. Logged reads skip the empty name
+   * (as in "/c//d"), because their results are replicated and must match those of older versions.
    */
   readonly #shortestName: number;
 
@@ -81,7 +81,10 @@ class Children {
     this.#lowest = lowest;
   }
 
-  /** Whether the last key is known to have nothing below it, and the cursor to be on the key after it. */
+  /**
+   * Whether the last child returned is known to have no descendants, and the cursor is already on the next
+   * key.
+   */
   get atLeaf(): boolean {
     return this.#atLeaf;
   }
@@ -111,7 +114,10 @@ class Children {
     return undefined;
   }
 
-  /** The first pure directory that sorts before `name` and not before the lowest name still due. */
+  /**
+   * Returns the first directory that is not itself a key, has not been returned yet, and whose name sorts
+   * before `name`.
+   */
   #hiddenBefore(name: string): string | undefined {
     for (let length = this.#shortestName; length < name.length; length += 1) {
       if (name.charCodeAt(length) >= SLASH) continue;
@@ -126,8 +132,8 @@ class Children {
 }
 
 /**
- * Whether there is anything below a key. Moves the cursor, which must not be at a leaf: it is moved again for
- * the next child.
+ * Whether a key has descendants. This moves the cursor, so it must not be called when `atLeaf` is true, where
+ * the next child relies on the cursor's position.
  */
 function hasBelow(cursor: KeyCursor, key: Key): boolean {
   cursor.seek(subtreeStart(key));

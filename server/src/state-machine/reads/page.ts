@@ -6,7 +6,10 @@ import { PAGE_STORAGE_READS_MAX } from "../limits.js";
 import type { RangeEntry } from "../results/result.js";
 import { nodeBytes } from "../results/result-bytes.js";
 
-/** Where a read takes place: its values are loaded at once, or, in a log entry, after its result is cut. */
+/**
+ * Whether a read is part of a log entry. If so, its values are loaded only after the result is truncated;
+ * otherwise immediately.
+ */
 export type ReadPlace = "outsideLog" | "inLog";
 
 /** An entry as a range returns it. */

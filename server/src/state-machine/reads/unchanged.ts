@@ -2,9 +2,9 @@ import type { ChangeLog } from "../keys/change-log.js";
 import type { Key } from "../keys/key.js";
 
 /**
- * Whether no key from `from` to before `end` was changed after `revision`, up to the change `lastSeq`; `end`
- * may be "" for none, and is undefined for one key. Looks at the recent changes from the last one back, some
- * tens of nanoseconds each. False, too, if the log no longer holds them all.
+ * Whether no key in [`from`, `end`) changed after `revision`, up to the change `lastSeq`. `end` is "" for no
+ * upper bound, and undefined for a single key. Scans the change log backwards, at tens of nanoseconds per
+ * change. Also returns false if the log no longer covers that period.
  */
 export function isUnchangedSince(
   changeLog: ChangeLog,
@@ -13,7 +13,7 @@ export function isUnchangedSince(
   from: Key,
   end: Key | undefined,
 ): boolean {
-  // An import makes the window begin after it: its changes have revisions of the past.
+  // This also detects imports, whose changes have old revisions: the change log restarts after an import.
   if (revision + 1 < changeLog.firstRevision) return false;
   for (let seq = lastSeq; seq > 0; seq -= 1) {
     const change = changeLog.bySeq(seq);

@@ -8,7 +8,10 @@ const OVERHEAD_BYTES = 64;
 /** The size charged for an error result, including its message. */
 const ERROR_BYTES = 256;
 
-/** Approximate bytes that a result takes in a session. Replicated: the same on every node, for ever. */
+/**
+ * The approximate size in bytes of a result that a session retains. The calculation must be the same on every
+ * node, and must never change.
+ */
 export function resultBytes(result: Result): number {
   switch (result.kind) {
     case "error":
@@ -29,8 +32,8 @@ export function resultBytes(result: Result): number {
 }
 
 /**
- * The result itself or, if it is too large for one response, the part that fits: the truncation that the API
- * describes, made here already, so that a session does not keep what can never be returned.
+ * Truncates a result to what fits in one response. Doing so here keeps a session from retaining data that
+ * could never be returned.
  */
 export function boundedResult(result: Result, bytesMax: number = RESULT_BYTES_MAX): Result {
   return resultBytes(result) <= bytesMax ? result : cut(result, { leftBytes: bytesMax });
@@ -52,7 +55,7 @@ export function cut(result: Result, byteBudget: ByteBudget): Result {
       const entries: RangeEntry[] = [];
       for (const node of result.entries) {
         const fits = take(byteBudget, nodeBytes(node));
-        // There is always a first entry, or there would be no key to continue after.
+        // Always include the first entry, so that the client has a key to continue from.
         if (!fits && entries.length > 0) break;
         const entry = fits ? node.entry : node.entry && omitted(node.entry);
         entries.push({ ...node, entry });

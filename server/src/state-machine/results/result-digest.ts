@@ -3,9 +3,9 @@ import type { Entry } from "../keys/entry.js";
 import type { Result } from "./result.js";
 
 /**
- * Feeds what a kept result would tell its caller, so that nodes that would answer a retry differently have
- * different hashes. An entry's value is represented by its revisions: the history determines it. The text of
- * a refusal is left out, as its wording may differ between versions.
+ * Hashes a retained result, so that nodes that would respond differently to a retry have different hashes. An
+ * entry's revisions stand in for its value, which they determine. Error messages are excluded, since their
+ * wording may differ between versions.
  */
 export function feedResult(digest: Digest, result: Result): void {
   digest.text(result.kind);

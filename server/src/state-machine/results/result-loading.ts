@@ -47,15 +47,15 @@ function storedBytesOf(entry: Entry | undefined): number {
 }
 
 /**
- * Reads the stored values that the results of one log entry return. A write can return more than the memory
- * of a node holds, and every node applies it, again after each restart.
+ * Loads from storage the values in one log entry's results. This must be bounded: a write can return more
+ * data than fits in memory, and every node applies it, again after each restart.
  *
- * Invariant: a result that a session keeps is replicated state, so it is cut first, by sizes alone, and then
- * loaded completely. Only other results, which just their caller sees, may lose values here.
+ * Invariant: a result that a session retains is replicated state, so it is truncated by size first and then
+ * loaded completely. Values may be omitted here only from other results, which only their caller sees.
  */
 export class ResultLoader {
   readonly #budget: StepBudget;
-  /** By seq: results share the versions that they have in common. */
+  /** The loaded entries by sequence number, shared between results. */
   readonly #entries = new Map<number, Entry>();
   #leftBytes: number;
 

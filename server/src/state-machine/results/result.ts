@@ -86,11 +86,11 @@ export interface RangeResult {
 /** An entry in a range, or a child of a directory. */
 export interface RangeEntry {
   readonly key: Key;
-  /** Absent for a pure directory. */
+  /** Absent for a directory that is not itself a key. */
   readonly entry: Entry | undefined;
   /**
-   * Direct children of a child, 0 in a flat range; undefined for a child of an `uncounted` range that has
-   * some.
+   * The number of this child's own children; 0 in a flat range. Undefined if it has children but the range is
+   * `uncounted`.
    */
   readonly childCount: number | undefined;
 }

@@ -7,11 +7,11 @@ import { Digest, LIMITS_TAG, type StateHash } from "../hash.js";
 export interface Limits {
   /** Maximum bytes of everything retained, history included. */
   readonly spaceBytesMax: number;
-  /** Bytes of results that a session may keep; the last result may exceed it. */
+  /** Maximum bytes of results that a session retains. The last result may exceed it. */
   readonly sessionResultBytesMax: number;
-  /** Operations of a transaction; absent for the default. Checked before a command is proposed. */
+  /** Maximum operations per transaction; absent for the default. Checked before a command is proposed. */
   readonly txnOperationsMax?: number;
-  /** Bytes of a value; absent for the default. Checked before a command is proposed. */
+  /** Maximum size of a value in bytes; absent for the default. Checked before a command is proposed. */
   readonly valueBytesMax?: number;
   /**
    * The members, as decimal ids, for which an administrator has raised the NOSPACE alarm; absent for none.
@@ -22,7 +22,7 @@ export interface Limits {
 
 const none: Limits = { spaceBytesMax: 0, sessionResultBytesMax: 0 };
 
-/** The limits that the log set. */
+/** The cluster-wide limits, as set through the log. */
 export class AgreedLimits {
   readonly #hash: StateHash;
   readonly #digest = new Digest();

@@ -18,8 +18,9 @@ export function withAlarm(
 }
 
 /**
- * Why an alarm forbids a command. As in etcd, a transaction is refused if either branch has a put. Sessions
- * and the cluster's own keys are exempt: an administrator must be able to log in, delete keys and disarm.
+ * Returns an error if an active alarm forbids the command. As in etcd, a transaction is rejected if either
+ * branch has a put. Sessions and internal keys are exempt, so that an administrator can log in, delete keys
+ * and clear the alarm.
  */
 export function refusalOfAlarm(body: CommandBody, { alarms }: Limits): ErrorResult | undefined {
   if (alarms === undefined || !(body.kind === "grant" ? !body.session : putsClientKey(body)))

@@ -15,7 +15,7 @@ export interface Quota {
   readonly bytesMax: number;
 }
 
-/** What a subtree holds. */
+/** The number of keys and bytes in a subtree. */
 export interface Usage {
   readonly keys: number;
   /** Bytes of keys and values. */
@@ -26,8 +26,8 @@ export interface Usage {
 export interface QuotaUsage extends Quota, Usage {}
 
 /**
- * A quota as the table keeps it. Invariant: `keys` and `bytes` are what a walk of the subtree would count.
- * They decide what is refused, so they are part of the state hash though they follow from the keys.
+ * A quota with its usage. Invariant: `keys` and `bytes` equal the totals of a scan of the subtree. They are
+ * derived from the keys, but are included in the state hash because they decide which writes are rejected.
  */
 export class QuotaRecord implements QuotaUsage {
   readonly key: Key;
@@ -36,8 +36,8 @@ export class QuotaRecord implements QuotaUsage {
   keys: number;
   bytes: number;
   /**
-   * Weights of a key and a byte of the subtree in the state hash, so that a change of either updates it in
-   * one step.
+   * The amounts that each key and each byte of usage add to the state hash, so that it can be updated in
+   * constant time.
    */
   readonly keyWeightA: number;
   readonly keyWeightB: number;
@@ -53,7 +53,7 @@ export class QuotaRecord implements QuotaUsage {
     digest.start(USAGE_TAG);
     digest.text(key);
     digest.finish();
-    // Odd, so that no difference below 2^32 disappears.
+    // The weight is odd, so that any usage difference below 2^32 changes the hash.
     this.keyWeightA = digest.a | 1;
     this.keyWeightB = digest.b | 1;
     this.byteWeightA = Math.imul(digest.a, 0x9e3779b1) | 1;

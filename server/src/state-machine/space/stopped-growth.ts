@@ -13,9 +13,9 @@ export function growthStopped(): ErrorResult {
 }
 
 /**
- * Why no lease can be granted now: leases take memory too. To be asked before a command is proposed, and not
- * when it is applied: older versions would grant the lease. Sessions are always granted, since clients need
- * them to delete things.
+ * Returns an error for a lease grant while nodes are low on space, since leases use memory too. Check this
+ * before proposing, not when applying, because older versions would grant the lease. Sessions are exempt,
+ * since clients need them to delete keys.
  */
 export function refusalOfLease(body: CommandBody, { spaceBytesMax }: Limits): ErrorResult | undefined {
   if (body.kind !== "grant" || body.session || spaceBytesMax !== GROWTH_STOPPED_BYTES) return undefined;

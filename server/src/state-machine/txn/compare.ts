@@ -51,8 +51,8 @@ function* comparing(
 }
 
 /**
- * Whether it holds for every key from `from` on and before `end`, "" for no end; undefined if there is no
- * such key.
+ * Whether the compare holds for every key in [`from`, `end`); "" means no upper bound. Undefined if the range
+ * has no keys.
  */
 function* comparingAll(
   mvcc: Mvcc,

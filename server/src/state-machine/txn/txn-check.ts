@@ -76,7 +76,9 @@ class Writes {
   readonly sequences = new Set<Key>();
   /** Deleted ranges [first, end); "" for no end. */
   readonly deletes: (readonly [Key, Key])[] = [];
-  /** The same, divided into single keys and other ranges: a transaction may have thousands of the former. */
+  /**
+   * The deletes split into single keys and ranges, since a transaction may delete thousands of single keys.
+   */
   readonly #deletedKeys = new Set<Key>();
   readonly #deletedRanges: (readonly [Key, Key])[] = [];
   /** A key that is written twice. */
@@ -96,12 +98,12 @@ class Writes {
     this.duplicate ??= other.duplicate;
   }
 
-  /** A key that both write, unless both delete it. */
+  /** Returns a key that both sets of writes change, ignoring keys that both only delete. */
   overlap(other: Writes): Key | undefined {
     if (other.#deletedRanges.length > 0 || other.sequences.size > 0 || this.sequences.size > 0) {
       return this.#overlapOfPuts(other) ?? other.#overlapOfPuts(this);
     }
-    // `other` is one operation, and has only single keys: look those up, instead of visiting all before it.
+    // `other` touches only single keys, so look them up instead of scanning all earlier operations.
     for (const key of other.#deletedKeys) if (this.puts.has(key)) return key;
     return other.#overlapOfPuts(this);
   }

@@ -11,8 +11,8 @@ export function readsPast(txn: Txn): boolean {
 }
 
 /**
- * The most stored values that the compares and puts of a command read, in any state, apart from those that
- * are no larger than a value in the command itself.
+ * An upper bound on the number of stored values that a command's compares and puts read, whatever the state.
+ * Reads no larger than a value in the command itself are not counted.
  */
 export function valueReadsOf(body: CommandBody | TxnOperation): number {
   if (body.kind !== "txn") return Number(body.kind === "put" && body.ignoreValue);

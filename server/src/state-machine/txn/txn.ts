@@ -78,7 +78,7 @@ function checkKeptValues(mvcc: Mvcc, writes: readonly (Put | DeleteRange)[]): Er
   );
 }
 
-/** Walks the chosen path, taking the decisions in the order in which they were made. */
+/** Walks the chosen branches of a transaction, using the compare results computed earlier. */
 class TxnRun {
   readonly #mvcc: Mvcc;
   readonly #writer: Writer;
@@ -99,7 +99,7 @@ class TxnRun {
     return this;
   }
 
-  /** Why the transaction cannot be applied; undefined if it can. */
+  /** Returns an error if the transaction cannot be applied. */
   check(txn: Txn): ErrorResult | undefined {
     for (const operation of this.#branch(this.#decision(), txn)) {
       const refusal = this.#checkOne(operation);
