@@ -78,7 +78,7 @@ const values = {
   dialHeadStartMinMs: 200,
   /**
    * Minimum number of responses from a different cluster before a client concludes that its cluster was
-   * replaced. It matters for clients with fewer endpoints than this.
+   * replaced.
    */
   foreignResponsesMin: 3,
   /** Mean interval at which a client whose cluster was replaced checks whether the original has returned. */

@@ -113,7 +113,7 @@ async function enqueue(contender: Contender, limits: Limits): Promise<number> {
 }
 
 async function awaitTurn({ session, name }: Contender, token: number, left: () => Limits): Promise<void> {
-  // Nothing precedes the first revision, and a bound of 0 would mean no bound.
+  // No entry can precede revision 1, and a maximum create revision of 0 would mean no limit.
   if (token === 1) return;
   const predecessor = {
     ...rangeBelow(name),

@@ -47,7 +47,7 @@ export class ConfigurationCache {
     }
     this.#table[slot] = this.#write(hash, configuration);
     this.#count += 1;
-    // At most half full, so that probing stays short.
+    // Keep the table at most half full, so that probe sequences stay short.
     if (this.#count * 2 > this.#table.length) this.#grow();
     return true;
   }

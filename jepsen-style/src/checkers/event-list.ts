@@ -15,11 +15,11 @@ export interface Span {
 export class EventList {
   /** How many operations have a known outcome. */
   readonly definite: number;
-  /** How many have an unknown outcome. */
+  /** The number of operations with an unknown outcome. */
   readonly indeterminate: number;
   /** The event that closes the list of definite operations. */
   readonly end: number;
-  /** Positions in the caller's list: of definite operation `n`, and of indeterminate operation `n`. */
+  /** Map the numbers of definite and indeterminate operations to their indexes in the caller's list. */
   readonly definiteOps: Int32Array;
   readonly indeterminateOps: Int32Array;
   /** The next event of each event; the entry of `end` is the first event. */

@@ -2,14 +2,14 @@ import { ILLEGAL, type Machine } from "../models/model.js";
 import { type Configuration, ConfigurationCache, operationHash } from "./configuration-cache.js";
 import { EventList, type Span } from "./event-list.js";
 
-/** Where a search stands: `open` means that it needs more steps. */
+/** The status of a search; `open` means that it needs more steps. */
 export type SearchStatus = "open" | "linearizable" | "illegal";
 
 /** The longest order a search found before it got stuck. */
 export interface LongestPrefix {
   /** The operations in the order of their effect. */
   readonly order: readonly number[];
-  /** How many of them have a known outcome. */
+  /** The number of operations in `order` whose outcome is known. */
   readonly definite: number;
   /**
    * The operation with a known outcome that cannot follow `order`. Its result is impossible in the resulting
@@ -202,8 +202,8 @@ export class Search {
   }
 
   /**
-   * Undoes the last choice and moves on to the candidate after it. `blocked`: the definite operation in the
-   * way.
+   * Undoes the last choice and tries the next candidate. `blocked` is the operation that could not be
+   * linearized.
    */
   #backtrack(blocked: number): void {
     if (this.#longest === undefined || this.#definiteDone > this.#longest.definite) this.#record(blocked);

@@ -13,7 +13,7 @@ const OPERATIONS_MAX = 100;
 /** Maximum number of candidates in the search for a single order. */
 const STEPS_MAX = 5_000_000;
 
-/** The most orders to return. */
+/** Maximum number of orders to return. */
 const ORDERS_REPORTED_MAX = 6;
 
 /** An order of some operations that no remaining operation can follow. */

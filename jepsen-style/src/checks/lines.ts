@@ -8,7 +8,7 @@ const CHUNK_BYTES = 2 ** 20;
 /** Maximum line length. V8 limits strings to just under 2^29 characters, and no event is nearly this long. */
 const LINE_CHARACTERS_MAX = 2 ** 27;
 
-/** Some editors put this at the beginning of a file. */
+/** Some editors start a file with a byte order mark. */
 const BYTE_ORDER_MARK = "\ufeff";
 
 /** The character that a decoder substitutes for invalid UTF-8, and its own UTF-8 encoding. */

@@ -23,7 +23,7 @@ export interface CheckReport {
   readonly model: ModelName;
   /** The number of operations that happened or may have. */
   readonly operations: number;
-  /** How many of them have an unknown outcome. */
+  /** The number of operations with an unknown outcome. */
   readonly indeterminate: number;
   /** The number of partitions checked: objects that are judged independently. */
   readonly partitions: number;
@@ -67,7 +67,7 @@ export function mergeReports(reports: readonly CheckReport[], durationMs: number
   return { ...first, ...totals, explanation };
 }
 
-/** The field `notes` of a report. */
+/** Builds the `notes` field of a report. */
 export function notesOf({ texts }: Notes): Pick<CheckReport, "notes"> {
   return texts.length > 0 ? { notes: texts } : {};
 }

@@ -21,7 +21,7 @@ export interface Share {
   readonly of: number;
 }
 
-/** The share that has all keys. */
+/** The share that contains all keys, for a check in a single thread. */
 export const WHOLE: Share = { index: 0, of: 1 };
 
 /** Limits for checking a share. */

@@ -8,7 +8,7 @@ import { checkShare, isInputProblem, WHOLE } from "./share.js";
 /** Within these size and step limits, a check is faster than starting a thread. */
 const SMALL_BYTES_MAX = 4_096;
 const SMALL_STEPS_MAX = 2_000;
-/** About a thousand events. */
+/** The number of characters sampled from the start of a file: about a thousand events. */
 const HEAD_CHARACTERS = 100_000;
 
 /** Checks a trivial history in the calling thread. Returns undefined if the history is not trivial. */

@@ -6,10 +6,7 @@ import type { ReportedOperation } from "./counterexample.js";
 
 /** An anomaly in a report. */
 export interface ReportedAnomaly {
-  /**
-   * Its name in the literature, with `-realtime` if it depends on one transaction having ended before another
-   * began.
-   */
+  /** The anomaly's standard name, with the suffix `-realtime` if it involves a real-time dependency. */
   readonly name: string;
   /** What the name means. */
   readonly meaning: string;
@@ -70,7 +67,7 @@ export function explainAnomalies(anomalies: readonly ReportedAnomaly[]): string 
         ...transactions.flatMap(({ call, process, invokeLine, completionLine, why }, at) => {
           const lines =
             completionLine === undefined ? `line ${invokeLine}` : `lines ${invokeLine}-${completionLine}`;
-          // A read that no list explains is described by the reason alone.
+          // An invalid read is not among the transaction's recorded steps, so only the reason is shown.
           return [
             `  T${at + 1} (process ${process}, ${lines})${call === "" ? "" : `: ${call}`}`,
             `    ${why}`,

@@ -69,7 +69,7 @@ function etcdClient(
   const connection = new EtcdConnection(options.endpoints, options.connect);
   const session = new EtcdSession(connection, options.connect.sessionTtlMs);
   return {
-    // The session replaces a lease that has expired.
+    // An etcd client never becomes unusable, because its session replaces an expired lease.
     isOver: false,
     perform: (invoke) => perform(session, invoke, context),
     close: () => session.close(),

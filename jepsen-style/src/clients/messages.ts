@@ -11,7 +11,7 @@ export type Order = { readonly client: number } & (
 /** The response to a request. Each client handles one request at a time. */
 export type Answer = { readonly client: number } & (
   | { readonly kind: "opened" | "closed" }
-  /** The client got no session, for this reason. */
+  /** The client could not open a session. */
   | { readonly kind: "refused"; readonly reason: string }
   | { readonly kind: "performed"; readonly completion: Completion; readonly isOver: boolean }
 );

@@ -25,7 +25,7 @@ export function wordsOf(text: string): string[] {
 /** The docker or podman of this machine. */
 export class ContainerEngine {
   readonly #program: string;
-  /** Options before each command. */
+  /** Global options, inserted before each subcommand. */
   readonly #options: readonly string[];
 
   /** Takes the command with its options, such as `podman --remote`. */

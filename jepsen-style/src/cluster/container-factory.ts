@@ -22,7 +22,7 @@ const FIRST_HOST = 10;
  * or change a container.
  */
 const CLEANUP_PASSES = 3;
-/** The most attempts to find an unused subnet. */
+/** Maximum attempts to find an unused subnet. */
 const ATTEMPTS_MAX = 5;
 
 function addressIn(subnet: number, host: number): string {

@@ -80,7 +80,7 @@ export class ServerProcess {
     const [program, ...args] = command;
     const log = openSync(logPath, "a");
     const child = spawn(program, args, {
-      // The pipe closes with this process, which a server with follow-run notices.
+      // The stdin pipe closes when this process exits, and follow-run.ts then stops the server.
       stdio: ["pipe", log, log],
       env: { ...inheritedEnvironment(), ...env },
     });
@@ -147,7 +147,7 @@ export class ServerProcess {
   async #end(signal: NodeJS.Signals | undefined, timeoutMs: number): Promise<void> {
     this.#startsAgain = false;
     const child = this.#child;
-    // Another fault may already be ending it.
+    // Another fault may already be stopping the process.
     if (child === undefined) return this.#ending;
     this.#child = undefined;
     const patience = setTimeout(() => void this.#signal("SIGKILL", child), timeoutMs);

@@ -30,7 +30,7 @@ export interface Newcomer {
 export interface StartedParts {
   /** The initial nodes, in name order. */
   readonly servers: readonly ServerProcess[];
-  /** Their ports on this machine, by name. */
+  /** The nodes' local ports, by node name. */
   readonly ports: ReadonlyMap<string, Ports>;
   /** The source of randomness for further ports. */
   readonly random: Random;

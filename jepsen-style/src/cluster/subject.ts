@@ -11,7 +11,7 @@ export interface Subject {
   readonly credentials: Credentials;
   /** The credentials of its administrator; undefined if unknown to the suite. */
   readonly administrator?: Credentials;
-  /** Its clients that run in processes of their own. */
+  /** The child processes in which clients run. */
   readonly clientProcesses: ClientProcesses;
   /** Where clients dial the node, for that API. */
   endpointOf(name: string, api: Api): string;

@@ -14,7 +14,7 @@ import type { Random } from "../random/seeded-random.js";
 /** Variable that tells a server's recorder where to keep its journals. */
 export const JOURNAL_FOLDER = "UNSYNCED_WRITES_JOURNALS";
 
-/** What a disk writes atomically, in bytes. */
+/** The unit that a disk writes atomically, in bytes. */
 const SECTOR_BYTES = 512;
 
 /** What a file contained before an unsynced write: one line of a journal. */

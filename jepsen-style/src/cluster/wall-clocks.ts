@@ -44,7 +44,7 @@ export class WallClocks {
   }
 
   /**
-   * Sets a server's clock ahead by so many seconds, or back if negative; from then on it runs at `rate` times
+   * Offsets a server's clock by `aheadS` seconds, which may be negative, and makes it run at `rate` times
    * normal speed.
    */
   set(name: string, aheadS: number, rate: number): void {

@@ -30,7 +30,7 @@ export interface LoadArguments {
 /** The default number of servers that a run starts. */
 export const NODES_STANDARD = 3;
 
-/** The fewest clients per workload: one pinned to a node, and one not. */
+/** Minimum clients per workload: one pinned to a node, and one that may use any node. */
 const CLIENTS_PER_WORKLOAD = 2;
 
 /** The image's name in README.md and compose.yaml. */

@@ -1,4 +1,7 @@
-/** A whole number that a double cannot hold exactly: two different ones could look the same. */
+/**
+ * Thrown for an integer that a double cannot represent exactly, since different values could then compare as
+ * equal.
+ */
 export class InexactNumber extends Error {
   override readonly name = "InexactNumber";
 }

@@ -41,7 +41,7 @@ export class JepsenLog implements Dialect {
     }
     this.#isPrefixed ||= !isBare;
     const process = /^\d+$/.test(name) ? Number(name) : name;
-    // What follows is a reason, or the description of a fault, and need not be EDN.
+    // The rest of the line is an error reason or a fault description, which need not be valid EDN.
     if (type === "info" || (type === "fail" && f !== "cas") || name === ":nemesis") {
       this.#onFields({ process, type, f, value: null, error: rest }, line);
       return;

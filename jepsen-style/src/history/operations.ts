@@ -37,7 +37,7 @@ export interface History<Call> {
    * excludes.
    */
   readonly count: number;
-  /** How many of them have an unknown outcome. */
+  /** The number of operations with an unknown outcome. */
   readonly indeterminate: number;
   readonly notes: Notes;
   /** Whether no invocation has a key, and every argument could be a pair of a key and a value. */
@@ -57,7 +57,7 @@ export interface ReadOptions {
    * Whether operations on the key are wanted; by default all are. The others are still read and validated.
    */
   readonly wants?: (key: number | string | undefined) => boolean;
-  /** What a result of false means for a function; by default the decoder handles it. */
+  /** Returns how `result: false` is interpreted for a function. By default the decoder handles it. */
   readonly falseResult?: (f: string) => "decoded" | "failed" | "ignored";
 }
 

@@ -75,7 +75,7 @@ export function unknownFunction({ invoke, line }: Invocation, expected: string):
 /** Partition names by key, each created only once: a large history has few keys and many operations. */
 const partitions = new Map<number | string, string>();
 
-/** The most names to cache. */
+/** Maximum number of cached partition names. */
 const PARTITIONS_MAX = 100_000;
 
 /** The partition of an invocation's key; a history without keys is about one object. */

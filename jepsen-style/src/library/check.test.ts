@@ -22,12 +22,12 @@ it("checks recorded calls against a custom model that modifies its state", async
   expect(check(await pushTwiceAndPop("b"), stack).explanation).toContain('the state is ["b","a"]');
 });
 
-it("the report shows faults recorded in the history as plain text", async () => {
+it("the report shows the faults recorded in a history, with HTML escaped", async () => {
   const recorder = await pushTwiceAndPop("b");
   const page = report(recorder, check(recorder, stack));
   expect(page).toMatch(/class="strike"[^>]*><title>start-partition/);
   expect(page).not.toContain("<n1>");
-  // Each dot has the number of its row, not its place in the order.
+  // Linearization points are labelled with the operation's row number, not its position in the order.
   expect([...page.matchAll(/class="moment"[^>]*>(\d)/g)].map(([, number]) => number)).toEqual(["2", "1"]);
 });
 

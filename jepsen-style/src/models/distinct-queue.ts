@@ -63,8 +63,8 @@ export function decideQueue(operations: readonly QueueOperation[], empty: string
   for (const item of left) item.dequeueStart = namedStarts.get(item) ?? blind[used++]?.invokedAt ?? NEVER;
   const verdict = isLegal();
   if (verdict || blind.length === 0 || named.length === 0) return verdict;
-  // A dequeue with an unknown value might remove this value sooner. If even the earliest one does not help,
-  // without being used up, none does.
+  // A dequeue with an unknown value might have removed one of these values earlier. Assume the earliest such
+  // dequeue for all of them: if the history is still illegal, no assignment makes it legal.
   for (const [item, start] of namedStarts) {
     if (item !== undefined) item.dequeueStart = Math.min(start, blind[0]?.invokedAt ?? NEVER);
   }

@@ -17,7 +17,7 @@ export interface MultiRegisterCall {
   readonly accesses: readonly Access[];
 }
 
-/** Represents all values of a register that no transaction read: nothing distinguishes them. */
+/** A single symbol for all values that no transaction read, since they cannot be told apart. */
 const UNREAD = 0;
 
 /**

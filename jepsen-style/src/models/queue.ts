@@ -55,7 +55,7 @@ export const queueModel: Model<QueueCall> = modelOf<QueueCall>({
       },
     };
   },
-  // A dequeue that found nothing changes nothing.
+  // A dequeue from an empty queue does not change the state.
   readsOnly: ({ f, value }) => f === "dequeue" && value === QUEUE_EMPTY,
   describe: ({ f, value }) => (f === "enqueue" ? `enqueue ${value}` : `dequeue -> ${value ?? "unknown"}`),
   describeStateAfter: (calls) => {

@@ -6,7 +6,7 @@ export interface Zone {
 
 /** The union of some zones. */
 export class Zones {
-  /** Whether any two of them overlapped. */
+  /** Whether any two of the input intervals overlap. */
   readonly hasOverlap: boolean;
   readonly #merged: Zone[] = [];
 

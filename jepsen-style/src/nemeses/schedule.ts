@@ -4,8 +4,8 @@ import type { Random } from "../random/seeded-random.js";
 import type { Fault, Nemesis } from "./nemesis.js";
 
 /**
- * Time without faults, in milliseconds: before the first one, so that every key gets written, and after every
- * few strikes.
+ * The length of a fault-free period in milliseconds. There is one at the start, so that every key gets
+ * written, and one after every few faults.
  */
 const CALM_MS = 1_000;
 /**
@@ -23,7 +23,8 @@ const FAULT_MAX_MS = 6_000;
 const GAP_MIN_MS = 1_000;
 const GAP_MAX_MS = 4_000;
 /**
- * The most faults at the same time: more would mostly mean no quorum, and no successful operations to check.
+ * Maximum concurrent faults. More would usually break the quorum, and leave no successful operations to
+ * check.
  */
 const ACTIVE_FAULTS_MAX = 2;
 

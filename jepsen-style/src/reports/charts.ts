@@ -1,7 +1,7 @@
 import { html, type Markup } from "./markup.js";
 import type { RecordedFault, RunRecord } from "./run-record.js";
 
-/** Intervals on the time axis: each is a few pixels wide. */
+/** The number of time buckets. Each is a few pixels wide. */
 const BUCKETS = 120;
 
 /** The size of a chart, in the units of its view box. */

@@ -53,13 +53,13 @@ export function drawCounterexample({ abridged, operations, orders }: Counterexam
 function momentsOf(operations: readonly { readonly begins: number }[]): number[] {
   let latest = 0;
   return operations.map(({ begins }, place) => {
-    // Several that take effect between the same two events are drawn side by side.
+    // Operations that take effect between the same two events are drawn side by side.
     latest = Math.max(latest + (place === 0 ? 0 : 0.25), begins + 0.25);
     return latest;
   });
 }
 
-/** Characters that fit left of the bars. */
+/** Maximum length of the call label to the left of each bar. */
 const CALL_CHARACTERS_MAX = 44;
 
 function shorten(text: string): string {

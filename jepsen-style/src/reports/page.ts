@@ -17,7 +17,7 @@ export interface Report {
   readonly verdict: "ok" | "illegal" | "unknown";
   /** Human-readable reasons why the verdict is not ok. */
   readonly reasons: readonly string[];
-  /** Other facts worth knowing, by name. */
+  /** Additional details to display, by label. */
   readonly facts: Readonly<Record<string, string>>;
   readonly check: CheckReport;
   readonly record: RunRecord;

@@ -15,7 +15,7 @@ export const OPERATIONS_MAX = 100_000;
 /** Nanoseconds per millisecond: histories use nanoseconds, like Jepsen's. */
 const NS_PER_MS = 1_000_000;
 
-/** The most characters of a value in a report. */
+/** Maximum length of a value in a report. */
 const VALUE_CHARACTERS_MAX = 80;
 
 /** An operation in a report. */

@@ -5,8 +5,8 @@ export const RUN_BOUNDS = {
   /** Operations per second over all workers. More would overload a small machine rather than find bugs. */
   rate: { min: 1, max: 5_000, standard: 200 },
   /**
-   * Workers, each with a client of its own. With more than a few per key, checking takes exponentially
-   * longer.
+   * The number of workers, each with its own client. Checking time grows exponentially beyond a few workers
+   * per key.
    */
   concurrency: { min: 1, max: 100, standard: 10 },
   /** The number of keys that each workload uses. */

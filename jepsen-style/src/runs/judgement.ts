@@ -33,7 +33,7 @@ export interface WorkloadEvidence extends WorkloadActivity {
 export interface Evidence extends Activity {
   readonly workloads: readonly WorkloadEvidence[];
   readonly convergence: Convergence;
-  /** What went wrong with the experiment or the cluster: crashes, no recovery, final operations undone. */
+  /** Problems other than an illegal history: crashes, a failed recovery, or failed final reads. */
   readonly problems: readonly string[];
 }
 

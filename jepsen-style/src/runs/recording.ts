@@ -9,7 +9,7 @@ export class Recording {
   readonly workload: Workload;
   readonly history: HistoryWriter;
   readonly tally = new Tally();
-  /** The same counts for the clients of each API. */
+  /** The outcome counts for each API. */
   readonly byApi: Readonly<Record<Api, Tally>> = { native: new Tally(), etcd: new Tally() };
 
   /** Writes the history to a file in the directory, named after the workload. */

@@ -121,7 +121,7 @@ export async function run(
       keys,
       nemesisLog,
       injectFaults,
-      // A problem with a server is reported anyway, so continuing would gain nothing.
+      // Do not extend the run after a server problem, since its verdict cannot be `ok` anyway.
       isEnough: () => subject.problems.length > 0 || vacuities(activity).length === 0,
       report,
       signal,

@@ -68,7 +68,8 @@ export class Worker {
   constructor(options: WorkerOptions) {
     this.#options = options;
     const { recording, worker, keys, random } = options;
-    // The generator has its own source: the number of reconnects must not affect later operations.
+    // The generator has its own random source, so that the number of reconnects does not affect later
+    // operations.
     this.#generator = recording.workload.generator(worker, keys, seededRandom(random.below(2 ** 32)));
     this.#process = options.worker;
   }

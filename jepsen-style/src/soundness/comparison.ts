@@ -9,7 +9,7 @@ import type { Reference } from "./reference.js";
 export interface Comparison {
   readonly found: "ok" | "illegal" | "unknown";
   readonly expected: "ok" | "illegal";
-  /** The history as JSON, to find out why the two differ. */
+  /** Returns the history as JSON, for debugging a disagreement. */
   describe(): string;
 }
 

@@ -83,8 +83,8 @@ export function generateHistory<Call>(
 }
 
 /**
- * The history with one to three calls replaced by those of other operations: mostly illegal, but never
- * obviously so. Known outcomes stay known, and unknown ones unknown.
+ * Replaces one to three calls with those of other operations, which usually makes the history subtly illegal.
+ * Whether each outcome is known does not change.
  */
 export function confuse<Call>(random: Random, operations: readonly Operation<Call>[]): Operation<Call>[] {
   const confused = [...operations];

@@ -46,7 +46,7 @@ const listsReference: ObjectReference<TransactionCall> = {
   forget: (call) => ({ ...call, steps: call.steps.filter(([f]) => f === "append") }),
 };
 
-/** Reads everything, so that every append is seen, and the order of all is known. */
+/** A final transaction that reads every list, which reveals all appends and their order. */
 const readAll: TransactionCall = { f: "txn", steps: KEYS.map((key) => ["r", key, []]) };
 
 /** A strictly serializable history of transactions; by default, a final one reads all keys. */

@@ -19,7 +19,7 @@ export type CycleName = "G0" | "G1c" | "G-single" | "G2";
 export type Anomaly =
   | {
       readonly kind: "cycle";
-      /** With `-realtime` if it depends on one transaction having ended before another began. */
+      /** The name has the suffix `-realtime` if the cycle includes a real-time dependency. */
       readonly name: CycleName | `${CycleName}-realtime`;
       readonly cycle: readonly CycleStep[];
     }

@@ -5,7 +5,7 @@ import { clientOf, noSuchFunction } from "./workload-client.js";
 /** The path of the banks: each is a directory, and its children are the accounts. */
 const PREFIX = "/jepsen/bank/";
 
-/** Accounts of a bank: few, so that transfers conflict. */
+/** The accounts of each bank. There are few, so that transfers conflict. */
 const ACCOUNTS = ["a", "b", "c", "d"];
 
 /** The balance of an account that was never written. */

@@ -7,7 +7,7 @@ import { ACQUIRE_ODDS, ownershipPaths } from "./ownership.js";
 import type { CallContext, Completion, EtcdPerform } from "./workload.js";
 import { clientOf, noSuchFunction } from "./workload-client.js";
 
-/** Share of acquisitions before which a client picks its protocol anew. */
+/** Probability that a client chooses a new lock protocol before an acquisition. */
 const SWITCH_SHARE = 0.25;
 
 /** What a client believes it holds. */

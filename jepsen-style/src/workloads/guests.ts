@@ -15,7 +15,7 @@ import type { OpenAs, Workload } from "./workload.js";
 /** Pause between attempts at something that must soon be refused, in milliseconds. */
 const RETRY_MS = 50;
 
-/** A sequence number that no client reaches in its session here. */
+/** A sequence number higher than any that this workload's sessions reach. */
 const SEQUENCE_TO_COME = 50_000;
 
 /** How long to try a renewal that must be refused, in milliseconds. */
@@ -124,7 +124,7 @@ const ATTEMPTS: Readonly<Record<string, Attempt>> = {
     }
     return [];
   },
-  /** The id of another client's session must be useless. */
+  /** Knowing another client's session ID must not grant access to that session. */
   session: async ({ client, key }, { sessionId }, timeoutMs) => {
     const attempts = {
       put: () => client.put(key, "", { lease: sessionId, timeoutMs }),
@@ -133,7 +133,7 @@ const ATTEMPTS: Readonly<Record<string, Attempt>> = {
     };
     return letThrough(attempts);
   },
-  /** A session's ID must also be useless to another client of the same user. */
+  /** Nor may a session's ID grant access to another client of the same user. */
   secret: async ({ client: { sessionId }, again }, _administrator, timeoutMs) => {
     await using other = await again();
     const attempts = {

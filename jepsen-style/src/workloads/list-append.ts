@@ -6,7 +6,7 @@ import { noSuchFunction, storeClients } from "./workload-client.js";
 /** The path of the lists: each is a key with a JSON array. */
 const PREFIX = "/jepsen/list/";
 
-/** The most reads and appends in a transaction. */
+/** Maximum number of reads and appends in a transaction. */
 const STEPS_MAX = 4;
 
 /**

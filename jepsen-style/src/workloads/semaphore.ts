@@ -1,6 +1,6 @@
 import { ownershipWorkload } from "./ownership.js";
 
-/** Permits of each semaphore: more than one, but fewer than its clients. */
+/** The number of permits per semaphore: more than one, but fewer than the clients. */
 const PERMITS = 2;
 
 /** The ownership workload for semaphore permits. */

@@ -26,7 +26,7 @@ function pathsOf(key: string) {
   return {
     root,
     tree: `${root}/tree`,
-    /** Written by every delete, so that a watch can start there. */
+    /** A key that every subtree delete writes, so that a watch can start at that revision. */
     deleted: `${root}/deleted`,
     /** `<unique name>:<number of keys>`. It is last in each transaction and in key order. */
     version: `${root}/version`,

@@ -44,7 +44,7 @@ export interface CallContext {
   /** How long a call may take, in milliseconds. */
   readonly timeoutMs: number;
   readonly interruptions: Interruptions;
-  /** For choices that the history does not depend on. */
+  /** A random source for choices that are not recorded in the history. */
   readonly random: Random;
 }
 

@@ -57,7 +57,7 @@ export function argument<T>(name: string, reader: Reader<T>): Argument<T> {
   return { name, reader };
 }
 
-/** The options, which come last. */
+/** Defines the trailing options parameter of a call. */
 export function options<T>(reader: OptionReader<T>): Argument<T> {
   return { name: "options", reader };
 }

@@ -8,7 +8,7 @@ import { shown } from "./shown.js";
  */
 export type Reader<T> = (value: unknown) => T;
 
-/** Half of a surrogate pair: it would silently become another character on the wire. */
+/** Matches an unpaired surrogate, which UTF-8 encoding would silently replace. */
 const loneSurrogate = /\p{Surrogate}/u;
 
 function checkWellFormed(text: string): void {
@@ -56,7 +56,7 @@ export function nonEmptyText(value: unknown): string {
   return given;
 }
 
-/** A key's value as text. */
+/** Validates a value that must be a string. */
 export function textValue(value: unknown): string {
   if (typeof value !== "string") throw unexpected("a string", value);
   if (value.length > bounds.operationBytesMax) throw tooLong(value.length, "characters");
@@ -124,7 +124,7 @@ export function positiveNumber(value: unknown): number {
   return value;
 }
 
-/** A whole number from 1 to `max`. */
+/** Validates an integer from 1 to `max`. */
 export function upTo(max: number): Reader<number> {
   return (value) => {
     if (!isWholeFrom(value, 1) || value > max) throw unexpected(`a whole number from 1 to ${max}`, value);
@@ -155,7 +155,7 @@ export function durationOrInfinity(value: unknown): number {
   return value === Number.POSITIVE_INFINITY ? value : duration(value);
 }
 
-/** One of the given words. */
+/** Validates that a string is one of the given choices. */
 export function oneOf<const Word extends string>(...words: readonly Word[]): Reader<Word> {
   const expected = words.map((word) => JSON.stringify(word)).join(" or ");
   return (value) => {
@@ -175,7 +175,9 @@ export function fromZero(value: unknown): number {
 /** As {@link duration}, or 0 for no drain time or delay. */
 export const durationOrZero: Reader<number> = (value) => (value === 0 ? 0 : duration(value));
 
-/** A function, trusted to have its declared type. A class is refused: it cannot be called. */
+/**
+ * Validates a function, without checking its signature. Classes are rejected, since they cannot be called.
+ */
 export function callable<Given extends (...given: never[]) => unknown>(value: unknown): Given {
   if (!isCallable<Given>(value)) throw unexpected("a function", value);
   return value;
@@ -226,7 +228,7 @@ export function textsByName(textsMax: number): Reader<Record<string, string>> {
   };
 }
 
-/** An AbortSignal, also one of another realm or library. */
+/** Validates an AbortSignal, including one from another realm or library. */
 export function abortSignal(value: unknown): AbortSignal {
   if (!isAbortSignal(value)) throw unexpected("an AbortSignal", value);
   return value;
@@ -252,7 +254,7 @@ export function listOf<T>(reader: Reader<T>, itemsMax: number): Reader<T[]> {
     const { length } = value;
     if (length > itemsMax)
       throw new Refusal(`too many items: ${length} (at most ${itemsMax})`, { tooLarge: true });
-    // By index, so that holes count as missing items and no custom iterator runs.
+    // Read by index, so that holes count as missing items and no custom iterator runs.
     return Array.from({ length }, (_, index) => readAt(reader, value[index], `[${index}]`));
   };
 }
@@ -275,7 +277,7 @@ export function isSeenUndefined(reader: Reader<unknown>): boolean {
   return "isSeenUndefined" in reader;
 }
 
-/** A value that may be left out. */
+/** Makes a validator accept undefined. */
 export function optional<T>(reader: Reader<T>): Reader<T | undefined> {
   return (value) => (value === undefined ? undefined : reader(value));
 }

@@ -38,7 +38,7 @@ export class PasswordLogin implements TokenSource {
   }
 
   token(): string | Promise<string> {
-    // The wall clock, since the monotonic one stops while the machine sleeps.
+    // Use the wall clock, since the monotonic clock stops while the machine is suspended.
     const nowMs = Date.now();
     const known = this.#known;
     if (known === undefined || nowMs >= known.endsAtMs) return this.#next();

@@ -104,7 +104,8 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
       sessions,
       unary: this.#unary,
       keepAlives: this.#keepAlives,
-      // A lock's options are not public. Without `progress`, a watch delivers only events.
+      // Recipes pass internal options that the public `watch` does not accept. Without `progress`, a watch
+      // delivers only events.
       watch: (path, watched) =>
         watched?.isOfLock ? (this.#watches.watch(path, watched) as Watch) : this.watch(path, watched),
       closed: this.#ended.signal,

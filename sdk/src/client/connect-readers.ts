@@ -21,7 +21,7 @@ import { ENDPOINTS_MAX, parseEndpoints } from "../endpoints/endpoint-pool.js";
 import { QuorateError, Unavailable } from "../errors/quorate-error.js";
 import type { ConnectOptions } from "../options/options.js";
 
-/** The endpoints given to a client. */
+/** Validates the endpoints passed to `connect`. */
 export const endpoints: Reader<string[]> = (given) => {
   if (typeof given !== "string" && !Array.isArray(given)) {
     throw unexpected('"host:port,host:port…" or an array of endpoints', given);

@@ -279,7 +279,7 @@ describe("a watch", () => {
 
   it("a watch never starts from a bookmark with another history ID", async () => {
     const client = await open({ session: false });
-    // Once before the client knows its history ID, and once after.
+    // Try once before the client knows its history ID, and once after.
     for (let i = 0; i < 2; i += 1) {
       const end = await endOf(client.watch("/a", { fromRevision: 1, history: b }));
       expect(end).toBeInstanceOf(HistoryChanged);

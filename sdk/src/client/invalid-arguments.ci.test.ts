@@ -76,7 +76,7 @@ let ids: IdAllocator;
 let calls: PublicCall[] = [];
 let used = 0;
 
-/** Names of the methods of an object and its classes, without what JSON.stringify calls. */
+/** Returns an object's method names, including inherited ones but excluding `toJSON`. */
 function methodsOf(object: object): string[] {
   const names = new Set<string>();
   for (

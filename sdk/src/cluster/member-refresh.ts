@@ -29,7 +29,7 @@ export class MemberRefresh {
       () => {
         this.#isRefreshing = false;
       },
-      // Try again next time; the known endpoints remain in use.
+      // Ignore a failed refresh: the known endpoints stay in use until the next one.
       () => {
         this.#isRefreshing = false;
       },

@@ -225,8 +225,8 @@ export class ConnectionMachine {
     const { name, link } = this.#state;
     if (link !== undefined) return false;
     const hasLapsed = name !== "connecting" && this.#validMs <= 0;
-    // An authentication error is final only for a new session. An existing session may recover once the
-    // client has a new token.
+    // An authentication error is final unless the session is still valid: the client may get a new token in
+    // time.
     if (isAuthError(error)) return name === "connecting" || hasLapsed;
     if (error.code !== "HISTORY_CHANGED") return error.code === "INVALID_ARGUMENT";
     return this.#rejections.isUnanimous(error.code) || (hasLapsed && this.#isHistoryLost(error));

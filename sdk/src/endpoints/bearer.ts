@@ -21,7 +21,7 @@ export interface TokenSource {
  */
 export function bearerInterceptor(source: TokenSource): Interceptor {
   return (options, nextCall) => {
-    /** Ends the call while it waits for its token: gRPC does not know of it yet. */
+    /** Cancels a call that is still waiting for its token, and so has not reached gRPC yet. */
     let end: ((status: StatusObject) => void) | undefined;
     return new InterceptingCall(nextCall(options), {
       start: (metadata, listener, next) => {

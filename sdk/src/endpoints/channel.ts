@@ -103,7 +103,7 @@ function failureOf(client: Client): Promise<string> {
         resolve(connectionProblem(error?.details ?? "cannot connect"));
       },
     );
-    // The channel may be dialling again already, and the call would wait for that.
+    // Limit the wait: the channel may already be reconnecting, which would block the call.
     const deadline = new Deadline(FAILURE_TOLD_MS, () => call.cancel());
   });
 }

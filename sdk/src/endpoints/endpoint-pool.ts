@@ -77,7 +77,7 @@ export class EndpointPool {
     this.#rotation = Math.floor(random() * endpoints.length);
   }
 
-  /** Whether it learns endpoints from servers. */
+  /** Whether the pool adds endpoints that servers advertise. */
   get learns(): boolean {
     return this.#learns;
   }

@@ -3,7 +3,7 @@ import type { QuorateError } from "../errors/quorate-error.js";
 
 type Code = QuorateError["code"];
 
-/** The endpoints among which a node is sought. */
+/** The endpoints that a search can try. */
 export interface KnownEndpoints {
   readonly endpoints: readonly string[];
   /** The endpoints that the application configured. The others were discovered, and may no longer exist. */

@@ -46,7 +46,7 @@ export class QuorateProvider implements Provider {
   readonly #path: string;
   readonly #storage = flagStorage();
   readonly #flags = new FlagdCore(this.#storage);
-  /** Ends the configuration that is open, or being opened. */
+  /** Aborting this closes the flags configuration, or cancels opening it. */
   #following = new AbortController();
 
   constructor(...given: [quorate: Pick<Quorate, "config">, path: string]) {

@@ -30,7 +30,7 @@ interface Target {
   readonly path: string;
 }
 
-/** A method, so that TypeScript accepts gRPC's more specific parameter types. */
+/** Declared as a method, so that TypeScript accepts gRPC's more specific parameter types. */
 interface Listener {
   onResult(endpoints: object, attributes: object, serviceConfig: object | null, note: string): boolean;
 }

@@ -41,7 +41,7 @@ export const ownership: Reader<Ownership> = fieldsOf<Ownership>({
 export const leaseIdReader: Reader<LeaseId> = (value) =>
   isLeaseIdText(value) ? value : positiveNumber(value);
 
-/** A lease's id, a `Lease`, which is reduced to its id, or "session". */
+/** Validates the `lease` option: an ID, a `Lease` (replaced by its ID), or "session". */
 export const leaseChoice: Reader<LeaseChoice | LeaseId> = (value) => {
   if (value === "session" || isLeaseIdText(value)) return value;
   if (typeof value === "object" && value !== null && "id" in value) {

@@ -34,7 +34,8 @@ export function int64(name: string, value: number | undefined): bigint {
 }
 
 /**
- * A path as it goes onto the wire. Half of a surrogate pair would silently become another character there.
+ * Validates a path for sending. Unpaired surrogates are rejected, because UTF-8 encoding would silently
+ * replace them.
  */
 export function wirePath(path: string): string {
   if (/\p{Surrogate}/u.test(path)) {

@@ -7,7 +7,7 @@ import type { SavedLease } from "./leases.js";
 /** The id of a lease, as an argument. */
 export const leaseId = argument("id", leaseIdReader);
 
-/** A lease of a backup. */
+/** Validates a lease from a backup. */
 export const savedLease = fieldsOf<SavedLease>({
   id: leaseIdReader,
   ttlMs: positiveNumber,

@@ -6,7 +6,7 @@ import type { Renewer } from "./renewer.js";
 
 /** Keepalives per TTL: one may be lost and the next still comes in time. */
 const KEEP_ALIVES_PER_TTL = 3;
-/** Nodes that a keepalive can try within a TTL, one after another, if none answers. */
+/** The number of unresponsive nodes that a keepalive can try in sequence within one TTL. */
 const NODES_PER_TTL = 6;
 
 /** How long a keepalive waits for one node before also trying another, in milliseconds. */

@@ -132,7 +132,7 @@ async function* keysOf(
   }
 }
 
-/** Asks for a lease; with `after`, also for its keys after that path. */
+/** Requests a lease's status and, with `after`, a page of its keys after that path. */
 function timeToLive(
   runner: OperationRunner,
   id: LeaseId,

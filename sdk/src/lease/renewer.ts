@@ -8,7 +8,7 @@ export interface Renewal {
   readonly ttlMs: number;
   /** The time just before the successful call was sent. The servers renewed the lease no earlier. */
   readonly sentAtMs: number;
-  /** Set if the lease is gone because all nodes have another history. Nobody will renew it any more. */
+  /** Set if the lease is lost because all nodes have a different history ID. */
   readonly changed?: HistoryChanged | undefined;
 }
 

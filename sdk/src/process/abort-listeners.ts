@@ -22,10 +22,7 @@ export function onAbort(signal: AbortSignal, listener: () => void): () => void {
   };
 }
 
-/**
- * Like `onAbort`, but at once if the signal is already aborted, as may have happened while the caller was
- * waiting.
- */
+/** Like `onAbort`, but calls the listener immediately if the signal is already aborted. */
 export function onceAborted(signal: AbortSignal, listener: () => void): () => void {
   if (!signal.aborted) return onAbort(signal, listener);
   listener();
@@ -37,7 +34,10 @@ export function abortOf(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => onceAborted(signal, resolve));
 }
 
-/** Aborts `stop` when the first of `causes` is, with its reason; the returned function unsubscribes. */
+/**
+ * Aborts `stop` as soon as any of `causes` is aborted, with the same reason. Returns a function that
+ * unsubscribes.
+ */
 export function abortWith(stop: AbortController, causes: readonly AbortSignal[]): () => void {
   const forgets = causes.map((cause) => onceAborted(cause, () => stop.abort(cause.reason)));
   return () => {

@@ -8,8 +8,8 @@ export type StreamId = object;
 /** An operation that has no final response yet. */
 export interface PendingOperation {
   /**
-   * Changes if somebody asked for the outcome of this sequence before the mutation was applied; see
-   * `#renumber`.
+   * The sequence number. It is reassigned if an outcome query invalidates it before the mutation is applied;
+   * see `#renumber`.
    */
   sequence: number;
   readonly request: OperationRequest;
@@ -34,7 +34,7 @@ export interface PendingOperation {
   retryAtMs: number;
   /** The error of the last retryable rejection. */
   lastError: QuorateError | undefined;
-  /** Whether it left the queue. */
+  /** Whether the operation has completed and left the queue. */
   settled: boolean;
   /** Whether it goes through the `WritePipeline`. */
   readonly isPipelined: boolean;

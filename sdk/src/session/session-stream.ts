@@ -207,7 +207,7 @@ export class SessionStream {
     });
   }
 
-  /** Whether it can carry a keepalive at once: no earlier one is unanswered. */
+  /** Whether the stream can send a keepalive now, which requires that none is pending. */
   get carriesKeepAlives(): boolean {
     return this.writable && this.#keepAlives.size === 0;
   }

@@ -251,7 +251,7 @@ export class Session implements OperationRunner, Renewer {
     this.#end("closed", new Closed("the client was closed"));
   }
 
-  /** Why nothing can be done on the session any more; undefined while something can. */
+  /** The error that makes the session permanently unusable; undefined while it is usable. */
   get refusal(): QuorateError | undefined {
     if (this.#closing) return new Closed("the client is closed");
     if (this.#states.over) {

@@ -4,7 +4,10 @@ import { QuorateError } from "../errors/quorate-error.js";
 import type { CallFailure } from "../errors/wire-error.js";
 import type { StreamKeepAliveResult } from "../lease/keep-alive-connections.js";
 
-/** First sequence for keepalives, beyond those of operations: the servers keep no results for them. */
+/**
+ * The first sequence number for keepalives. It is above those of operations, and the servers retain no
+ * results for keepalives.
+ */
 const firstSequence = 2n ** 52n;
 
 /** The keepalives that one stream of a session carries beside its operations. */

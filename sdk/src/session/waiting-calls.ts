@@ -36,7 +36,8 @@ export class WaitingCalls {
    */
   async wait(withTimeout: (event: Promise<void>) => Promise<void>): Promise<void> {
     if (this.#waiters.size >= bounds.pendingOperationsMax) {
-      // In a later turn: a caller that retries in a tight loop would otherwise block everything else.
+      // Reject in a later event-loop iteration, so that a caller that retries in a tight loop cannot block
+      // everything else.
       await new Promise<void>((resolve) => immediately(resolve));
       throw new Overloaded(`${this.#waiters.size} calls are already waiting for a session`);
     }

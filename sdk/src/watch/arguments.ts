@@ -29,7 +29,10 @@ export const watchOptions = optionsOf<Omit<WatcherOptions, "onTurn" | "isOfLock"
   signal: abortSignal,
 });
 
-/** Copied at once, since the caller's iterable may change. It may also never end, hence the limit. */
+/**
+ * Copies the paths immediately, since the caller's iterable may change. The size limit guards against an
+ * infinite iterable.
+ */
 function knownPaths(value: unknown): string[] {
   if (!isIterable(value)) throw unexpected("an iterable of paths", value);
   const paths: string[] = [];

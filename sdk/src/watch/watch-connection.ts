@@ -47,8 +47,8 @@ export class WatchConnection implements WatchFeed, StreamUser {
   #nextId = 1n;
 
   /**
-   * `served` is called with the endpoint that serves watches, again and again while it does. `idleMs` is how
-   * long the stream is kept when nothing is watched any more.
+   * `served` is called with the endpoint each time that it serves a watch. `idleMs` is how long the stream
+   * stays open without watches.
    */
   constructor(
     pool: EndpointPool,

@@ -58,7 +58,9 @@ export class Watcher extends Handle implements Watch<Delivered> {
   #position: number | undefined;
   #waiters: Waiter[] = [];
   #paused = false;
-  /** What `revision` was when the loop was left: events still in the buffer then were never taken. */
+  /**
+   * The value of `revision` when the consumer left the loop, which excludes events that were still buffered.
+   */
   #leftAt: { readonly revision: number | undefined } | undefined;
   #over: { readonly error: QuorateError | undefined } | undefined;
   #unserved: Deadline | undefined;
@@ -396,7 +398,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
   }
 }
 
-/** The kinds that a server need not send. */
+/** Returns the event kinds that the server should filter out. */
 function excludedBy(wanted: WatchOptions["events"]): EventKind[] {
   if (wanted === undefined) return [];
   return [

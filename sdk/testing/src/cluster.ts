@@ -19,7 +19,7 @@ export interface TestClusterOptions {
 /** The maximum number of start attempts. Port collisions with other programs are rare. */
 const START_TRIES_MAX = 5;
 const fillerPath = "/quorate-testing/filler";
-/** The largest value allowed, so that few puts fill the space. */
+/** The maximum value size, so that a few puts fill the store. */
 const FILLER_BYTES = 1_048_576;
 /** The size of a put that must succeed for the cluster to count as having free space. */
 const FREE_BYTES_MIN = 65_536;

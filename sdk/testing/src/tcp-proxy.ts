@@ -5,7 +5,7 @@ import { DelayLine } from "./delay-line.js";
 /** A direction within a connection: from the dialing side to the dialed one, or back. */
 export type Direction = "outbound" | "inbound";
 
-/** One direction of one connection. All chunks that travel that way come with the same object. */
+/** Identifies one direction of one connection. The same object is passed with each of its chunks. */
 export interface Flow {
   readonly direction: Direction;
 }

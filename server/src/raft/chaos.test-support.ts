@@ -204,7 +204,7 @@ export class Chaos {
   #cut(): void {
     const node = this.#pickAlive();
     if (node === undefined || node.appliedIndex <= node.storage.position.index + 3) return;
-    // Compact the log only after the state machine's pending writes have completed.
+    // Do not compact the log while a snapshot is waiting to be installed.
     if (node.disk.some(({ persist }) => persist?.snapshot !== undefined)) return;
     node.raft.cut(node.storage.cut(node.appliedIndex - 2));
   }

@@ -197,7 +197,7 @@ export class RaftCore {
       this.send(to, {
         kind: "heartbeat",
         term: this.term,
-        // Never beyond the follower's match index: its log may differ from there on.
+        // Cap the commit index at the follower's match index, since its later entries may differ.
         commitIndex: Math.min(progress.matchIndex, this.log.committed),
         readRound: this.reads.newestRound,
         // Echo no tick during a stall, so that an older follower that ignores `stalled` also stops serving.

@@ -59,8 +59,8 @@ function countVotes(raft: RaftCore): void {
       maybeCommit(raft);
     }
   } else if (voters.length - refused < quorum) {
-    // Too many voters refused, because of a more up-to-date log or a live leader: waits for a leader in the
-    // current term.
+    // A majority is no longer possible, because voters have newer logs or a live leader. Wait for a leader in
+    // the current term.
     if (raft.role === "preCandidate") raft.early.giveWay();
     raft.becomeFollower(raft.term, 0);
   }

@@ -37,7 +37,7 @@ export class RaftLog {
   persisted: number;
   /** Every entry up to here was handed out to be persisted. */
   #handedOut: number;
-  /** Oldest first: the storage writes in order. */
+  /** The batches being written, oldest first. The storage completes them in order. */
   readonly #writing: Writing[] = [];
 
   /** `configuration` is the one in effect at `applied`. */

@@ -82,7 +82,7 @@ export class Network {
   /** The content of each snapshot in transit, by "index/term". */
   readonly #snapshots = new Map<string, ReadonlyMap<number, LogEntry>>();
 
-  /** Voters 1 to `count`. `random` is a seed, or the source of each node's timeouts. */
+  /** Creates voters 1 to `count`. `random` is a seed, or supplies each node's random source for timeouts. */
   constructor(count: number, random: number | ((id: number) => () => number) = 1) {
     const shared = seeded(typeof random === "number" ? random : 0);
     this.#randomFor = typeof random === "number" ? () => shared : random;

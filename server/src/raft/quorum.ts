@@ -10,7 +10,7 @@ export function majorityReached(
   own: number,
   reachedBy: (progress: Progress) => number,
 ): number {
-  // One array for all calls: this runs for every acknowledgement.
+  // Reuse one array, since this runs for every acknowledgement.
   const { tally } = raft;
   let count = 0;
   if (raft.membership.isVoter) count = insert(tally, count, own);

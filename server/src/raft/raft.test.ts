@@ -450,7 +450,7 @@ describe("replication", () => {
     network.heal();
     network.tick([1, 2, 3], 5);
     expect(network.commands(1)).toHaveLength(6);
-    // This proposal exceeds the limit, so it is accepted only if no bytes count as uncommitted.
+    // A proposal of any size is accepted while the uncommitted bytes are below the limit.
     expect(network.node(1).raft.propose(encode("y".repeat(20_000))).accepted).toBe(true);
   });
 });

@@ -76,7 +76,7 @@ export class Raft {
   /** `applied` is the applied index of the restored state; the stored log must include it. */
   constructor(config: RaftConfig, storage: LogStorage, applied: number) {
     this.#core = new RaftCore(config, storage, applied);
-    // No other node's vote is needed, so there is nothing to wait for.
+    // A sole voter needs no other votes, so it campaigns immediately.
     if (this.#core.membership.isAlone) campaign(this.#core);
   }
 
@@ -216,7 +216,7 @@ export class Raft {
     return core.ticks - core.ledSinceTick >= core.config.electionTicks;
   }
 
-  /** One unit of time passed. */
+  /** Advances the node's logical clock by one tick. */
   tick(): void {
     const core = this.#core;
     core.ticks++;

@@ -221,7 +221,7 @@ function logOf({ storage, disk }: Node): string {
   return [...start, ...stored, ...(writing.length > 0 ? ["|", ...writing] : [])].join(" ");
 }
 
-/** index/term and the content. */
+/** Formats an entry as index/term and its content. */
 function entry({ index, term, kind, data }: LogEntry): string {
   const content = kind === "noop" ? "" : kind === "configuration" ? configurationIn(data) : decode(data);
   return `${index}/${term}${content === "" ? "" : `:${content}`}`;

@@ -396,7 +396,7 @@ export class Applier {
   }
 }
 
-/** Whether the command ends its own session: its result is not kept, and it frees room. */
+/** Whether the command ends its own session. Such a command retains no result, and frees space. */
 function endsItsSession({ sessionId, fence, body }: Command): boolean {
   return fence === undefined && body.kind === "revoke" && body.lease === sessionId;
 }

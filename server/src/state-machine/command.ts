@@ -89,7 +89,7 @@ export interface Put {
   readonly kind: "put";
   readonly key: Key;
   readonly value: Value;
-  /** 0 for none: a put without a lease detaches the key from any. */
+  /** The lease to attach the key to. With 0, the key is detached from any previous lease. */
   readonly lease: LeaseId;
   /** Write `key`/NNNNNNNNNNNNNNNN instead, the number being this change's revision. */
   readonly sequential: boolean;
@@ -115,7 +115,7 @@ export interface Range extends KeyRange {
   readonly kind: "range";
   /** Maximum number of entries, 0 for no limit. */
   readonly limit: number;
-  /** As of this revision, 0 for the current one. */
+  /** The revision to read at; 0 for the current one. */
   readonly revision: number;
   readonly keysOnly: boolean;
   readonly countOnly: boolean;
@@ -171,7 +171,7 @@ export type Relation = "equal" | "notEqual" | "less" | "greater";
  * key, whose numbers are all 0 and which fails every value comparison.
  */
 export interface Compare extends KeyRange {
-  /** Also the subtree `key`/...; only with `end` undefined. */
+  /** Also compare the keys below `key`. Requires `end` to be undefined. */
   readonly subtree: boolean;
   readonly relation: Relation;
   readonly target:

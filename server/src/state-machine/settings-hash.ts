@@ -5,7 +5,7 @@ import { AgreedLimits } from "./space/agreed-limits.js";
 import { QuotaTable } from "./space/quota.js";
 import type { StateImage } from "./state-image.js";
 
-/** The small tables of a state. */
+/** The cluster-wide settings in a state. */
 export type Settings = Pick<StateImage, "members" | "quotas" | "limits" | "historyId">;
 
 /** Hashes everything in these tables that the state hash covers. */

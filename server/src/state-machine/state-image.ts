@@ -36,7 +36,7 @@ export interface LeaseImage {
   readonly remainingMs: number;
   /** Name of the user who was granted it; "" for a call without credentials. */
   readonly owner: string;
-  /** See Grant; "" for none. */
+  /** The hash of the session's secret; "" for none. */
   readonly secretHash: string;
   /** See Grant. */
   readonly isShared?: true | undefined;
@@ -61,7 +61,7 @@ export interface StateImage {
   readonly leases: Iterable<LeaseImage>;
   readonly members: Iterable<SetMember>;
   readonly quotas: Iterable<Quota>;
-  /** Undefined when the log never set any. */
+  /** The cluster-wide limits; undefined if they were never set. */
   readonly limits: Limits | undefined;
   /** Id of the history; undefined when the log never gave it one. */
   readonly historyId: string | undefined;

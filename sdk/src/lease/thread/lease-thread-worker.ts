@@ -13,7 +13,10 @@ import { SharedLease } from "./shared-lease.js";
 
 /** How often per TTL the thread checks the lease. */
 const POLLS_PER_TTL = 12;
-/** Clock readings that the thread requests when it starts: any one of them may be delayed. */
+/**
+ * The number of clock readings that the thread requests at startup. It takes several, since any one may be
+ * delayed.
+ */
 const CLOCK_READINGS = 4;
 
 const data = workerData as LeaseThreadData;

@@ -13,7 +13,7 @@ const RESPONSIVE_AT = 1;
  */
 export class SharedLease {
   readonly memory: SharedArrayBuffer;
-  /** In microseconds of the clock of the application's thread. */
+  /** The shared timestamps, in microseconds on the application thread's clock. */
   readonly #times: BigInt64Array;
   /** A lower bound on how far the application thread's clock is ahead of this thread's. */
   #offsetMicros = 0;

@@ -4,7 +4,7 @@ import { Refusal } from "../../arguments/refusal.js";
 import { bounds } from "../../bounds.js";
 import { acquireOptions } from "../ownership/arguments.js";
 
-/** Bounded, because one transaction admits all parties of a round. */
+/** Validates the number of parties, which is limited because one transaction admits them all. */
 export const parties: Reader<number> = (given) => {
   const count = positiveNumber(given);
   if (count <= bounds.barrierPartiesMax) return count;

@@ -220,7 +220,7 @@ export class Cache extends Handle implements AsyncDisposable {
     this.#heardMs = performance.now();
     for (const index of this.#indexes) index.take(changes);
     this.#wake(isOther ? before : undefined);
-    // A listener may end the cache: then the others are not called, since they could read nothing.
+    // If a listener closes the cache, the remaining listeners are skipped, since their reads would throw.
     if (changes.length > 0) notifyAll(this.#listeners, { changes, revision, history });
   }
 

@@ -32,7 +32,7 @@ export class CachedEntries {
 
   put(entry: Entry): void {
     this.delete(entry.path);
-    // Frozen, since all callers share it.
+    // Freeze the entry, since all callers share it.
     this.#entries.set(entry.path, Object.freeze(entry));
     this.#bytes += bytesOf(entry);
   }

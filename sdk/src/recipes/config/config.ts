@@ -364,7 +364,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     const { documents, issues } = await validated(this.#schemas, changed(stored), stored.issues);
     if (issues === undefined) {
       const before = this.#shown;
-      // Only something that is not a document has changed below the directory.
+      // Ignore changes to keys in the directory that are not documents.
       const isSame =
         before !== undefined &&
         before.history === history &&

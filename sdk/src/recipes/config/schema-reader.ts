@@ -4,7 +4,7 @@ import { optional, readAt } from "../../arguments/readers.js";
 import { Refusal, unexpected } from "../../arguments/refusal.js";
 import type { JsonSchema } from "./schemas.js";
 
-/** A snapshot of the caller's object. */
+/** Returns a copy of the caller's object. */
 function namedValues(value: unknown): Readonly<Record<string, unknown>> {
   if (typeof value !== "object" || value === null || Array.isArray(value)) {
     throw unexpected("an object that maps names to documents", value);

@@ -70,7 +70,7 @@ function areDocumentsOf<Of extends Schemas>(
   return Object.keys(schemas).every((name) => Object.hasOwn(documents, name));
 }
 
-/** The first few issues, in words. */
+/** Formats the first few validation issues. */
 export function issuesShown(issues: readonly DocumentIssue[]): string {
   const shown = issues.slice(0, 3).map(formatIssue);
   return [...shown, ...(issues.length > 3 ? [`and ${issues.length - 3} more`] : [])].join("; ");

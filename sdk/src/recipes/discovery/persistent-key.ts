@@ -46,7 +46,7 @@ export class PersistentKey {
   readonly #waiters = new Set<Waiter>();
   #value: string;
   /**
-   * Version of the value, counted from 1; and the version last written on the present session, 0 for none.
+   * A counter of value changes, from 1, and its value at the last write on the current session (0 for none).
    */
   #version = 1;
   #writtenVersion = 0;

@@ -202,7 +202,7 @@ describe("a registration", () => {
     await until(() => held.length === 2);
     stop.abort();
     await expect(aborted).rejects.toMatchObject({ code: "CANCELLED" });
-    // The puts arrive after all, and are answered when they are sent again.
+    // Let the node serve the puts when the client resends them.
     node.onOperation = () => ({ kind: "serve" });
     for (const operation of held) node.store.run(BigInt(client.sessionId), operation);
     expect(registered(node)).toHaveLength(2);

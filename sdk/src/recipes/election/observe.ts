@@ -71,7 +71,7 @@ async function* leaders(
       const watch = client.watch(key, { ...options, recursive: true, fromRevision: revision + 1 });
       for await (const event of watch) {
         const { path, entry } = event;
-        // A candidate stays until it is deleted, whatever lease it has.
+        // A candidate stays in the election until its key is deleted, even if its lease changes.
         if (entry === undefined) candidates.delete(path);
         else if (candidates.has(path) || isContender(key, entry)) candidates.set(path, entry);
         // Wait for the whole revision: a candidate that is first only partway through it never led.

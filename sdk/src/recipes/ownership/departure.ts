@@ -17,7 +17,7 @@ export function leaveQueue(
   { path, token }: QueueEntry,
   others: readonly string[] = [],
 ): Promise<void> {
-  // Recursive: a release request may be below it.
+  // Delete recursively, because a release request may be stored below the entry.
   const then = [op.delete(path, { recursive: true }), ...others.map((other) => op.delete(other))];
   return deleteFromSession(client, compare.createRevision(path).equals(token), then);
 }

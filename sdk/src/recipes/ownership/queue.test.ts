@@ -52,9 +52,7 @@ function entry(path: string, revision: number): Entry {
 }
 
 const revision = fc.oneof(fc.integer({ min: 1, max: 60 }), fc.integer({ min: 1, max: 10_000_000 }));
-/**
- * Keys below the lock that no contender put there: directories, other names, and names like a contender's.
- */
+/** Unrelated keys below the lock: directories, arbitrary names, and names that resemble queue entries. */
 const strays = fc.uniqueArray(fc.tuple(revision, fc.constantFrom("", "-x", "0")), { maxLength: 30 });
 
 describe("the queue for a key", () => {

@@ -125,7 +125,7 @@ export async function placeInQueue(
   known?: Listing,
 ): Promise<QueuePlace> {
   const options = { ...readSince(since), signal };
-  // Recursive as in `frontOfQueue`, so that no children are counted.
+  // List recursively, as in `frontOfQueue`, so that the server does not count children.
   const first = { ...options, limit: FRONT_NODES, recursive: true };
   const front = await scanQueue(client, entry, entryPath(entry.key, 0), first, known);
   if (front.complete) return front;

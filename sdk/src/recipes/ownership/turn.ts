@@ -46,7 +46,7 @@ export interface Turn {
   readonly fence?: Ownership;
 }
 
-/** One owner at a time, in the order in which they came. */
+/** Exclusive ownership, granted in FIFO order. */
 export const exclusiveTurn: Turn = { shared: false, others: [] };
 
 /** Thrown when another client owns the key and the contender must not wait. */

@@ -11,7 +11,7 @@ export interface Group {
   readonly epoch: number;
   /** The encoded next assignment; undefined if the current one needs no change. */
   readonly next: string | undefined;
-  /** Everything that the next assignment depends on. */
+  /** A fingerprint of the inputs of the next assignment, used to detect changes. */
   readonly cause: string;
 }
 

@@ -47,7 +47,7 @@ export class PartitionRuns {
     );
   }
 
-  /** How many partitions it works on, waits for or is giving up. */
+  /** The number of partitions that the worker owns, is waiting for, or is releasing. */
   get size(): number {
     return this.#runs.size;
   }

@@ -402,7 +402,7 @@ describe("a message queue", () => {
     node.onOperation = () => ({ kind: "answer", code: ErrorCode.NO_QUORUM });
     await expect(mail.send("1")).rejects.toMatchObject({ code: "NO_QUORUM" });
     const sent = mail.send("2", { timeoutMs: 15_000 });
-    // Longer than any request may take.
+    // Wait longer than the request timeout.
     await new Promise((resolve) => setTimeout(resolve, 700));
     node.onOperation = () => ({ kind: "serve" });
     expect(await sent).toMatchObject({ path: expect.stringContaining(path) });

@@ -240,7 +240,7 @@ async function claimPlace(client: QueueClient, place: MessageLocation): Promise<
         op.put(claimOf(path), "", { sequential: true, lease: "session" }),
         op.put(deliveriesOf(path), "", { returnPrevious: true }),
       ],
-      // Without the reserve, a queue that has used up its quota could never be drained.
+      // Allow this write to exceed the quota slightly. Otherwise a queue at its quota could never be drained.
       usesReserve: true,
     },
     { timeoutMs: Number.POSITIVE_INFINITY },

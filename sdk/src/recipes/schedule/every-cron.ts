@@ -62,7 +62,7 @@ export async function everyCron(
       last = new Date(Date.now());
       await begin(last);
     }
-    // Something is recorded already, so a refusal from now on is not a mistake in the setup.
+    // A run has been recorded before, so later rejections do not indicate a misconfiguration.
     isFirst = false;
     while (!stop.aborted) {
       const now = new Date(Date.now());

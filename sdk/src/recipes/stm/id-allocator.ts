@@ -47,8 +47,8 @@ export class IdAllocator extends Handle {
       this.#taking ??= this.#take().finally(() => {
         this.#taking = undefined;
       });
-      // No default timeout: the transaction has its own. If this call gave up first, the next one would get
-      // the failure, too.
+      // Do not apply the default timeout, since the reservation has its own. If this call timed out first,
+      // the next call would inherit the reservation's failure.
       await within(this.#taking, `ids ${this.key}: no number`, options, Number.POSITIVE_INFINITY);
     }
     this.#next += 1;

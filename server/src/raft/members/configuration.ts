@@ -78,7 +78,7 @@ export function encodeConfiguration({ members }: Configuration): Uint8Array {
   invariant(areMembersValid(members), "a configuration is not sorted by id, or a member has no name");
   const text = JSON.stringify({
     format: formatOf(members),
-    // In a fixed order of the fields, whatever their order in the objects.
+    // Write the fields in a fixed order, so that equal configurations encode identically.
     members: members.map(({ id, name, address, role, readdressed, movedFrom }) => ({
       id,
       name,
@@ -88,7 +88,7 @@ export function encodeConfiguration({ members }: Configuration): Uint8Array {
       movedFrom,
     })),
   });
-  // Escaped, so that every character is one byte and no platform encoder is needed.
+  // Escape non-ASCII characters, so that every character is one byte and no text encoder is needed.
   const ascii = text.replace(
     /[^ -~]/g,
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,

@@ -10,7 +10,7 @@ const SLASH = 0x2f;
 export class UserPermissions {
   readonly name: string;
   readonly isAdministrator: boolean;
-  /** Undefined for the node's general limit. */
+  /** The user's request rate limit; undefined if the node's default applies. */
   readonly requestsPerSecondMax: number | undefined;
   readonly #rules: readonly Rule[];
   /**

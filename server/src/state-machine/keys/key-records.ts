@@ -40,7 +40,7 @@ export class KeyRecords {
     this.#free.push(record.id);
   }
 
-  /** All records; only allowed if none was removed. */
+  /** Iterates over all records. Must not be called after a record has been removed. */
   *all(): Generator<KeyRecord> {
     invariant(this.#free.length === 0, "records were removed");
     for (let id = 0; id < this.#nextId; id += 1) yield this.at(id);

@@ -329,8 +329,8 @@ export class Mvcc {
       const previous = this.#restoreChange(change, onLease);
       if (change.revision < compactedRevision) continue;
       this.#revisions.add(change.revision, change.seq);
-      // The change log would drop anything further from the end; from the compacted revision on, seqs have no
-      // gaps. It holds only changes with their values.
+      // Skip changes that are too old to fit in the change log (sequence numbers have no gaps from the
+      // compacted revision on), and changes whose values were not loaded.
       if (change.seq <= lastSeq - CHANGE_LOG_COUNT_MAX || change.summary !== undefined) {
         logging = false;
         firstRevision = change.revision + 1;

@@ -16,7 +16,7 @@ export class OlderVersions {
   /** The number of compacted versions at the start of the first block. */
   #head = 0;
 
-  /** Begins with one version, as in `push`. */
+  /** Creates the list with its first version. The arguments are as for `push`. */
   constructor(revision: number, seq: number) {
     this.#last = [revision, seq];
   }

@@ -24,7 +24,8 @@ export class OrderedKeys {
   readonly #chunks: Key[][] = [];
   readonly #firsts: Key[] = [];
   #size = 0;
-  // The chunk of the last search: neighbouring keys are often used one after the other.
+  // The chunk found by the last search. It is tried first, since consecutive lookups are often close
+  // together.
   #hint = 0;
 
   get size(): number {

@@ -1,7 +1,7 @@
 /** Number of versions per block, small enough that copying a block takes a fraction of a millisecond. */
 const BLOCK_VERSIONS = 4_096;
 
-/** Parallel arrays. */
+/** A block of superseded versions, stored as parallel arrays. */
 class Block {
   readonly revisions: number[] = [];
   readonly records: number[] = [];

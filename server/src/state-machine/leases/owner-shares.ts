@@ -1,6 +1,6 @@
 /** A user's usage of the cluster-wide limits. */
 interface OwnerShare {
-  /** Leases, sessions among them. */
+  /** The number of leases, including sessions. */
   leases: number;
   /** Bytes of results that the user's sessions keep. */
   resultBytes: number;

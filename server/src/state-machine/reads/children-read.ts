@@ -10,7 +10,7 @@ import { countChildren } from "./child-count.js";
 import { Page, type ReadPlace, returned } from "./page.js";
 
 const SLASH = 0x2f;
-/** Keys visited at a time to count children: a fraction of a millisecond. */
+/** The number of keys visited per batch when counting children, which takes a fraction of a millisecond. */
 const COUNTED_KEYS = 256;
 
 /**

@@ -15,7 +15,7 @@ export interface Measured {
   readonly next: Key | undefined;
 }
 
-/** Keys counted at a time: a fraction of a millisecond. */
+/** The number of keys counted per batch, which takes a fraction of a millisecond. */
 const MEASURED_KEYS = 256;
 
 /** Counts the subtree of `root`, itself included, as it is now, in steps. */

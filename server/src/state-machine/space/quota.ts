@@ -75,7 +75,7 @@ export class QuotaTable {
     this.#hash = hash;
   }
 
-  /** Whether there are none, as in most stores; changes then cost nothing extra. */
+  /** Whether no quotas are set, in which case writes skip the usage accounting. */
   get isEmpty(): boolean {
     return this.#quotas.size === 0;
   }

@@ -114,7 +114,7 @@ export class SpaceGuard {
     return undefined;
   }
 
-  /** Every put adds a version: the one before it counts until it is compacted. */
+  /** Every put adds a version, and the replaced version still uses space until it is compacted. */
   #versionsOf(writes: readonly (Put | DeleteRange)[]): number {
     return writes.reduce((sum, write) => sum + (write.kind === "put" ? this.#versionOf(write) : 0), 0);
   }

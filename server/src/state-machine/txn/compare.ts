@@ -75,7 +75,7 @@ function* comparingAll(
 
 /** Evaluates the compares of one transaction, and limits the bytes of the values that they read. */
 export class Comparer {
-  /** Counted from lengths alone, so it is the same on every node. */
+  /** The bytes compared so far. It depends only on value lengths, so it is the same on every node. */
   readBytes = 0;
   readonly #isLimited: boolean;
 
