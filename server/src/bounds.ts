@@ -1,32 +1,41 @@
 const values = {
-  /** Bytes of a path: long enough for any sane hierarchy, short enough for an index of millions. */
+  /**
+   * Maximum path length in bytes: enough for any practical hierarchy, while an index of millions of keys
+   * stays small.
+   */
   pathBytesMax: 1_024,
-  /** Segments of a path: a change looks up watchers of every ancestor. */
+  /** Maximum number of path segments. Each change looks up the watches of every ancestor. */
   pathDepthMax: 64,
   /**
-   * Bytes of a value: coordination data, not blobs. Every API has etcd's limit, on which Kubernetes relies,
-   * so that any stored value can be restored, imported and copied.
+   * Maximum value size in bytes. All APIs use etcd's limit, which Kubernetes relies on, so that any stored
+   * value can be restored, imported and copied. The store is meant for coordination data, not blobs.
    */
   valueBytesMax: 1_572_864,
-  /** Bytes of one request: a value with its overhead, or a transaction of small ones. */
+  /**
+   * Maximum request size in bytes: enough for the largest value plus overhead, or a transaction of small
+   * values.
+   */
   requestBytesMax: 2_097_152,
-  /** Changes, and leases, in one batch of an import: its checks take about a millisecond. */
+  /**
+   * Maximum number of changes, and of leases, per import batch. Validating them takes about a millisecond.
+   */
   importItemsMax: 1_024,
-  /** Operations of a transaction, nested ones included, and as many compares. */
+  /** Maximum number of operations, and of compares, per transaction, including nested ones. */
   txnOperationsMax: 128,
   /**
-   * Keys that the compares and lists of one transaction may scan, and those of all transactions in flight at
-   * a node together: about 0.2 s during which no node applies anything else. `txnKeysFree`: a transaction
-   * that scans no more keys than this is always admitted.
+   * Maximum number of keys scanned by compares and lists, both per transaction and across all transactions in
+   * flight at a node. Such a scan blocks applying on every node for about 0.2 s. A transaction that scans at
+   * most `txnKeysFree` keys is always admitted.
    */
   txnKeysMax: 250_000,
   txnKeysFree: 100,
-  /** Milliseconds that a node spends on lists in one turn of its event loop before other work gets a turn. */
+  /** Maximum milliseconds spent on lists per event-loop iteration. */
   readsTurnMs: 10,
-  /** Nodes in one response to a list, unless the call asks for fewer. */
+  /** Maximum number of nodes per list response. */
   listNodesMax: 10_000,
   /**
-   * Bytes of keys and values in one response: a few of the largest values, far below the limit of a message.
+   * Maximum bytes of keys and values per response: a few of the largest values, and far below the gRPC
+   * message limit.
    */
   responseBytesMax: 4_194_304,
   /**
@@ -35,31 +44,40 @@ const values = {
    */
   unpagedResponseBytesMax: 67_108_864,
   /**
-   * Bytes of such responses that a node builds or has yet to send, and the size up to which a response needs
-   * no reservation. Building one briefly takes three times its size.
+   * Maximum total bytes of unpaged responses being built or sent, and the size up to which a response needs
+   * no memory reservation. Building a response briefly takes three times its size.
    */
   largeResponsesBytesMax: 268_435_456,
   unreservedBytesMax: 1_048_576,
-  /** Bytes from which the response to a range is encoded while it is sent, and never exists as a whole. */
+  /**
+   * Range responses of at least this many bytes are encoded while they are sent, and never held in memory in
+   * full.
+   */
   streamedResponseBytesMin: 8_388_608,
   /** Bytes of the largest message that gRPC's libraries accept. */
   grpcResponseBytesMax: 2_147_483_647,
-  /** Keys in one chunk of a RangeStream: some milliseconds to write. */
+  /** Maximum number of keys per RangeStream chunk. Encoding them takes a few milliseconds. */
   rangeChunkKeysMax: 2_048,
   /**
-   * Bytes of cached list results: a few dozen large directories. Their encoded form takes about as much
-   * again.
+   * Maximum size of the list cache in bytes: a few dozen large directories. The cached encodings take about
+   * as much again.
    */
   listCacheBytesMax: 33_554_432,
-  /** Entries in one response, which a transaction with many lists could exceed: some 20 ms to write. */
+  /**
+   * Maximum number of entries per response, across all lists of a transaction. Encoding them takes about 20
+   * ms.
+   */
   responseItemsMax: 16_384,
-  /** Leases in one response: some milliseconds to write. */
+  /** Maximum number of leases per response. Encoding them takes a few milliseconds. */
   listLeasesMax: 10_000,
-  /** Leases scanned for a caller's own before yielding to the event loop: a few milliseconds. */
+  /**
+   * Maximum number of leases scanned per event-loop iteration to find a caller's leases. This takes a few
+   * milliseconds.
+   */
   searchedLeasesMax: 4_096,
   /**
-   * Leases that one call may keep alive, and how many of them are renewed before other work gets a turn: some
-   * ten milliseconds.
+   * Maximum number of leases per keepalive call, and the number renewed per event-loop iteration (about 10
+   * ms).
    */
   keepAliveLeasesMax: 65_536,
   keepAlivePartMax: 4_096,
@@ -69,24 +87,29 @@ const values = {
    */
   keepAlivesGatheredLeasesMin: 1_000,
   keepAlivesGatheredMs: 25,
-  /** Bytes of one gRPC message in either direction, above every other bound. */
+  /**
+   * Maximum size of a gRPC message in either direction, in bytes. It exceeds the limits on a message's
+   * contents.
+   */
   grpcMessageBytesMax: 16_777_216,
-  /** Bytes of one gRPC response to a client. A watch event may contain the largest value twice. */
+  /**
+   * Maximum size of a gRPC response to a client, in bytes. A watch event may contain the largest value twice.
+   */
   grpcReplyBytesMax: 33_554_432,
   /**
-   * Bytes of the text of a gRPC status. Percent-encoded, it still fits in the 8 KiB of headers that gRPC's C
-   * library accepts.
+   * Maximum size of a gRPC status message in bytes. Even percent-encoded, it fits the 8 KiB header limit of
+   * gRPC's C library.
    */
   statusDetailsBytesMax: 2_400,
   /**
-   * Fields and list items of one request, nested ones included. Each takes two bytes to send and up to two
-   * hundred once decoded. The SDK's largest batch of small transactions has about half as many.
+   * Maximum number of fields and list items per request, including nested ones. Each takes two bytes to send
+   * and up to two hundred once decoded. The SDK's largest batch of small transactions has about half as many.
    */
   requestFieldsMax: 400_000,
   /**
-   * The flow control window of one connection, in bytes per round trip. A client's is about the largest
-   * value, since thousands of clients may send while this node is busy. A peer's sustains 160 Mbit/s at 200
-   * ms.
+   * Flow control windows per connection, in bytes. The client window is only about the size of the largest
+   * value, since thousands of clients may send while this node is busy. The peer window sustains 160 Mbit/s
+   * at a round-trip time of 200 ms.
    */
   windowBytes: { client: 1_048_576, peer: 4_194_304 },
 
@@ -95,20 +118,26 @@ const values = {
   leaseTtlMaxMs: 86_400_000,
   /** The longest TTL through the etcd API, as in etcd, and so of a lease in a backup. */
   etcdLeaseTtlMaxMs: 9_000_000_000_000,
-  /** Leases in one expire or checkpoint command of the leader: a millisecond or two to apply. */
+  /** Maximum number of leases per expire or checkpoint command. Applying it takes a millisecond or two. */
   leaseBatchMax: 1_000,
-  /** Keys that one expire command deletes, unless a single lease has more: some 10 ms to apply. */
+  /**
+   * Maximum number of keys deleted per expire command, unless a single lease has more. Applying it takes
+   * about 10 ms.
+   */
   leaseBatchKeysMax: 4_096,
   /**
-   * Leases whose timers a new leader starts in one tick: some milliseconds. A million leases take it some
-   * seconds.
+   * Maximum number of lease timers that a new leader starts per tick (a few milliseconds). A million leases
+   * take a few seconds.
    */
   leasesInheritedMax: 2_048,
-  /** Leases checked in one tick of the lease clock, most of them renewed: some milliseconds. */
+  /**
+   * Maximum number of leases checked for expiry per tick (a few milliseconds). Most turn out to have been
+   * renewed.
+   */
   leaseChecksMax: 2_048,
   /**
-   * Ticks by which expiries are delayed while the leader stalls before every tick. It reads its sockets at
-   * least once between two ticks, and a keepalive on a new connection takes several reads.
+   * Maximum number of consecutive ticks for which a stalling leader postpones lease expiry. The leader reads
+   * its sockets at least once between ticks, and a keepalive on a new connection takes several reads.
    */
   leaseStalledTicksMax: 4,
   /**
@@ -117,52 +146,50 @@ const values = {
    * to have come back.
    */
   leaseCheckpointFirstMs: 2_000,
-  /** TTL of a session that asks for none, in milliseconds. */
+  /** The default session TTL, in milliseconds. */
   sessionTtlDefaultMs: 10_000,
-  /**
-   * Characters of the host name and of the application name of a session: every node keeps them in memory.
-   */
+  /** Maximum length of a session's host name and application name, which every node keeps in memory. */
   clientInfoCharactersMax: 128,
-  /** Samples of a node's timeline of revisions: 80 kB in a response. */
+  /** Maximum number of revision timestamps that a node keeps. They take 80 kB in a response. */
   timelineMarksMax: 4_096,
   /**
-   * How far beyond its lowest pending sequence a session may ask for an outcome: more operations, reads
-   * included, than a client issues between two mutations. So a mistaken query leaves no record at a sequence
-   * that the session never reaches.
+   * Maximum distance between the sequence number of an outcome query and the session's lowest pending one. It
+   * exceeds the number of operations, including reads, that a client issues between two mutations. The limit
+   * keeps a mistaken query from leaving a record at a sequence number that the session never reaches.
    */
   outcomeAheadMax: 2 ** 32,
-  /** Operations of one session stream that wait for a response. */
+  /** Maximum number of operations in flight per session stream. */
   sessionInFlightMax: 65_536,
   /** Bytes of queued writes at which a session stream is paused: more than the SDK's window of small puts. */
   sessionQueuedBytesMax: 16_777_216,
-  /**
-   * Bytes of responses in one message of a session stream before another is begun; a single response may be
-   * larger.
-   */
+  /** Maximum bytes of responses batched in one session stream message. A single response may be larger. */
   sessionReplyBytesMax: 1_048_576,
   /**
-   * Bytes of replies waiting for the client of a stream beyond which the node reads no more from it and does
-   * no more for it.
+   * Maximum bytes of unsent replies per stream. Beyond this, the node stops reading and serving the stream's
+   * requests.
    */
   streamUnsentBytesMax: 4_194_304,
   /**
-   * Bytes of answers to single requests that all clients of a node together have not read yet: dozens of the
-   * largest, which a client that reads takes in a moment. `unreadSmallBytes`: an answer of at most this size
-   * is always sent, since its refusal would be as large.
+   * Maximum total bytes of unary responses that a node's clients have not read yet. This allows dozens of the
+   * largest responses, which an active client reads quickly. A response of at most `unreadSmallBytes` is
+   * always sent, since an error would be just as large.
    */
   unreadBytesMax: 268_435_456,
   unreadSmallBytes: 1_024,
-  /** Concurrent gRPC health watches. Each has a timer that polls for changes. */
+  /** Maximum number of concurrent gRPC health watches. Each has a timer that polls for changes. */
   healthWatchesMax: 1_024,
   healthIntervalMs: 500,
-  /** Operations in one message of a session stream. */
+  /** Maximum number of operations per session stream message. */
   sessionBatchOperationsMax: 8_192,
 
-  /** Ordinary requests that start before other work gets a turn: 5 to 50 ms, depending on their API. */
+  /**
+   * Maximum number of ordinary requests started per event-loop iteration. They take 5 to 50 ms, depending on
+   * the API.
+   */
   requestsPerTurnMax: 1_024,
   /**
-   * Writes of one node's clients that may be in the log and not yet applied, in small puts: about a tenth of
-   * a second of work. Each `costUnitBytes` of a write count as one more put.
+   * Maximum total cost of the writes that a node has proposed but not yet applied: about 0.1 s of work. A
+   * small put costs 1, and each `costUnitBytes` of a write adds 1.
    */
   proposedCostMax: 2_048,
   costUnitBytes: 4_096,
@@ -176,46 +203,52 @@ const values = {
    * lease.
    */
   queuedBehindValuesMsMax: 30_000,
-  /** Bytes of the requests that wait to start, and what each counts besides its keys and values. */
+  /**
+   * Maximum total bytes of queued requests, and the overhead counted per request in addition to its keys and
+   * values.
+   */
   queuedBytesMax: 268_435_456,
   queuedOverheadBytes: 1_024,
-  /** Requests that start for each accepted connection while both wait: about as much CPU time for either. */
+  /**
+   * The number of requests started per accepted connection when both are queued. This divides CPU time about
+   * evenly between them.
+   */
   requestsPerConnection: 4,
   /** Connections that may wait to be accepted. The kernel caps this at `net.core.somaxconn`. */
   listenBacklog: 16_384,
 
-  /** Bytes and commands of one log entry: small enough to copy and fsync without a stall. */
+  /** Maximum bytes and commands per log entry: small enough to copy and fsync without a stall. */
   batchBytesMax: 1_048_576,
   /**
-   * Bytes of an encoded log entry, checked before it is proposed: more than the largest request with raised
-   * limits. Together with `peerBatchBytesMax`, it fits in one message between peers.
+   * Maximum size of an encoded log entry in bytes, checked before it is proposed. It exceeds the largest
+   * request even with raised limits. Together with `peerBatchBytesMax`, it fits in one peer message.
    */
   entryBytesMax: 12_582_912,
   // A limit of 128 lowers throughput by 10% with 100 puts in flight.
   batchCommandsMax: 512,
-  /** Commands waiting at one node to be applied; beyond that, callers get OVERLOADED. */
+  /** Maximum number of commands waiting to be applied at a node. Further callers get OVERLOADED. */
   pendingCommandsMax: 200_000,
   /**
    * Pending requests failed per event-loop iteration after the leader is lost: about 10 ms for unary calls.
    */
   failedAtOnceMax: 512,
-  /** Reads waiting at one node for a read index. */
+  /** Maximum number of reads waiting for a read index at a node. */
   pendingReadsMax: 200_000,
 
   /**
-   * Milliseconds that the resumption of a session waits at a node without a leader, and between two attempts:
-   * long enough to replace a leader that was killed, short enough for the client to find a node that has one.
+   * How long resuming a session waits for a leader, and the retry interval, in milliseconds. The wait covers
+   * an election, but leaves the client time to try another node.
    */
   sessionLeaderWaitMs: 500,
   sessionLeaderRetryMs: 10,
   /**
-   * Committed entries that a ready node may still have to apply: a busy one always has some. With more, it
-   * has fallen seconds behind.
+   * Maximum number of committed but unapplied entries for a node to count as ready. A busy node always has
+   * some; more than this means it is seconds behind.
    */
   readyEntriesMax: 1_000,
   /**
-   * Milliseconds that a stopping leader, after handing over, waits for its sessions to follow: they move
-   * without a pause, since this node still serves them meanwhile.
+   * Milliseconds that a stopping node waits, after transferring leadership, for its sessions to move to the
+   * new leader. It keeps serving them meanwhile, so they see no interruption.
    */
   sessionsFollowMs: 500,
   /**
@@ -226,9 +259,9 @@ const values = {
   sessionsLeaveMsMax: 2_500,
 
   /**
-   * Milliseconds that a change unknown to older versions waits for members that have not announced their
-   * version, and between two checks: the members of a new cluster do so as soon as it has a leader. Less than
-   * clients wait for a response by default.
+   * How long a change that needs a newer version waits for members to announce their versions, and the
+   * polling interval, in milliseconds. Members of a new cluster announce them as soon as there is a leader.
+   * The wait is shorter than the default client timeout.
    */
   formatsWaitMs: 3_000,
   formatsPollMs: 50,
@@ -241,33 +274,36 @@ const values = {
   /** Maximum number of users, and of roles; and of tokens. */
   authNamesMax: 10_000,
   authTokensMax: 100_000,
-  /** Users, roles, passwords and tokens that are restored in one step: a millisecond or two to apply. */
+  /**
+   * Maximum number of users, roles, passwords and tokens restored per step. Applying them takes a millisecond
+   * or two.
+   */
   authRestoredMax: 256,
   /** Auth records read at once for a backup: a few milliseconds. */
   authSavedMax: 1_000,
   /** Lifetime in milliseconds of the token with which a backup is restored: longer than a restore takes. */
   restoringTokenTtlMs: 86_400_000,
   /**
-   * Bytes of a password: a shorter one is found by brute force, and a longer one is no safer. etcd has no
-   * minimum, so only `--password-bytes-min` applies to its API.
+   * Minimum and maximum password length in bytes. Shorter passwords can be brute-forced, and longer ones are
+   * no safer. etcd has no minimum, so only `--password-bytes-min` applies to its API.
    */
   passwordBytesMin: 8,
   passwordBytesMax: 1_024,
   /**
-   * Passwords checked at a time: each takes 32 MiB and one of the four pool threads for some tenths of a
-   * second, and the syncs of the log need those threads as well. And how many may wait: the
-   * logins of a large fleet that restarts.
+   * Maximum number of concurrent and of queued password checks. Each check takes 32 MiB and, for a few tenths
+   * of a second, one of the four pool threads that log syncs also need. The queue fits the logins of a large
+   * fleet that restarts.
    */
   passwordChecksMax: 2,
   passwordChecksWaitingMax: 4_000,
   /** Default and longest lifetime of a token that is issued for a password, in milliseconds. */
   loginTtlMs: 1_800_000,
   loginTtlMaxMs: 86_400_000,
-  /** Tokens of etcd clients whose renewal a node remembers: about 20 MB. */
+  /** Maximum number of etcd tokens whose extended expiry a node tracks (about 20 MB). */
   renewedTokensMax: 100_000,
   /**
-   * Wrong passwords for one user from one address, within `loginFailuresMs`, after which none is checked
-   * until that time is over.
+   * Maximum failed logins for one user from one address within `loginFailuresMs`. Further attempts are
+   * rejected unchecked until that period ends.
    */
   loginFailuresMax: 10,
   loginFailuresMs: 600_000,
@@ -277,23 +313,23 @@ const values = {
    */
   loginFailuresManyMax: 100,
   /**
-   * Failure counts kept; likewise users with the addresses of their successful logins, and known wrong
-   * passwords: some MB each.
+   * Maximum entries in each login table: failure counts, addresses of successful logins, and known wrong
+   * passwords. Each table takes a few MB.
    */
   loginFailuresKept: 20_000,
   /**
-   * For an issuer's keys at a URL: milliseconds between two fetches, and between two that look for an unknown
-   * key; milliseconds within which the issuer must answer, and the maximum size of its answer in bytes.
+   * Limits for fetching a JWT issuer's keys from a URL: the refresh interval, the minimum interval between
+   * fetches triggered by an unknown key, the timeout, and the maximum response size.
    */
   issuerKeysPollMs: 300_000,
   issuerKeysUnknownKeyPollMs: 10_000,
   issuerKeysTimeoutMs: 5_000,
   issuerKeysBytesMax: 1_048_576,
-  /** Tokens of an issuer whose verified signatures are remembered. */
+  /** Maximum number of JWTs whose signature verification is cached. */
   issuedTokensKept: 10_000,
   /**
-   * Bytes of a file of audit records before the next is begun; files kept beside the newest; bytes that may
-   * wait to be written.
+   * The size at which the audit log is rotated, the number of rotated files to keep, and the maximum bytes of
+   * buffered records.
    */
   auditFileBytesMax: 67_108_864,
   auditFilesKept: 9,
@@ -301,14 +337,14 @@ const values = {
   /** Milliseconds that a stopping node waits for its audit records to be written. */
   auditFlushMs: 1_000,
   /**
-   * Refused calls without a user that are recorded per minute: some 40 MB a day, of the 640 MB that are kept.
+   * Maximum number of rejected anonymous calls audited per minute: about 40 MB a day, out of 640 MB retained.
    */
   auditAnonymousMax: 100,
   /**
    * Milliseconds between two attempts to carry out `quorate auth regain`: there may be no leader for a while.
    */
   claimRetryMs: 1_000,
-  /** Rules of one role: each call is checked against all rules of its user. */
+  /** Maximum number of rules per role. Each call is checked against all rules of its user. */
   authRulesMax: 1_000,
 
   /**
@@ -317,52 +353,65 @@ const values = {
    */
   minRevisionWaitMs: 5_000,
 
-  /** Bytes of entries in one AppendEntries. */
+  /** Maximum bytes of entries per AppendEntries request. */
   appendBytesMax: 1_048_576,
-  /** Unanswered AppendEntries to one follower. */
+  /** Maximum number of unacknowledged AppendEntries requests per follower. */
   appendInFlightMax: 256,
-  /** Bytes proposed and not committed at a leader; the last proposal may exceed it. */
+  /** Maximum bytes of uncommitted proposals at a leader. The last proposal may exceed the limit. */
   uncommittedBytesMax: 67_108_864,
-  /** Bytes of recent log entries in memory. */
+  /** Maximum bytes of recent log entries cached in memory. */
   logCacheBytesMax: 8_388_608,
   /**
-   * Bytes of entries after which a group of the log takes no more: some milliseconds to write to the page
-   * cache, and 80 MiB/s if a sync takes 50 ms.
+   * The size at which a group commit accepts no more entries. Writing it to the page cache takes a few
+   * milliseconds, and it allows 80 MiB/s if a sync takes 50 ms.
    */
   logGroupBytes: 4_194_304,
-  /** Messages that wait for one sync before the oldest is dropped: several windows of acknowledgements. */
+  /**
+   * Maximum number of messages waiting for one log sync, beyond which the oldest is dropped. It fits the
+   * acknowledgements of several replication windows.
+   */
   logGroupMessagesMax: 4_096,
-  /** Bytes of entries that wait for a follower's disk before it ignores further ones: two full windows. */
+  /**
+   * Maximum bytes of entries queued for a follower's disk: two full replication windows. Further entries are
+   * ignored.
+   */
   logQueueBytesMax: 67_108_864,
   /** Milliseconds by which a slow sync of a node's vote may extend its election timeout. */
   voteSyncMsMax: 5_000,
   /**
-   * Bytes of committed entries applied before other work gets a turn, and keys that they may change or visit
-   * before an entry is left half applied for a turn: some milliseconds.
+   * Maximum bytes of committed entries applied, and keys changed or visited, per event-loop iteration (a few
+   * milliseconds). At the key limit, the rest of the entry is applied in the next iteration.
    */
   applyBytesMax: 262_144,
   applyStepKeysMax: 1_024,
   /**
-   * Committed entries that may wait before a node applies `applyCatchUpFactor` times as much in a turn. It
-   * must apply faster than three nodes start writes, or its reads and keepalives would starve.
+   * The backlog of committed entries above which a node applies `applyCatchUpFactor` times as much per
+   * event-loop iteration. It must apply writes faster than three nodes can propose them, or its reads and
+   * keepalives would starve.
    */
   applyBacklogEntries: 4,
   applyCatchUpFactor: 4,
-  /** Bytes of unanswered AppendEntries to one follower. */
+  /** Maximum bytes of unacknowledged AppendEntries requests per follower. */
   appendInFlightBytesMax: 33_554_432,
-  /** Bytes of messages batched in one request to a peer; a single message may be larger. */
+  /** Maximum bytes of messages batched in one request to a peer. A single message may be larger. */
   peerBatchBytesMax: 2_097_152,
-  /** Milliseconds for which a leader may keep a new commit index from a follower, to send it with entries. */
+  /**
+   * Maximum milliseconds that a leader delays sending a new commit index, in order to piggyback it on
+   * entries.
+   */
   commitNoticeHeldMs: 5,
   /** Milliseconds between two pings on a connection to a peer, and within which each must be answered. */
   peerPingMs: 5_000,
-  /** Bytes of the metadata of a peer's call in frames: a handshake has some 500. */
+  /**
+   * Maximum size of the handshake metadata on a framed peer connection. A typical handshake has about 500
+   * bytes.
+   */
   peerHelloBytesMax: 16_384,
   /** Bytes queued for one peer before messages are dropped; Raft sends them again. */
   peerQueueBytesMax: 67_108_864,
   /**
-   * Queued bytes that are written to a peer's stream ahead. The rest waits here, where heartbeats and
-   * keepalives can overtake it.
+   * Maximum bytes buffered in a peer's stream. Further messages stay in the node's queue, where heartbeats
+   * and keepalives can overtake them.
    */
   peerAheadBytesMax: 1_048_576,
   /**
@@ -370,7 +419,7 @@ const values = {
    * them.
    */
   peerUrgentBytesMax: 1_048_576,
-  /** Bytes of one piece of a snapshot. */
+  /** Maximum size of a snapshot chunk, in bytes. */
   snapshotChunkBytesMax: 1_048_576,
   /**
    * Milliseconds within which a piece of a snapshot must be acknowledged; otherwise the next follower gets
@@ -385,12 +434,13 @@ const values = {
   /** Milliseconds between two log messages about the progress of a transfer. */
   snapshotProgressMs: 5_000,
   /**
-   * Changes, leases or keys of a received state checked before other work gets a turn: some ten milliseconds.
+   * Maximum number of changes, leases or keys of a received snapshot verified per event-loop iteration (about
+   * 10 ms).
    */
   snapshotVerifiedChangesMax: 1_024,
   /**
-   * Milliseconds for which the copy is kept after a transfer broke off, so that it can resume: enough for a
-   * reboot of the follower.
+   * Milliseconds for which a snapshot file is kept after an interrupted transfer, so that the transfer can
+   * resume even if the follower reboots.
    */
   snapshotKeptMs: 120_000,
   /**
@@ -400,8 +450,8 @@ const values = {
   snapshotCatchUpMs: 30_000,
 
   /**
-   * Milliseconds between two writes of the state to disk, each followed by a background sync, and changes
-   * or bytes after which a write comes earlier: a millisecond or two to encode.
+   * The interval between state flushes, each followed by a background sync, and the number of changes or
+   * bytes that triggers an earlier flush. Encoding that much takes a millisecond or two.
    */
   flushIntervalMs: 500,
   flushChangesMax: 2_048,
@@ -415,8 +465,8 @@ const values = {
   unwrittenChangesMax: 65_536,
   unwrittenBytesMax: 16_777_216,
   /**
-   * Bytes of a value that is kept in memory. A larger one stays in `state.db`, from where reading it costs
-   * about as much as sending it. `valueCacheBytesMax` is for those that were read recently.
+   * Maximum size of a value kept in memory. Larger values stay in `state.db`, and reading one costs about as
+   * much as sending it. `valueCacheBytesMax` limits the cache of recently read large values.
    */
   inlineValueBytesMax: 1_024,
   valueCacheBytesMax: 16_777_216,
@@ -426,9 +476,14 @@ const values = {
    * Bytes to which the write-ahead log of `state.db` shrinks after a burst: half a second of heavy writes.
    */
   stateLogBytesKept: 33_554_432,
-  /** Bytes in the write-ahead log of the state from which a checkpoint precedes further background work. */
+  /**
+   * The size of the state's write-ahead log at which a checkpoint takes priority over other background work.
+   */
   stateCheckpointBytes: 16_777_216,
-  /** Compacted changes that one transaction deletes: each may copy a few pages to the write-ahead log. */
+  /**
+   * Maximum number of compacted changes deleted per SQLite transaction. Each may copy a few pages to the
+   * write-ahead log.
+   */
   deletedChangesMax: 512,
   /** Milliseconds for which compacted changes are deleted before the next delta is written. */
   deletionRoundMs: 200,
@@ -458,8 +513,8 @@ const values = {
    */
   logEntriesHeldMin: 200_000,
   /**
-   * Bytes of one segment file of the log: large enough that a new one is rare, small enough that dropped ones
-   * soon free space and a new node takes little.
+   * The size of a log segment file: large enough that rotation is rare, and small enough that compaction
+   * frees space promptly and a new node uses little disk.
    */
   logSegmentBytes: 16_777_216,
   /** Milliseconds between two checks of the free disk space: one system call each. */
@@ -480,82 +535,84 @@ const values = {
    */
   spaceTightRatio: 0.75,
   spaceFullRatio: 0.9375,
-  /** Bytes of results a session keeps for retries: four of the largest responses. */
+  /** Maximum bytes of results that a session retains for retries: four of the largest responses. */
   sessionResultBytesMax: 16_777_216,
 
   /**
-   * Revisions that one automatic compaction removes, unless space is low. Twice a
-   * second, that is more than a cluster writes.
+   * Maximum number of revisions removed per automatic compaction, unless space is low. At two compactions per
+   * second, this exceeds a cluster's write rate.
    */
   historyForgottenMax: 20_000,
-  /** Versions that one log entry of an automatic compaction removes. Reads wait while it is applied. */
+  /**
+   * Maximum number of versions removed per log entry of an automatic compaction. Reads wait while the entry
+   * is applied.
+   */
   compactionEntryVersions: 25_000,
-  /** Versions of a key in one response of its history. */
+  /** Maximum number of versions per key history response. */
   historyVersionsMax: 1_000,
   /**
-   * Milliseconds for which a revision is kept for a client that has read one page of a list at that revision,
-   * until it asks for the next: as long as a slow disk or network takes for one page. `historyHeldTotalMs`:
-   * the overall limit, however many readers follow each other: many times what a backup of millions of keys
-   * takes.
+   * Milliseconds for which a revision is protected from compaction between two pages of a list, allowing for
+   * a slow disk or network. `historyHeldTotalMs` limits the total across successive readers, and is far
+   * longer than a backup of millions of keys takes.
    */
   historyHeldMs: 60_000,
   historyHeldTotalMs: 3_600_000,
   /**
-   * Revisions that a node holds for paging clients, keeping the oldest: far more than the number of
-   * concurrent backups.
+   * Maximum number of revisions protected from compaction for paging clients; the oldest take priority. This
+   * far exceeds the number of concurrent backups.
    */
   historyHeldMax: 64,
-  /** Keys of a subtree counted before other work gets a turn: some milliseconds. */
+  /** Maximum number of subtree keys counted per event-loop iteration (a few milliseconds). */
   statKeysMax: 8_192,
-  /**
-   * Attempts to count a subtree, each at another revision, before the call fails because every one was
-   * compacted meanwhile.
-   */
+  /** Maximum attempts to count a subtree. An attempt fails if its revision is compacted during the count. */
   statAttemptsMax: 10,
   /**
-   * States whose hash a node remembers, to compare them with the leader's: about a second of the highest
+   * The number of recent state hashes kept for comparison with the leader's: about a second's worth at peak
    * load.
    */
   stateHashesKept: 4_096,
-  /** State comparisons that wait for responses, or for their index to be applied. */
+  /** Maximum number of state hash comparisons waiting for responses, or for their log index to be applied. */
   stateSamplesKept: 64,
 
-  /** Locks whose next holder a node notifies: about 100 MB. Contenders for others read the queue instead. */
+  /**
+   * Maximum number of locks for which a node notifies the next holder (about 100 MB). Waiters for further
+   * locks read the queue themselves.
+   */
   awaitedLocksMax: 100_000,
-  /** Watches of one stream. */
+  /** Maximum number of watches per stream. */
   watchesPerStreamMax: 10_000,
   /**
-   * Watches of one etcd stream. etcd clients put all watches of a process on one stream. This many take about
-   * 200 MB, and a tenth of a second to close.
+   * Maximum number of watches per etcd stream. etcd clients put all watches of a process on one stream. This
+   * many take about 200 MB, and a tenth of a second to close.
    */
   etcdWatchesPerStreamMax: 250_000,
   /** Milliseconds between attempts to begin an etcd watch that waits for a leader. */
   watchStartRetryMs: 100,
   /**
-   * Election timeouts without a leader during which etcd requests wait for one, and after which streams that
-   * require a leader end: as many as in etcd.
+   * The number of election timeouts for which etcd requests wait for a leader, as in etcd. Streams that
+   * require a leader end after the same time.
    */
   etcdLeaderlessTimeouts: 3,
   /**
    * Milliseconds after which the JSON gateway closes an idle connection: far longer than any pool keeps one.
    */
   gatewayIdleMs: 3_600_000,
-  /** Changes examined for a lagging watch, and bytes in them, before other work gets a turn. */
+  /** Maximum number of changes, and their bytes, examined for a lagging watch per event-loop iteration. */
   watchCatchUpChangesMax: 1_024,
   watchCatchUpBytesMax: 1_048_576,
   /** Changes fetched at once while a watch catches up: even if all are large, they fit in memory. */
   watchCatchUpFetchMax: 256,
-  /**
-   * Bytes of events, or of a page of initial entries, in one reply of a watch; a single one may be larger.
-   */
+  /** Maximum bytes of events or initial entries per watch reply. A single event or entry may be larger. */
   watchReplyBytesMax: 1_048_576,
-  /** Events in one reply of a watch, after which other work gets a turn: some ten milliseconds. */
+  /**
+   * Maximum number of events per watch reply (about 10 ms), after which the node yields to the event loop.
+   */
   watchReplyChangesMax: 2_048,
-  /** Entries in one page of a watch's initial snapshot. */
+  /** Maximum number of entries per page of a watch's initial snapshot. */
   watchInitialPageEntriesMax: 1_000,
   /**
-   * Milliseconds within which a client with too many unread events must read some, or its watches are
-   * cancelled: longer than any pause of a live program, short enough to free soon what waits for a dead one.
+   * Milliseconds that a blocked client may go without reading before its watches are cancelled. This exceeds
+   * any pause of a live program, but soon frees the events buffered for a dead one.
    */
   watchStalledMs: 60_000,
   /** Milliseconds between two checks of memory use: memory fills faster than a disk. */
@@ -572,13 +629,14 @@ const values = {
   /** Milliseconds before a certificate's expiry from which the log warns of it once a day: thirty days. */
   certificateExpiryWarnedMs: 2_592_000_000,
   /**
-   * Bytes of the revocation lists of a port: forty thousand certificates, read in about a tenth of a second.
+   * Maximum size of a port's revocation lists in bytes: about 40,000 certificates, which take about 0.1 s to
+   * parse.
    */
   revocationListsBytesMax: 2_097_152,
   /**
-   * Open files that a node needs for itself. Of the others that the process may open, each port gets a share
-   * for its connections, and at least `connectionsMin` if there are that many. `connectionsOfAddressShare`:
-   * the part of a port's share that one address, or one IPv6 network, may use.
+   * File descriptors reserved for the node itself. Each port gets a share of the rest for its connections,
+   * and at least `connectionsMin` if available. `connectionsOfAddressShare` is the fraction of a port's share
+   * that one address or IPv6 network may use.
    */
   filesOfNode: 40,
   connectionsShares: { client: 0.7, peer: 0.1, http: 0.05 },
@@ -594,22 +652,27 @@ const values = {
    */
   tlsHandshakeMs: 10_000,
   /**
-   * Milliseconds within which a client must say which protocol it speaks, where a port has several: long
-   * enough for a connection in reserve.
+   * The timeout for a client's first bytes on a port with several protocols, in milliseconds. It allows for
+   * connections that are opened ahead of use.
    */
   firstBytesMs: 60_000,
 
   /** Bytes of log output that are kept while they cannot be written. */
   logWaitingBytesMax: 1_048_576,
-  /** Slow requests and internal errors logged per second. Each log write blocks the event loop. */
+  /**
+   * Maximum number of slow requests and internal errors logged per second. Each log write blocks the event
+   * loop.
+   */
   requestsLoggedMax: 10,
 
   /**
-   * Traces in one log entry that are followed from node to node; the others cover only the node that was
-   * asked.
+   * Maximum number of traces per log entry that are propagated to other nodes. Further traces cover only the
+   * node that received the request.
    */
   tracesPerEntryMax: 16,
-  /** Log entries whose traces a leader remembers for followers that are slow: some MB at most. */
+  /**
+   * Maximum number of log entries whose trace contexts a leader keeps for slow followers (a few MB at most).
+   */
   tracedEntriesMax: 1_024,
   /**
    * Ended spans that may wait to be sent, unless OTEL_BSP_MAX_QUEUE_SIZE is set: some MB. OpenTelemetry's
@@ -628,22 +691,30 @@ const values = {
   backupPageKeys: 32,
   /** Leases that a backup reads at once: about a millisecond. */
   backupPageLeases: 1_024,
-  /** Characters of a backup after which other work gets a turn: a millisecond or so. */
+  /**
+   * The number of characters of a backup generated before yielding to the event loop (about a millisecond).
+   */
   backupPieceLength: 65_536,
-  /** Pieces of a backup between two checks of the free space on its disk: some MB. */
+  /** The number of backup chunks (a few MB) written between checks of free disk space. */
   backupSpaceCheckPieces: 64,
   /** Bytes of a physical backup that are read, hashed and sent at once: a millisecond or two. */
   physicalBackupPieceBytes: 1_048_576,
-  /** Milliseconds between the empty responses that keep its client from timing out during the copy. */
+  /**
+   * Milliseconds between the empty responses that keep a physical backup's client from timing out while the
+   * state is copied.
+   */
   physicalBackupHeartbeatMs: 250,
-  /** Milliseconds for which its client may read nothing: it holds disk space, and blocks other backups. */
+  /**
+   * Milliseconds that a physical backup's client may go without reading. The backup holds disk space and
+   * blocks other backups.
+   */
   physicalBackupStalledMs: 60_000,
-  /** Milliseconds after which a client should retry while the node sends another one. */
+  /** The retry delay suggested to a client while another physical backup is in progress, in milliseconds. */
   physicalBackupRetryMs: 1_000,
 
   /**
-   * The latest changes in which a report looks for the busiest subtrees, and how many of these it names: a
-   * millisecond or two.
+   * The number of recent changes that a report scans for the busiest subtrees (a millisecond or two), and the
+   * number of subtrees reported.
    */
   reportedChangesMax: 4_096,
   reportedSubtreesMax: 8,
@@ -656,7 +727,7 @@ const values = {
   turnMsMax: 50,
   longestTurnKeptMs: 600_000,
 
-  /** Members of a cluster, learners included: one leader sends the whole log to each. */
+  /** Maximum number of cluster members, including learners. The leader sends the whole log to each. */
   membersMax: 16,
 
   /** Milliseconds a graceful shutdown may take. */

@@ -106,7 +106,8 @@ export class ClientServices {
       services: services.map(({ typeName }) => typeName),
       isReady: () => node.readiness.ready,
     });
-    // A node that is starting or behind applies old entries, whose time is not the present.
+    // Record no timestamps while the node is starting or lagging, since the entries that it applies were
+    // written earlier.
     operations.times.start(() => (node.readiness.ready ? operations.state.revision : undefined));
     this.inspect = inspection(node, operations.state, identity, this.sessions);
     this.console = new ConsoleOpening({

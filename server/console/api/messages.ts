@@ -1,6 +1,6 @@
 import type * as v1 from "@quorate/proto";
 
-/** Fields that are never empty where the page reads them. */
+/** Fields that are typed as required, because the responses that the page reads always set them. */
 type Present = "path" | "name" | "port" | "code";
 
 /**
@@ -65,7 +65,7 @@ export interface Rights {
   readonly write: boolean;
   readonly delete: boolean;
   readonly quota: boolean;
-  /** The configuration whose document or schema the key is; "" for none. */
+  /** The path of the configuration if the key is one of its documents or its schema; otherwise "". */
   readonly configuration?: string;
 }
 

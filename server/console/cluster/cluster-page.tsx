@@ -11,7 +11,9 @@ import { type MemberAction, MemberActionDialog } from "./member-action.js";
 import { Members } from "./members.js";
 import { type Rate, rateBetween, type Totals, totalsOf } from "./rates.js";
 
-/** Milliseconds between surveys, and the number of samples in a chart: five minutes. */
+/**
+ * The interval between polls of the members in milliseconds, and the samples per chart (five minutes' worth).
+ */
 const POLL_MS = 3_000;
 const RATES_KEPT = 100;
 
@@ -137,7 +139,10 @@ export function ClusterPage({ me }: { readonly me: Me }) {
   );
 }
 
-/** Polls the survey, and derives the load from it. An outage leaves a gap in the load. */
+/**
+ * Polls the status of all members, and computes the load from their counters. No load is recorded during an
+ * outage.
+ */
 function useSurvey() {
   const before = useRef<Totals | undefined>(undefined);
   const [rates, setRates] = useState<readonly Rate[]>([]);

@@ -2,7 +2,8 @@ import { expect, it } from "vitest";
 import type { Member, Report, Status } from "../api/messages.js";
 import { findingsOf } from "./findings.js";
 
-// The checks have their own tests. These prove that every field of the survey reaches them.
+// The health checks are tested elsewhere. These tests verify that every field of a member's report is passed
+// to them.
 
 const NOW_MS = 1_800_000_000_000;
 const DAY_MS = 86_400_000;

@@ -10,7 +10,7 @@ import {
 } from "@quorate/common/health/survey";
 import { type Member, numberOf, type Report, type Status } from "../api/messages.js";
 
-/** The server waits 1.5 s for the reports, so each clock was read within half of that of the midpoint. */
+/** The uncertainty of a reported clock: half of the 1.5 s that the server waits for the members' reports. */
 const CLOCK_ERROR_MS = 750;
 
 /** Runs the health checks of `quorate doctor` on the server's survey of the members. */

@@ -26,7 +26,7 @@ interface DialogProps {
 interface RollBackProps extends DialogProps {
   readonly path: string;
   readonly revision: string;
-  /** The documents of that version, from {@link documentsText}. */
+  /** The documents of the version to restore, formatted by {@link documentsText}. */
   readonly text: string;
 }
 

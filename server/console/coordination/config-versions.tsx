@@ -87,7 +87,7 @@ export function ConfigVersions({ path, state, changed }: ConfigVersionsProps) {
   );
 }
 
-/** The version in an entry; none if the entry is something else. */
+/** Parses an entry as a published version of a configuration. Returns no version for any other entry. */
 function versionOf({ value, user }: Entry, revision: number | undefined): Version[] {
   if (revision === undefined) return [];
   const { note, documents } = parseObject(textOf(bytesOf(value)) ?? "");

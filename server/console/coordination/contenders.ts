@@ -63,7 +63,10 @@ export function contendedIn(entries: readonly Entry[]): Contended[] {
     .sort(byKey);
 }
 
-/** etcd clients often name the instances of a service after their leases, too. */
+/**
+ * Whether an entry registers a service instance. etcd clients often name these after their leases, just like
+ * lock entries.
+ */
 function isRegistration(entry: Entry): boolean {
   const fields = parseObject(valueText(entry));
   return "address" in fields || "Addr" in fields;

@@ -107,7 +107,10 @@ interface WhoProps {
   readonly clientOf: ClientOf;
   readonly contender: Contender;
   readonly times: TimeOf;
-  /** The revision at which it got the lock; undefined if it waits, or that is not known. */
+  /**
+   * The revision at which the contender acquired the lock; undefined if it is still waiting or the revision
+   * is unknown.
+   */
   readonly acquired?: string | undefined;
 }
 

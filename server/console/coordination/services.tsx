@@ -23,7 +23,7 @@ interface Instance extends InstanceDetails {
 interface Service {
   readonly path: string;
   readonly instances: readonly Instance[];
-  /** Whether it has more keys than were read. */
+  /** Whether the service has more keys than were read. */
   readonly more: boolean;
 }
 

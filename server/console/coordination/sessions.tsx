@@ -11,7 +11,7 @@ import { NoMatch, useFilter } from "../parts/use-filter.js";
 import { Waiting } from "../parts/waiting.js";
 import { useHoldings } from "./use-holdings.js";
 
-/** Keys that the confirmation lists, as many as the list of sessions has for each. */
+/** Maximum number of keys shown in the confirmation dialog. The session list returns no more per session. */
 const PREVIEWED_KEYS = 50;
 
 const OTHERS = "Only administrators see those of other users.";

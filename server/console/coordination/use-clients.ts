@@ -7,7 +7,7 @@ export type ClientOf = (leaseId: string | undefined) => string | undefined;
 
 /** Loads the descriptions of the processes that have these sessions. */
 export function useClients(leaseIds: readonly (string | undefined)[]): ClientOf {
-  // Only leases of etcd clients have other IDs, and those are never sessions.
+  // Skip IDs that cannot be session IDs. Only leases of etcd clients have such IDs.
   const ids = [...new Set(leaseIds.map(Number))].filter((id) => Number.isSafeInteger(id) && id > 0).sort();
   const known = useRef<Readonly<Record<string, string>>>({});
   const { value } = useLoaded(

@@ -43,7 +43,8 @@ const typingOverSelection = EditorView.domEventHandlers({
     // Older browsers lack this method, and edit the DOM themselves.
     const [range] = document.getSelection()?.getComposedRanges?.({ shadowRoots }) ?? [];
     if (event.inputType !== "insertText" || event.data === null || range?.collapsed !== false) return false;
-    // The DOM has only the visible lines of a long selection, and the state may not have a new one yet.
+    // The DOM contains only the visible lines of a long selection, while the editor state may not yet reflect
+    // a new selection.
     const { main } = view.state.selection;
     const from = main.empty ? view.posAtDOM(range.startContainer, range.startOffset) : main.from;
     const to = main.empty ? view.posAtDOM(range.endContainer, range.endOffset) : main.to;

@@ -8,7 +8,7 @@ import { visibleName } from "../parts/visible-name.js";
 import { configurationsOf, save } from "./save.js";
 import { versionNumbering } from "./version-paths.js";
 
-/** Keys of one copy: a transaction has up to 128 operations and as many compares. */
+/** Maximum number of keys per copy. A transaction allows 128 operations and 128 compares. */
 const KEYS_MAX = 120;
 
 interface CopyKeysProps {

@@ -7,9 +7,12 @@ import { visibleName } from "../parts/visible-name.js";
 import { NoteField, noteIn } from "./note-field.js";
 import { publish } from "./save.js";
 
-/** Keys that the preview lists. */
+/** Maximum number of keys listed in the preview. */
 const NAMED = 12;
-/** Keys that a transaction may compare, which binds the deletion to its preview. */
+/**
+ * Maximum number of keys that a transaction can compare. The compare ensures that only previewed keys are
+ * deleted.
+ */
 const COMPARED_KEYS_MAX = 250_000;
 
 interface Stat {
@@ -20,7 +23,7 @@ interface Stat {
 
 interface DeleteKeysProps {
   readonly path: string;
-  /** The configuration whose document or schema the key is; "" for none. */
+  /** The path of the configuration if the key is one of its documents or its schema; otherwise "". */
   readonly configuration: string;
   readonly deleted: () => void;
   readonly close: () => void;

@@ -3,7 +3,7 @@ import type { Entry } from "../api/messages.js";
 
 /** An unsaved edit. */
 export interface Draft {
-  /** The key when the editing began. */
+  /** The key's entry at the time editing began. */
   readonly base: Entry;
   readonly text: string;
 }

@@ -12,7 +12,7 @@ import { bytesOf, fieldOf, textOf } from "./value.js";
 import { ValueForm } from "./value-form.js";
 
 interface EditorProps {
-  /** The key when the editing began. */
+  /** The key's entry at the time editing began. */
   readonly entry: Entry;
   /** The configuration that the key belongs to; "" for none. */
   readonly configuration: string;

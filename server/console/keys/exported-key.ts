@@ -8,7 +8,7 @@ export interface ExportedKey {
   readonly path: string;
   /** In base64. */
   readonly value: string;
-  /** Whether it lived on a lease. */
+  /** Whether the key was attached to a lease. */
   readonly isLeased: boolean;
 }
 

@@ -30,7 +30,8 @@ export function History({ path, viewed, mayWrite, changed }: HistoryProps) {
   const times = useTimes(events?.map(revisionOf) ?? []);
   const [picked, setPicked] = useState<string | undefined>();
   const [against, setAgainst] = useState("");
-  // The dialog keeps the present version that it previews, and replaces only that one.
+  // Remember which version was current when the dialog opened, so that restoring cannot overwrite a later
+  // change.
   const [restoring, setRestoring] = useState<
     { readonly restored: Entry; readonly entry: Entry | undefined } | undefined
   >();

@@ -19,7 +19,7 @@ interface Plan {
   readonly leased: number;
 }
 
-/** A revision whose changes at and below a path, and all later ones, are to be undone. */
+/** A deletion to undo: the keys at and below a path are restored to their state before a revision. */
 export interface Deletion {
   readonly path: string;
   readonly revision: number;

@@ -17,7 +17,7 @@ export interface DueKey {
   readonly key: ExportedKey;
   /** Revision of its last change; "0" if there is none. */
   readonly modRevision: string;
-  /** The configuration whose document or schema it is; "" for none. */
+  /** The path of the configuration if the key is one of its documents or its schema; otherwise "". */
   readonly configuration: string;
 }
 
@@ -35,7 +35,8 @@ export async function dueKeys(
     const { results = [] } = await call<{
       results?: readonly { readonly get?: { readonly entry?: Entry } }[];
     }>("KV/txn", { then: batch.map(({ path }) => ({ get: { path } })) });
-    // A version belongs to a configuration if any document of that directory would.
+    // To find out whether a stored version belongs to a configuration, query a document path in the same
+    // configuration directory.
     const documents = batch.map(({ path }) => path.replace(versionPath, "/document"));
     const configurations = await configurationsOf(documents);
     for (const [at, key] of batch.entries()) {

@@ -31,10 +31,7 @@ interface KeysPageProps {
 }
 
 const NOWHERE: readonly string[] = [];
-/**
- * Stands for all keys, those of etcd's clients among them, which need not be paths. Only administrators may
- * read all.
- */
+/** The root of all keys, including etcd keys that are not paths. Only administrators may read it. */
 const WHOLE_STORE: readonly string[] = [wholeStore];
 
 /** The keys page: the key tree and the panel of the selected key. */
@@ -86,7 +83,7 @@ export function KeysPage({ path, revision, me }: KeysPageProps) {
   // Runs after every status response, in case the node was unavailable at first.
   useLayoutEffect(() => {
     for (const place of places) void tree.open(place);
-    // Once it has a row, it stays closed if the user closes it.
+    // Open the whole-store root only until it has a row, so that the user can collapse it afterwards.
     const isListed = tree.rows.some((row) => idOf(row) === wholeStore);
     if (administrator && !isListed) void tree.open(wholeStore);
   }, [tree, places, administrator, status]);

@@ -1,4 +1,4 @@
-/** The note of a configuration's new version. Its form has it under the name `note`. */
+/** The input field, named `note`, for the note on a new configuration version. */
 export function NoteField() {
   return (
     <label>

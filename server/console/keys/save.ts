@@ -22,10 +22,10 @@ export interface ConfigEdit {
   readonly modRevision: string;
 }
 
-/** Paths that the server classifies in one request. */
+/** Maximum number of paths per request of {@link configurationsOf}. */
 const PATHS_MAX = 200;
 
-/** For each path, the configuration whose document or schema it is; "" for any other key. */
+/** Returns, for each path, the configuration that has it as a document or schema, or "" if there is none. */
 export async function configurationsOf(paths: readonly string[]): Promise<string[]> {
   const all: string[] = [];
   for (let at = 0; at < paths.length; at += PATHS_MAX) {

@@ -20,7 +20,7 @@ interface Changes {
     /** 0 if unknown. */
     readonly timeMs: number;
     readonly user: string;
-    /** The first of `count` keys. */
+    /** The first few changed keys. `count` is their total number. */
     readonly keys: readonly ChangedKey[];
     readonly count: number;
   }[];

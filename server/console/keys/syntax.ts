@@ -1,7 +1,7 @@
 import { indented, type Language } from "./value.js";
 import { formattedYaml, yamlError } from "./yaml.js";
 
-/** Characters of YAML that are validated and formatted: more would block the page for a second. */
+/** Maximum length of YAML text to validate or format. Longer text would block the page for a second. */
 const YAML_CHARACTERS_MAX = 262_144;
 
 /** A syntax error, with its offset in the text. */

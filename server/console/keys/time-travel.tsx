@@ -68,7 +68,7 @@ export function timeIn(text: string): number {
   return Math.max(1, Math.round(timeMs));
 }
 
-/** Says that the page shows the past. */
+/** A banner indicating that the page shows a past revision. */
 export function TimeTravelBanner({ path, revision }: TimeTravelProps) {
   const timeMs = useTimes([String(revision)])(String(revision));
   return (

@@ -130,13 +130,13 @@ export class Tree {
       if (part === undefined) seen.set(parent, { first: row.node.path, count: 1 });
       else part.count += 1;
     }
-    // A directory that is open and empty has no row of its own children.
+    // Also reload expanded directories that are empty, since they have no child rows to trigger a reload.
     for (const row of shown) {
       if (row.kind === "node" && this.#open.get(row.node.path)?.children.length === 0) {
         seen.set(row.node.path, { first: "", count: 1 });
       }
     }
-    // Roots have no rows either, and a new store may be entirely empty.
+    // Also reload empty roots, which have no rows at all, as in a new store.
     for (const root of this.roots) {
       if (this.#open.get(root)?.children.length === 0) seen.set(root, { first: "", count: 1 });
     }
@@ -225,7 +225,7 @@ export function idOf(row: Row): string {
   return row.kind === "node" ? row.node.path : `${row.kind} ${row.directory}`;
 }
 
-/** The last segment of a path; all of the name of a key that is no path, such as "etcd:/app/". */
+/** The last segment of a path, or the whole name of a key that is not a path, such as "etcd:/app/". */
 export function nameOf(path: string): string {
   if (!path.startsWith("/")) return path;
   return path.slice(path.lastIndexOf("/") + 1) || "/";

@@ -33,7 +33,7 @@ export function RemainingTtl({ leaseId }: { readonly leaseId: string }) {
 }
 
 interface SetTtlProps {
-  /** The key when the dialog was opened. */
+  /** The key's entry at the time the dialog was opened. */
   readonly entry: Entry;
   readonly done: () => void;
   readonly close: () => void;

@@ -1,7 +1,10 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { idOf, type Tree } from "./tree.js";
 
-/** Pixels of a row, as in the style sheet, and rows drawn beyond each edge. */
+/**
+ * The row height in pixels, which must match the style sheet, and the number of extra rows rendered above and
+ * below the viewport.
+ */
 export const ROW_PX = 30;
 const SPARE_ROWS = 12;
 

@@ -56,7 +56,8 @@ export function ValueForm({ path, original, text, mustBeJson, change, review, ca
           onProblem: setSyntaxError,
         });
         setEditor(created);
-        // A draft that reappears with its key leaves the focus in the tree.
+        // Take the focus only if nothing has it: selecting a key that has a draft must leave the focus in the
+        // tree.
         if (document.activeElement === document.body) created.focus();
       },
       () => setProblem("The editor could not be loaded. Reload the page."),

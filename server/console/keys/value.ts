@@ -4,10 +4,10 @@ export type Form = "json" | "yaml" | "text" | "hex";
 /** The maximum length of a text converted between JSON and YAML. More would take a second. */
 const CONVERTED_CHARACTERS_MAX = 262_144;
 
-/** Bytes of a value that are shown as hex: more is of no use on a screen. */
+/** Maximum number of bytes shown in a hex dump. More would not be useful on screen. */
 const HEX_BYTES_MAX = 16_384;
 
-/** The bytes of a field in base64. */
+/** Decodes a base64 field. */
 export function bytesOf(field: string | undefined): Uint8Array<ArrayBuffer> {
   const binary = atob(field ?? "");
   const bytes = new Uint8Array(binary.length);
@@ -15,7 +15,7 @@ export function bytesOf(field: string | undefined): Uint8Array<ArrayBuffer> {
   return bytes;
 }
 
-/** Text as a field in base64. */
+/** Encodes text as a base64 field. */
 export function fieldOf(text: string): string {
   const bytes = new TextEncoder().encode(text);
   let binary = "";
@@ -60,8 +60,7 @@ function readable(part: string): string {
 }
 
 /**
- * Valid JSON with a line for each value. Numbers stay as they are written: JavaScript would round the long
- * ones.
+ * Indents valid JSON, one value per line. Numbers are copied verbatim, since parsing would round long ones.
  */
 export function indented(text: string): string {
   let shown = "";

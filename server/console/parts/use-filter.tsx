@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
 
-/** A search field for a list, and a test of whether any of a row's texts contains what it holds. */
+/** Returns a search field for a list, and a predicate that matches rows containing the search text. */
 export function useFilter(label: string, placeholder: string) {
   const [text, setText] = useState("");
   const field = (
@@ -21,7 +21,7 @@ export function useFilter(label: string, placeholder: string) {
   return { text, field, matches };
 }
 
-/** Shown in place of a list whose rows the filter has all removed. */
+/** Shown in place of a list when no row matches the filter. */
 export function NoMatch() {
   return <p class="nothing">Nothing matches the filter.</p>;
 }

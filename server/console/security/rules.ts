@@ -1,4 +1,4 @@
-/** A rule of a role, as the protocol has it. */
+/** A role's rule, in its protocol representation. */
 export interface Rule {
   readonly deny?: boolean;
   readonly rights?: readonly string[];

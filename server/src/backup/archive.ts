@@ -30,7 +30,7 @@ export interface ArchiveSource {
   /** Whether it has users, roles, and hashes of passwords and tokens. */
   readonly withUsers: boolean;
   /**
-   * Called before each piece is read, and resolves while no entry is applied in part. What it throws ends the
+   * Called before each chunk is read. Resolves when no log entry is partly applied, or throws to abort the
    * backup.
    */
   readonly beforePiece: () => Promise<void>;

@@ -24,9 +24,9 @@ export class BackupFolder {
   }
 
   /**
-   * The backups of a history, those begun nearest to `aroundMs` first: for the present time that is the
-   * newest, unless a clock was wrong. Backups of other histories are left alone: a cluster that lost its data
-   * and started over must not displace what it had.
+   * The backups with a history ID, ordered by how close their start time is to `aroundMs`. For the current
+   * time, that is newest first unless a clock was wrong. Other histories are excluded, so that a cluster that
+   * lost its data and started over never deletes its earlier backups.
    */
   async list(history: string, aroundMs: number): Promise<KeptBackup[]> {
     const names = await readdir(this.#path).catch(() => {
@@ -64,8 +64,8 @@ export class BackupFolder {
   }
 
   /**
-   * Removes all backups of a history but `kept`: the newest, which was begun at `newestMs`, and those nearest
-   * to it. So backups that a wrong clock dated in the future never displace new ones.
+   * Deletes all but `kept` backups with a history ID. It keeps the backup started at `newestMs` and those
+   * closest to it in time, so backups dated in the future by a wrong clock never displace new ones.
    */
   async removeOld(history: string, newestMs: number, kept: number): Promise<void> {
     for (const { file } of (await this.list(history, newestMs)).slice(kept)) await rm(file, { force: true });
@@ -94,7 +94,7 @@ export async function sizeOf(file: string): Promise<number> {
   return (await stat(file)).size;
 }
 
-/** The time of `20261231T235959Z`. */
+/** Parses a timestamp such as `20261231T235959Z`. */
 function timeOf(time: string): number {
   return Date.parse(time.replace(/^(\d{4})(\d\d)(\d\dT\d\d)(\d\d)/, "$1-$2-$3:$4:"));
 }

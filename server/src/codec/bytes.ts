@@ -2,8 +2,7 @@ import type { Key } from "../state-machine/keys/key.js";
 import type { Value } from "../state-machine/keys/value.js";
 
 /**
- * Bytes up to which a value is kept as a string: for a longer one, the copies that the garbage collector
- * makes cost more.
+ * Maximum size of a value stored as a string. Longer strings cost too much for the garbage collector to copy.
  */
 const TEXT_BYTES_MAX = 1_024;
 
@@ -17,7 +16,7 @@ export function keyFromBytes(bytes: Uint8Array): Key {
   return asBuffer(bytes).toString("latin1");
 }
 
-/** The bytes of a value. Those of a long one are the state's own, not a copy. */
+/** The bytes of a value. For a long value, this is the stored buffer itself, not a copy. */
 export function valueToBytes(value: Value): Uint8Array {
   return typeof value === "string" ? Buffer.from(value, "latin1") : value;
 }

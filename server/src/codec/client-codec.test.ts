@@ -2,7 +2,7 @@ import { levelOf } from "@quorate/common/feature-levels";
 import { expect, it } from "vitest";
 import { asUnderstood, formatOf } from "./command-format.js";
 
-it("omits a session's client until every member stores it", () => {
+it("omits a session's client description from the log until every member supports it", () => {
   const plain = { kind: "grant", ttlMs: 1_000, lease: 0, session: true } as const;
   const body = { ...plain, client: { host: "web-3", pid: 7, application: "billing" } };
   const command = { body, fence: undefined, sessionId: 0, sequence: 0, lowestPending: 0 };

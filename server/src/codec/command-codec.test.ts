@@ -223,7 +223,7 @@ describe("command codec", () => {
     expect(typeof value === "string" ? 0 : value.buffer.byteLength).toBe(long.length);
   });
 
-  it("refuses a range end that would read back as no end", () => {
+  it("the codec rejects a range end that would be decoded as an unbounded range", () => {
     expect(() => roundTrip(del("", { end: "\0" }))).toThrow(RangeError);
   });
 

@@ -26,7 +26,7 @@ const wire = codecOf(CommandBatchSchema);
 
 /** Commands that one node collected: the data of one log entry. */
 export interface CommandBatchData {
-  /** Random number of the run of the node that collected them. */
+  /** Random ID of the process that created the batch. */
   readonly origin: bigint;
   /** The batch's sequence number in the process that created it. */
   readonly batchId: number;

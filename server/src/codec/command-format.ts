@@ -23,8 +23,8 @@ function hasLargeValue(operation: CommandBody | TxnOperation): boolean {
 }
 
 /**
- * The oldest format that has such a command. One of a later format than 1 must not be proposed before every
- * member understands it: a member that does not would stop.
+ * The oldest format that supports this command. A command above format 1 must not be proposed until every
+ * member supports it, since an older member would stop.
  */
 export function formatOf(body: CommandBody): number {
   switch (body.kind) {
@@ -80,14 +80,13 @@ export function formatOfCommand({ body, fence, user, attributed, byOperator, aft
 }
 
 /**
- * The command in a form that every member understands, including those of an older version. If one of them
- * does not store user names with changes, the command does not ask for it; if one does not check users, the
- * command does not name its user; if one does not know session secrets, the session begins without one; if
- * one does not know the reserve, a transaction does without; if one does not limit reads of past revisions,
- * none does; and queues and fences are checked in the way that all of them know, which leaves the rest to
- * `operations/queue-checks.ts`. Undefined when that is impossible,
- * because the ownership is shared, or because a user's rights to a part of a directory are asked
- * for, a lease is restored or has a large id, or a value exceeds 1 MiB.
+ * Downgrades a command to a form that every member supports. Unsupported optional features are dropped:
+ * author attribution, the user name, session secrets, the quota reserve, and limits on reads of past
+ * revisions. Queue and fence checks fall back to the form that all members know, and
+ * `operations/queue-checks.ts` checks the rest.
+ *
+ * Returns undefined if the command requires an unsupported feature: a shared fence, permission checks on part
+ * of a directory, a restored lease, a large lease ID, or a value over 1 MiB.
  */
 export function asUnderstood(
   command: Command,
@@ -98,7 +97,7 @@ export function asUnderstood(
   if (command.after !== undefined && !understands(levelOf("writeOrder"))) {
     return asUnderstood({ ...command, after: undefined }, understands);
   }
-  // Older members would not store it, and their state would differ.
+  // Older members would not store the client description, and their state would diverge.
   if (body.kind === "grant" && body.client !== undefined && !understands(levelOf("clientInfo"))) {
     const { client: _, ...grant } = body;
     return asUnderstood({ ...command, body: grant }, understands);

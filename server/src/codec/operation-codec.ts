@@ -110,8 +110,8 @@ export function rangeFromMessage(message: RangeCommand): Range {
     revision: Number(message.revision),
     keysOnly: message.keysOnly,
     countOnly: message.countOnly,
-    // A range of children ends at "<directory>0": with "/", the byte before "0", in its place, that is the
-    // directory.
+    // A range of children ends at "<directory>0". Replacing the final "0" with the preceding byte, "/", gives
+    // the directory prefix.
     childrenOf: message.children && end !== undefined ? `${end.slice(0, -1)}/` : undefined,
   };
 }

@@ -185,7 +185,7 @@ function entryFromRecord(record: StoredEntry): Entry {
   return record.valueOmitted ? { ...entry, valueOmitted: true } : entry;
 }
 
-/** A pure directory is an entry of version 0. */
+/** A directory that is not itself a key is stored as an entry with version 0. */
 function rangeEntryToRecord(node: RangeEntry): StoredEntry {
   const directory = {
     key: node.key,

@@ -9,7 +9,7 @@ const NEWLINE = 0x0a;
 
 /** The size limits of the audit log. */
 export interface AuditLogBounds {
-  /** Bytes of a file beyond which the next one is begun. */
+  /** The file size at which the log is rotated, in bytes. */
   readonly fileBytesMax: number;
   /** The number of rotated files to keep. */
   readonly filesKept: number;
@@ -58,7 +58,7 @@ export class AuditLog {
     this.#bounds = limits;
   }
 
-  /** Records that were lost since any were last written. */
+  /** The number of records lost since the last successful write. */
   get lost(): number {
     return this.#lost;
   }
@@ -121,8 +121,8 @@ export class AuditLog {
     try {
       await appendFile(this.#file, text, { mode: 0o600 });
     } catch (error) {
-      // A part may have been written. All of it counts as lost, and what follows must not stand on a torn
-      // line.
+      // Truncate any partial write, so that later records do not follow a torn line. The whole batch counts
+      // as lost.
       if (size > 0) await truncate(this.#file, size).catch(() => undefined);
       throw error;
     }

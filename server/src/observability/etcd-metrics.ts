@@ -2,8 +2,8 @@ import { errorDefinitions, type WireErrorCode } from "@quorate/proto";
 import { type Measured, type MetricDefinition, metricDefinitions } from "./metrics.js";
 
 /**
- * Labels of the calls that etcd's rules and dashboards add up: here all operations of a node's clients, on
- * streams or not.
+ * The gRPC labels that etcd's alert rules and dashboards aggregate by. All client operations, unary or
+ * streamed, are reported under them.
  */
 const calls = { grpc_service: "quorate.v1", grpc_type: "unary" };
 

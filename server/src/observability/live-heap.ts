@@ -2,7 +2,9 @@ import { constants, type PerformanceEntry, PerformanceObserver } from "node:perf
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
-/** Below this share of the heap, it does not matter how much of it is garbage. */
+/**
+ * Below this fraction of the limit, memory is ample, so live objects need not be distinguished from garbage.
+ */
 const AMPLE_SHARE = 0.6;
 
 /** Bytes in use under one limit. */
@@ -40,12 +42,12 @@ export class LiveHeap {
     this.#fixedBytes = Math.max(0, rss - heapTotal - external);
   }
 
-  /** Bytes left under the nearer limit. */
+  /** Bytes left before the heap limit or the container limit is reached, whichever comes first. */
   get freeBytes(): number {
     return Math.min(...this.#usages().map(({ usedBytes, limitBytes }) => limitBytes - usedBytes));
   }
 
-  /** The share, from 0 to 1; undefined while it is not known. */
+  /** The fraction of the memory limit used by live objects, from 0 to 1; undefined if not known yet. */
   get share(): number | undefined {
     const used = this.#usedShare();
     if (used < AMPLE_SHARE) {

@@ -35,8 +35,8 @@ export class LogLevels {
   }
 
   /**
-   * Changes to `debug`, and from there back to the level in the options: for a signal, which carries no
-   * value.
+   * Toggles between `debug` and the configured level. Used by the signal handler, since a signal cannot carry
+   * a level.
    */
   toggle(): void {
     this.change(this.#level === "debug" && this.#usual !== "debug" ? this.#usual : "debug");

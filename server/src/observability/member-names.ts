@@ -1,6 +1,6 @@
 import { idText } from "../raft/index.js";
 
-/** Gives the log the names of members and the present term. Knows neither until a node runs. */
+/** Provides member names and the current term to the logger. Both are unknown until the node has started. */
 export class MemberNames {
   /** The present term; 0 while there is none. */
   term: () => number = () => 0;

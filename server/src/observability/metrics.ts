@@ -9,7 +9,7 @@ import type { TurnMeter } from "./turn-meter.js";
 /** Statistics of the operations that clients asked for. */
 interface OperationCounts {
   readonly counts: ReadonlyMap<string, number>;
-  /** By the code of the error. */
+  /** Failure counts by error code. */
   readonly failures: ReadonlyMap<WireErrorCode, number>;
   /**
    * Counted as each response is given. "Arrived minus failed" would fall whenever a call under way fails, and
@@ -17,7 +17,7 @@ interface OperationCounts {
    */
   readonly succeeded: number;
   readonly durations: ReadonlyMap<string, Durations>;
-  /** By the stage of an operation. */
+  /** Durations by operation stage. */
   readonly stages: ReadonlyMap<string, Durations>;
 }
 

@@ -60,7 +60,7 @@ export function startTracing(node: string, version: string, logger: Logger): Tra
   const tell = (message: string, ...more: unknown[]): void =>
     logger.warn({ said: [message, ...more].join(" ") }, "OpenTelemetry");
   diag.setLogger({ error: tell, warn: tell, info: tell, debug: tell, verbose: tell }, DiagLogLevel.WARN);
-  // It is called for batches that were not accepted: those are counted, and reported once.
+  // Silence the global handler: failed exports are already counted, and reported once.
   setGlobalErrorHandler(() => undefined);
   const waitingMax = getNumberFromEnv("OTEL_BSP_MAX_QUEUE_SIZE") ?? bounds.spansWaitingMax;
   const delivery = new SpanDelivery(new OTLPTraceExporter(), waitingMax, (problem) =>

@@ -41,7 +41,7 @@ describe("the event-loop meter", () => {
     turn(10, 1);
     const beganMs = now();
     turn(200, 100);
-    // Half of the turn was a pause, and the thread had half of the processor.
+    // Garbage collection took half of the iteration, and the thread ran for half of the wall-clock time.
     meter.collected(beganMs + 20, 100);
     idle();
     expect(Object.fromEntries(meter.longest)).toEqual({ other: 50, collector: 50 });

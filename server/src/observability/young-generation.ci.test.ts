@@ -14,7 +14,7 @@ function measure(flags: string): number[] {
 }
 
 it.each(["", "--max-semi-space-size=64", "--max_semi_space_size=3"])(
-  "measures what V8 adds to the old generation, with '%s'",
+  "the measured young generation is the heap limit minus the old generation, with the V8 flag '%s'",
   (flag) => {
     const [limit = 0, young] = measure(`${flag} --max-old-space-size=80`);
     expect(young).toBe(limit - 80);

@@ -1,29 +1,29 @@
 import type { Key } from "../state-machine/index.js";
 
-// The store's keys are any bytes. Those that are paths have the names that Quorate's own clients use. Clients
-// of etcd also use others, such as "foo" and "/app/". Only the keys that begin with a zero byte belong to the
-// cluster itself (users, roles, tokens), so that those of clients which begin with a byte of 0 or 1 get one
-// byte more in front. That keeps the order of all keys, and with it every range.
+// Keys are arbitrary bytes. Native clients use paths, while etcd clients also use keys such as "foo" and
+// "/app/". Keys that begin with a zero byte are internal (users, roles, tokens), so a client key that begins
+// with byte 0 or 1 is escaped with an extra leading byte. The escaping preserves key order, and therefore
+// every range.
 
 /** Replacements for the first byte: 0x00 becomes 0x01 0x01, and 0x01 becomes 0x01 0x02. */
 const shifted = ["\x01\x01", "\x01\x02"] as const;
 
-/** No key of a client sorts before this one, and none of the cluster's own after it. */
+/** The lower bound of client keys. All internal keys sort before it. */
 export const firstKey: Key = "\x01";
 
-/** The key of some bytes, at least one; they are given as a text of one character per byte. */
+/** Converts a non-empty byte string (one character per byte) to a stored key. */
 export function keyOfBytes(bytes: string): Key {
   const first = bytes.charCodeAt(0);
   return first === 0 || first === 1 ? shifted[first] + bytes.slice(1) : bytes;
 }
 
-/** The bytes of a key, in the same form. */
+/** Converts a stored key to a byte string (one character per byte). */
 export function bytesOfKey(key: Key): string {
   if (key.charCodeAt(0) !== 1) return key;
   return String.fromCharCode(key.charCodeAt(1) - 1) + key.slice(2);
 }
 
-/** Begins the names of keys that are no paths. By itself, it stands for the whole store. */
+/** The name prefix of keys that are not paths. On its own, it denotes the whole store. */
 export const BYTE_KEYS = "etcd:";
 
 const PERCENT = 0x25;

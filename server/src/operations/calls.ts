@@ -8,8 +8,8 @@ export type Policy = "open" | "user" | "administrator";
 /** The access, limit and audit rules of a call, for every protocol. */
 export interface Call {
   /**
-   * The call of Quorate's own protocol that does this. Traces use its name, and so does the audit log for
-   * what was not admitted.
+   * The name of the equivalent native method. It is used in traces, and in audit records of calls that were
+   * not admitted.
    */
   readonly method: string;
   readonly policy: Policy;
@@ -37,7 +37,7 @@ export type Row = Omit<Call, "method">;
 export const reads = (policy: Policy): Row => ({ policy, changes: false, isLimited: policy === "user" });
 /** A call that changes state or returns a secret. */
 export const changes = (policy: Policy): Row => ({ policy, changes: true, isLimited: policy === "user" });
-/** A stream whose requests count against limits, if at all, and not the stream itself. */
+/** A streaming call. Limits apply only to its individual requests, not to opening the stream. */
 export const stream: Row = { policy: "user", changes: false, isLimited: false };
 
 /** An operation on keys, leases or subtrees. `Operations` serves it. */

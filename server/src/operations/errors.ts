@@ -52,8 +52,8 @@ export function errorOf(problem: Problem): RequestError {
 }
 
 /**
- * The outcome of something that calls back with it or with a problem.
- * @throws RequestError if it was a problem.
+ * Converts a callback-style operation to a promise of its outcome.
+ * @throws RequestError if the operation reports a problem.
  */
 export async function outcomeOf<Outcome extends object>(
   ask: (done: (outcome: Outcome | Problem) => void) => void,

@@ -34,7 +34,7 @@ it("a join rejects an overlong incarnation", async () => {
   expect(error).toMatch(/at most 64 hexadecimal digits/);
 });
 
-it("rejects a node below the cluster's feature level before it claims its member", async () => {
+it("a join is rejected before it is recorded if the node is below the cluster's feature level", async () => {
   const rejected = { commands: [], error: expect.stringContaining("too old") };
   expect(await joinWith("00ff", 0, 14)).toEqual(rejected);
   expect(await joinWith("00ff", 14, 15)).toEqual(rejected);

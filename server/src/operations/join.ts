@@ -12,14 +12,14 @@ import { StateReader } from "./state-reader.js";
 export type JoinedNode = Pick<Node, "machine" | "read" | "afterApply" | "memberList" | "submit">;
 
 /**
- * Tells a joining node which member it is, by name; with an incarnation, claims the member for that data
- * directory through the log. If another data directory has already claimed the member, the call is refused,
- * here or, if two claim at once, by the state machine.
+ * Looks up a joining node's member by name. If an incarnation (the ID of a data directory) is given, binds
+ * the member to that directory through the log. A member that is already bound to another directory is
+ * rejected here or, for concurrent joins, by the state machine.
  *
- * Invariant: this call never gives out an id that may have voted. An added member votes only after its claim
- * is in the log, which is checked here. A first member votes once the other first members have noted its
- * incarnation. That is long before its record is in the log, and members that were added later cannot see it.
- * So a first member can never join by this call.
+ * Invariant: this call never hands out an ID that may have voted. An added member votes only after its
+ * incarnation is in the log, which is checked here. A founding member votes once the other founders have
+ * recorded its incarnation. That happens long before its record is in the log, and is invisible to members
+ * added later. So a founding member can never join through this call.
  */
 export async function join(
   node: JoinedNode,

@@ -183,7 +183,7 @@ describe("a transaction that writes and reads past revisions", () => {
   });
 });
 
-describe("a long end of a range", () => {
+describe("a long range end", () => {
   it("a range end counts towards the request size", async () => {
     const body = txn([compareValue("/a", "equal", "", "z".repeat(bounds.requestBytesMax))], [put("/a")]);
     expect(await run(body)).toMatchObject({ code: "TOO_LARGE" });

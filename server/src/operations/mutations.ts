@@ -173,10 +173,10 @@ export class Mutations {
       done(tooMuch);
       return;
     }
-    // This may be a retry of a mutation that was already applied. So a withdrawal is submitted under its
-    // number: it returns the earlier result or, if there is none, takes the mutation's place. If the client
-    // is to retry under that number, the withdrawal names itself as its predecessor. It is then rejected with
-    // OVERLOADED, which the session does not store.
+    // This may be a retry of a mutation that was already applied, so submit a withdrawal under its sequence
+    // number. The withdrawal returns the earlier result or, if there is none, replaces the mutation. If the
+    // client should retry with the same number, the withdrawal is ordered after itself, so that it fails with
+    // OVERLOADED, a result that the session does not store.
     const predecessor = isRetryable ? sequence : undefined;
     const command: WeighedCommand =
       tooMuch === undefined

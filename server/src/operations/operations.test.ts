@@ -40,7 +40,7 @@ function limiterOf(userRequestsInFlightMax: number): Limiter {
   return new Limiters(limits, state).of("anna", "");
 }
 
-it("an operation is counted and audited, and frees its user's limits when it is answered", async () => {
+it("a completed operation is counted, audited, and no longer counts towards the user's in-flight limit", async () => {
   const client = new RequestClient("anna", "10.0.0.1:5000", limiterOf(1));
   for (const value of ["1", "2"]) {
     await outcomeOf((done) => operations.change({ client }, put("/a", value), done));
@@ -92,7 +92,7 @@ it("a request that could not be translated is audited as a refused operation", (
   expect(records).toMatchObject([{ call: "put", subjects: ["a b"], outcome: "INVALID_ARGUMENT" }]);
 });
 
-it("a result that its protocol cannot translate is followed by an error", () => {
+it("an operation fails with an error if its result cannot be converted to a response", () => {
   const client = new RequestClient("anna", "", limiterOf(1));
   const outcomes: string[] = [];
   operations.change({ client }, put("/a"), (outcome) => {
@@ -103,14 +103,14 @@ it("a result that its protocol cannot translate is followed by an error", () => 
   expect(client.limiter.begin()).toBeUndefined();
 });
 
-it("a read for a client that is gone is not made", () => {
+it("a read is skipped if its client has disconnected", () => {
   const client = new RequestClient("anna", "", limiterOf(1), () => true);
   const outcomes: unknown[] = [];
   operations.read({ client }, range("/a"), (outcome) => outcomes.push(outcome));
   expect(outcomes).toMatchObject([{ code: "CANCELLED" }]);
 });
 
-it("a range that is too large for one response is refused, and frees its user's limits", () => {
+it("an oversized range is rejected, and no longer counts towards the user's in-flight limit", () => {
   state.run(put("/a", new Uint8Array(bounds.unpagedResponseBytesMax)));
   const { revision } = state.machine;
   // Only a value that was overwritten since takes memory in a response.
@@ -125,7 +125,7 @@ it("a range that is too large for one response is refused, and frees its user's 
 
 it("revoking or listing an ownerless lease requires permission to delete or see its keys", async () => {
   state.run({ kind: "grant", lease: 7, ttlMs: 60_000, session: false });
-  // More than are looked at in one step.
+  // Attach more keys than one step of the permission check covers.
   for (let at = 0; at < 1_500; at += 1) state.run(put(`/a/${at}`, "1", { lease: 7 }));
   state.run(put("/b", "1", { lease: 7 }));
   const rule = { deny: false, rights: ["list", "delete"], recursive: true } as const;
@@ -156,7 +156,7 @@ it("revoking or listing an ownerless lease requires permission to delete or see 
   expect(state.machine.leaseInfo(7)).toBeUndefined();
 });
 
-it("a keepalive overtakes the writes that wait for the log, and the end of their session does not", async () => {
+it("a keepalive overtakes queued writes, but closing their session does not", async () => {
   const client = new RequestClient("", "10.0.0.1:5000", limiterOf(0));
   const sessionId = state.session();
   const ended: string[] = [];

@@ -81,7 +81,7 @@ export interface OperationExtras {
  */
 export class Operations {
   readonly observers: Observers;
-  /** For all reads that may take long, whichever call makes them. */
+  /** Schedules the potentially slow reads of all calls. */
   readonly pace: ReadPace;
   readonly state: StateReader;
   readonly cluster: ClusterOperations;
@@ -130,8 +130,8 @@ export class Operations {
   }
 
   /**
-   * Reads one key, if `range` has no end; else a list, which is cut to what fits in one response.
-   * `range.limit` is then the most entries that it may have, from 1 on.
+   * Reads one key if `range` has no end. Otherwise reads a list of at most `range.limit` entries, truncated
+   * to fit one response. The limit must be at least 1.
    */
   read(origin: Origin, range: Range, done: Done<RangeResult>, freshness: Freshness = "linearizable"): void {
     const isList = range.end !== undefined;
@@ -182,7 +182,7 @@ export class Operations {
     );
   }
 
-  /** How many keys and bytes a subtree has; "" for all there are. */
+  /** Counts the keys and bytes of a subtree. The key "" selects the whole tree. */
   stat(origin: Origin, key: Key, done: Done<SubtreeSpace>): void {
     const { client } = origin;
     this.#afterReadIndex(operationCalls.stat, { kind: "stat", key }, origin, done, (operation) => {
@@ -220,7 +220,10 @@ export class Operations {
     );
   }
 
-  /** Renews leases to their full TTL. Those that are gone, or not the client's, have none afterwards. */
+  /**
+   * Renews leases to their full TTL. A TTL of 0 is reported for leases that do not exist or belong to someone
+   * else.
+   */
   keepAlive(origin: Origin, leases: readonly LeaseId[], done: Done<KeptAlive>): void {
     const request = { kind: "keepAlive", leases } as const;
     const operation = this.#begin(operationCalls.keepAlive, request, origin, done);
@@ -232,7 +235,8 @@ export class Operations {
     const { client } = origin;
     this.#afterReadIndex(operationCalls.timeToLive, request, origin, done, (operation) => {
       const lease = this.#node.machine.leaseAliases.resolve(request.lease);
-      // A lease that is granted from now on must not be reported with the time that the leader found before.
+      // Check existence first, so that a lease granted during the leader query is not reported with the
+      // query's outdated result.
       if (this.#node.machine.leaseWithoutKeys(lease) === undefined) {
         operation.end({ kind: "lease", remainingMs: 0, lease: undefined, keys: [], more: false });
         return;
@@ -343,7 +347,7 @@ export class Operations {
     }
   }
 
-  /** Returns undefined if the client's limits do not admit the operation: then it is answered. */
+  /** Begins an operation. If the client's limits reject it, responds with the error and returns undefined. */
   #begin<Response extends Outcome>(
     call: OperationCall,
     request: OperationRequest,

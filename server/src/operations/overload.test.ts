@@ -44,7 +44,7 @@ it("a session is closed after its queued writes, however long its backlog is", (
   expect(submitted.map(({ body }) => body.kind)).toEqual(["put", "revoke"]);
 });
 
-it("a transaction that is nested too deeply is rejected before it is weighed or queued", () => {
+it("a transaction that is nested too deeply is rejected before its cost is estimated or it is queued", () => {
   const { operations } = overloaded();
   let nested = txn([], [put("/a")]);
   for (let depth = 0; depth < 50_000; depth++) nested = txn([], [nested]);
@@ -53,7 +53,7 @@ it("a transaction that is nested too deeply is rejected before it is weighed or 
   expect(done.mock.calls).toMatchObject([[{ code: "INVALID_ARGUMENT" }]]);
 });
 
-it("a write is submitted with its weight", () => {
+it("a write is submitted with its estimated cost", () => {
   const { operations, submitted, drain } = overloaded();
   operations.change({ client }, put("/a"), vi.fn());
   drain();

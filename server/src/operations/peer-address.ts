@@ -4,8 +4,8 @@ import { ConfigurationError } from "../options/configuration-error.js";
 import { RequestError } from "./errors.js";
 
 /**
- * Where the other members reach a member. Its record has a new address only once it has heard of the change,
- * which it may never do.
+ * A member's current peer address. Its own record may be outdated, since the member updates it only if it
+ * learns of the address change.
  */
 export function peerAddressOf({ address, readdressed, record }: KnownMember): string {
   return readdressed === true ? address : (record?.peerAddress ?? address);

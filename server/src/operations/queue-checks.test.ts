@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { put, TestMachine, txn } from "../state-machine/machine.test-support.js";
 import { checkQueuesLocally } from "./queue-checks.js";
 
-it("rejects what would overtake an etcd client, while the log cannot carry that check", () => {
+it("the node rejects writes that would overtake an etcd lock contender while the feature level is too low for the replicated check", () => {
   const t = new TestMachine();
   t.run(put("/l/a", "", { lease: t.lease({ lease: 0xa }) }));
   const entry = { sequential: true, lease: t.session() };

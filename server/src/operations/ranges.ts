@@ -21,11 +21,11 @@ export function keyRange(key: Key, revision = 0): Range {
 export interface Listing {
   /** The key of the directory; "" for the root. */
   readonly directory: Key;
-  /** The most nodes to return, from 1 on. */
+  /** Maximum number of nodes to return; at least 1. */
   readonly limit: number;
   /** Only what comes after this key, which lies below the directory; "" for all. */
   readonly after?: Key;
-  /** 0 for the current one. */
+  /** The revision to read; 0 for the current revision. */
   readonly revision?: number;
   readonly keysOnly?: boolean;
   /** All keys below, instead of the direct children. */

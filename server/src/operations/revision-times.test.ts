@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { bounds } from "../bounds.js";
 import { RevisionTimes } from "./revision-times.js";
 
-it("knows the times of the revisions since its first sample, in the current history", () => {
+it("a node reports timestamps for revisions of the current history since its first sample", () => {
   const times = new RevisionTimes();
   const timesOf = (...revisions: number[]) => revisions.map((each) => timeOfRevision(times.marks, each));
   times.note(10, 1_000);
@@ -20,7 +20,7 @@ it("knows the times of the revisions since its first sample, in the current hist
   expect(timesOf(4, 5, 15)).toEqual([undefined, 5_000, undefined]);
 });
 
-it("has no times for the revisions that it caught up with after an outage", () => {
+it("a node reports no timestamps for revisions that it applied while catching up after an outage", () => {
   const times = new RevisionTimes();
   times.note(1, 1_000);
   times.note(9, 60_000);

@@ -10,7 +10,7 @@ import { type Problem, RequestError } from "./errors.js";
 // the outcome of mutations, and nothing else. So that hash may be stored with the mutations and may appear in
 // logs.
 
-/** Characters that a secret may have. */
+/** Maximum length of a session secret. */
 const SECRET_LENGTH_MAX = 128;
 
 /** The secret that a call presents, hashed for comparison with what the session stores. */
@@ -79,9 +79,9 @@ export function whenKnown(
 }
 
 /**
- * Calls `done` with the reason why a call may not use a session, as told by `refusalOf`, or with nothing if
- * it may. Nothing may be proposed under the session's id before that: if that session has yet to begin, the
- * proposal would be taken for one of its client's.
+ * Checks with `refusalOf` that a call may use a session, and calls `done` with the error, if any. Nothing may
+ * be proposed under the session's ID before then: a session created later with that ID would treat the
+ * proposal as its own client's.
  */
 export function checkSession(
   node: LeaseKnowingNode,

@@ -62,11 +62,11 @@ it("a transaction keeps at most 64 MiB of values, or changes nothing", () => {
   expect(replicated(txn([], puts.slice(1), puts))).toMatchObject({ succeeded: true });
 });
 
-it("no limit applies while a member would not apply it", () => {
+it("limits on reading stored values are not enforced until every member supports them", () => {
   expect(replicated(txn(compares(5, "less"), []), LEVEL - 1)).toMatchObject({ succeeded: true });
 });
 
-it("a node without the caller loads only the results that a session retains", () => {
+it("a node that did not receive the request loads result values only if a session retains them", () => {
   const command = sessionless(txn([], [range("/k/1")]));
   const commands = [command, { ...command, sessionId: t.session(), sequence: 1 }];
   const { results } = t.machine.begin(t.machine.appliedIndex + 1, 1, commands, undefined, false).finish();

@@ -51,8 +51,8 @@ export function dialledAddress(text: string, flag: string): string {
 }
 
 /**
- * Identifies who uses an address, as far as possible. With IPv6, nearly everybody has a network of 2^64
- * addresses to choose from, so only the first half counts.
+ * The part of an address that identifies a client. For IPv6 this is the /64 prefix, since most clients
+ * control a whole /64 network.
  */
 export function networkOf(address: string): string {
   if (!address.includes(":") || address.includes(".")) return address;

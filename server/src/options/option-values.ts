@@ -39,7 +39,7 @@ export function optionValues(given: (name: string) => Given | undefined): Operat
       property,
       read(optionName(property), option),
     ]),
-    // Each value was read by the definition that its type comes from, which the type of `fromEntries` does
-    // not show.
+    // The cast is safe, since each value was parsed by its own option's definition. `fromEntries` loses that
+    // type.
   ) as OperatorOptions;
 }

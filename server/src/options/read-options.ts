@@ -17,10 +17,10 @@ function meant(text: string): string {
 }
 
 /**
- * The options of a server. A flag overrides an environment variable, that overrides the configuration file,
- * and that the default. Prints and exits for `--help` and `--version`. `warn` is told of likely slips.
+ * Reads the server's options. In order of precedence: flags, environment variables, the configuration file,
+ * defaults. Prints and exits for `--help` and `--version`. `warn` is called for likely mistakes.
  *
- * @throws ConfigurationError that says what is wrong, and where it was given.
+ * @throws ConfigurationError naming the invalid option and its source.
  */
 export async function readOptions(
   args: readonly string[],

@@ -4,8 +4,8 @@ import { environmentVariable } from "./option.js";
 import { type Given, optionsByName } from "./option-values.js";
 
 /**
- * Edit distance up to which a variable's name counts as a typo: with three, the CLI's QUORATE_TOKEN would be
- * one of QUORATE_JOIN.
+ * Maximum edit distance for a variable name to count as a typo. With 3, the CLI's QUORATE_TOKEN would count
+ * as a typo of QUORATE_JOIN.
  */
 const VARIABLE_EDITS_MAX = 2;
 
@@ -39,7 +39,7 @@ export function unlikelyValues(given: (name: string) => Given | undefined): stri
 }
 
 function slipIn(name: string, text: string, given: (name: string) => Given | undefined): string | undefined {
-  // Most often a variable that a template or a shell did not fill in.
+  // An empty value usually means that a template or shell variable was not set.
   if (text === "") return lackingWithout[name.replace(/^\w+-tls-/, "")];
   if (outputs.includes(name) && switchWord.test(text)) {
     return `that is a path, not a switch, so the node writes to ${resolve(text)}`;

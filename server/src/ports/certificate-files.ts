@@ -32,7 +32,7 @@ export interface Certificates {
 
 /** The status of a port's TLS files, besides their expiry. Fields that do not apply are absent. */
 export interface FilesCondition {
-  /** It has revocation lists, but none of a CA that it trusts. */
+  /** Set if the port has revocation lists, but none is from a trusted CA. */
   readonly foreignRevocationLists?: true;
   /** How many certificates its lists revoke, if it asks callers for one. */
   readonly revoked?: number;

@@ -3,7 +3,7 @@ import type { TLSSocket } from "node:tls";
 import type { Logger } from "pino";
 import type { RevocationLists } from "./revocation-lists.js";
 
-/** Revoked certificates that are remembered, to warn of each only once. */
+/** Maximum number of revoked serial numbers remembered to suppress duplicate warnings. */
 const LOGGED_SERIALS_MAX = 1_000;
 
 /** The incoming and outgoing connections of a port. They are ended when their certificates are revoked. */

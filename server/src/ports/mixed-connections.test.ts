@@ -90,7 +90,7 @@ it.each([
   ]);
 });
 
-it("leaves the requests of other clients as they are, whether they wait for settings or not", async () => {
+it("requests with a valid :authority pass unchanged, whether or not the client waits for SETTINGS", async () => {
   const whole = request(1, "/a", authority(text("a:1")));
   socket.write(Buffer.concat([PREFACE, settings, whole]));
   await framesOf(frameTypes.headers, 1);

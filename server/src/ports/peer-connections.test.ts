@@ -156,7 +156,7 @@ it("a framed call stays open only while its pings are acknowledged", async () =>
     vi.advanceTimersByTime(bounds.peerPingMs);
   }
   expect(socket.destroyed).toBe(false);
-  // The last response has had no time to come.
+  // Advance the clock before the last ping can be acknowledged.
   vi.advanceTimersByTime(bounds.peerPingMs);
   expect(socket.destroyed).toBe(true);
   await once(socket, "close");

@@ -9,7 +9,7 @@ const { privateKey } = generateKeyPairSync("ed25519", {
   publicKeyEncoding: { type: "spki", format: "pem" },
 });
 
-it("certificates, keys and lists are read in every spelling of PEM", () => {
+it("certificates, keys and revocation lists are read in every PEM variant", () => {
   for (const [text, kind] of [
     [one.ann, "certificate"],
     [`${one.ann}${two.ann}`, "certificate"],
@@ -27,7 +27,7 @@ it("certificates, keys and lists are read in every spelling of PEM", () => {
   }
 });
 
-it("certificates and lists in DER are read as those in PEM", () => {
+it("certificates and revocation lists are read the same from DER as from PEM", () => {
   const read = new X509Certificate(pemOf(der(one.ann), "certificate"));
   expect(read.fingerprint256).toBe(new X509Certificate(one.ann).fingerprint256);
   expect(der(pemOf(der(one.list), "revocation list"))).toEqual(der(one.list));

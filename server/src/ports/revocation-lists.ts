@@ -15,7 +15,7 @@ const KEY_ID_TAG = 0x80;
  * update: a forgotten list must not stop a cluster.
  */
 export class RevocationLists {
-  /** By issuer and serial number. */
+  /** The revoked certificates, identified by issuer and serial number. */
   readonly #revoked = new Set<string>();
   readonly #authorities: readonly X509Certificate[];
   /** For each list, whether one of the authorities made it. */
@@ -42,8 +42,8 @@ export class RevocationLists {
   }
 
   /**
-   * Whether there are lists, and none of them is by one of the authorities. Unless they are by intermediate
-   * ones that callers send along, it is the wrong file, and revokes nobody.
+   * Whether revocation lists exist but none was issued by a trusted CA. Unless they come from intermediate
+   * CAs that clients send, the wrong file is configured and nothing is revoked.
    */
   get areForeign(): boolean {
     return this.#areOwn.length > 0 && !this.#areOwn.includes(true);
@@ -120,7 +120,10 @@ function fieldsOf(der: Uint8Array): DerValue[] {
   return [...derValues(signed.content)].filter(({ tag }) => tag !== 0xa0);
 }
 
-/** The id of the key that signed a list, which the certificate of that key holds, too; empty if not told. */
+/**
+ * The ID of the key that signed a revocation list, which also appears in the signer's certificate; empty if
+ * absent.
+ */
 function keyIdOf(extensions: DerValue): Buffer {
   const [all = noValue] = derValues(extensions.content);
   for (const extension of derValues(all.content)) {

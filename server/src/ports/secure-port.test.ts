@@ -58,7 +58,7 @@ it.each([
     socket?.on("error", () => undefined).resume();
     socket?.write("frames");
     await accepted;
-    // It closes once the connection has ended.
+    // The server closes only after the connection has ended.
     await once(server.close(), "close");
     expect(received).toBe(sent);
   },

@@ -49,7 +49,7 @@ export class SecurePort implements Port {
     this.#connections = new Connections(logger);
   }
 
-  /** Follows the files from the first use on: a port that is never used need not. */
+  /** Starts watching the certificate files on first use, so that an unused port does not poll them. */
   #follow(): void {
     if (this.#isFollowing) return;
     this.#isFollowing = true;

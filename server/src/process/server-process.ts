@@ -162,7 +162,7 @@ async function tracingOf(node: string, logger: Logger): Promise<Tracing | undefi
   return startTracing(node, VERSION, logger);
 }
 
-/** The refusal by the operating system that caused an error, or else the error itself. */
+/** Returns the underlying operating system error, if there is one, and otherwise the error itself. */
 function told(error: unknown, { dataDir, name }: ServerOptions): unknown {
   // The system may also refuse a port, but that does not concern the data directory.
   return error instanceof ConfigurationError ? error : (SystemRefusal.of(error, dataDir, name) ?? error);

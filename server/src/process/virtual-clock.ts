@@ -1,7 +1,7 @@
 import { performance as processClock } from "node:perf_hooks";
 
-// Replaces the globals in servers that run inside a program's tests: such tests may replace these with a fake
-// clock, or with a browser's. See `scripts/bundle.mjs`.
+// Replacements for the time-related globals, used by servers embedded in an application's tests. Such tests
+// may swap the real globals for a fake clock or a browser's. See `scripts/bundle.mjs`.
 export {
   clearImmediate,
   clearInterval,

@@ -11,8 +11,8 @@ const FIRST = "log/000000000001.log";
 const SECOND = "log/000000000002.log";
 
 /**
- * Ten keys in the state, and ten more in the log alone: with the configuration and the history's id, 22
- * entries.
+ * Creates a data directory with ten keys in the state and ten more only in the log. With the configuration
+ * and the history ID, that makes 22 entries.
  */
 async function survivorOf(segmentBytes?: number): Promise<Survivor> {
   const puts = Array.from({ length: 20 }, (_, i) => put(`/a/${i}`, `value ${i} `.repeat(100)));

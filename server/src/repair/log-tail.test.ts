@@ -18,7 +18,8 @@ it("the log tail has the final entries after the state, and none that a snapshot
   // Another leader replaced the end.
   log.write({ term: 2, vote: 1 }, [entry(5, 2)]);
   expect(indexesAfter(3, 1)).toEqual(["4 of 1", "5 of 2"]);
-  // The state is a snapshot with another entry there, and the process was killed before the log followed.
+  // The state comes from a snapshot with a different term at that index, and the process was killed before
+  // the log was reset.
   expect(indexesAfter(4, 2)).toEqual([]);
   expect(indexesAfter(9, 2)).toEqual([]);
 

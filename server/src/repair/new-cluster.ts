@@ -19,14 +19,15 @@ import type { Inspection, Recovered, RecoveryOptions, RecoveryRecord } from "./r
 import { copyDatabase, readState } from "./state-inspection.js";
 
 /**
- * Revisions that the new cluster skips after the survivor's: more than the survivor can have missed. `quorate
- * backup restore` skips as many by default.
+ * The number of revisions that the new cluster skips, which is more than the surviving member can have
+ * missed. `quorate backup restore` skips as many by default.
  */
 export const RAISED_BY = 1_000_000_000;
 
 /**
- * Turns a state into that of the new cluster: the new configuration, at the next index and in a term after
- * `lastTerm`, a `revision` that the old cluster never had, and the new history. Returns that position.
+ * Converts a state for the new cluster. Sets the new configuration at the next index in a term after
+ * `lastTerm`, a `revision` that the old cluster never reached, and a new history ID. Returns the
+ * configuration's log position.
  */
 type Renew = (
   machine: StateMachine,
@@ -63,7 +64,8 @@ export async function foundCluster(
   directory: DataDirectory,
   makeState: (renew: Renew) => Promise<FirstState>,
 ): Promise<Recovered> {
-  // A log without an identity: if this is interrupted, no node starts on what is left.
+  // Create the log folder first. A node refuses to start on a log without an identity, so an interruption is
+  // safe.
   mkdirSync(directory.logFolder, { mode: 0o700 });
   const memberId = freshMemberId(name);
   const incarnation = freshIncarnation();

@@ -71,7 +71,7 @@ it("recovery keeps all of a survivor's data, including uncommitted entries, unde
   expect(made?.history).not.toBe(HISTORY);
 });
 
-it("generates lease ids that neither the lost members nor another recovery generate", async () => {
+it("a recovered cluster's lease IDs do not collide with those of lost members or of another recovery", async () => {
   const grant = {
     kind: "grant",
     ttlMs: 60_000,
@@ -171,7 +171,7 @@ it("a forced recovery uses the readable part of a corrupt directory", async () =
   const to = (name: string): string => join(survivor.folder, name);
   // The state, and the log up to the damage.
   expect(await recovered(survivor, to("before"), true)).toMatchObject({ keys: 1 + 5 });
-  // The log alone: it was never cut.
+  // Recover from the log alone, which works because it was never compacted.
   writeFileSync(survivor.file("state.db"), "no database");
   expect(await recovered(survivor, to("log"), true)).toMatchObject({ keys: 1 + 5 });
   expect(inspect(to("log")).problems).toEqual([]);

@@ -25,14 +25,14 @@ function stateAt(revision: number, compactedRevision: number): StateReader {
   return new StateReader({ machine, read: (read) => read(), afterApply: (read) => read() });
 }
 
-it("dates a lock acquisition to the predecessor's release, except for waiters and holders older than the history", async () => {
+it("reports the predecessor's release as a lock's acquisition revision, and none for waiters or compacted history", async () => {
   const paths = [place(400), place(9_000), place(100), "/lock/data"];
   expect(await acquisitions({ paths }, reader, stateAt(1_000_000, 150))).toEqual({
     revisions: [5_000, 0, 0, 0],
   });
 });
 
-it("dates the acquisition of a free lock or a permit to the creation of its entry", async () => {
+it("reports the entry's create revision as the acquisition revision of a free lock or a permit", async () => {
   const free = fakeReader({ list: () => ({ nodes: [{ path: place(7) }] }) });
   const permit = place(8).replace("/lock", "/pool/held");
   const shared = place(8).replace("/lock", "/rw/read");

@@ -31,7 +31,7 @@ async function acquired(path: string, oldest: number, newest: number, reader: Re
   // A semaphore permit has its own entry. Readers and writers wait for the entries of both queues.
   if (kind === "held") return created;
   if (kind === "read" || kind === "write") return 0;
-  // The search below compares names, and those of etcd clients do not show their order.
+  // The search below relies on entry names being in queue order, which is not true of etcd clients' entries.
   if (await hadEtcdContender(queue, created, reader)) return 0;
   const isFirst = async (revision: number): Promise<boolean> => {
     const { nodes } = await reader.list(queue, { revision, keysOnly: true, limit: 1 });

@@ -3,7 +3,7 @@ import type { JsonObject } from "@bufbuild/protobuf";
 import { RequestError } from "../../operations/errors.js";
 import { numberIn, objectIn, textIn } from "./json-request.js";
 
-/** Bytes read per step and per response. The latter takes tens of milliseconds. */
+/** Maximum bytes per file read and per response. A full response takes tens of milliseconds. */
 const STEP_BYTES = 262_144;
 const READ_BYTES_MAX = 4_194_304;
 /** Maximum records per response. */
@@ -63,7 +63,7 @@ interface Line {
   readonly at: number;
 }
 
-/** The whole lines that end at `end` or before, the last one first, as far as one step reads. */
+/** Reads up to `STEP_BYTES` before the offset `end`, and returns the complete lines in reverse order. */
 async function linesBefore(path: string, end: number): Promise<Line[]> {
   const from = Math.max(0, end - STEP_BYTES);
   const bytes = Buffer.alloc(end - from);

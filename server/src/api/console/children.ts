@@ -3,7 +3,7 @@ import { pathlessKeys, wholeStore } from "@quorate/common/pathless-keys";
 import type { Listed, ListedPath, ListOptions, Reader } from "./console-client.js";
 import { numberIn, textIn } from "./json-request.js";
 
-/** Children in one response. */
+/** Maximum number of children per response. */
 const CHILDREN_MAX = 1_000;
 
 /**

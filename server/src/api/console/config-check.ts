@@ -5,7 +5,7 @@ import { RequestError } from "../../operations/errors.js";
 /** Milliseconds and megabytes of heap that one validation may use. */
 const CHECK_MS_MAX = 10_000;
 const HEAP_MB_MAX = 128;
-/** Validations at a time: each has a thread. */
+/** Maximum number of concurrent validations. Each uses its own thread. */
 const RUNNING_MAX = 2;
 
 /** What to validate. */

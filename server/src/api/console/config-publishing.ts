@@ -20,7 +20,7 @@ import { numberIn, objectIn, textIn } from "./json-request.js";
  * Maximum keys to read from a configuration's directory and from its versions: twice the permitted number.
  */
 const KEYS_MAX = 2 * Math.max(configBounds.documentsMax, configBounds.versionsMax);
-/** Violations in an error message. */
+/** Maximum number of violations listed in an error message. */
 const PROBLEMS_SHOWN = 5;
 
 /** A key to write. */
@@ -28,7 +28,7 @@ interface Edit {
   readonly path: string;
   /** Undefined deletes the key. */
   readonly text: string | undefined;
-  /** The revision at which the user saw it; 0 if it did not exist. */
+  /** The key's mod revision as the user last saw it; 0 if the key did not exist. */
   readonly modRevision: number;
 }
 

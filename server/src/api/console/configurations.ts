@@ -9,9 +9,9 @@ import { entryJson, type Reader } from "./console-client.js";
 import { findDirectories } from "./directories.js";
 import { textIn } from "./json-request.js";
 
-/** Paths in one request to {@link configurationsOf}: each takes two lookups. */
+/** Maximum number of paths per request to {@link configurationsOf}. Each takes two lookups. */
 const PATHS_MAX = 200;
-/** Documents that are listed for a configuration. */
+/** Maximum number of documents listed per configuration. */
 const DOCUMENTS_MAX = 200;
 
 /**
@@ -55,7 +55,8 @@ export function configurationsOf(
       if (directory === undefined) return "";
       const scope = { key: keyOf(path), recursive: false };
       if (state.auth.isOn && state.auth.person(user)?.may("write", scope) !== true) return "";
-      // Not `keyOf`: the paths of a very long directory's versions would be too long to be valid.
+      // Avoid `keyOf`, which validates length: under a very long directory, the path of the versions would
+      // exceed the limit.
       const { versions, schema } = new ConfigPaths(Buffer.from(directory).toString("latin1"));
       const isConfiguration =
         path.endsWith(new ConfigPaths("/").schema) ||

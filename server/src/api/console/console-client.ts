@@ -44,7 +44,7 @@ export interface ConsoleBackend {
 }
 
 export interface ReadOptions {
-  /** 0 or absent for the current one. */
+  /** The revision to read; 0 or absent for the current revision. */
   readonly revision?: number;
   /** Reads this node's state without contacting the leader. */
   readonly serializable?: boolean;

@@ -44,7 +44,7 @@ export interface ConsoleSettings
   readonly auditLog: string;
 }
 
-/** Revisions whose times one response has. */
+/** Maximum number of revision timestamps per response. */
 const TIMES_MAX = 2_000;
 
 /** One request of the page. */

@@ -2,16 +2,16 @@ import type { IncomingMessage } from "node:http";
 import { RequestError } from "../../operations/errors.js";
 
 /**
- * Browsers drop a cookie of more than 4,096 bytes, and tokens of issuers may be longer: they are kept in
- * parts. Three leave room for the other headers of a request, of which Node.js takes 16 KiB.
+ * Browsers drop cookies over 4,096 bytes and external tokens may be longer, so a token is split across
+ * cookies. Three cookies leave space for other headers within Node.js's 16 KiB limit.
  */
 const PART_BYTES_MAX = 4_000;
 const PARTS_MAX = 3;
 
 /**
- * The cookie that keeps a user's token. Scripts cannot read it, and browsers send it only with requests of
- * this site. It has the name of its cluster, since browsers keep one set of cookies for all ports of a host,
- * and no path, so that it fits behind a proxy that adds one.
+ * The cookie that stores a user's token. Scripts cannot read it, and browsers send it only with same-site
+ * requests. Its name identifies the cluster, since all ports of a host share their cookies. It sets no path,
+ * so that it works behind a proxy that adds a path prefix.
  */
 export class TokenCookie {
   /** The cookie name of each part. */

@@ -49,7 +49,7 @@ export function admit({ headers, socket }: IncomingMessage, settings: GuardSetti
     );
   }
   const host = hostOf(headers.host ?? "");
-  // A certificate for the name has been checked by the browser.
+  // Over TLS, the browser has already verified the host name against the certificate.
   if ("encrypted" in socket || isOfThisNetwork(host) || settings.hosts.has(host)) return;
   throw new RequestError(
     "PERMISSION_DENIED",

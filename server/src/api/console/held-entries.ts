@@ -22,7 +22,10 @@ import { each } from "./pacing.js";
 /** Maximum keys to read from one directory. A lock's holders are at the front of its queue. */
 const DIRECTORY_KEYS_MAX = 1_000;
 
-/** For each kind of contender, the directories that can hold its rivals; "" is the key itself. */
+/**
+ * For each kind of lock entry, the subdirectories that can contain competing entries; "" is the lock's own
+ * directory.
+ */
 const beside: Readonly<Record<string, readonly string[]>> = {
   etcd: ["", ...innerQueues],
   read: ["", "read", "write"],
@@ -57,7 +60,7 @@ async function inQueues(paths: readonly string[], reader: Reader): Promise<Entry
     const directory = parseSequentialPath(path)?.directory;
     if (directory === undefined || isClaim(directory)) continue;
     const { key: lock, kind } = queueAt(directory);
-    // Partitions are shown with the group whose workers have them.
+    // Partition locks are shown with their worker group instead.
     const partition = parsePartitionLock(lock);
     if (partition !== undefined && groups.has(partition.group)) continue;
     add(lock, kind);
@@ -103,7 +106,7 @@ function queuedEntry(entry: Entry): QueuedEntry {
   return { ...entry, path: pathOf(entry.key) };
 }
 
-/** The entries of these paths: those of one directory are read together. */
+/** Reads the entries at these paths, batching the reads by directory. */
 async function together(paths: readonly string[], reader: Reader): Promise<Entry[]> {
   const wanted = new Set(paths);
   const directories = new Map<string, number>();

@@ -19,8 +19,8 @@ const BODY_BYTES_MAX = bounds.requestBytesMax * 1.5;
 const ANONYMOUS_BYTES_MAX = 16_384;
 const ANONYMOUS_TIMEOUT_MS = 5_000;
 /**
- * Bytes up to which a request that is too large is read to its end: a connection that closes while its client
- * still sends is reset, and the client never sees the response.
+ * An oversized request is still drained up to this many bytes. Closing the connection while the client is
+ * sending would reset it, and the client would never see the response.
  */
 const DROPPED_BYTES_MAX = 16_777_216;
 

@@ -20,7 +20,10 @@ const policy = [
   ...["require-trusted-types-for 'script'", "trusted-types 'none'"],
 ].join("; ");
 
-/** Beside the bundle, or where `npm run build` put it when the compiled files run. */
+/**
+ * Where to look for the page's files: next to the bundle or, when running unbundled, in the output of `npm
+ * run build`.
+ */
 const folders = [
   new URL("./console/", import.meta.url),
   new URL("../../../bundle/console/", import.meta.url),

@@ -35,7 +35,7 @@ const byName: ReadonlyMap<string, DescMethodUnary> = new Map(
   offered.map((desc) => [`${desc.parent.name.replace(/Service$/, "")}/${desc.localName}`, desc]),
 );
 
-/** Items in one response to the page: some milliseconds to write as JSON. */
+/** Maximum number of items per response. Serializing them as JSON takes a few milliseconds. */
 const ITEMS_MAX = 1_000;
 
 /** The method with a name such as "KV/list"; undefined if the console does not offer it. */
@@ -43,7 +43,7 @@ export function protocolCall(name: string): DescMethodUnary | undefined {
   return byName.get(name);
 }
 
-/** Calls a method with a request in JSON, which gets a limit where the method has one. */
+/** Calls a method with a JSON request, and caps the request's limit if the method supports one. */
 export async function callWithJson(
   desc: DescMethodUnary,
   given: JsonObject,

@@ -5,7 +5,7 @@ import { findDirectories, nameOf } from "./directories.js";
 import { textIn } from "./json-request.js";
 import { each } from "./pacing.js";
 
-/** Lanes of a queue that are counted. */
+/** Maximum number of lanes (subdirectories of messages) counted per queue. */
 const LANES_MAX = 200;
 /** Maximum claim lookups per response, and messages to check per lane. Receivers claim from the front. */
 const LOOKED_MAX = 2_000;
@@ -43,7 +43,10 @@ export function queues(request: JsonObject, reader: Reader): Promise<JsonObject>
   });
 }
 
-/** How many messages of a lane have a claim. Leases would not tell: users see only their own. */
+/**
+ * Counts the messages of a lane that a consumer has claimed. Listing leases would not work, since users see
+ * only their own.
+ */
 async function receivedIn(lane: string, looks: { left: number }, reader: Reader): Promise<number> {
   if (looks.left <= 0) return 0;
   const { nodes } = await reader.list(lane, { ...namesOnly, limit: LANE_LOOKED_MAX });
@@ -53,7 +56,7 @@ async function receivedIn(lane: string, looks: { left: number }, reader: Reader)
   return claims.filter((claim) => claim.nodes.length > 0).length;
 }
 
-/** The messages in a lane; undefined for anything else. */
+/** The message count of a queue's lane; undefined if the child is not a lane. */
 function countedLane({
   name,
   children,

@@ -9,10 +9,15 @@ import { type Child, directoryOf, findDirectories, nameOf } from "./directories.
 import { textIn } from "./json-request.js";
 import { each } from "./pacing.js";
 
-/** Instances of one service in a response, and keys of a directory that are read to recognize a service. */
+/**
+ * Maximum instances returned per service, and maximum keys read to decide whether a directory is a service.
+ */
 const INSTANCES_MAX = 1_000;
 const SAMPLED_KEYS = 3;
-/** Leases, and keys of each, that lead to services too deep for the search by directories. */
+/**
+ * Maximum leases, and keys per lease, inspected to find services that are nested too deeply for the directory
+ * search.
+ */
 const LEASES_MAX = 100;
 const LEASE_KEYS_MAX = 10;
 

@@ -3,7 +3,7 @@ import { formatClient } from "@quorate/common/client-info";
 import type { StateReader } from "../../operations/state-reader.js";
 import { numberIn } from "./json-request.js";
 
-/** Sessions in one request: a few milliseconds of lookups. */
+/** Maximum number of sessions per request. Looking them up takes a few milliseconds. */
 const SESSIONS_MAX = 5_000;
 
 /** Describes the processes of the sessions `ids`, by ID. Omits those that the user may not see. */

@@ -37,7 +37,7 @@ export async function signIn(
     ttlMs: BigInt(SIGNED_IN_MS),
   });
   if (token === "") return undefined;
-  // The browser may show the certificate of another user.
+  // Verify the token itself, since the browser may also present another user's client certificate.
   await verify(token);
   return token;
 }

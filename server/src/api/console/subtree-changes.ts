@@ -5,9 +5,11 @@ import { directoryKeyOf, pathOf } from "../../operations/path.js";
 import type { Reader } from "./console-client.js";
 import { numberIn, textIn } from "./json-request.js";
 
-/** Revisions that one request covers: reading the whole history of a large store takes minutes. */
+/**
+ * Maximum number of revisions searched per request. Reading the whole history of a large store takes minutes.
+ */
 const SEARCHED_REVISIONS_MAX = 50_000;
-/** Revisions in one response, and keys that are listed for each. */
+/** Maximum revisions per response, and maximum keys listed per revision. */
 const REVISIONS_MAX = 50;
 const KEYS_MAX = 20;
 

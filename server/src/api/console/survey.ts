@@ -20,8 +20,8 @@ import { messageJson, type Reader } from "./console-client.js";
 const RESPONSE_MS = 1_500;
 
 /**
- * How this node reaches the members. Their client endpoints may lead elsewhere from here, as in a
- * container.
+ * How this node queries the members. It avoids their client endpoints, which may not be reachable from this
+ * node, for example in a container.
  */
 export interface SurveySources {
   readonly node: Pick<NodeInfo, "name">;

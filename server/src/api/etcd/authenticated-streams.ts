@@ -3,7 +3,7 @@ import { etcdErrorOf } from "./errors.js";
 import type { StreamMethod } from "./method.js";
 
 /**
- * The method with streams that end when their credentials stop being valid: when the user is deleted, the
+ * Wraps a method so that its streams end when their credentials become invalid: when the user is deleted, the
  * password changes, or the token is revoked or expires.
  */
 export function whileAuthenticated(

@@ -66,7 +66,7 @@ export const etcdErrors = {
   permissionNotGranted: [FAILED_PRECONDITION, "etcdserver: permission is not granted to the role"],
   rootUserMissing: [FAILED_PRECONDITION, "etcdserver: root user does not exist"],
   rootRoleMissing: [FAILED_PRECONDITION, "etcdserver: root user does not have root role"],
-  // etcd allows this, and the operator is then locked out.
+  // etcd enables authentication even if root has no password, which locks the operator out.
   rootPasswordMissing: [
     FAILED_PRECONDITION,
     "etcdserver: root user has no password and could not log in: set one first with `etcdctl user passwd root`",
@@ -170,8 +170,9 @@ export function etcdErrorOf(problem: { readonly code: WireErrorCode; readonly me
 }
 
 /**
- * The status that ends a gRPC stream. clientv3 reopens a watch stream only after UNAVAILABLE, and not after
- * "no leader", which etcd sends only to streams that require one. So no temporary failure ends otherwise.
+ * The status that ends a gRPC stream. Every temporary failure maps to UNAVAILABLE, the only status after
+ * which clientv3 reopens a watch stream. It does not reopen after "no leader", which etcd sends only to
+ * streams that require a leader.
  */
 export function asStreamError(error: EtcdError, needsLeader: boolean): EtcdError {
   const { outcome } = error;

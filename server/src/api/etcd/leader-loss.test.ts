@@ -33,7 +33,7 @@ it("a request is not repeated if it may have been applied, or at a node that is 
   }
 });
 
-it("only the streams that require a leader end without one", async () => {
+it("losing the leader ends only the streams whose clients require a leader", async () => {
   const handler = { request: vi.fn(), finished: vi.fn(), closed: vi.fn() };
   const loss = new LeaderLoss({ leader: 0, leaderlessMs: 3_000 }, 1_000);
   const method = loss.handling(streaming(Watch.method.watch, stream, () => handler));

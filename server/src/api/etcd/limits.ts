@@ -12,7 +12,7 @@ const limits: MutationLimits = {
   readsWhole: true,
 };
 
-/** The origin of a request by etcd's API, which has bounds of its own. */
+/** The origin of an etcd API request, with the etcd-specific request limits. */
 export function originOf(client: Client): Origin {
   return { client, limits };
 }

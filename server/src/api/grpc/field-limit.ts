@@ -60,7 +60,7 @@ function spend(type: DescMessage, bytes: Uint8Array, budget: number, depth: numb
     const [number, wireType] = reader.tag();
     left -= 1;
     if (wireType !== WireType.LengthDelimited) {
-      // The fields of a group are counted as they come.
+      // Do not skip a protobuf group, so that this loop counts its fields too.
       if (wireType !== WireType.StartGroup && wireType !== WireType.EndGroup) reader.skip(wireType);
       continue;
     }

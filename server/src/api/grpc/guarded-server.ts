@@ -73,8 +73,8 @@ export interface GuardedProtocol {
 }
 
 /**
- * A server that passes a call on to its service only once it is admitted.
- * @throws Error for a service with a call that the protocol has no row for.
+ * Wraps a server so that only admitted calls reach their service.
+ * @throws Error if a service has a method that is missing from the protocol's call table.
  */
 export function guardedServer(server: ServiceServer, guard: Guard, protocol: GuardedProtocol): ServiceServer {
   const guarding = new GuardedCalls(guard, protocol);
@@ -199,8 +199,8 @@ class GuardedCalls {
   }
 
   /**
-   * The error that a call fails with. If it was refused as anonymous, and its caller is known by now, the
-   * client is told to retry.
+   * The error to send to the client. If the call was denied as anonymous but this node has since identified
+   * the caller, the error is retryable.
    */
   #told(
     call: UnaryCall,
@@ -213,7 +213,10 @@ class GuardedCalls {
     return problem === undefined ? error : this.#toError(problem);
   }
 
-  /** Serves a call, and sends the response if its user's share of memory allows. */
+  /**
+   * Serves a call, and sends the response only if it fits within the user's memory limit for unread
+   * responses.
+   */
   #inShare(
     call: UnaryCall,
     row: Call,

@@ -1,8 +1,8 @@
 import { bounds } from "../../bounds.js";
 
 /**
- * A message as the details of a gRPC status, without its middle if it is too long. A message may quote a
- * request, and a trailer that exceeds the client's limit on headers stalls its whole connection.
+ * Formats a message as gRPC status details, cutting out the middle if it is too long. A message may quote a
+ * request, and a trailer over the client's header limit stalls the whole connection.
  */
 export function statusDetails(message: string): string {
   if (Buffer.byteLength(message) <= bounds.statusDetailsBytesMax) return message;

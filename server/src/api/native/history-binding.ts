@@ -5,20 +5,19 @@ import type { StateReader } from "../../operations/state-reader.js";
 import { toGrpcError } from "./errors.js";
 
 /**
- * Metadata of unary calls: in a request, the history that it continues from; in a response, that of the node.
+ * The metadata key for the history ID of unary calls. A request carries the ID that the client expects, and a
+ * response the node's ID.
  */
 export const HISTORY_HEADER = metadataNames.history;
 
-/** The part of the state that binding needs. */
+/** The part of the state needed to check history IDs. */
 export type History = Pick<StateReader, "historyId">;
 
 /**
- * Why a request that continues from the history `expected`, "" for any, must be refused; undefined if it may
- * be served.
+ * Returns an error unless this node has the history ID `expected`. "" matches any history.
  *
- * Invariant: a request that names a history is answered from the state of that history, or with an error. A
- * state without a history id may be that of a new cluster or of a node that lags, so it serves no request
- * that names one.
+ * Invariant: a request with a history ID is served from that history, or fails. A node without a history ID
+ * may belong to a new cluster or be lagging, so it rejects every request that has one.
  */
 export function problemOfHistory({ historyId }: History, expected: string): RequestError | undefined {
   if (expected === "" || expected === historyId) return undefined;
@@ -34,7 +33,9 @@ export function problemOfHistory({ historyId }: History, expected: string): Requ
   );
 }
 
-/** Wraps a call: it is refused if it names another history, and its response names the node's. */
+/**
+ * Wraps a call so that it rejects requests with a different history ID, and returns the node's history ID.
+ */
 export function boundToHistory<Request, Response>(
   state: History,
   handler: handleUnaryCall<Request, Response>,
@@ -57,7 +58,7 @@ export function boundToHistory<Request, Response>(
   };
 }
 
-/** Binds all calls of a service. */
+/** Applies {@link boundToHistory} to all calls of a service. */
 export function allBound<Calls extends object>(state: History, calls: Calls): Calls {
   const bound = Object.entries(calls).map(([name, handler]) => [name, boundToHistory(state, handler)]);
   return Object.fromEntries(bound);

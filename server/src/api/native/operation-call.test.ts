@@ -170,7 +170,7 @@ describe("a user who has used half of a cluster-wide limit", () => {
     expect(ask("anna", { sessionId, sequence: 5, lowestPending: 5 }, large)).toBe("put");
   });
 
-  it("pipelined writes that were rejected at the retained-result limit succeed under their own numbers", () => {
+  it("pipelined writes rejected at the retained-result limit succeed when retried with the same sequence numbers", () => {
     const { ask, sessionOf } = asked();
     const value = create(PutRequestSchema, { path: "/a", value: Buffer.alloc(3_000), returnPrevious: true });
     const sessionId = sessionOf("anna");
@@ -182,7 +182,7 @@ describe("a user who has used half of a cluster-wide limit", () => {
       "SESSION_FULL",
       "SESSION_FULL",
     ]);
-    // The first retry of each delivers the acknowledgement.
+    // The first retry of each write acknowledges earlier results, which frees space for the second.
     expect([write(3, 3), write(3, 3)]).toEqual(["SESSION_FULL", "put"]);
     expect([write(4, 4), write(4, 4)]).toEqual(["SESSION_FULL", "put"]);
   });
@@ -293,7 +293,7 @@ it("a list returns a bounded page, and reports that more nodes exist", async () 
     ["", 0n],
   ] as const)
     list(after, limit);
-  // On a busy machine they may take more than one turn.
+  // On a busy machine, the lists may take more than one event-loop iteration.
   while (answers.length < 4) await new Promise((resolve) => setImmediate(resolve));
   const wire = codecOf(ListResponseSchema);
   const pages = answers.flatMap((answer) =>

@@ -70,8 +70,8 @@ function answerTo(outcome: Result | Failure, sequence: bigint): OutcomeReply {
 }
 
 /**
- * Except for errors of the session, every refusal is that of the mutation itself or of the withdrawal in its
- * place.
+ * Converts an error result to an outcome. Apart from session errors, any error means that the mutation was
+ * rejected or withdrawn, and so was not applied.
  */
 function answerToRefusal(refusal: ErrorResult): OutcomeReply {
   switch (refusal.code) {
@@ -79,7 +79,8 @@ function answerToRefusal(refusal: ErrorResult): OutcomeReply {
     case "SEQUENCE_FORGOTTEN":
       return found(Verdict.FORGOTTEN, {});
     case "SESSION_FULL":
-      // Nothing took the mutation's place, so it may still be applied.
+      // No withdrawal was recorded under the mutation's sequence number, so the mutation may still be
+      // applied.
       return { kind: "failed", problem: refusal };
     default:
       return found(Verdict.NOT_APPLIED, isWithdrawn(refusal) ? {} : { refusal: toWireError(refusal) });

@@ -49,10 +49,7 @@ export function toDelete(request: DeleteRequest): DeleteRange {
   return { kind: "delete", ...toCovered(request), returnPrevious: request.returnPrevious };
 }
 
-/**
- * The key of a path or, with `recursive`, that key and its subtree: what a delete deletes and a compare
- * compares.
- */
+/** The range covered by a delete or compare: the path's key and, with `recursive`, its subtree. */
 function toCovered({
   path,
   recursive,

@@ -91,7 +91,10 @@ export class SessionReplies {
     for (const read of this.#waitingReads.splice(0)) read();
   }
 
-  /** A reply, with the history id if it has changed: a new cluster may have had none at the welcome. */
+  /**
+   * Builds a reply, including the history ID if it has changed. A new cluster may not have had one when the
+   * session opened.
+   */
   #replyOf(results: Written<OperationResult>[]): Reply {
     const current = this.#state.historyId;
     const historyId = current === this.#historyId ? "" : current;

@@ -203,7 +203,10 @@ class SessionCall implements Client {
     else this.#updateCounts();
   }
 
-  /** Clients pace their reconnects by the session counts, so early ones must learn that a fleet has grown. */
+  /**
+   * Sends updated session counts if they have changed significantly. Clients use the counts to spread out
+   * their reconnects.
+   */
   #updateCounts(): void {
     const isStale =
       hasDrifted(this.#reportedSessions, this.#sessions.count) ||
@@ -285,7 +288,7 @@ class SessionCall implements Client {
   }
 
   #close(): void {
-    // A close is never shed, so repeated ones could fill the queue.
+    // Ignore duplicate close requests: they are exempt from load shedding, and could fill the queue.
     if (this.#isClosing) return;
     this.#isClosing = true;
     // This reply counts as in flight, like any response: the client may half-close the stream right after

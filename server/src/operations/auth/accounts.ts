@@ -3,7 +3,10 @@ import { type AuthNode, AuthStore } from "./auth-store.js";
 import { AuthTransfer } from "./auth-transfer.js";
 import { Logins } from "./logins.js";
 
-/** Users, roles, passwords and tokens. There is one for all protocols, since it counts failed logins. */
+/**
+ * Manages users, roles, passwords and tokens. All protocols share one instance, since it counts failed
+ * logins.
+ */
 export class Accounts {
   readonly store: AuthStore;
   readonly administration: AuthAdministration;

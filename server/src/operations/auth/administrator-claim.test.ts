@@ -8,7 +8,7 @@ import { type Claim, type ClaimSurroundings, carryOut } from "./administrator-cl
 
 const claim: Claim = { user: "anna", id: "t", hash: "ab".repeat(32), createdMs: 1 };
 
-/** A node with an operator's administrator claim. Its cluster may have no leader. */
+/** A node with a pending `quorate auth regain` request. Its cluster may have no leader. */
 class Claimed {
   readonly state = new TestMachine().turnOn("root");
   readonly records: AuditRecord[] = [];
@@ -52,7 +52,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-it("an operator's claim creates an administrator once, and is audited", async () => {
+it("an `auth regain` request creates an administrator once, and is audited", async () => {
   await claimed.carryOut();
   const { auth } = claimed.state.machine;
   expect(auth.person("anna")?.isAdministrator).toBe(true);
@@ -64,7 +64,7 @@ it("an operator's claim creates an administrator once, and is audited", async ()
   ]);
 });
 
-it("an administrator claim waits for a leader until the node stops", async () => {
+it("an `auth regain` request waits for a leader until the node stops", async () => {
   claimed.failure = { kind: "failure", code: "NO_QUORUM", message: "no leader" } as Failure;
   const first = claimed.carryOut();
   await vi.advanceTimersByTimeAsync(10_000);
@@ -80,14 +80,14 @@ it("an administrator claim waits for a leader until the node stops", async () =>
   expect(claimed.done).toEqual(["forgotten", "submitted"]);
 });
 
-it("an administrator claim changes nothing while authentication is off", async () => {
+it("an `auth regain` request changes nothing while authentication is off", async () => {
   claimed.state.by("root", del(authOnKey));
   await claimed.carryOut();
   expect(claimed.done).toEqual(["forgotten"]);
   expect(claimed.state.machine.auth.person("anna")).toBeUndefined();
 });
 
-it("a claim for an existing user preserves its roles, tokens and rate limit", async () => {
+it("an `auth regain` request for an existing user preserves its roles, tokens and rate limit", async () => {
   claimed.state.by("root", put(authKey("role", "some"), '{"administrator":false,"rules":[]}'));
   claimed.state.by(
     "root",

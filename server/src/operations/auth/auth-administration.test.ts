@@ -19,7 +19,7 @@ function administered() {
 
 const root = { user: "root", tokenHash: undefined };
 
-it("the first administrator gets another role if the usual name belongs to an ordinary one", async () => {
+it("the first administrator gets a differently named role if a non-administrator role has the default name", async () => {
   const { store, administration } = administered();
   await administration.setRole(root, "administrator", { administrator: false, rules: [] });
   await administration.setUser(root, "ann", ["administrator"]);
@@ -28,7 +28,7 @@ it("the first administrator gets another role if the usual name belongs to an or
   expect([store.isAdministrator("root"), store.isAdministrator("ann")]).toEqual([true, false]);
 });
 
-it("a deleted role is taken from all its users, also if it made the caller an administrator", async () => {
+it("deleting a role removes it from all users, even if it is the caller's administrator role", async () => {
   const { store, administration } = administered();
   await administration.enable("root", "");
   await administration.setRole(root, "staff", { administrator: true, rules: [] });
@@ -48,7 +48,7 @@ it("a deleted role is taken from all its users, also if it made the caller an ad
   );
 });
 
-it("of two changes of a role that expect the same revision, only the first is made", async () => {
+it("only the first of two role updates that expect the same revision succeeds", async () => {
   const { store, administration } = administered();
   await administration.setRole(root, "staff", { administrator: false, rules: [] });
   const seen = store.find("role", "staff")?.modRevision;
@@ -60,7 +60,7 @@ it("of two changes of a role that expect the same revision, only the first is ma
   expect(store.find("role", "staff")?.record.rules).toEqual([{ ...rule, key: "/a" }]);
 });
 
-it("of two users of one name that are added at once, only the first is made", async () => {
+it("only the first of two concurrent requests to add the same user succeeds", async () => {
   const { store, administration } = administered();
   const added = [1, 2].map((rate) => administration.setUser(root, "ann", [], rate, 0));
   expect(await Promise.all(added)).toEqual([true, false]);

@@ -22,13 +22,16 @@ import { type Caller, nobody } from "./callers.js";
 import { checkAdministratorIsLeft } from "./last-administrator.js";
 import { checkedName } from "./names.js";
 
-/** Characters that the note on a token may have. */
+/** Maximum length of a token's note. */
 const NOTE_CHARACTERS_MAX = 256;
-/** Attempts at a change while others change the same records. */
+/** Maximum attempts at a change that conflicts with concurrent changes. */
 const ATTEMPTS_MAX = 5;
-/** Tokens deleted together with their user. Any others are invalid without the user. */
+/**
+ * Maximum number of tokens deleted together with their user. Any remaining tokens are invalid once the user
+ * is gone.
+ */
 const TOKENS_WITH_USER_MAX = 100;
-/** Users that lose a deleted role in one transaction. */
+/** Maximum number of users from which a deleted role is removed per transaction. */
 const USERS_AT_A_TIME = 100;
 
 /**
@@ -43,9 +46,10 @@ export class AuthAdministration {
   }
 
   /**
-   * Turns authentication on, with a first administrator. `tokenHash` is the SHA-256 of a token that the
-   * caller has made for it, "" for none: then the answer has a token. With undefined, the administrator gets
-   * no token, and logs in by other means. `role` makes them an administrator; by default `administrator`.
+   * Enables authentication and creates the first administrator. `tokenHash` is the SHA-256 of a token that
+   * the caller generated. If it is "", a token is generated and returned. If it is undefined, the
+   * administrator gets no token and logs in by other means. `role` names the administrator role, by default
+   * `administrator`.
    */
   async enable(
     user: string,
@@ -132,8 +136,8 @@ export class AuthAdministration {
   }
 
   /**
-   * With `ifModRevision`, only if that revision last changed the role; with 0, only if there is none.
-   * Resolves with whether it was set.
+   * Sets a role, and resolves to whether it was set. If given, `ifModRevision` must match the role's mod
+   * revision; 0 requires that the role does not exist.
    */
   async setRole(caller: Caller, role: string, record: RoleRecord, ifModRevision?: number): Promise<boolean> {
     const name = checkedName(role, "a role");

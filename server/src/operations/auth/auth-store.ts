@@ -34,7 +34,7 @@ import type { Caller } from "./callers.js";
 /** The role of the first administrator. */
 const ADMINISTRATOR_ROLE = "administrator";
 
-/** Leases of a deleted user that are ended at a time. */
+/** Maximum number of a deleted user's leases revoked at a time. */
 const LEASES_AT_A_TIME = 100;
 
 /** The parts of a node that changing users, roles and tokens needs. */
@@ -86,7 +86,8 @@ export class AuthStore {
   }
 
   /**
-   * All records of a kind, by name: some in each turn of the event loop, since there may be very many tokens.
+   * Reads all records of a kind in name order, over several event-loop iterations, since there may be very
+   * many tokens.
    */
   async all<Kind extends AuthKind>(kind: Kind): Promise<Named<Kind>[]> {
     const records: Named<Kind>[] = [];
@@ -167,8 +168,8 @@ export class AuthStore {
   }
 
   /**
-   * Ends the private leases and sessions of a name that no user has at the moment. They belong to a deleted
-   * user: a later user of the same name would get access to what those sessions did and read.
+   * Revokes the private leases and sessions left by a deleted user. Otherwise a later user with the same name
+   * could access those sessions and their results.
    */
   async endLeasesOfDeleted(name: string, { user }: Caller): Promise<void> {
     const left = await this.#leasesOf(name);
@@ -184,7 +185,7 @@ export class AuthStore {
     }
   }
 
-  /** The leases of a user, looked for among all of them, some in each turn of the event loop. */
+  /** Scans all leases for those of a user, over several event-loop iterations. */
   async #leasesOf(name: string): Promise<LeaseId[]> {
     const found: LeaseId[] = [];
     for (let last: LeaseId = 0; ; ) {
@@ -275,7 +276,7 @@ function refusalIn(outcome: Result | Failure): RequestError {
     : new RequestError("INTERNAL", `a change of users returned ${outcome.kind}`);
 }
 
-/** Holds if this revision last changed the record; 0 if there must be none. */
+/** A compare that succeeds if the record has this mod revision or, for 0, does not exist. */
 export function isOfRevision(key: Key, modRevision: number): Compare {
   return {
     key,

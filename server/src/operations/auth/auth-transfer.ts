@@ -31,7 +31,7 @@ export interface SavedPage {
 /** What to restore. */
 export interface Restoration {
   readonly records: readonly string[];
-  /** Whether authentication was on where they were saved. */
+  /** Whether authentication was enabled in the cluster that the records were saved from. */
   readonly enabled: boolean;
   /** Whether the records come in addition to those that were restored before. */
   readonly add: boolean;

@@ -19,8 +19,8 @@ export interface Caller {
    */
   readonly isGood?: () => boolean;
   /**
-   * For a stream that is treated as anonymous although it presented credentials: its caller, as this node
-   * knows it now.
+   * Identifies the caller again from the current state. Set for a stream that presented credentials but is
+   * treated as anonymous.
    */
   readonly byNow?: () => Caller | RequestError;
 }
@@ -281,8 +281,8 @@ export class Callers {
 }
 
 /**
- * Remembers what a connection showed when it was first asked. Once the connection has ended, gRPC reports no
- * certificate or throws, and an exception thrown in the callback of a node's read stops the node.
+ * Caches a connection's certificate name on first use. Once the connection has closed, gRPC reports no
+ * certificate or throws, and an exception in a read callback would stop the node.
  */
 function remembered({ token, certificateName }: Credentials): Credentials {
   let isAsked = false;

@@ -23,7 +23,10 @@ export function isRootHidden(auth: Auth, user: string, right: Right, key: Key): 
   );
 }
 
-/** A mutation whose recursive deletes and comparisons leave out such keys. */
+/**
+ * Rewrites a mutation so that its recursive deletes and compares exclude root keys that the user may not
+ * access.
+ */
 export function withoutHiddenRoots<Body extends CommandBody | TxnOperation>(
   auth: Auth,
   user: string,

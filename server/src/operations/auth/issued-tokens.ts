@@ -32,7 +32,7 @@ export class IssuedTokens implements Issuer {
   readonly #options: IssuerOptions;
   readonly #keys: IssuerKeys;
   /**
-   * By the SHA-256 of the token. Every call has one, and verifying its signature takes longer than most
+   * Verified tokens, keyed by SHA-256. They are cached because verifying a signature takes longer than most
    * calls.
    */
   readonly #checked = new Map<string, Checked>();
@@ -84,7 +84,7 @@ export class IssuedTokens implements Issuer {
       if (isGood && performance.now() - polledAtMs >= this.#keys.goodMs && this.known(token) === undefined) {
         polledAtMs = performance.now();
         this.check(token).catch((error: unknown) => {
-          // If the keys cannot be read, that says nothing against the token.
+          // A failure to load the issuer's keys does not invalidate the token.
           isGood = !(error instanceof RequestError && error.code === "UNAUTHENTICATED");
         });
       }

@@ -2,7 +2,7 @@ import { RequestError } from "../errors.js";
 import type { AuthStore } from "./auth-store.js";
 import type { Caller } from "./callers.js";
 
-/** A change that may take away what an administrator needs. */
+/** A change that may remove an administrator's role or credentials. */
 export type Loss =
   /** The user has only these roles afterwards; none if it is deleted. */
   | { readonly user: string; readonly roles: readonly string[] }
@@ -14,9 +14,10 @@ export type Loss =
   | { readonly passwordOf: string };
 
 /**
- * While authentication is on, an administrator must be left who can prove it: by a token or a password that
- * is stored, or by what the caller has just presented, such as a certificate, which is stored nowhere.
- * @throws RequestError when there would be none.
+ * Checks that, while authentication is enabled, at least one administrator can still authenticate after a
+ * change: with a stored token or password, or with the caller's current external credentials, such as a
+ * certificate.
+ * @throws RequestError if no such administrator would remain.
  */
 export async function checkAdministratorIsLeft(store: AuthStore, caller: Caller, loss: Loss): Promise<void> {
   if (!store.isOn) return;

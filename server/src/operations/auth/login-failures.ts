@@ -18,7 +18,7 @@ interface Failures {
  * in that user's name count; otherwise anybody could lock the user out.
  */
 export class LoginFailures {
-  /** In the order in which they expire. */
+  /** Failure counts, in order of expiry. */
   readonly #failures = new Map<string, Failures>();
   /** Users with the addresses from which they logged in, the latest last. */
   readonly #familiar = new Set<string>();

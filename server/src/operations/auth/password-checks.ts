@@ -5,7 +5,7 @@ import { RequestError } from "../errors.js";
 
 type Parameters = Pick<PasswordRecord, "cost" | "blockSize" | "parallelization">;
 
-/** For new passwords. Existing ones keep the parameters that are stored with their hash. */
+/** The scrypt parameters for new passwords. Existing passwords keep the parameters stored with their hash. */
 const parameters: Parameters = { cost: 32_768, blockSize: 8, parallelization: 3 };
 
 const HASH_BYTES = 32;

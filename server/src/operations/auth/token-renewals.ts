@@ -1,7 +1,10 @@
 import { bounds } from "../../bounds.js";
 import type { LoginToken } from "./login-tokens.js";
 
-/** A use is recorded if it adds this many milliseconds, so that tokens of short commands take no memory. */
+/**
+ * A token's use is recorded only if it extends the expiry by this many milliseconds, so briefly used tokens
+ * take no memory.
+ */
 const STEP_MS = 10_000;
 
 /**

@@ -17,7 +17,7 @@ export interface Attempt {
  * else at that address.
  */
 export class WrongPasswords {
-  /** Makes the digests useless to anybody without it, and after this process ends. */
+  /** A random per-process key, which makes the digests useless outside this process. */
   readonly #key = randomBytes(32);
   readonly #known = new Set<string>();
 

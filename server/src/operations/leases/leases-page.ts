@@ -13,8 +13,8 @@ export interface LeasesPage {
 }
 
 /**
- * Finds up to `limit` leases after the id `after` that the client may use, however many others are between
- * them: some are looked at in each turn of the event loop.
+ * Finds up to `limit` leases after the ID `after` that the client may use. The scan yields to the event loop,
+ * since it may have to skip many leases of other users.
  */
 export function findLeases(
   node: Pick<Node, "machine">,

@@ -7,7 +7,7 @@ import type { ReadPace } from "../reads/read-pace.js";
 // A lease granted before authentication was enabled has no owner, and its client must be able to keep
 // renewing it as some user. So any user may renew it, but it gives no additional access to its keys.
 
-/** Keys whose rights are looked up before other work gets a turn: about a millisecond. */
+/** Maximum number of keys whose permissions are checked per event-loop iteration (about a millisecond). */
 const STEP_KEYS = 1_024;
 
 /** Why a user lacks a right to one of these keys; undefined if it has the right to all. */
@@ -30,9 +30,9 @@ export function isOwnerless({ auth }: Pick<StateMachine, "auth">, user: string, 
 }
 
 /**
- * Calls `done` with the reason why a client may not end a lease without an owner, or with nothing if it may:
- * its end deletes its keys. That is checked on arrival, in steps, and not when it is applied: a lease may
- * have a million keys.
+ * Checks that a client may revoke an ownerless lease, which deletes its keys, and calls `done` with the
+ * error, if any. A lease may have a million keys, so the check runs in steps on arrival instead of at apply
+ * time.
  */
 export function checkEnd(
   node: Pick<Node, "machine" | "read">,

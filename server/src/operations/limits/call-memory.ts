@@ -7,7 +7,10 @@ export class CallMemory {
   readonly #onEnd: (ended: () => void) => void;
   #reservation: Reservation | undefined;
 
-  /** `onEnd` calls its argument when the response was sent or the client is gone; at once if it is. */
+  /**
+   * `onEnd` registers a callback for when the response is sent or the client disconnects. It runs immediately
+   * if the call has already ended.
+   */
   constructor(limiter: Limiter, onEnd: (ended: () => void) => void) {
     this.#limiter = limiter;
     this.#onEnd = onEnd;

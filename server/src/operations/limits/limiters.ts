@@ -150,9 +150,9 @@ export class Limiter {
   }
 
   /**
-   * Why an answer of this size cannot be sent now; undefined if it can. The unread answers of one user may
-   * take no more room than is left for others, so some room is always left, however many users do not read
-   * theirs. A small answer always passes: it takes no more than its refusal would.
+   * Returns an error if a response of this size cannot be sent now. A user's unread responses may take no
+   * more memory than remains free, so some is always left however many users stop reading. Small responses
+   * are always allowed, since an error would be just as large.
    */
   refusalOfResponse(bytes: number): Failure | undefined {
     const leftBytes = bounds.unreadBytesMax - this.#unread.bytes;
@@ -172,7 +172,7 @@ export class Limiter {
     this.#unread.bytes += bytes;
   }
 
-  /** The client has read such a response, or is gone. */
+  /** Releases a response counted by `hold`, once the client has read it or disconnected. */
   taken(bytes: number): void {
     this.#inFlight -= 1;
     this.#unreadBytes -= bytes;

@@ -49,7 +49,10 @@ function checkPut({ key, value, sequential }: Put, valueBytesMax: number): void 
   if (sequential) checkSequential(pathOf(key));
 }
 
-/** Queueing for a lock puts such a key below the lock's, which the caller may not know. */
+/**
+ * Validates the path of a sequential key. The caller may not know that acquiring a lock creates one below the
+ * lock's path.
+ */
 function checkSequential(path: string): void {
   const { pathBytesMax } = bounds;
   if (Buffer.byteLength(path) + 1 + SEQUENTIAL_DIGITS > pathBytesMax) {
@@ -113,7 +116,7 @@ function checkBytes(operation: TxnOperation, { valueBytesMax, requestBytesMax }:
   }
 }
 
-/** Checks each put on the way. */
+/** Returns an operation's size in bytes, and validates each put in it. */
 function bytesOf(operation: TxnOperation, valueBytesMax: number): number {
   switch (operation.kind) {
     case "put":

@@ -9,7 +9,7 @@ export interface RequestLimits {
   readonly requestBytesMax: number;
 }
 
-/** The limits of a request in a cluster that agreed on these. */
+/** Derives the request limits from the cluster's replicated limits. */
 export function requestLimitsOf({
   txnOperationsMax = bounds.txnOperationsMax,
   valueBytesMax = bounds.valueBytesMax,

@@ -26,7 +26,7 @@ function offer(kind: RequestKind, name: string, { bytes = 0, isGone = false } = 
   else scheduler.queue(kind, client, bytes, (failure) => outcomes.push(failure?.code ?? name));
 }
 
-it("starts a bounded number of requests in each turn", async () => {
+it("the scheduler starts a bounded number of requests per event-loop iteration", async () => {
   for (let i = 0; i < 3 * bounds.requestsPerTurnMax; i++) offer("read", "a");
   for (const turns of [1, 2, 3]) {
     expect(outcomes).toHaveLength(turns * bounds.requestsPerTurnMax);
@@ -46,7 +46,7 @@ it("holds writes, but not reads, while the log is full, and then serves connecti
   expect(outcomes).toEqual(["c", "a1", "b1", "a2", "a3", "a4"]);
 });
 
-it("rejects a request that has waited too long, and new ones of its connection on arrival", async () => {
+it("rejects a request that has been queued too long, and immediately rejects new requests on its connection", async () => {
   scheduler.proposed(bounds.proposedCostMax);
   offer("write", "a1");
   vi.advanceTimersByTime(bounds.queuedMsMax);
@@ -95,7 +95,7 @@ it.each([
 it.each([
   [false, ["first", "second"]],
   [true, ["OVERLOADED", "second"]],
-])("sheds the late writes of a session stream only if it has ended (%s)", async (isGone, expected) => {
+])("a session stream's writes time out in the queue only if the stream has ended (%s)", async (isGone, expected) => {
   const backlog = { added: vi.fn(), removed: vi.fn() };
   const write = (name: string): void =>
     scheduler.queue("write", { address: "a", isGone, backlog }, 0, (failure) =>

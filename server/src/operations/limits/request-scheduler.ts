@@ -44,10 +44,10 @@ const shedding: Failure = {
 export class RequestScheduler {
   readonly #queues = { read: new FairQueue<Queued>(), write: new FairQueue<Queued>() };
   #queuedBytes = 0;
-  /** Requests that may start before other work gets a turn. */
+  /** The number of requests that may still start in this event-loop iteration. */
   #allowance: number = bounds.requestsPerTurnMax;
   #proposedCost = 0;
-  /** The part of it that is for writes whose cost is mostly in stored values. */
+  /** The cost of those proposed writes that mostly read stored values. */
   #storedCost = 0;
   readonly #clock = { queueMs: 0, readAtMs: performance.now() };
   /** Connections accepted since requests were last started, and whether one came in this turn. */
@@ -134,8 +134,8 @@ export class RequestScheduler {
   }
 
   /**
-   * The clock by which queued requests age. It runs slower while stored values fill the log's allowance: a
-   * few small requests then take seconds, which is not overload.
+   * The clock for queue timeouts. It runs slower while writes that read many stored values use up the
+   * proposal budget, since even a few requests then take seconds without the node being overloaded.
    */
   #queueTimeMs(): number {
     const nowMs = performance.now();
@@ -188,7 +188,8 @@ export class RequestScheduler {
     if (!isLate && !this.#canStart(kind)) return false;
     this.#allowance -= isLate ? REJECTION_COST : 1;
     if (isLate) this.#shed += 1;
-    // A write goes on without its client, as it does once it is in the log.
+    // Only reads are dropped when their client disconnects. A queued write proceeds, just like one already in
+    // the log.
     const isDropped = kind === "read" && next.client.isGone;
     this.#take(queue, isLate ? shedding : isDropped ? unawaited : undefined);
     return true;

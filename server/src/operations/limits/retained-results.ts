@@ -1,7 +1,10 @@
 import { bounds } from "../../bounds.js";
 import type { ErrorResult, StateMachine, StoredCost } from "../../state-machine/index.js";
 
-/** A result is also copied for its response and for each write of its session. */
+/**
+ * The fraction of free memory that retained results may use. Each result is also copied for its response and
+ * whenever its session is written.
+ */
 const FREE_MEMORY_SHARE = 1 / 4;
 
 interface RetainingNode {

@@ -26,7 +26,7 @@ function logIn(user: string, known = "", problem: RequestError | null = refusal,
   audit.call(call, { user: known, address: "10.0.0.1:5000" }, [user], problem?.code);
 }
 
-it("audits member claims, and read-only calls only when they are rejected", () => {
+it("audits joins that register a member's data directory, and read-only calls only when they are rejected", () => {
   for (const [name, changes] of [
     ["Join", true],
     ["Status", false],

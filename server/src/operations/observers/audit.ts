@@ -55,7 +55,7 @@ export type GivenRights = Pick<AuditRecord, "roles" | "administrator">;
 /** The destination of audit records. */
 export interface AuditSink {
   note(record: AuditRecord): void;
-  /** Records that were lost since any were last written. */
+  /** The number of records lost since the last successful write. */
   readonly lost?: number;
 }
 
@@ -78,7 +78,7 @@ export class Audit {
     this.#node = node;
   }
 
-  /** An operation was answered. */
+  /** Audits a completed operation. */
   operation({ call, request, origin }: RequestInfo, outcome: Outcome | Problem): void {
     const code = isProblem(outcome) ? outcome.code : undefined;
     const isRefused = code !== undefined && refusals.has(code);
@@ -96,7 +96,7 @@ export class Audit {
     });
   }
 
-  /** Any other call was answered, with the error `code` if it failed. */
+  /** Audits a completed call that is not an operation. `code` is its error, if it failed. */
   call(
     call: Call,
     { user, address }: Pick<AuditRecord, "user" | "address">,
@@ -131,7 +131,7 @@ export class Audit {
     else this.#note(record);
   }
 
-  /** Somebody with access to this node's machine was made an administrator. */
+  /** Records that `quorate auth regain` made a user an administrator. */
   regained(user: string): void {
     this.#note({ user: "", address: "", call: "auth regain", subjects: [user], outcome: "ok" });
   }

@@ -6,7 +6,7 @@ const TIMED_EVERY = 16;
 
 /** Counts a server's operations, and its failures by error code, and times some operations. */
 export class OperationMeter {
-  /** By the operation's name. */
+  /** Counts by operation name. */
   readonly counts = new Map<string, number>();
   readonly failures = new Map<WireErrorCode, number>();
   /** Operations that were answered without an error. */

@@ -11,7 +11,7 @@ export function traceOf(
   request: OperationRequest,
   parent: TraceParent | undefined,
 ): OperationTrace | undefined {
-  // Every client sends these all the time, independently of any call.
+  // Clients send keepalives constantly, so trace them only if the client sent a trace context.
   if (call === operationCalls.keepAlive && parent === undefined) return undefined;
   const path = pathIn(request);
   // The path is not validated yet, and an overlong one could be as large as thousands of spans.

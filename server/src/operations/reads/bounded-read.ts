@@ -13,11 +13,11 @@ import type { Problem } from "../errors.js";
 import { ReadStep, STEP_ENTRIES } from "./read-step.js";
 import { ENTRY_OVERHEAD_BYTES } from "./response-budget.js";
 
-/** Entries fetched first: even if all have the maximum size, they fit in memory. */
+/** The number of entries in the first fetch. They fit in memory even if all have the maximum size. */
 const FIRST_FETCH = 16;
 /** Growth factor of the fetches, as long as the ones before did not use up the bytes. */
 const FETCH_GROWTH = 4;
-/** Keys that may be visited for the price of an entry, to count the children of a directory. */
+/** When counting a directory's children, visiting this many keys costs as much as reading one entry. */
 const VISITS_PER_ENTRY = 4;
 
 /** The parts of a state machine that a bounded read needs. */

@@ -4,9 +4,9 @@ import type { Client } from "../origin.js";
 import type { ReadPace } from "./read-pace.js";
 
 /**
- * Does work in steps: the first at once, and each further one when reads have a turn of the event loop for
- * it.
- * @throws RequestError when the node stops, or the client no longer waits, before the end.
+ * Runs work in steps: the first immediately, and the rest in later event-loop iterations, scheduled with
+ * other reads.
+ * @throws RequestError if the node stops or the client cancels first.
  */
 export async function inTurns<Result>(
   steps: Steps<Result>,

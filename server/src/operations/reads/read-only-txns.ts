@@ -48,7 +48,7 @@ export function readTxn(
   });
 }
 
-/** To other users than its owner, a session does not exist. */
+/** Checks the request's session. Another user's session is reported as nonexistent. */
 function refusalOfSession({ machine }: ReadingNode, user: string, id: number): Problem | undefined {
   if (id === 0) return undefined;
   const exists = machine.leaseWithoutKeys(id)?.session !== undefined;

@@ -13,7 +13,7 @@ export class ReadStep {
   left = STEP_ENTRIES;
   #beganMs = performance.now();
 
-  /** Counts what was read, and ends the step if that was the rest of it. */
+  /** Charges a read to the step's budget, and yields if the budget is used up. */
   *spending(entries: number, bytes = 0): Steps<void> {
     this.left -= Math.max(entries, bytes / ENTRY_BYTES);
     if (this.left > 0 && performance.now() - this.#beganMs < bounds.readsTurnMs) return;

@@ -19,7 +19,10 @@ const STEP_KEYS = 8_192;
 
 /** Bytes of memory that an entry takes in a result, without its value: two objects and a reference. */
 const ENTRY_BYTES = 160;
-/** A value up to this length counts as a copy: that is cheaper than finding out. */
+/**
+ * Values up to this length are assumed to be copies, which is cheaper than checking whether the state shares
+ * them.
+ */
 const SHORT_VALUE_BYTES = 64;
 
 /** Reduces a range while it is read, so that the entries which the response omits take no memory. */
@@ -67,7 +70,7 @@ function* readingAt(
   const limit = range.countOnly ? 0 : range.limit === 0 ? Number.POSITIVE_INFINITY : range.limit;
   const current = machine().revision;
   const revision = range.revision === 0 ? current : range.revision;
-  // Of the current state, the count is known at once, but only until the state changes.
+  // For a read of the current state, the count is available without a scan, but only until the state changes.
   let count: number | undefined;
   if (revision === current) {
     const counted = machine().read({ ...range, revision: 0, countOnly: true });
@@ -143,7 +146,7 @@ function* exceeding(
   let bytes = 0;
   for (let { key, limit } = range; limit > 0 && bytes <= bytesMax; ) {
     const page = machine().read({ ...lengths, key, limit: Math.min(STEP_ENTRIES, limit) });
-    // The read itself reports it.
+    // The read that follows reports this error.
     if (page.kind === "error") break;
     for (const { entry } of page.entries) {
       const length = entry === undefined || selection?.matches(entry) === false ? 0 : valueLength(entry);
@@ -156,7 +159,10 @@ function* exceeding(
   return bytes > bytesMax;
 }
 
-/** Whether an entry has a value of its own, because it is large or its key has changed since. */
+/**
+ * Whether an entry's value is a copy instead of being shared with the state, because it is large or its key
+ * has since changed.
+ */
 function isCopy(machine: Read, { key, entry }: RangeEntry, isPast: boolean): boolean {
   if (entry === undefined || entry.value.length === 0) return false;
   if (entry.value.length > bounds.inlineValueBytesMax) return true;

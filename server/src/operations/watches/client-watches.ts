@@ -213,7 +213,10 @@ export class ClientWatches {
     if (onTurn !== undefined) this.#awaitTurn(watch, onTurn);
   }
 
-  /** The turn reveals changes of other entries, so it needs the permission to watch the whole queue. */
+  /**
+   * Notifying the next lock holder reveals changes to other entries, so it requires permission to watch the
+   * whole queue.
+   */
   #awaitTurn(watch: ClientWatch, onTurn: TurnListener): void {
     const { turns, access } = this.#parts;
     const { key } = watch.spec;
@@ -305,7 +308,7 @@ export class ClientWatches {
   isAllowed(watch: ClientWatch): boolean {
     if (this.#watches.size === 0) return false;
     if (this.#parts.access.isOutdated) this.#endUnallowed();
-    // The sweep may not have reached it yet.
+    // The background permission check may not have reached this watch yet.
     this.#checkAccess(watch);
     return this.#watches.has(watch);
   }
@@ -354,7 +357,7 @@ export class ClientWatch implements WatchSink {
   readonly sink: ClientWatchSink;
   /** Undefined until changes are delivered as they are made. */
   attached: Watch | undefined;
-  /** Stops waiting for the turn of the watched entry. */
+  /** Cancels the notification that the watched queue entry has acquired its lock. */
   forgetTurn: (() => void) | undefined;
   readonly #watches: ClientWatches;
 

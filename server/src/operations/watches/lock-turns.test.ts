@@ -52,7 +52,7 @@ it("notifies only the next holder, once, and not when a waiter ahead of it leave
   expect(watches.count).toBe(0);
 });
 
-it("waits for an etcd client that came earlier", () => {
+it("a lock waiter is not notified while an etcd client is ahead of it in the queue", () => {
   const lease = state.lease();
   apply(put(`/l/${lease.toString(16)}`, "", { lease }));
   const waiter = contend();
@@ -61,7 +61,7 @@ it("waits for an etcd client that came earlier", () => {
   expect(waiter.revisions()).toEqual([released]);
 });
 
-it("leaves the decision to the contender when an item of a sequence reaches the front", () => {
+it("a lock waiter is told to read the queue itself when an entry without a lease reaches the front", () => {
   const holder = contend();
   apply(put("/l", "", { sequential: true }));
   const waiter = contend();

@@ -37,7 +37,8 @@ export class LockTurns {
   }
 
   /**
-   * Waits for the turn of `entry`, until the returned function is called. No log entry may be half applied.
+   * Calls `listener` when `entry` acquires the lock. Returns a function that unsubscribes. Must not be called
+   * while a log entry is partly applied.
    */
   add(lock: Key, entry: Key, listener: TurnListener): () => void {
     const waiting = this.#locks.get(lock) ?? this.#open(lock);
@@ -58,7 +59,8 @@ export class LockTurns {
     const { watches, machine } = this.#node;
     const watch = watches.add(queueSpec(lock), machine.revision + 1, {
       blocked: false,
-      // The watches of the contenders end without a leader, and this one ends with the last of them.
+      // This watch need not end on leader loss: the contenders' watches do, and it is removed with the last
+      // of them.
       outlivesLeader: true,
       events: () => this.#check(lock),
       progress: () => undefined,

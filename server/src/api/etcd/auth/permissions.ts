@@ -19,19 +19,22 @@ export function placeOf({ key, rangeEnd }: Pick<Permission, "key" | "rangeEnd">)
   const first = keyFromEtcd(key);
   const end = endFromEtcd(rangeEnd);
   if (end !== undefined) return end === "" || end > first ? { key: first, recursive: false, end } : undefined;
-  // In a rule about a single key, the placeholder would stand for the name of the user.
+  // A single-key rule would expand the placeholder to the user's name, so such a key is expressed as a range.
   const hasPlaceholder = /\$\{user\}/.test(first);
   return { key: first, recursive: false, ...(hasPlaceholder && { end: `${first}\0` }) };
 }
 
-/** For a cluster without range rules: the subtree, if the place is the prefix of a directory. */
+/**
+ * Converts a directory prefix to a subtree, for clusters that do not support range rules. Other ranges are
+ * unchanged.
+ */
 export function asSubtree(place: Place): Place {
   const directory = place.key.slice(0, -1);
   const isDirectory = place.key === subtreeStart(directory) && place.end === subtreeEnd(directory);
   return isDirectory && !/\$\{user\}/.test(directory) ? { key: directory, recursive: true } : place;
 }
 
-/** Whether a rule is reported as a permission for this place. */
+/** Whether `rule` is an allow rule for exactly the same etcd key range as `place`. */
 export function isPermissionFor(place: Place, rule: Rule): boolean {
   const [wanted, found] = [rangeOf(place), rangeOf(rule)];
   return !rule.deny && wanted.key === found.key && wanted.rangeEnd === found.rangeEnd;

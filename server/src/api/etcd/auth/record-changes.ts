@@ -12,11 +12,10 @@ type Kind = "user" | "role";
 type RecordOf<Of extends Kind> = Named<Of>["record"];
 
 /**
- * Changes a part of a user or a role, as etcd's calls do. The record is written only if it is still the one
- * that was read: else calls at the same time would undo each other, and bring back a right that was revoked.
- * `change` is called for each attempt, with undefined if there is no such record; it returns undefined to
- * leave it as it is.
- * @throws EtcdError if others keep changing it, and what `change` throws.
+ * Updates a user or role with compare-and-swap, so that concurrent calls cannot undo each other and restore a
+ * revoked permission. `change` is called on each attempt with the record, or with undefined if there is none.
+ * It returns undefined to leave the record unchanged.
+ * @throws EtcdError after too many conflicts, and any error that `change` throws.
  */
 export async function changeRecord<Of extends Kind>(
   store: AuthStore,

@@ -27,7 +27,7 @@ export const ROOT = "root";
 
 export const callerOf = ({ user }: Client): Caller => ({ user, tokenHash: undefined });
 
-/** The calls about roles of etcd's Auth service. */
+/** The role methods of etcd's Auth service. */
 export function roleMethods({ store, administration }: Accounts, headers: Headers): UnaryMethod[] {
   const found = async (name: string) => {
     await store.fresh();
@@ -94,7 +94,8 @@ export function roleMethods({ store, administration }: Accounts, headers: Header
         const [place, rights] = [placeOf(perm), rightsOf(perm.permType)];
         if (place === undefined || rights.length === 0) throw etcdError("invalidAuthManagement");
         await changeRules(client, name, (rules) => {
-          // A rule for the subtree also covers its root, which a repeated grant must not take away.
+          // Keep an existing subtree rule in that form: converting it to a prefix range would revoke access
+          // to the subtree's root key.
           const isSubtree = rules.some((rule) => rule.recursive && isPermissionFor(place, rule));
           const granted: Rule = {
             ...(store.hasEtcdAuthFormat && !isSubtree ? place : asSubtree(place)),

@@ -10,8 +10,8 @@ import type { Operations } from "../../../operations/operations.js";
 import { unimplemented } from "../errors.js";
 
 /**
- * etcd's NOSPACE alarm. A node reports its own while it lacks space, and that one clears itself. One that an
- * administrator raises is replicated, and stays until it is disarmed.
+ * etcd's NOSPACE alarm. A node reports a local alarm while it lacks space, and clears it automatically. An
+ * alarm raised by an administrator is replicated, and stays until it is disarmed.
  */
 export class Alarms {
   readonly #node: Pick<NodeInfo, "disk" | "memory" | "status">;

@@ -9,6 +9,6 @@ it.each([
   ["http://0.0.0.0:2379", ["", "127.0.0.1:7401"], "http://127.0.0.1:2379"],
   ["http://0.0.0.0:2379", ["0.0.0.0:7400"], undefined],
   ["http://a:0", [], undefined],
-])("advertises %s of a member at %j as %s", (url, addresses, expected) => {
+])("a member with the client URL %s and the addresses %j is advertised as %s", (url, addresses, expected) => {
   expect(dialableUrl(url, addresses)).toBe(expected);
 });

@@ -51,7 +51,8 @@ export class MemberEndpoints {
     const { state, cluster } = this.#operations;
     const key = keyFor(this.#node.status.id);
     if (this.#own === "") {
-      // Most nodes have nothing to withdraw, which the local state shows once the node has caught up.
+      // Most nodes have no earlier URL to remove. The local state is enough to check that, once the node has
+      // caught up.
       if (!this.#node.readiness.ready) return false;
       if (!(await state.afterApply((view) => stored(view, key)))) return true;
     }

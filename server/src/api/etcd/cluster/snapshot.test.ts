@@ -42,7 +42,7 @@ function snapshotAtLateFollower(isRead: boolean) {
 
 const patiently = { timeout: 15_000 };
 
-it("a snapshot has the state that the node installed while the call waited, with its leases", async () => {
+it("an etcd snapshot includes state and leases that the node received from the leader while the call was waiting", async () => {
   const { blobs, end, lease } = snapshotAtLateFollower(true);
   await vi.waitFor(() => expect(end).toHaveBeenCalledWith(), patiently);
   const lines = gunzipSync(Buffer.concat(blobs)).toString().trimEnd().split("\n");

@@ -10,7 +10,7 @@ import type { Headers } from "../header.js";
 import type { EtcdStream, StreamHandler } from "../method.js";
 import { toEtcdError } from "../serving.js";
 
-/** Bytes of a piece. */
+/** The size of a snapshot chunk, in bytes. */
 const PIECE_BYTES = 65_536;
 /** etcd clients consider a snapshot complete if its length is a whole number of pages plus a SHA-256. */
 const PAGE_BYTES = 512;
@@ -33,7 +33,7 @@ export class SnapshotStream implements StreamHandler<unknown> {
   }
 
   request(): void {
-    // The JSON gateway passes on every document of a request's body.
+    // Ignore further requests: the JSON gateway delivers each document in the body as a request.
     if (this.#isBegun) return;
     this.#isBegun = true;
     this.#send().then(
@@ -95,9 +95,7 @@ function gone(): RequestError {
   return new RequestError("CANCELLED", "the client stopped reading the snapshot: request a new one");
 }
 
-/**
- * An empty member of a gzip file with a comment, such that the whole has a length that etcd's clients accept.
- */
+/** Returns an empty gzip member whose comment pads the snapshot to a length that etcd clients accept. */
 export function filling(bytes: number): Buffer {
   const head = Buffer.from([0x1f, 0x8b, 8, 16, 0, 0, 0, 0, 0, 0xff]);
   const end = Buffer.from([3, 0, 0, 0, 0, 0, 0, 0, 0, 0]);

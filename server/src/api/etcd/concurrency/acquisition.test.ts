@@ -197,7 +197,7 @@ describe("a Lock call during an overload", () => {
     expect([call.outcome, store.has("/l/b00")]).toMatchObject([{ code: "CANCELLED" }, false]);
   });
 
-  it("a Lock call reclaims its entry from another call of its lease after an overload", async () => {
+  it("after an overload, a Lock call rewrites a queue entry that another call with the same lease wrote last", async () => {
     const store = new Store();
     const [first] = [store.lock(WAITER), store.lock(WAITER)];
     await store.settle();

@@ -95,12 +95,12 @@ class Acquisition {
   readonly #queue: OwnerQueue;
   readonly #request: AcquireRequest;
   readonly #key: Key;
-  /** Creates the entry, and writes an existing one. */
+  /** The put that creates the entry, and the put that rewrites an existing entry. */
   readonly #create: Put;
   readonly #rewrite: Put;
   /** The revision of this call's last write; 0 before the first. */
   #claim = 0;
-  /** Whether it is known that the entry was not the owner before that write. */
+  /** Whether the entry is known not to have held the lock before this call's last write. */
   #wasWaiting = false;
 
   constructor(queue: OwnerQueue, request: AcquireRequest) {
@@ -160,7 +160,10 @@ class Acquisition {
       : new RequestError("SESSION_EXPIRED", "the lease has expired or was revoked");
   }
 
-  /** Voids the claim of another call on an entry that owns the lock. Returns false if the entry is gone. */
+  /**
+   * Rewrites the lock holder's entry, so that another call with the same lease can no longer delete it on
+   * failure. Returns false if the entry no longer exists.
+   */
   async #reclaim(createRevision: number): Promise<boolean> {
     const { client } = this.#request;
     if (client.isGone) throw cancelled();
@@ -179,7 +182,7 @@ class Acquisition {
     const { entries, revision } = await this.#queue.read(this.#request.name, client, true);
     const own = entries.find(({ key }) => key === this.#key);
     const predecessor = own && entries.findLast(({ createRevision }) => createRevision < own.createRevision);
-    // Nothing gets ahead of an entry later, so it has never been the owner.
+    // Entries never move back in the queue, so an entry with a predecessor has never held the lock.
     if (predecessor !== undefined) this.#wasWaiting = true;
     return { own, predecessor, revision };
   }

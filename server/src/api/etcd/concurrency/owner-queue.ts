@@ -22,7 +22,8 @@ import { originOf } from "../limits.js";
 
 /**
  * Reads and changes the queues of locks and elections. As in etcd and clientv3, a caller waits for every
- * older key below the name. That includes the whole queue, so the fence accepts the token of a granted call.
+ * older key below the lock's name. Those keys include all earlier queue entries, so a granted call's fencing
+ * token is valid.
  */
 export class OwnerQueue {
   readonly #operations: Operations;

@@ -113,7 +113,7 @@ async function bodyOf(request: IncomingMessage, bytesMax: number): Promise<strin
   request.setTimeout(STALLED_MS, () => request.destroy());
   const parts: Buffer[] = [];
   let bytes = 0;
-  // A body that is too large is read to its end: clients look for the response only then.
+  // Drain an oversized body, since clients read the response only after they finish sending.
   for await (const part of request as AsyncIterable<Buffer>) {
     bytes += part.length;
     if (bytes <= bytesMax) parts.push(part);
@@ -216,7 +216,7 @@ class GatewayAuthorizer {
     this.#state = state;
   }
 
-  /** Bytes of a request: the largest one of gRPC, in base64 and with the names of its fields. */
+  /** Maximum body size: the largest gRPC request, plus the overhead of base64 and JSON field names. */
   get bodyBytesMax(): number {
     return 2 * this.#state.requestLimits.requestBytesMax;
   }

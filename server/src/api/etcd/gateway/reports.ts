@@ -10,7 +10,7 @@ interface Report {
 
 type ReportingNode = Pick<NodeInfo, "readiness" | "leader" | "isLearner">;
 
-/** The checks of a probe by their names in etcd, each with why it fails; "" if it does not. */
+/** Maps the etcd name of each health check to its failure reason, or to "" if it passes. */
 type Checks = Readonly<Record<string, string>>;
 
 /** etcd's unauthenticated GET endpoints. */
@@ -32,7 +32,8 @@ export class Reports {
       return this.#health(query.get("serializable") === "true", query.getAll("exclude"));
     const [, probe, only] = /^\/(livez|readyz)(?:\/(\w+))?$/.exec(path) ?? [];
     if (probe === undefined) return undefined;
-    // Neither fails for lack of space: restarting the node, or taking it out of service, would free none.
+    // Neither liveness nor readiness fails for lack of space: restarting the node or taking it out of service
+    // would free none.
     return probed(probe === "livez" ? { serializable_read: "" } : this.#readiness(), only, query);
   }
 
@@ -47,7 +48,7 @@ export class Reports {
   #readiness(): Checks {
     const { readiness, isLearner } = this.#node;
     return {
-      // A node whose state differs from that of the others stops.
+      // This check always passes, because a node stops as soon as it detects that its state has diverged.
       data_corruption: "",
       serializable_read: "",
       linearizable_read: readiness.ready ? "" : readiness.reason,

@@ -15,7 +15,7 @@ const relations: Readonly<Record<CompareResult, Relation>> = {
   [CompareResult.NOT_EQUAL]: "notEqual",
 };
 
-/** @throws EtcdError for a compare that etcd refuses, or whose meaning it leaves open. */
+/** @throws EtcdError for a compare that etcd rejects or leaves undefined. */
 export function toCompare(compare: EtcdCompare): Compare {
   if (compare.key.length === 0) throw etcdError("emptyKey");
   const relation = relations[compare.result];

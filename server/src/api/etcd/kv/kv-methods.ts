@@ -40,7 +40,7 @@ export function kvMethods(operations: Operations, headers: Headers): UnaryMethod
         else operations.readWhole({ client }, range, done, freshness, selectionOf(request));
       }).catch(explained);
       const bytes = range.end === undefined ? 0 : resultBytes(result);
-      // A result from the cache of lists has no reservation yet.
+      // No memory has been reserved yet for a result that came from the list cache.
       if (bytes > bounds.unreservedBytesMax && client.memory?.isReserved === false)
         await reserved(client, bytes);
       const response = await inTurns(
@@ -70,7 +70,8 @@ export function kvMethods(operations: Operations, headers: Headers): UnaryMethod
       const txn = translated(operations, "txn", client, request, (given) =>
         toTxn(given, operations.state.requestLimits.txnOperationsMax),
       );
-      // Reserved before the write, whose result would otherwise wait in memory without a bound.
+      // Reserve memory before the write. Otherwise results waiting for a reservation could use unbounded
+      // memory.
       const expectedBytes = isReadOnly(txn)
         ? 0
         : Math.max(operations.state.returnedBytesOf(txn), readsPast(txn) ? TXN_PAST_BYTES_MAX : 0);
@@ -104,7 +105,7 @@ function streamedIfLarge<Response>(response: Response, bytes: number): Response 
   return isLarge ? new StreamedResponse(response) : response;
 }
 
-/** etcd's text for TOO_LARGE would blame the request. */
+/** Rewords TOO_LARGE, because etcd's message for it says that the request is too large, not the response. */
 function explained(thrown: unknown): never {
   throw thrown instanceof ResponseTooLarge ? responseTooLarge(thrown) : thrown;
 }

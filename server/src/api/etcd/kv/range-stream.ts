@@ -23,7 +23,8 @@ export function rangeStreamMethod(operations: Operations, headers: Headers): Str
 }
 
 /**
- * Reads the next chunk when the client has received the one before, so a range of any size needs one chunk.
+ * Reads the next chunk only after the client has received the previous one, so at most one chunk is in
+ * memory.
  */
 class RangeChunks implements StreamHandler<RangeRequest> {
   readonly #stream: EtcdStream<Written<RangeStreamResponse>>;

@@ -23,7 +23,7 @@ import { type LongResponse, responseWith } from "../responses/long-response.js";
 import { sorting } from "../responses/sorting.js";
 import { listOf } from "./key-value.js";
 
-/** Entries looked at in one step: less than a millisecond. */
+/** Maximum number of entries processed per step, which takes less than a millisecond. */
 const STEP_ENTRIES = 8_192;
 
 /** Whether a request has no filter, and asks for the order in which keys are stored. */

@@ -89,7 +89,7 @@ export function* buildingTxnResponse(
   });
 }
 
-/** The response to an operation, with its field in the response to the transaction. */
+/** The response to one operation of a transaction, and the `ResponseOp` field that holds it. */
 interface Answered {
   readonly field: Exclude<ResponseOp["response"]["case"], undefined>;
   readonly answer: Written<Message> | LongResponse;

@@ -184,7 +184,7 @@ export function keepAliveMethod(
   );
 }
 
-/** Requests that may wait on one stream. */
+/** Maximum number of pending requests per stream. */
 const WAITING_MAX = 1_024;
 /** Bytes of memory that an unsent response takes. */
 const RESPONSE_BYTES = 256;

@@ -13,7 +13,7 @@ export class LongResponse {
   readonly desc: DescMessage;
   /** The response without its list. */
   readonly head: Written<Message>;
-  /** The local name of the list. */
+  /** The property name of the list field. */
   readonly list: string;
   readonly slices: Iterable<Slice>;
 
@@ -32,7 +32,7 @@ export class StreamedResponse extends LongResponse {
   }
 }
 
-/** Some items of a list, or one that has a long response within it. */
+/** A slice of a list's items, or a single item that contains a nested long response. */
 export type Slice = readonly unknown[] | NestedResponse;
 
 /** A message with a long response in one of its fields, and nothing else. */

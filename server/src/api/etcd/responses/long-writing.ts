@@ -43,7 +43,10 @@ export function* measuring(response: LongResponse, form: Form): Steps<number> {
   return length;
 }
 
-/** A nested response follows its length. It is measured once, so that its bytes need not be kept. */
+/**
+ * A nested response is prefixed with its length. The length is cached, so that the encoded bytes need not be
+ * kept.
+ */
 const innerLengths = new WeakMap<LongResponse, number>();
 
 /** The protobuf encoding. It relies on concatenated messages merging their repeated fields. */

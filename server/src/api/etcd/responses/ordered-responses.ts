@@ -15,7 +15,7 @@ interface Sending {
 export class OrderedResponses {
   readonly #written: (response: LongResponse) => Promise<Buffer>;
   readonly #failed: (thrown: unknown) => void;
-  /** The first one is being written. */
+  /** Queued responses. The first is currently being encoded. */
   #waiting: Sending[] = [];
 
   /** `failed` is called if a response could not be written; then nothing more is sent. */

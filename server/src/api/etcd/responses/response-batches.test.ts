@@ -39,6 +39,6 @@ it("a thousand stream responses arrive as separate, ordered messages in a few so
     responses,
   );
   expect(sent).toEqual(responses);
-  // The first one at once, then 256 at a time.
+  // The first response is written immediately, and the rest in batches of 256.
   expect(writes).toBe(5);
 });

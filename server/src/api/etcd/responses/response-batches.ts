@@ -4,7 +4,7 @@ import { ServerInterceptingCall, type ServerInterceptor } from "@grpc/grpc-js";
 // and one system call each. A change that matches a thousand watches of a stream produces a thousand
 // messages, so queued messages are written together.
 
-/** Responses that are serialized and sent at once: about a millisecond of work. */
+/** Maximum number of responses per batch. Serializing and sending them takes about a millisecond. */
 const BATCH_RESPONSES_MAX = 256;
 
 /** Responses that are written as one message, and that the client receives as several. */

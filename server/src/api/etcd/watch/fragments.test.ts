@@ -4,7 +4,10 @@ import { type Sent, watchedStore } from "./watch-stream.test-support.js";
 
 const KEYS = 5_000;
 
-/** A stream whose watch 0 has been sent the first fragments of a revision that all its watches match. */
+/**
+ * Opens a stream with three watches that match one large revision. Watch 0 has received only its first
+ * fragments.
+ */
 function withinRevision() {
   const { run, open } = watchedStore();
   for (let n = 0; n < KEYS; n++) for (const name of ["a", "b"]) run(put(`/d/${name}/${n}`));

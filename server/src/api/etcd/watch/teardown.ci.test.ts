@@ -24,7 +24,7 @@ it.each([
   expect(hub.count).toBe(left);
   for (const client of clients) endings[ending](client);
   expect(left - hub.count).toBeLessThanOrEqual(SWEPT_WATCHES_MAX);
-  // Its watch has not been removed yet.
+  // Change a key whose watch is still waiting to be removed.
   run(put(`/d/${watches - 1}/key`));
   for (left = hub.count; left > 0; left = hub.count) {
     await nextIteration();

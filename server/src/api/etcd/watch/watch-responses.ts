@@ -11,7 +11,7 @@ import { keyToEtcd } from "../keys.js";
 import { toKeyValue } from "../kv/key-value.js";
 import { type LongResponse, responseWith } from "../responses/long-response.js";
 
-/** Stands for no watch, and for all watches of a stream. */
+/** The watch ID of a response that belongs to no watch, or to all watches of the stream. */
 export const NO_WATCH = -1n;
 
 /** The fields of a watch response besides its header and id. */

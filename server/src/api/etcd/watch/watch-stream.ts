@@ -35,7 +35,7 @@ const PROGRESS_POLL_MS = 50;
 /** Maximum size of one revision for a watch that did not request fragments. */
 const REVISION_BYTES_MAX = 64 * 1024 * 1024;
 
-/** Requests that may wait on one stream while a watch is created. */
+/** Maximum number of requests queued on a stream while a watch is being created. */
 const REQUESTS_MAX = 1_024;
 
 type Reply = Written<WatchResponse> | LongResponse;
@@ -70,7 +70,8 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
   /** The watch that has been sent some fragments of a revision, but not the last. */
   #fragmented: bigint | undefined;
   /**
-   * Responses that wait for that fragment. No request is served meanwhile, so each watch adds at most two.
+   * Responses deferred until the last fragment is sent. No request is served meanwhile, so each watch adds at
+   * most two.
    */
   readonly #deferred: Reply[] = [];
 
@@ -140,7 +141,7 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
     }
   }
 
-  /** The next request can be served. */
+  /** Marks the watch creation as finished, so that the next request can be served. */
   #created(): void {
     this.#isCreating = false;
     // Deferred, so that it does not run inside the call that creates the watch.
@@ -150,7 +151,7 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
   #create(request: WatchCreateRequest): void {
     const spec = toSpec(request);
     const start = numberOf(request.startRevision);
-    // A watch that is refused takes no id.
+    // A rejected watch does not consume an ID.
     const id = spec === undefined ? undefined : this.#idFor(request.watchId);
     if (spec === undefined || id === undefined) {
       const problem =
@@ -162,7 +163,8 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
     let isCreating = true;
     const watch = new EtcdWatch(this, id, spec, request.fragment, (isOver) => {
       if (isOver) this.#byId.delete(id);
-      // The end of an older watch must not let the next request overtake this one.
+      // Report completion only once. This callback runs again when the watch ends, when another watch may be
+      // being created.
       if (isCreating) this.#created();
       isCreating = false;
     });

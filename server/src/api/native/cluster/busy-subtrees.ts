@@ -11,9 +11,8 @@ export interface BusySubtree {
 const NEARLY_ALL = 0.75;
 
 /**
- * Where most changes were, given their keys: up to `countMax` subtrees, the busiest first, none within
- * another. Each is narrowed down as long as one child has nearly all of its changes, if need be to a single
- * key.
+ * Returns up to `countMax` disjoint subtrees that contain the most changed keys, busiest first. A subtree is
+ * replaced by its child as long as one child has nearly all of its changes, down to a single key.
  */
 export function busySubtrees(keys: readonly Key[], countMax: number): BusySubtree[] {
   const paths = keys.filter((key) => key.startsWith("/"));

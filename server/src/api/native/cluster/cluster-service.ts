@@ -95,7 +95,8 @@ export function addClusterService(
     });
   };
 
-  // These concern the node, whatever its history, and a joining node has no history yet.
+  // These calls skip the history ID check: they concern the node itself, and a joining node has no history ID
+  // yet.
   const unbound = {
     status,
     report: reportCall(state, identity.reported),

@@ -4,7 +4,7 @@ import { RequestError } from "../../../operations/errors.js";
 import { type LogLevel, logLevels } from "../../../options/server-options.js";
 import type { Method } from "../method.js";
 
-/** The least severity that a node logs. */
+/** A node's minimum log level. */
 export interface LogLevelSetting {
   readonly current: LogLevel;
   change(level: LogLevel): void;

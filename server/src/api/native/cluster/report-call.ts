@@ -21,7 +21,7 @@ export interface Reported {
   readonly timing: Pick<ServerOptions, "heartbeatMs" | "electionTimeoutMs">;
   readonly operations: {
     readonly counts: ReadonlyMap<string, number>;
-    /** By error code. */
+    /** Failure counts by error code. */
     readonly failures: ReadonlyMap<string, number>;
     readonly durations: ReadonlyMap<string, Durations>;
   };

@@ -6,7 +6,7 @@ import { toListResponse } from "./responses.js";
 /** The encoded nodes of a list response. */
 interface WrittenNodes {
   readonly bytes: Buffer;
-  /** Whether there are more than fit. */
+  /** Whether the list has more nodes than fit in the response. */
   readonly more: boolean;
 }
 

@@ -16,8 +16,8 @@ export class WatchOutflow {
   readonly #state: History;
   readonly #outflow: Outflow<Reply>;
   /**
-   * Not written yet: until the end of this event loop turn, or the next other reply, further watches may be
-   * added to it.
+   * A pending reply that other watches may still join. It is written at the end of this event-loop iteration,
+   * or before the next different reply.
    */
   #shared: SharedReply | undefined;
   #isClosed = false;
@@ -59,7 +59,7 @@ export class WatchOutflow {
     this.#outflow.close();
   }
 
-  /** Writes the events that waited for further watches. */
+  /** Writes the pending shared reply. */
   flush(): void {
     const shared = this.#shared;
     this.#shared = undefined;
