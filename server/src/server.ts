@@ -58,7 +58,7 @@ export interface RunningServer {
 export interface ServerExtras {
   /** Gives the log the names of members. */
   readonly names?: MemberNames;
-  /** Without it there is no `/metrics`. */
+  /** Renders `/metrics`. If absent, that endpoint is disabled. */
   readonly renderMetrics?: (measured: Measured) => Promise<string>;
   /** Receives the audit records. */
   readonly auditSink?: AuditSink | undefined;
@@ -345,7 +345,7 @@ function takeBack(directory: DataDirectory, made: Identity): void {
   if (made.founders.length > 0 && !existsSync(directory.peersFile)) emptyDataDirectory(directory, made);
 }
 
-/** Carries out the claim that `quorate auth regain` left in the data directory, if any. */
+/** Applies the request that `quorate auth regain` left in the data directory, if any. */
 function regainAdministration(node: Node, directory: string, audit: Audit | undefined, logger: Logger): void {
   const file = new ClaimFile(directory);
   try {
@@ -367,7 +367,7 @@ function nodeOptions(options: ServerOptions, identity: Identity): NodeOptions {
   };
 }
 
-/** Logs what gRPC would print, at debug level: whatever matters of it also reaches us as an error. */
+/** Redirects gRPC's own logging to the debug level, since important problems also surface as errors. */
 function quietGrpc(logger: Logger): void {
   const tell = (...said: unknown[]): void => logger.debug({ said: said.join(" ") }, "gRPC");
   setLogger({ error: tell, info: tell, debug: tell });
@@ -391,10 +391,7 @@ function openNode(setting: NodeSetting): Node {
   }
 }
 
-/**
- * Warns at each start of what anybody who reaches this machine can do, and of an address that clients cannot
- * use.
- */
+/** Warns at each start about unprotected ports, and about an advertised address that clients cannot use. */
 function warnOfOpenPorts(options: ServerOptions, logger: Logger, asksWhoCalls: boolean): void {
   const isOpen = ({ host }: ListenAddress): boolean => !isLoopback(host);
   const client = `${options.clientListen.host}:${options.clientListen.port}`;

@@ -5,10 +5,7 @@ export const durationBoundsMs = [
 
 /** A histogram of how long something took: cheap enough for every turn of the event loop. */
 export class Durations {
-  /**
-   * How many durations were within each bound and above the one before; the last is for those above all
-   * bounds.
-   */
+  /** The count in each bucket (not cumulative). The last bucket is for durations above all bounds. */
   readonly counts: number[] = Array<number>(durationBoundsMs.length + 1).fill(0);
   sumMs = 0;
 

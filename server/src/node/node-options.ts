@@ -5,8 +5,8 @@ import type { Identity } from "../storage/identity/identity-file.js";
 /** The memory of the process, which holds the state. */
 export interface WatchedHeap {
   /**
-   * The share that live objects take of the heap or, if that is more, of the container's memory limit: from 0
-   * to 1; undefined while unknown.
+   * The fraction of the heap limit or of the container's memory limit that live objects use, whichever is
+   * higher; undefined while unknown.
    */
   readonly share: number | undefined;
   /** Bytes that the process can still allocate, in the heap and in its container; garbage counts as used. */

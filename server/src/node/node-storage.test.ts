@@ -31,7 +31,7 @@ afterEach(async () => {
   expect(fatal).toEqual([]);
 });
 
-it("waits for the storage between small entries that change many stored bytes", async () => {
+it("applying waits for the state writer when small log entries rewrite large stored values", async () => {
   const bytesMax = 100_000;
   vi.spyOn(bounds, "flushBytesMax", "get").mockReturnValue(bytesMax);
   vi.spyOn(bounds, "unwrittenBytesMax", "get").mockReturnValue(bytesMax);
@@ -46,7 +46,7 @@ it("waits for the storage between small entries that change many stored bytes", 
   expect(largest).toBeLessThanOrEqual(bytesMax / largeValue(0).length + UNCOUNTED_VALUE_READS_MAX);
 });
 
-/** The node's state as a leader of the next term would have it, a hundred entries later. */
+/** Builds a snapshot from a leader of the next term that is 100 entries ahead of this node. */
 async function laterState() {
   const file = temporaryDirectory().stateFile;
   const { appliedIndex, appliedTerm } = await node.stateCopies.copyTo(file);

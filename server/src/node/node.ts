@@ -68,7 +68,10 @@ export class Node {
   #unapplied: readonly LogEntry[] = [];
   /** Whether the parts have yet to be notified of a tick. */
   #isTickDue = false;
-  /** Readies taken while an entry was being applied, whose reads and snapshots wait for the state. */
+  /**
+   * Ready batches taken from Raft while an entry was partly applied. Their reads and outgoing snapshots wait
+   * until it is finished.
+   */
   readonly #unanswered: Ready[] = [];
   /** Why the node does not participate in the cluster yet; undefined once it does. */
   #absence: string | undefined = "this node is starting";
@@ -167,7 +170,7 @@ export class Node {
     const raft = this.#raft;
     const { state, logQueue, snapshotInstallation } = this.#parts;
     if (this.#unfinished !== undefined) return false;
-    // A snapshot resets the log, after all earlier changes of it.
+    // Installing a snapshot resets the log, so all queued log writes must finish first.
     if (raft.hasSnapshotToInstall) return logQueue.isEmpty && snapshotInstallation.isPrepared;
     return state.flusher.isBehind ? raft.hasReadyWithoutEntries : raft.hasReady || this.#unapplied.length > 0;
   }
@@ -374,7 +377,7 @@ export class Node {
    */
   renewLeases(ids: readonly LeaseId[], peek: boolean, done: Renewed): void {
     if (this.#turns.over) done(stopping);
-    // Forwarding a keepalive needs no disk.
+    // A stalled disk is not checked here, since forwarding a keepalive does not use the disk.
     else if (this.#raft.isUnheard || this.#raft.isStalled || this.leader === 0) done(noQuorum);
     else this.#parts.leases.renew(ids, peek, done);
   }

@@ -20,7 +20,7 @@ interface Exchange {
  * timed only if no other is unanswered when it is sent: normally every one, under load only one now and then.
  */
 export class PeerRoundTrips {
-  /** By the member's id. */
+  /** Round-trip times by member ID. */
   readonly durations = new Map<number, Durations>();
   readonly #exchanges = new Map<number, Exchange>();
 

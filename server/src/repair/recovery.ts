@@ -9,7 +9,7 @@ import { makeDirectory } from "./new-cluster.js";
 import { lockForReading } from "./reading-lock.js";
 import type { Inspection, Recovered, RecoveryOptions } from "./report.js";
 
-/** Found at the top of a file system. */
+/** Names that do not make a directory count as non-empty, since the root of a file system has them. */
 const IGNORED = new Set(["lost+found"]);
 
 /**
@@ -84,7 +84,7 @@ function checkSurvivor(
       : ". If no other surviving member has intact data, --force recovers the readable part";
     throw new UnusableDataDirectory(`cannot recover: ${problem}${advice}`);
   }
-  // Without its state, only a log that was never cut holds everything.
+  // If the state is missing, the log has all the data only if it was never compacted.
   const tellsAll = state !== null || (log !== null && log.firstIndex === 1 && log.lastIndex > 0);
   if (tellsAll && identity?.standing !== "fresh") return;
   throw new UnusableDataDirectory(

@@ -9,16 +9,16 @@ import { lockForReading } from "./reading-lock.js";
 import type { Regained } from "./report.js";
 
 /**
- * Makes a token with which `user` is an administrator once the directory's node has been started, for when no
- * administrator has one any more. Whoever can write to the directory could read and forge everything anyway.
+ * Creates a token that makes `user` an administrator at the node's next start, for when all administrator
+ * credentials are lost. This grants no new access: anyone who can write to the directory could already read
+ * and forge everything.
  *
- * Invariant: the token itself is never on disk or in a log. The directory gets its hash, which is good for
- * one start.
- * @throws UnusableDataDirectory while a node uses the directory, or when no node takes part in a cluster with
- * it.
+ * Invariant: the token itself is never written to disk or logged. The directory stores its hash, which is
+ * used by one start only.
+ * @throws UnusableDataDirectory if the directory is in use, or does not belong to an active cluster member.
  */
 export function regain(directory: string, user: string): Regained {
-  // A name that members of every version accept.
+  // Restrict the user name to what members of every version accept.
   if (!isMemberName(user) || /^\.+$/.test(user)) {
     throw new ConfigurationError(
       `for this command, a user name must be 1 to 64 letters, digits, "_", "." or "-"; got "${user}"`,
@@ -35,8 +35,8 @@ export function regain(directory: string, user: string): Regained {
   const { secret, hash, record } = freshToken(user, "", "", 0);
   const file = new ClaimFile(directory);
   file.write({ user, id: record.id, hash, createdMs: record.createdMs });
-  // Root often runs this for a node that another user runs. If somebody has put a link there meanwhile, only
-  // the link changes its owner.
+  // Give the file to the directory's owner, since root often runs this for another user's node. If the file
+  // was replaced by a symbolic link meanwhile, only the link's owner changes.
   const { uid, gid } = statSync(directory);
   if (process.getuid?.() === 0) lchownSync(file.path, uid, gid);
   return { user, token: secret, node: identity.read().name };

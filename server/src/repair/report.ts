@@ -5,11 +5,14 @@ export interface IdentityReport {
   readonly memberId: string;
   /** 16 hexadecimal digits, as the log of its node shows it. */
   readonly clusterId: string;
-  /** `fresh` never took part, `formed` does; `removed`, `diverged` and `disowned` never may again. */
+  /**
+   * The member's lifecycle stage: `fresh` has not participated yet, and `formed` participates. `removed`,
+   * `diverged` and `disowned` may never participate again.
+   */
   readonly standing: string;
-  /** Random number of the directory, in hexadecimal digits. */
+  /** The random ID of the data directory, in hexadecimal. */
   readonly incarnation: string;
-  /** How often a process was started on it. */
+  /** The number of times a node was started on the directory. */
   readonly starts: number;
 }
 
@@ -79,12 +82,12 @@ export interface RecoveryRecord {
   readonly time: string;
   /** The directory or the snapshot file that was recovered from. For a file, the two ids below are "". */
   readonly from: string;
-  /** Name of the member that it belonged to. */
+  /** The name of the member whose data was recovered. */
   readonly member: string;
   readonly memberId: string;
   readonly clusterId: string;
   readonly history: string | null;
-  /** The last entry that it held. */
+  /** The last log entry in the recovered data. */
   readonly last: { readonly term: number; readonly index: number };
   /** The names of the abandoned members. */
   readonly members: readonly string[];
@@ -93,7 +96,7 @@ export interface RecoveryRecord {
 /** The result of inspecting a data directory. */
 export interface Inspection {
   readonly directory: string;
-  /** Whether a process uses it. Then nothing but its identity is read. */
+  /** Whether a process is using the directory. If so, only its identity is read. */
   readonly inUse: boolean;
   /** Null when there is none, or it cannot be read. */
   readonly identity: IdentityReport | null;
@@ -108,7 +111,10 @@ export interface Inspection {
   /** The members in the newest configuration, committed or not. */
   readonly members: readonly MemberReport[];
   readonly recovered: RecoveryRecord | null;
-  /** Why no node can start on it, and what to do, a line each; empty when one can. */
+  /**
+   * The problems that prevent a node from starting on the directory, each with a remedy; empty if there are
+   * none.
+   */
   readonly problems: readonly string[];
 }
 
@@ -153,6 +159,6 @@ export interface Regained {
   readonly user: string;
   /** Valid once the node has been started. It is not shown again. */
   readonly token: string;
-  /** Name of that node. */
+  /** The name of the node that must be started to activate the token. */
   readonly node: string;
 }

@@ -20,8 +20,8 @@ export interface ReadDirectory {
 }
 
 /**
- * Why no node would start on a directory, and what to do: a start checks the same things in this order, with
- * the same code where that writes nothing.
+ * Lists the problems that would prevent a node from starting on a directory, with remedies. It runs the
+ * startup checks in the same order, and shares the code of those that write nothing.
  */
 export function startProblems(read: ReadDirectory): string[] {
   const { path, identity } = read;
@@ -65,7 +65,7 @@ function checkTogether(
     lastIndex: () => image.last,
     term: (index: number) => image.entries.term(index),
     announcedInstall: () => image.announced,
-    // A start would write here.
+    // A real start would reset the log here, but an inspection must not write.
     reset: () => undefined,
   };
   alignLog(reaching, state?.machine ?? { appliedIndex: 0, appliedTerm: 0 });

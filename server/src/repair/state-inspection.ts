@@ -54,7 +54,7 @@ export function inspectState(file: string): {
   }
 }
 
-/** @throws UnusableDataDirectory when none can be made, as in a container that is read-only. */
+/** @throws UnusableDataDirectory if no temporary folder can be created, as in a read-only container. */
 function temporaryFolder(): string {
   try {
     return mkdtempSync(join(tmpdir(), "quorate-inspect-"));

@@ -45,12 +45,15 @@ it.runIf(existsSync(DESCRIPTORS))(
   },
 );
 
-it.runIf(existsSync(DESCRIPTORS))("a file that cannot be removed is closed, too", async () => {
-  const file = join(folder, "kept");
-  writeFileSync(file, "x");
-  const refuse = (): void => {
-    throw new Error("read-only");
-  };
-  expect(() => freeingInBackground([file], refuse)).toThrow("read-only");
-  await expect.poll(openFiles, { timeout: 10_000 }).toEqual([]);
-});
+it.runIf(existsSync(DESCRIPTORS))(
+  "a file's descriptor is closed even if unlinking the file fails",
+  async () => {
+    const file = join(folder, "kept");
+    writeFileSync(file, "x");
+    const refuse = (): void => {
+      throw new Error("read-only");
+    };
+    expect(() => freeingInBackground([file], refuse)).toThrow("read-only");
+    await expect.poll(openFiles, { timeout: 10_000 }).toEqual([]);
+  },
+);

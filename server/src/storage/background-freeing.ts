@@ -17,7 +17,10 @@ export function freeingInBackground(files: readonly string[], unlink: () => void
   }
 }
 
-/** None for a file that is missing or cannot be opened: that one is freed at once. */
+/**
+ * Opens a descriptor for a file. Returns none if the file is missing or cannot be opened, in which case
+ * unlinking frees it synchronously.
+ */
 function descriptorOf(file: string): number[] {
   try {
     return [openSync(file, "r")];

@@ -1,7 +1,8 @@
 import { crc32 } from "node:zlib";
 
 /**
- * Bytes that are collected before they are summed: most of the cost of a small row's checksum is the call.
+ * Rows up to this size are copied into one buffer and checksummed in one call, since call overhead dominates
+ * for small rows.
  */
 const ROW_BYTES_MAX = 8_192;
 

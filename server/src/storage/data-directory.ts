@@ -79,13 +79,12 @@ export function openDataDirectory(path: string): DataDirectory {
 const COMPANIONS = ["", "-wal", "-shm", ".new"];
 
 /**
- * Removes our files from a directory whose member never took part, or was removed. To be
- * called while nothing in it is open. The identity file is removed last, so that after a crash in between the
- * directory can be emptied again.
+ * Removes the node's files from a directory whose member never participated or was removed. No file in it may
+ * be open. The identity file is removed last, so that the call can be repeated after a crash.
  *
- * Invariant: only a directory that is `fresh` or `removed`, and still the caller's, is emptied, so no member
- * forgets a vote or an entry. Its notes about other members may go: whoever refused this one has its own
- * notes about all that took part.
+ * Invariant: only a `fresh` or `removed` directory that still belongs to the caller is emptied, so no member
+ * forgets a vote or an entry. Its records of other members can be dropped, since the member that rejected
+ * this node has its own records of all participants.
  */
 export function emptyDataDirectory(directory: DataDirectory, { incarnation, standing }: Identity): void {
   const { path, identityFile, stateFile, incomingFile, outgoingFile, peersFile } = directory;

@@ -14,8 +14,8 @@ export function removeDatabase(file: string): void {
 export function replaceDatabase(stateFile: string, file: string, close: () => void): void {
   freeingInBackground([stateFile, `${stateFile}-wal`], () => {
     close();
-    // The old file, once closed, is complete without these; left behind, they would be taken for the new
-    // file's. The rename replaces the file itself atomically, so there is always a state.
+    // Remove SQLite's auxiliary files: the closed database no longer needs them, and they would be mistaken
+    // for the new one's. The rename is atomic, so a state file always exists.
     for (const suffix of ["-wal", "-shm"]) rmSync(stateFile + suffix, { force: true });
     renameSync(file, stateFile);
   });

@@ -9,12 +9,13 @@ import { refusalBehind } from "./refusal-kind.js";
 export function writeDurably(file: string, text: string): void {
   const unfinished = `${file}.new`;
   try {
-    // It may be left from a crash, or be a link planted to make root write elsewhere.
+    // An existing temporary file may be left from a crash, or be a symbolic link planted to make root write
+    // elsewhere.
     rmSync(unfinished, { force: true });
     const descriptor = openSync(unfinished, "wx", 0o600);
     try {
       const bytes = Buffer.from(text);
-      // A nearly full disk may take only a part of them: the next call then reports why.
+      // A write to a nearly full disk may be partial. The next write then reports the error.
       for (let written = 0; written < bytes.length; ) written += writeSync(descriptor, bytes, written);
       fsyncSync(descriptor);
     } finally {
@@ -52,7 +53,7 @@ export function createPrivately(file: string): void {
   try {
     closeSync(openSync(file, "wx", 0o600));
   } catch (error) {
-    // SQLite, which opens the file next, would not say why it cannot.
+    // Report system errors now, since SQLite would fail to open the file without giving the cause.
     if (refusalBehind(error) !== undefined) throw error;
   }
 }

@@ -16,9 +16,9 @@ export type RefusalKind =
   | "device";
 
 /**
- * By error code of Node.js or SQLite. SQLite's match by prefix, since longer ones only add where it happened.
- * A code that is missing here is no refusal by the system: SQLITE_CORRUPT and SQLITE_NOTADB are damage,
- * ENOENT is a file that somebody removed.
+ * Maps Node.js and SQLite error codes to categories. SQLite codes match by prefix, since extended codes only
+ * add the location. Unlisted codes do not count as system errors: SQLITE_CORRUPT and SQLITE_NOTADB mean
+ * corruption, and ENOENT means that a file was removed.
  */
 const KINDS: readonly (readonly [code: string, kind: RefusalKind])[] = [
   ["ENOSPC", "full"],
@@ -57,7 +57,7 @@ const KINDS: readonly (readonly [code: string, kind: RefusalKind])[] = [
 /** SQLite calls these disk errors, but the disk did return data: they are just not what was written. */
 const DAMAGE = /^SQLITE_IOERR_(?:SHORT_READ|DATA)/;
 
-/** A refusal, and the error that reported it. */
+/** An operating system error and its category. */
 export interface Refusal {
   readonly kind: RefusalKind;
   readonly cause: Error;
@@ -66,10 +66,7 @@ export interface Refusal {
 /** Errors that already say what is wrong and what to do, whatever caused them. */
 const PLAIN = [UnusableDataDirectory, CorruptData];
 
-/**
- * The refusal by the operating system that caused an error, however often it was wrapped; undefined if there
- * is none.
- */
+/** Finds the operating system error in an error's chain of causes; undefined if there is none. */
 export function refusalBehind(error: unknown): Refusal | undefined {
   for (let each = error; each instanceof Error; each = each.cause) {
     if (PLAIN.some((plain) => each instanceof plain)) return undefined;

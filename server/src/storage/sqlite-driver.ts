@@ -21,10 +21,7 @@ export function openSqlite(file: string, options: Options): Database {
   return db;
 }
 
-/**
- * Loads the driver with a database in memory: otherwise the first file to be opened would seem to be at
- * fault.
- */
+/** Loads the driver by opening an in-memory database, so that a load failure is not blamed on a data file. */
 function loadDriver(): void {
   if (isLoaded) return;
   try {

@@ -70,7 +70,10 @@ export function damageOf(file: string, error: unknown): unknown {
 /** How a check reports a page that the device did not return: SQLITE_IOERR_READ or SQLITE_IOERR_CORRUPTFS. */
 const UNREADABLE_PAGE = /error code=(?:266|8458)\b|failed to get page/;
 
-/** Reads the file again, up to its first defect. That may take long, but its user has already failed. */
+/**
+ * Rereads the file up to the first corruption. This may be slow, which is acceptable since the caller has
+ * already failed.
+ */
 function isMalformed(file: string): boolean {
   let db: Database | undefined;
   try {

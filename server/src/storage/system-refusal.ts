@@ -20,8 +20,8 @@ export class SystemRefusal extends Error {
   }
 
   /**
-   * The refusal behind an error, with a message that names the directory, its member and a remedy; undefined
-   * when there is none.
+   * Wraps the underlying operating system error with a message that names the directory, its member and a
+   * remedy; undefined if there is no such error.
    */
   static of(error: unknown, directory: string, member: string): SystemRefusal | undefined {
     if (error instanceof SystemRefusal) return error;
@@ -34,7 +34,10 @@ export class SystemRefusal extends Error {
   }
 }
 
-/** SQLite distinguishes a full disk from other errors, but neither a quota nor a limit of the process. */
+/**
+ * Whether SQLite's error may hide the real cause: it identifies a full disk, but not an exceeded quota or
+ * process limit.
+ */
 function isVague(kind: RefusalKind): boolean {
   return kind === "device" || kind === "unopened";
 }

@@ -26,7 +26,10 @@ export function addAcquaintanceService(
   server: Server,
   admission: Admission,
   logger: Logger,
-  /** Durably notes the caller's incarnation unless one is known; returns the known one. */
+  /**
+   * Durably records the caller's incarnation (data directory ID) unless one is already recorded. Returns the
+   * recorded one.
+   */
   acquaint: (id: number, incarnation: string) => string,
 ): void {
   const answer: handleUnaryCall<AcquaintRequest, AcquaintResponse> = (call, callback) => {
@@ -43,8 +46,8 @@ export function addAcquaintanceService(
 }
 
 /**
- * Introduces this node to a peer. Resolves to the incarnation under which the peer knows it; rejects as
- * `callOnce` does.
+ * Registers this node with a peer. Resolves to the incarnation (data directory ID) that the peer has recorded
+ * for it; rejects as `callOnce` does.
  */
 export async function introduceTo(
   address: string,

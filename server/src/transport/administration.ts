@@ -19,14 +19,14 @@ export type AdministeredChange = Exclude<AdministerRequest["request"], { case: u
 const NOT_UNDERSTOOD = status.INVALID_ARGUMENT;
 
 /**
- * Whether an error of passOn() says that the other node's version does not know such changes: then it made
- * none.
+ * Whether an error from passOn() means that the peer's version does not support the change, which was
+ * therefore not made.
  */
 export function isNotUnderstood(error: unknown): boolean {
   return error instanceof Error && "code" in error && error.code === NOT_UNDERSTOOD;
 }
 
-/** Adds the call by which other nodes pass such changes on to this one. */
+/** Adds the RPC by which other nodes forward membership changes and leadership transfers to this node. */
 export function addAdministrationService(
   server: Server,
   admission: Admission,

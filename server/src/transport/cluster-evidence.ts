@@ -21,7 +21,10 @@ export function addEvidence(metadata: Metadata, { historyId, incarnation }: Clus
   if (incarnation !== "") metadata.set(INCARNATION_KEY, incarnation);
 }
 
-/** Whether a call comes from this node's cluster. A new node and an older version send no evidence. */
+/**
+ * Checks the history ID and data directory ID that a caller expects against this node's, to tell whether both
+ * belong to the same cluster. New nodes and older versions send neither.
+ */
 export function compareEvidence(metadata: Metadata, own: ClusterEvidence): "same" | "different" | "unknown" {
   const pairs = [
     [metadata.get(HISTORY_KEY)[0], own.historyId],

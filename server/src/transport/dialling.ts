@@ -16,11 +16,14 @@ export type Dialling = (
   readonly lookup?: Lookup | undefined;
   readonly credentials: ChannelCredentials;
   readonly options: Readonly<Record<string, string>>;
-  /** Opens a connection for frames, as secure as those of gRPC. Without it, only gRPC is spoken. */
+  /**
+   * Opens a connection for the framed protocol, with the same TLS settings as gRPC. If absent, only gRPC is
+   * used.
+   */
   readonly connect?: (() => Duplex) | undefined;
 };
 
-/** The same dialling, for a node that sends no frames. */
+/** Returns dial settings that use only gRPC, not the framed protocol. */
 export function withoutFrames(dialling: Dialling): Dialling {
   return (address, target) => ({ ...dialling(address, target), connect: undefined });
 }

@@ -50,7 +50,7 @@ const plainCall = (handshake: Handshake): IncomingCall => ({
 const check = (changed: Partial<Handshake>, admitting: Partial<Admission> = {}) =>
   checkHandshake(plainCall({ ...right, ...changed }), { ...admission, ...admitting });
 
-it("the handshake admits a peer with its recorded incarnation", () => {
+it("the handshake admits a peer whose data directory ID matches the recorded one", () => {
   expect(check({})).toEqual({
     id: 2,
     isVerified: true,
@@ -88,19 +88,19 @@ const refused = (changed: Partial<Handshake>, admitting: Partial<Admission> = {}
   return Object.assign(new Error(), refusal);
 };
 
-it("accepts a member's newest start lineage, and permanently rejects an older one", () => {
+it("accepts a member's latest process start, and permanently rejects an older one", () => {
   expect(check({ lineage })).toMatchObject({ id: 2, lineage });
   const older = { number: 6, nonce: "66", before: [] };
   const refusal = refused({ lineage: older });
   expect(refusal).toMatchObject({ details: expect.stringMatching(/\(start 7 .* the caller is start 6\)/) });
   expect(isDisownedRefusal(refusal, { ...right, lineage: older })).toBe(true);
-  // The rejection does not apply to the peer's next start, which has another lineage.
+  // The rejection names one process start, so it does not apply after the peer restarts.
   expect(isDisownedRefusal(refusal, { ...right, lineage })).toBe(false);
   expect(isDisownedRefusal(refusal, right)).toBe(false);
   expect(isRemoval(refusal, right)).toBe(false);
 });
 
-it("admits a peer that sends no start lineage, but rejects a malformed one", () => {
+it("admits a peer that sends no restart history, but rejects a malformed one", () => {
   expect(check({})).toMatchObject({ id: 2, lineage: undefined });
   for (const nonce of ["", "xyz", "1".repeat(40)]) {
     expect(check({ lineage: { number: 8, nonce, before: [] } })).toMatchObject({
@@ -113,7 +113,7 @@ it("permanently stops a peer that returns with another data directory", () => {
   expect(isDisownedRefusal(refused({ incarnation: "bb" }), { ...right, incarnation: "bb" })).toBe(true);
 });
 
-it("returns a retryable error if a peer's start lineage cannot be recorded", () => {
+it("returns a retryable error if a peer's process start cannot be recorded", () => {
   const full = (): never => {
     throw new Error("ENOSPC");
   };
@@ -164,7 +164,7 @@ it("a node that does not participate yet rejects Raft traffic, but accepts intro
   expect(identify(plainCall({ ...right, incarnation: "bb" }), forming)).toMatchObject({ id: 2 });
 });
 
-it("rejects a malformed incarnation", () => {
+it("the handshake rejects a malformed data directory ID", () => {
   expect(check({ incarnation: "" })).toMatchObject({ code: status.FAILED_PRECONDITION });
   expect(check({ incarnation: "no hex" })).toMatchObject({ code: status.FAILED_PRECONDITION });
 });
@@ -196,20 +196,23 @@ const finalRefusals = [
 it.each([
   { historyId: "theirs", incarnation: "" },
   { historyId: "", incarnation: "22" },
-])("rejects a node of a twin installation without recording or stopping it: %o", (theirs) => {
-  const meet = (): never => {
-    throw new Error("recorded");
-  };
-  for (const changed of [...finalRefusals, { from: 3, lineage }]) {
-    const refusal = check({ ...changed, evidence: () => theirs }, { meet });
-    expect(refusal).toEqual({
-      code: status.FAILED_PRECONDITION,
-      details: expect.stringContaining("another installation"),
-    });
-  }
-});
+])(
+  "rejects a node of another installation with the same cluster ID, without recording or stopping it: %o",
+  (theirs) => {
+    const meet = (): never => {
+      throw new Error("recorded");
+    };
+    for (const changed of [...finalRefusals, { from: 3, lineage }]) {
+      const refusal = check({ ...changed, evidence: () => theirs }, { meet });
+      expect(refusal).toEqual({
+        code: status.FAILED_PRECONDITION,
+        details: expect.stringContaining("another installation"),
+      });
+    }
+  },
+);
 
-it("stops a caller without evidence, such as an older version, only if it knows the caller's directory", () => {
+it("a caller that cannot prove its cluster is permanently stopped only if its data directory ID is known", () => {
   const evidence = () => ({ historyId: "", incarnation: "" });
   for (const changed of finalRefusals)
     expect(refused({ ...changed, evidence })).not.toHaveProperty("metadata");
@@ -217,7 +220,7 @@ it("stops a caller without evidence, such as an older version, only if it knows 
   expect(isRemoval(Object.assign(new Error(), known), { ...right, from: 4 })).toBe(true);
 });
 
-it("ignores the final refusals of an older version, which sends them to any cluster", () => {
+it("ignores permanent rejections from older versions, which also send them to nodes of other clusters", () => {
   for (const changed of finalRefusals) {
     const refusal = check(changed);
     const [error, caller] = [Object.assign(new Error(), refusal), { ...right, ...changed }];

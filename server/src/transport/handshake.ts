@@ -23,13 +23,16 @@ export interface Handshake {
   readonly clusterId: number;
   readonly from: number;
   readonly to: number;
-  /** Random number of the caller's data directory. */
+  /** The random ID of the caller's data directory. */
   readonly incarnation: string;
   /** host:port at which the caller can be dialled, "" when it does not know. */
   readonly address: string;
   /** Whether a configuration change set that address, so that it is valid for every peer. */
   readonly readdressed: boolean;
-  /** Which run of a process on that directory the caller is. Some versions do not send it. */
+  /**
+   * Identifies the caller's process start and earlier starts on its data directory. Some versions do not send
+   * it.
+   */
   readonly lineage?: StartLineage;
   /** The caller's timing settings. Some versions do not send them. */
   readonly timing?: Timing;
@@ -41,8 +44,8 @@ export interface Handshake {
 export interface Caller {
   readonly id: number;
   /**
-   * Whether it has shown that it belongs to this very cluster. Invariant: no other caller that has data gets
-   * a refusal that stops it permanently.
+   * Whether the caller has proved that it belongs to this cluster. Invariant: an unverified caller that has
+   * data never gets a rejection that stops it permanently.
    */
   readonly isVerified: boolean;
   readonly incarnation: string;
@@ -74,28 +77,31 @@ export interface Admission extends KnownNames, ClusterEvidence {
   readonly clusterId: number;
   readonly self: number;
   readonly timing: Timing;
-  /** The incarnation under which a current or former member is known. */
+  /** The recorded incarnation (data directory ID) of a current or former member. */
   incarnationOf(id: number): string | undefined;
   /** Called when a member of another cluster mistakes this node for one of its own. */
   mistakenBy(id: number, address: string): void;
-  /** Another incarnation than this one under which the member is known; undefined if there is none. */
+  /**
+   * Returns the member's recorded data directory ID if it differs from `incarnation`, and otherwise
+   * undefined.
+   */
   otherIncarnationOf(id: number, incarnation: string): string | undefined;
   /**
-   * Records a member's newest start lineage: durably, except for unknown callers beyond a limit. If this
-   * lineage is superseded, returns the accepted one. Throws if it cannot be recorded.
+   * Records a member's latest process start, durably except for unknown callers beyond a limit. If a
+   * different start supersedes this one, returns that start. Throws if recording fails.
    */
   meet(id: number, lineage: StartLineage): StartLineage | undefined;
   /** Whether a committed entry removed the member from the cluster. */
   isRemoved(id: number): boolean;
   /**
-   * SHA-256 of the unsettled certificates that were accepted, by the member that each caller claims to be.
+   * The SHA-256 of each provisionally accepted certificate, keyed by the member ID that the caller claims.
    */
   readonly unsettledCallers: Map<number, string>;
   /** Why the node does not take part yet; undefined when it does. */
   readonly absence: string | undefined;
 }
 
-/** How many callers with unsettled certificates are remembered: more than any cluster has members. */
+/** Maximum number of provisionally accepted certificates to remember. It exceeds the size of any cluster. */
 const UNSETTLED_MAX = 64;
 
 const UNVERIFIED = "The caller may instead belong to another installation with the same names and token";
@@ -154,7 +160,10 @@ export function disownedRefusal(clusterId: number, caller: Caller, details: stri
   return { code: status.FAILED_PRECONDITION, details, metadata };
 }
 
-/** The rejection of a superseded start lineage, with a message for the operators of both nodes. */
+/**
+ * The rejection for a caller whose process start was superseded by another, with a message for the operators
+ * of both nodes.
+ */
 export function overtaken(clusterId: number, caller: Caller, newest: StartLineage): Refusal {
   const number = caller.lineage?.number ?? 0;
   return disownedRefusal(
@@ -228,7 +237,7 @@ export function checkHandshake(call: IncomingCall, admission: Admission): Caller
 }
 
 /**
- * Records the start lineage of an identified caller. Returns a rejection, or undefined if the caller is
+ * Records the process start of an identified caller. Returns a rejection, or undefined if the caller is
  * accepted.
  */
 export function recordLineage(
@@ -248,9 +257,9 @@ export function recordLineage(
 }
 
 /**
- * Who the caller claims to be, if it belongs to this cluster and means this node, and its certificate, if it
- * has one, agrees. Its incarnation is not checked. `isEmpty` is for calls that only a node without data
- * makes.
+ * Returns the caller's claimed identity after checking its cluster, the node that it addresses, and its
+ * certificate, if any. Its data directory ID is not checked. `isEmpty` marks calls that only a node without
+ * data makes.
  */
 export function identify(
   call: IncomingCall,
@@ -263,7 +272,7 @@ export function identify(
   return certificate === undefined ? caller : certified(caller, certificate, admission);
 }
 
-/** Checks an unsettled certificate again, by what this node knows now. */
+/** Rechecks a provisionally accepted certificate against the current membership. */
 export function settle(caller: Caller, admission: Admission): Caller | Refusal {
   return caller.unsettled === undefined ? caller : certified(caller, caller.unsettled, admission);
 }

@@ -1,7 +1,7 @@
 import type { ExchangeRequest } from "@quorate/proto";
 import type { IncomingCall, Refusal } from "./handshake.js";
 
-/** A call of Exchange by a peer, by gRPC or in frames. */
+/** An incoming Exchange call from a peer, over gRPC or the framed protocol. */
 export interface IncomingExchange extends IncomingCall {
   getPeer(): string;
   /** Ends the call. */
@@ -11,6 +11,6 @@ export interface IncomingExchange extends IncomingCall {
 /** An accepted Exchange call. */
 export interface Exchange {
   receive(request: ExchangeRequest): void;
-  /** The caller has ended it, or is gone. */
+  /** Called when the caller ends the call or disconnects. */
   end(): void;
 }

@@ -7,8 +7,8 @@ import type { Dialling } from "./dialling.js";
 /** gRPC settings of a connection between peers. */
 export const peerChannelOptions = {
   "grpc.enable_channelz": 0,
-  // By default, gRPC dials through the proxy that `http_proxy` names. That one leads out of the network that
-  // the nodes share.
+  // By default, gRPC dials through `http_proxy`. Such a proxy is for outbound traffic, not for the cluster's
+  // own network.
   "grpc.enable_http_proxy": 0,
   "grpc.use_local_subchannel_pool": 1,
   "grpc.max_receive_message_length": bounds.grpcMessageBytesMax,
@@ -22,7 +22,7 @@ export function dialledClient(address: string, dialling: Dialling, target = addr
   const { credentials, options } = dialling(address, target);
   return new Client(target, endingSilentConnections(credentials), {
     ...peerChannelOptions,
-    // A proxy routes by the name.
+    // Send the host name instead of the resolved IP address, since a proxy routes by name.
     "grpc.default_authority": address,
     ...options,
   });
@@ -71,7 +71,8 @@ export async function callOnce<Request, Response>(
       });
     } catch (error) {
       if (!hasStatus(error, status.UNAVAILABLE) && !hasStatus(error, status.DEADLINE_EXCEEDED)) throw error;
-      // "localhost" also resolves to an address on which nothing listens, which explains nothing.
+      // Prefer other errors to ECONNREFUSED: a name such as "localhost" may also resolve to an address where
+      // nothing listens.
       if (failure === undefined || !String(error).includes("ECONNREFUSED")) failure = error;
     } finally {
       client.close();

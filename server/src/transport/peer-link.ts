@@ -46,12 +46,13 @@ export interface LinkListener {
   readonly onLost: () => void;
   /** The connection that carries entries broke, or could not be opened. `onLost` is called as well. */
   readonly onBroken: () => void;
-  /** A call that the peer had accepted ended, and not by this node. */
+  /** An accepted call was ended by the peer or the network. */
   readonly onEnded: () => void;
   /** The peer refused the call because this node was removed from the cluster. */
   readonly onRemoved: (details: string) => void;
   /**
-   * The peer refused the call because it knows this node's member as another data directory, or a newer copy.
+   * The peer rejected the call because it has recorded a different data directory for this member, or a newer
+   * copy of this one.
    */
   readonly onDisowned: (details: string) => void;
 }
@@ -103,7 +104,7 @@ export class PeerLink {
   #logger: Logger;
   #channel: Client;
   #call: ClientWritableStream<ExchangeRequest> | undefined;
-  /** The messages for that call. */
+  /** The outgoing messages of the current call. */
   #queue: SendQueue | undefined;
   /**
    * A stream for the small messages that leadership, reads and leases depend on, opened once the peer accepts
@@ -123,7 +124,7 @@ export class PeerLink {
    */
   readonly #lastProblems = new Map<string, string>();
   #connected = false;
-  /** Whether the last call that the peer accepted has ended, and not by this node. */
+  /** Whether the last accepted call was ended by the peer or the network. */
   #ended = false;
   /** The call whose timeout was shortened because the peer is alive. */
   #hurried: ClientWritableStream<ExchangeRequest> | undefined;
@@ -154,7 +155,7 @@ export class PeerLink {
     this.#dial();
   }
 
-  /** For other kinds of calls to the same peer. */
+  /** The gRPC client, for other RPCs to the same peer. */
   get client(): Client {
     return this.#channel;
   }
@@ -174,9 +175,8 @@ export class PeerLink {
   }
 
   /**
-   * Sets where to look for the peer from now on, likeliest first. A call that it has accepted goes on, and
-   * the address where it last accepted one is still tried: the peer is there until it is restarted elsewhere,
-   * and a mistyped address does no harm.
+   * Sets the peer's candidate addresses, most likely first. An accepted call stays open, and the last working
+   * address is still tried, since the peer stays there until it restarts. So a mistyped address does no harm.
    */
   mayBeAt(addresses: Addresses): void {
     const reached = this.#reached;
@@ -227,16 +227,16 @@ export class PeerLink {
   }
 
   /**
-   * Whether the last call that the peer accepted has ended, and not by this node: the peer's process may have
-   * ended, too.
+   * Whether the last accepted call was ended by the peer or the network, which suggests that the peer's
+   * process has exited.
    */
   get hasEnded(): boolean {
     return this.#ended;
   }
 
   /**
-   * Sends heartbeats and other urgent messages on a stream of their own, or else before all that has not
-   * reached the stream yet.
+   * Sends messages. Heartbeats and other urgent messages use their own stream or, if it is unavailable,
+   * overtake queued messages.
    */
   send(messages: readonly PeerMessage[]): void {
     const sorted = this.#urgentMessages.sort(messages, performance.now());

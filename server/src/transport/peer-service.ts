@@ -85,8 +85,8 @@ function beginExchange(
 }
 
 /**
- * Adds the incoming half of the peers' protocol to a gRPC server. Returns what serves it in frames; callers
- * are offered those only if `offersFrames`.
+ * Adds the server side of the peer protocol to a gRPC server. Returns the handler for framed connections,
+ * which are advertised to callers only if `offersFrames` is set.
  */
 export function addPeerService(
   server: Server,
@@ -128,8 +128,9 @@ export function addPeerService(
 }
 
 /**
- * A caller that was accepted, or why it no longer is: it was removed, and would otherwise ask for votes for
- * ever, another process of its member has called since, or its certificate turned out to be another member's.
+ * Rechecks an accepted caller. It is rejected if it was removed (it would otherwise request votes forever),
+ * if another process of the same member has connected since, or if its certificate turned out to be another
+ * member's.
  */
 function recheckCaller(caller: Caller, admission: Admission): Caller | Refusal {
   const { id, lineage } = caller;

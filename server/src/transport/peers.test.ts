@@ -140,7 +140,7 @@ it("remembers a member's last working address across address changes of either n
   const link = peers.link(2) ?? expect.fail();
   expect(link.reachedAt).toBe(nowhere(2));
   peers.update([member(2, nowhere(22))], "h:11", true);
-  // Nobody takes its call at the new address.
+  // Nothing listens at the new address, so the link falls back to the old one.
   expect([peers.link(2) === link, link.address]).toEqual([true, nowhere(22)]);
   await vi.waitUntil(() => link.address === nowhere(2), { timeout: 10_000 });
 });

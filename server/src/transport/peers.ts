@@ -15,7 +15,10 @@ export interface PeerAddress {
   readonly before?: readonly string[];
 }
 
-/** Most links to callers outside this node's configuration: more than any change of members adds at once. */
+/**
+ * Maximum number of links to callers outside this node's configuration. No membership change adds this many
+ * at once.
+ */
 const GUESTS_MAX = 16;
 
 /** This node's identity for its peers, and callbacks for what happens to the links. */
@@ -39,7 +42,10 @@ export interface PeersOptions {
   readonly onDisconnected: (peer: number) => void;
   /** A peer says that this node was removed from the cluster. */
   readonly onRemoved: (details: string) => void;
-  /** A peer says that it knows this node's member as another data directory, or a newer copy. */
+  /**
+   * A peer reports that it has recorded a different data directory for this member, or a newer copy of this
+   * one.
+   */
   readonly onDisowned: (details: string) => void;
 }
 
@@ -56,13 +62,13 @@ export class Peers {
   /** The addresses of members according to the configuration. */
   readonly #configured = new Map<number, readonly string[]>();
   /**
-   * Where callers say that a configuration change moved them: without this, a node that lacks the change
-   * could not answer.
+   * New addresses that callers report for themselves after a configuration change. A node that lacks the
+   * change needs them to respond.
    */
   readonly #claims = new Map<number, string>();
   /** Streams that each caller has open to this node. */
   readonly #callers = new Map<number, number>();
-  /** Their incarnations: a node that has just joined knows nothing else about its leader. */
+  /** The data directory IDs of callers. A node that has just joined knows nothing else about its leader. */
   readonly #incarnations = new Map<number, string>();
   readonly #queued = new Map<number, PeerMessage[]>();
   #ownAddress = "";

@@ -5,15 +5,15 @@ import { SendQueue } from "./send-queue.js";
 /** Milliseconds before a stream that broke is opened again. */
 const REOPEN_MS = 1_000;
 
-/** Marks the calls of such streams, whatever they carry, so that a peer warns only once for each link. */
+/** The metadata key that marks every side stream, so that a peer logs a warning only once per link. */
 export const SIDE_KEY = "quorate-urgent";
 
-/** Makes a call, over a connection of its own, to where the peer was reached. */
+/** Opens a call on a new connection to the peer's current address. */
 export type Way = (listener: CallListener) => OutgoingCall;
 
 /** Dependencies of {@link SideStream}. */
 export interface SideStreamParts {
-  /** The best first. After a call that the peer did not accept, the next way is tried. */
+  /** The transports, in order of preference. If the peer does not accept a call, the next one is tried. */
   readonly ways: readonly Way[];
   /** Milliseconds in which the peer must accept a call. */
   readonly dialTimeoutMs: number;
@@ -39,7 +39,8 @@ export class SideStream {
   }
 
   /**
-   * Returns whether all will be sent; undefined while the peer has not accepted the stream, when nothing is.
+   * Returns whether all messages were queued. Until the peer accepts the stream, queues nothing and returns
+   * undefined.
    */
   send(messages: readonly PeerMessage[]): boolean | undefined {
     return this.#queue?.send(messages);

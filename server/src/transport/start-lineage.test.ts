@@ -7,17 +7,17 @@ const lineage = (number: number, ...nonces: string[]): StartLineage => ({
   before: nonces.slice(1),
 });
 
-it("accepts a start lineage that equals or descends from the recorded one", () => {
+it("accepts a peer's process start if it is the recorded start or a later one on the same directory", () => {
   const known = lineage(4, "d", "c");
   expect(isAcceptedStart(lineage(4, "d", "c"), known)).toBe(true);
   expect(isAcceptedStart(lineage(5, "e", "d", "c"), known)).toBe(true);
   expect(isAcceptedStart(lineage(7, "1", "f", "e", "d"), known)).toBe(true);
-  // Its nonces do not reach back to the recorded start: the peer was away for long, or earlier starts kept
-  // none.
+  // The nonce history does not reach back to the recorded start, because the peer was away for long or
+  // earlier starts kept no nonces.
   expect(isAcceptedStart(lineage(7, "1", "f", "e"), known)).toBe(true);
 });
 
-it("rejects an older start lineage, and that of a copied directory however often it was started", () => {
+it("rejects an older process start, and any start on a stale copy of the directory however often it was restarted", () => {
   const known = lineage(4, "d", "c");
   expect(isAcceptedStart(lineage(3, "c", "b"), known)).toBe(false);
   expect(isAcceptedStart(lineage(4, "x", "c"), known)).toBe(false);
@@ -25,7 +25,7 @@ it("rejects an older start lineage, and that of a copied directory however often
   expect(isAcceptedStart(lineage(7, "1", "z", "y", "x", "c"), known)).toBe(false);
 });
 
-it("a start lineage round-trips through text, and malformed text is rejected", () => {
+it("a restart history round-trips through text, and malformed text is rejected", () => {
   const sent = lineage(7, "1a", "2b", "3c");
   expect(parseLineage(lineageText(sent))).toEqual(sent);
   expect(parseLineage(startText(sent))).toEqual(lineage(7, "1a"));

@@ -26,14 +26,14 @@ export interface StartLineage {
 }
 
 /**
- * Nonces that a directory keeps: more than the starts of a copy before somebody notices it, but few enough
- * for a handshake.
+ * Maximum number of start nonces kept per directory: more than a copy is likely to be restarted unnoticed,
+ * but few enough to fit in a handshake.
  */
 export const NONCES_MAX = 64;
 
 /**
- * Whether a peer that has recorded the start `known` of a member accepts another start. It also does if
- * `known` is too old for its nonce to be in the other lineage, because the peer was away for that long.
+ * Whether a member's process start is valid, given its recorded start `known`. It is also accepted if `known`
+ * is too old to appear in its nonce history.
  */
 export function isAcceptedStart(
   { number, nonce, before }: StartLineage,

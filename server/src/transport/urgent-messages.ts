@@ -8,20 +8,21 @@ export interface Sorted {
 }
 
 /**
- * Chooses the messages for a link's urgent stream. A heartbeat for reads stays with the entries of its turn,
- * and so do the answers to both: apart, they cost twice the wake-ups, and a client's reads return ahead of
- * its writes, which then make smaller entries. A mix of both is a seventh slower that way.
+ * Selects the messages for a link's urgent stream. A ReadIndex heartbeat is sent together with the entries of
+ * the same event-loop iteration, and likewise their responses. Separating them doubles the wake-ups and lets
+ * a client's reads return ahead of its writes, which shrinks write batches and slows a mixed workload by a
+ * seventh.
  *
- * Invariant: a heartbeat, or its answer, stays with entries only within half a heartbeat interval of one that
- * took the urgent stream. So where entries are held up, the next periodic one gets through, and confirms all
- * that the earlier ones would have.
+ * Invariant: a heartbeat or its response is sent with entries only within half a heartbeat interval of one
+ * that used the urgent stream. So if entries are delayed, the next periodic heartbeat gets through, and
+ * confirms everything that the earlier ones would have.
  */
 export class UrgentMessages {
   readonly #stayMs: number;
   /** When a heartbeat, or its response, last took the urgent stream. */
   #urgentHeartbeatMs = Number.NEGATIVE_INFINITY;
 
-  /** `heartbeatMs` is the interval of periodic heartbeats. With 0, none stays with entries. */
+  /** `heartbeatMs` is the heartbeat interval. With 0, every heartbeat uses the urgent stream. */
   constructor(heartbeatMs: number) {
     this.#stayMs = heartbeatMs / 2;
   }

@@ -95,7 +95,7 @@ function form(incarnation: string, reasons: string[] = []): Promise<void> {
   return bootstrap.run();
 }
 
-it("bootstrap completes when every other member has durably recorded the incarnation", async () => {
+it("bootstrap completes when every other member has durably recorded this node's data directory ID", async () => {
   for (const other of others) await other.listen();
   await form("aa");
   for (const id of [2, 3]) {

@@ -32,10 +32,10 @@ export interface ClusterBootstrapParts {
 }
 
 /**
- * Starts a node with a fresh data directory in a new cluster. The node takes no part until every other first
- * member has noted its incarnation, having known no other: the directory may be fresh because the disk was
- * lost, and a node that forgot its votes and acknowledgements could help elect a leader that lacks committed
- * entries.
+ * Starts a node with an empty data directory in a new cluster. The node does not participate until every
+ * other initial member has recorded its incarnation (data directory ID), and none knew a different one. The
+ * directory may be empty because the disk was lost, and a node that forgot its votes and acknowledgements
+ * could help elect a leader that lacks committed entries.
  */
 export class ClusterBootstrap {
   readonly #others: readonly PeerAddress[];

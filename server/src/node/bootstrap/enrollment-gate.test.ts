@@ -41,7 +41,7 @@ async function outcome({ id = 2, autoReplace = true, request = {}, found = {} })
   );
 }
 
-it("enrollment replaces a member that may have voted, and assigns the caller only a member that never had data", async () => {
+it("enrollment replaces a member that may have voted, and reuses a member ID only if that member never had data", async () => {
   const founder = memberIdOf(9, "n2");
   expect(await outcome({})).toBe("replaces 2");
   expect(await outcome({ id: founder })).toBe(`replaces ${founder}`);

@@ -15,8 +15,8 @@ export interface EnrollmentGateParts {
   /** See `Autopilot.replace`. */
   readonly replace: (id: number) => string | undefined;
   /**
-   * Binds the member of that name to the incarnation through the log, unless it may have voted. Resolves to
-   * its ID.
+   * Binds the named member to the caller's data directory through the log, unless the member may have voted.
+   * Resolves to the member ID.
    */
   readonly claim: (request: EnrollRequest) => Promise<number>;
 }

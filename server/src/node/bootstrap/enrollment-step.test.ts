@@ -11,7 +11,7 @@ const down = { address: "n4:1", found: "connection refused" };
 const led = { formed: true, historyId: "a", leader: "n3", leaderAddress: "proxy:1" };
 const waits = (reason: string) => ({ kind: "wait", reason: expect.stringContaining(reason) });
 
-it("founds a cluster only as a founder, and only if every other node responds without data", () => {
+it("only an initial member bootstraps a cluster, and only if every other node reports having no data", () => {
   expect(nextStep([node("n2"), node("n3")], true)).toEqual({ kind: "found" });
   expect(nextStep([node("n2"), node("n3")], false)).toEqual(waits("a running member"));
   expect(nextStep([node("n2"), down], true)).toEqual(waits("n4:1: connection refused"));
@@ -26,7 +26,7 @@ it("enrolls with the leader, preferably at the address where it has responded", 
   expect(nextStep([node("n2", led), down], true)).toEqual({ kind: "enroll", address: "proxy:1" });
 });
 
-it("waits while its addresses lead to two clusters", () => {
+it("an empty node waits while its peer addresses lead to two different clusters", () => {
   expect(nextStep([node("n2", { ...led, historyId: "b" }), node("n3", led)], true)).toEqual(
     waits("different clusters"),
   );

@@ -23,11 +23,14 @@ import { type Installation, installationOf, mismatchOf } from "./installation.js
 /** Milliseconds between two rounds of contacting the other nodes. */
 const RETRY_MS = 500;
 /**
- * Milliseconds for which a founder listens for survivors that its options do not list. They redial every
- * second.
+ * Milliseconds for which an initial member listens for calls from surviving members that its options do not
+ * list. They redial every second.
  */
 const LISTEN_MS = 2_500;
-/** Milliseconds for which such a caller is remembered: it may belong to another installation. */
+/**
+ * Milliseconds for which an unlisted caller is remembered. It expires because it may belong to another
+ * installation.
+ */
 const CALLER_KEPT_MS = 10_000;
 /** Milliseconds after which an unchanged reason for waiting is logged again. */
 const LOG_EVERY_MS = 30_000;

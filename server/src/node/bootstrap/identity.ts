@@ -110,7 +110,8 @@ export async function establishIdentity(
   }
   if (options.join.length > 0) {
     const { name, clientAdvertise: clientEndpoint, join: endpoints, commandFormat: level } = options;
-    // Since the directory was emptied, the removed member's old command line may have been started on it.
+    // The emptied directory may have been started with the removed member's old options, which left an unused
+    // initial-member identity.
     const isFounders = known !== undefined && known.founders.length > 0;
     if (isFounders) {
       logger.warn(
@@ -158,7 +159,7 @@ function warnOfIgnoredOptions(
   );
 }
 
-/** The identity of a process that starts on a directory, from the one that was read there. */
+/** Returns the stored identity, updated for a new process start. */
 export function started(read: Identity): Identity {
   const nonces = [freshNonce(), ...read.nonces].slice(0, NONCES_MAX);
   return { ...read, starts: read.starts + 1, nonces };

@@ -11,7 +11,7 @@ import { freshIncarnation } from "./incarnation.js";
 
 /** Milliseconds between two rounds of requests to all endpoints. */
 const RETRY_MS = 500;
-/** Unanswered rounds between two log lines. */
+/** The number of failed rounds of join requests between log messages. */
 const ROUNDS_A_LINE = 10;
 
 /** What a node needs to join an existing cluster. */
@@ -45,9 +45,9 @@ export async function joinCluster(
   const noted = before ?? (await beginJoining(options, file, logger));
   try {
     const told = await ask(options, noted.incarnation, logger);
-    // If the member was removed and added again under its name since the first request, the claim just made
-    // is the new member's. Otherwise the noted identity stays: it may count earlier starts, which the cluster
-    // does not know.
+    // If the member was removed and re-added under the same name since the first request, use the new
+    // member's identity. Otherwise keep the stored identity, which has a start count that the cluster does
+    // not know.
     const identity = isSame(told, noted) ? noted : told;
     if (identity !== noted) file.write(identity);
     const { clusterId } = identity;
@@ -65,7 +65,10 @@ async function beginJoining(options: JoinOptions, file: IdentityFile, logger: Lo
   return identity;
 }
 
-/** Asks the cluster which member this node is. An `incarnation` other than "" is claimed for that member. */
+/**
+ * Looks up this node's member in the cluster. A non-empty `incarnation` also binds the member to this data
+ * directory.
+ */
 async function ask(
   { name, clientEndpoint, endpoints, dialling, level = NEWEST_LEVEL }: JoinOptions,
   incarnation: string,
@@ -87,7 +90,7 @@ async function ask(
     nonces: [],
     founders: [],
   };
-  // An older version also offers first members whose records are not in the log.
+  // A server of an older version may return an initial member whose record is not in the log yet.
   if (isFirstMember(identity.clusterId, identity.memberId, name)) {
     throw new ConfigurationError(`--join ${endpoints.join(",")}: ${firstMemberJoins(name)}`);
   }

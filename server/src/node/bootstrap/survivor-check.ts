@@ -23,10 +23,10 @@ export interface SurvivorCheckParts {
 }
 
 /**
- * Stops a node whose founders all lost their data and formed a second cluster, while the first one continues
- * in members that were added later. Such a member calls this node, has the same scope, and is found at its
- * own address. That is not proof, so the data are kept, and an operator can delete the file that blocks
- * further starts.
+ * Stops this node if the initial members all lost their data and formed a second cluster, while members that
+ * were added later still run the original one. Such a survivor is recognized when it calls this node, has the
+ * same --cluster-scope, and responds at its own address. That is not proof, so the data are kept, and an
+ * operator can delete the file that blocks further starts.
  */
 export function survivorCheck(parts: SurvivorCheckParts): (caller: number, address: string) => Promise<void> {
   const { identity, directory, memberList, onFatal } = parts;

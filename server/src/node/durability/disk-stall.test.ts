@@ -76,7 +76,7 @@ it.each([
   },
 );
 
-it("a follower detaches after an election timeout, until its disk has caught up", () => {
+it("a follower whose disk stalls for an election timeout stops serving until the disk has caught up", () => {
   const { network, raft, tick } = stalled(2);
   network.propose(1, "a");
   tick(10);

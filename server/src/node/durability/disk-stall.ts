@@ -6,12 +6,21 @@ import type { Part } from "../part.js";
 import { IndexTimes } from "./index-times.js";
 import type { StateProgress } from "./state-progress.js";
 
-/** Election timeouts by which a disk may lag before a leader hands over, and before a follower detaches. */
+/**
+ * The disk lag, in election timeouts, at which a leader transfers leadership, and at which a follower rejects
+ * requests that need current state.
+ */
 const LEADER_LAG_TIMEOUTS = 0.3;
 const FOLLOWER_LAG_TIMEOUTS = 1;
-/** The lag must also be this many times what the majority needed: equally slow disks never reach that. */
+/**
+ * The lag must also exceed the majority's commit time by this factor, so that equally slow disks do not count
+ * as stalled.
+ */
 const SLOWER_FACTOR = 2;
-/** Election timeouts of lag that always suffice: the majority may have been slow because of an outage. */
+/**
+ * The lag, in election timeouts, that counts as a stall even if the majority was slow too, as after an
+ * outage.
+ */
 const LAG_TIMEOUTS_MAX = 5;
 
 /** What the detection of a stalled disk needs. */
@@ -76,7 +85,8 @@ export class DiskStall implements Part {
     const successor = successorOf(
       raft,
       (id) => memberList.priorityOf(id),
-      // A follower whose disk has stalled as well still counts as caught up, for some entries.
+      // Check the match index too: `caughtUp` tolerates a few missing entries, so it can hold for a follower
+      // with a stalled disk.
       ({ id, caughtUp, matchIndex }) => caughtUp && matchIndex >= commitIndex && !this.#tried.has(id),
     );
     if (successor === undefined) this.#tried.clear();

@@ -61,7 +61,7 @@ it("holds a repeated vote until the first one is durable", () => {
   expect(sent).toEqual([vote, vote, vote]);
 });
 
-it("holds a heartbeat response for the term, but not for entries", () => {
+it("a heartbeat response waits for the term to be durable, but not for entries", () => {
   const { queue, sent, endSync } = manual();
   queue.add(appended(entry(1)), [heartbeat]);
   expect(sent.splice(0)).toEqual([heartbeat]);
@@ -104,7 +104,7 @@ it("neither reports, acknowledges nor writes anything after a failed sync", () =
   expect([written.length, sent, raft.persisted.mock.calls]).toEqual([1, [], []]);
 });
 
-it("the log queue limits the size of a group, and reports when it is full", () => {
+it("the log queue limits the size of a group commit, and reports when it is full", () => {
   const { queue, written, endSync } = manual();
   const data = new Uint8Array(bounds.logGroupBytes);
   for (let index = 1; index <= bounds.logQueueBytesMax / data.length; index += 1)
@@ -126,19 +126,22 @@ it("drops the oldest messages when too many wait for one sync", () => {
 it.each([
   [2_000, 2_000],
   [60_000, bounds.voteSyncMsMax],
-])("after a vote that took %i ms to sync, gives the other voters %i ms", (syncMs, givenMs) => {
-  using now = vi.spyOn(performance, "now").mockReturnValue(0);
-  const { queue, endSync } = manual();
-  queue.add(voted, [vote]);
-  now.mockReturnValue(syncMs);
-  endSync();
-  now.mockReturnValue(syncMs + givenMs - 1);
-  expect(queue.areVotesSyncing).toBe(true);
-  now.mockReturnValue(syncMs + givenMs);
-  expect(queue.areVotesSyncing).toBe(false);
-});
+])(
+  "after its vote took %i ms to sync, a node allows other voters %i ms to sync theirs",
+  (syncMs, givenMs) => {
+    using now = vi.spyOn(performance, "now").mockReturnValue(0);
+    const { queue, endSync } = manual();
+    queue.add(voted, [vote]);
+    now.mockReturnValue(syncMs);
+    endSync();
+    now.mockReturnValue(syncMs + givenMs - 1);
+    expect(queue.areVotesSyncing).toBe(true);
+    now.mockReturnValue(syncMs + givenMs);
+    expect(queue.areVotesSyncing).toBe(false);
+  },
+);
 
-it("stores a vote that follows a change of term in the same group", () => {
+it("persists a vote that follows a term change in the same group commit", () => {
   const { queue, written, sent, endSync } = manual();
   queue.add(appended(entry(1)), []);
   queue.add({ hardState: { term: 2, vote: 0 }, entries: [] }, []);

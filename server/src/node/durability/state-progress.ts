@@ -3,7 +3,10 @@ import { bounds } from "../../bounds.js";
 import type { RaftStatus } from "../../raft/index.js";
 import { IndexTimes } from "./index-times.js";
 
-/** Election timeouts for which a committed entry may wait: one less than its client does. */
+/**
+ * Election timeouts after which an unapplied committed entry counts as a stall: one less than the request
+ * timeout.
+ */
 const STALL_TIMEOUTS = 3;
 
 /** Dependencies of {@link StateProgress}. */

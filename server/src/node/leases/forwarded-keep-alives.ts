@@ -9,8 +9,8 @@ export class ForwardedKeepAlives {
   #nextContext: number;
 
   /**
-   * Contexts count from `firstContext`, a random number: a response to an earlier run of the process matches
-   * none.
+   * Request IDs start at the random `firstContext`, so that responses meant for an earlier process match no
+   * request.
    */
   constructor(firstContext: number) {
     this.#nextContext = firstContext;

@@ -150,13 +150,13 @@ test("a lease granted with a reused id gets a new deadline", () => {
 describe("more leases than a new leader takes over in one step", () => {
   const first = Array.from({ length: 2 * bounds.leasesInheritedMax }, (_, i) => timed(i + 10, 60_000));
 
-  test("inherited leases expire one full TTL after the leadership began", () => {
+  test("leases that predate a new leader expire one full TTL after its election", () => {
     const clock = started([...first, lease]);
     expect(run(clock, 100, 900)).toEqual([]);
     expect(run(clock, 1_000, 1_000)).toEqual([1]);
   });
 
-  test("inherited leases can be renewed and queried before their timers are started", () => {
+  test("a new leader can renew and query existing leases before it has started their timers", () => {
     const clock = started([...first, lease, timed(2, 1_000, { remainingMs: 400 })]);
     expect(clock.renew([1, 3], 50)).toEqual([1_000, 0]);
     expect(clock.remaining(2, 50)).toBe(350);
@@ -165,7 +165,7 @@ describe("more leases than a new leader takes over in one step", () => {
     expect(run(clock, 1_100, 1_100)).toEqual([1]);
   });
 
-  test("an inherited lease that is granted again before its timer starts gets a new deadline", () => {
+  test("a lease that is granted again before the new leader starts its timer gets a new deadline", () => {
     const clock = started([...first, lease]);
     clock.granted(timed(1, 2_000), 50);
     expect(run(clock, 100, 2_000)).toEqual([]);
@@ -241,7 +241,7 @@ describe("a lease with a proposed expiry", () => {
     expect(clock.tick(1_050, true, HELD_MS_MAX).expired).toEqual([1]);
   });
 
-  test("a lease that survives a later applied expiry proposal can be renewed again", () => {
+  test("a lease can be renewed again if it still exists after its retried expiry proposal is applied", () => {
     const clock = proposed();
     clock.expirySettled([1], 3, "unknown");
     expect(clock.tick(1_025, true, HELD_MS_MAX).expired).toEqual([1]);
@@ -300,7 +300,7 @@ describe("checkpoints", () => {
     expect(clock.checkpointed([7, 8])).toEqual([]);
   });
 
-  test("checkpoints expire an unrenewed lease even if no leader lasts for its TTL", () => {
+  test("an unrenewed lease expires through checkpoints even if every leader's term is shorter than its TTL", () => {
     let remainingMs = 0;
     let elections = 0;
     const clock = new LeaseTimers(500);

@@ -105,7 +105,7 @@ export class LeaseTimers {
   #running = false;
   #leaderTerm = 0;
   #lastTickMs = 0;
-  /** The times of the latest ticks, as long as each of them followed a stall. */
+  /** The times of the latest consecutive ticks that each followed a process stall. */
   #stalledTicksMs: number[] = [];
   #expiryUnderWay = false;
   #checkpointUnderWay = false;
@@ -292,7 +292,7 @@ export class LeaseTimers {
       if (timer.expiry !== "none") return ttlMs;
       timer.sinceMs = nowMs;
       timer.deadlineMs = nowMs + ttlMs;
-      // No checkpoint any more: the next leader gives it its full TTL, once.
+      // Stop checkpointing a renewed lease. The next leader grants it one full TTL.
       timer.checkpointMs = Number.POSITIVE_INFINITY;
       return ttlMs;
     });
@@ -393,8 +393,8 @@ export class LeaseTimers {
           timer.checkpointed = true;
           due.unrenewed.push({ id: timer.lease.id, remainingMs });
         }
-        // Next when the time since the last renewal has doubled: rare enough to cost little, often enough to
-        // lose at most half of it.
+        // Checkpoint again when the time since the last renewal has doubled. This is cheap, and a leader
+        // change loses at most half of the elapsed time.
         timer.checkpointMs = 2 * nowMs - timer.sinceMs;
       }
       this.#checkpoints.schedule(check, timer.checkpointMs);
@@ -402,10 +402,10 @@ export class LeaseTimers {
   }
 
   /**
-   * A proposal to expire these leases has ended; those that still exist are due again. They can be renewed
-   * only when no such proposal of this leadership can still be in the log: an answered keepalive must not be
-   * followed by an expiry proposed before it. Once one was applied, no earlier one can follow, since a leader
-   * proposes in the order of the log.
+   * Called when a proposal to expire these leases completes. Leases that still exist become due again. They
+   * can be renewed only once no expiry proposal from this term can still be applied, since an acknowledged
+   * keepalive must not be followed by an expiry proposed before it. An applied proposal rules out all earlier
+   * ones, because a leader's proposals enter the log in order.
    */
   expirySettled(ids: readonly LeaseId[], term: number, settlement: Settlement): void {
     if (term !== this.#leaderTerm) return;

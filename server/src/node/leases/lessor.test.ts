@@ -155,7 +155,7 @@ test("a leader that stalled does not expire a lease with a received but unconfir
   expect(expiries()).toMatchObject([{ command: { leases: [lease] } }]);
 });
 
-test("a new leader serves renewals whose confirming read is what brings it up to date", () => {
+test("a new leader serves renewals whose read index is confirmed just as it becomes up to date", () => {
   const t = new TestMachine();
   const lease = t.lease({ ttlMs: 1_000 });
   const waiting: Fresh[] = [];
@@ -217,7 +217,7 @@ test("a session does not expire while its keepalive waits in a batch", () => {
   expect(expired).toContain(first + 2);
   expect(expired).not.toContain(first + 1);
   vi.advanceTimersByTime(bounds.keepAlivesGatheredMs);
-  // It has a checkpoint by now, so the log renews it.
+  // The session has been checkpointed by now, so renewing it requires a log entry.
   proposed.at(-1)?.settled("applied");
   expect(answers).toEqual([[1_000]]);
 });

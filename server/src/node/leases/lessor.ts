@@ -34,7 +34,10 @@ export interface LessorParts {
   readonly stallMs: number;
   /** Milliseconds after which an unconfirmed renewal has failed, and no longer delays an expiry. */
   readonly timeoutMs: number;
-  /** For forwarded keepalives: random, so that a response to an earlier run of the process matches none. */
+  /**
+   * The first request ID for forwarded keepalives. It is random, so that responses meant for an earlier
+   * process match no request.
+   */
   readonly firstContext: number;
 }
 
@@ -49,7 +52,7 @@ interface ConfirmedRenewal {
 
 const CHECKPOINT_FORMAT = formatOf({ kind: "checkpoint", term: 0, leases: [], asOfIndex: 0 });
 
-/** Leases named in a log line. */
+/** Maximum number of leases listed in a log message. */
 const LOGGED_LEASES_MAX = 10;
 
 /** Times the leases while this node leads, and forwards renewals to the leader while it does not. */
@@ -75,7 +78,7 @@ export class Lessor implements Part {
       this.#passOn(ids, peek, done);
       return;
     }
-    // A keepalive that came in time must not see its session expire while it waits for others.
+    // Mark the renewal as pending, so that the session cannot expire while its keepalive waits to be batched.
     const { term } = this.#parts.raft;
     this.#clock.renewalBegins(ids, term, performance.now());
     this.#gathered.add(() => {
@@ -126,8 +129,8 @@ export class Lessor implements Part {
       if (isAnswered) return;
       if (confirmed !== undefined) this.#confirmed.delete(confirmed);
       if (!peek) this.#clock.renewalEnded(ids, term);
-      // When the first renewals of a leadership are confirmed, this node may have become up to date by the
-      // same read.
+      // Start the lease timers if needed: a new leader may become up to date through the same read that
+      // confirms its first renewals.
       if (raft.leadsUpToDate) this.lead();
       if (failure !== undefined) done(failure);
       else if (!this.#clock.isRunning) done(noQuorum);

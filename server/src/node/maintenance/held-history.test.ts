@@ -48,7 +48,7 @@ it("the leader holds a revision that is read at a follower until the follower re
   expect(held.oldest(historyHeldMs)).toBe(none);
 });
 
-it("a new leader holds revisions read at the old leader or a lost node until the next page request is due", () => {
+it("a new leader does not compact revisions being paged through on other nodes until the page timeout", () => {
   const last = new HeldHistory();
   last.heard(3, 7, 0);
   held.heard("leader", told(last.oldest(0)), 0);

@@ -16,7 +16,7 @@ interface ReportedHold {
  * HistoryCompaction} makes sure that history is not kept for ever.
  */
 export class HeldHistory {
-  /** One for each reader that releases its revision itself. */
+  /** The revisions held through `hold`, which stay until their readers release them. */
   readonly #holds = new Set<{ readonly revision: number }>();
   /** When each revision was last read. */
   readonly #readings = new Map<number, number>();

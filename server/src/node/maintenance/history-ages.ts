@@ -33,7 +33,7 @@ export class HistoryAges {
       revision = sample.revision;
       count++;
     }
-    // The newest of the old samples stays: it is the answer until the next one is old enough.
+    // Keep the newest sample that is old enough, since it remains the result until the next sample ages.
     if (count > 1) this.#samples = this.#samples.slice(count - 1);
     return revision;
   }

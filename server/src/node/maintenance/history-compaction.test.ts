@@ -45,7 +45,7 @@ describe("compaction of revisions being read", () => {
       expect(compaction.due(ms, state(10_000, at, { heldRevision: at }))).toBeUndefined();
     }
     expect(compaction.due(historyHeldTotalMs, state(10_000, 60, { heldRevision: 60 }))).toBe(9_900);
-    // A reader of a revision within the retention gets its own hour.
+    // The one-hour limit restarts for a reader whose revision is still within the retention.
     expect(
       compaction.due(historyHeldTotalMs + 1, state(10_000, 9_900, { heldRevision: 9_950 })),
     ).toBeUndefined();

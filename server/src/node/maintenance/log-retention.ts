@@ -19,7 +19,7 @@ export interface LogNeeds {
   readonly heldIndex: number;
 }
 
-/** How many times `logEntriesKept` is kept for a follower that is being sent a snapshot. */
+/** During a snapshot transfer, the log retains up to this multiple of `logEntriesKept`. */
 const HELD_LOGS_MAX = 10;
 
 /**

@@ -161,7 +161,8 @@ export class Maintenance implements Part {
     if (this.#compactionProposed) return;
     const { machine } = this.#parts.state;
     const { revision, compactedRevision, spaceBytes, historyBytes, curableRefusalRevision } = machine;
-    // Ignore the limit that stops growth: compacting would not free disk space.
+    // Use the configured limit, not the lower one imposed for low disk space, since compacting would not free
+    // disk space.
     const { spaceBytesMax } = this.#growthStopped ? this.#parts.options : machine.limits;
     const due = this.#compaction.due(nowMs, {
       revision,

@@ -250,7 +250,7 @@ it("transfers leadership only to a responsive voter", () => {
   expect(raft.transfers).toEqual([2, 4]);
 });
 
-it("replaces only a silent member, under a new ID, and only while the others are a majority", () => {
+it("replaces only an unresponsive member, under a new ID, and only while the other members form a majority", () => {
   const replace = (raft: Leader, named: string) =>
     decided(raft, {
       case: "replace",

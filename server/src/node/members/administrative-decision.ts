@@ -70,7 +70,7 @@ export function decide(
 function add(raft: DecidingRaft, name: string, address: string): Decision | Missing | Failure {
   const { members } = raft.configuration;
   const namesake = members.find((member) => member.name === name);
-  // The same request again: its response may have been lost. The member has not been promoted since.
+  // An unpromoted member with the same name and address means that this is a retry after a lost response.
   if (namesake?.address === address && namesake.role === "learner") {
     return { kind: "decided", memberId: namesake.id, index: raft.configurationIndex };
   }
@@ -120,8 +120,8 @@ function update(
   const { members } = raft.configuration;
   const member = findMember(raft.configuration, named);
   if (member === undefined) return missing(named);
-  // The same request again. An address from the first configuration does not count: some nodes may dial the
-  // member elsewhere.
+  // Treat a repeated request as a no-op. An address from the initial configuration must still be replicated,
+  // since some nodes may dial the member elsewhere.
   if (member.address === address && member.readdressed === true) {
     return { kind: "decided", memberId: member.id, index: raft.configurationIndex };
   }
@@ -201,9 +201,9 @@ function transfer(
 }
 
 /**
- * Why these voters, without the one that is `away`, could not commit anything now; undefined when a majority
- * of them is `live` or was heard from recently. A membership change takes effect as soon as it is in the log,
- * so one that leaves no live majority could never be reverted.
+ * Returns an error unless a majority of these voters, not counting `away`, is in `live` or has responded
+ * recently. A membership change takes effect as soon as it is in the log, so one that leaves no live majority
+ * could never be reverted.
  */
 function shortage(
   raft: DecidingRaft,
@@ -233,8 +233,8 @@ function missing(named: string): Missing {
 }
 
 /**
- * Only for a member that the committed configuration lacks: an operator who gets this response to a removal
- * may shut the machine down.
+ * The error for an unknown member. Use it only if the committed configuration lacks the member: an operator
+ * who gets it for a removal may shut the machine down.
  */
 export function unknown(named: string): Failure {
   return membershipRefused(`there is no member "${named}"; \`quorate member list\` lists all members`);

@@ -24,7 +24,7 @@ export class ConfigurationFollower implements Part {
   readonly #parts: ConfigurationFollowerParts;
   /** The configuration that the links were made for. */
   #linkedFor: Configuration | undefined;
-  /** The configuration applied at that time. */
+  /** The applied configuration when the links were last updated. */
   #appliedThen: Configuration | undefined;
   /** Whether this node belonged to the cluster as of the configuration that was applied last. */
   #wasMember: boolean;

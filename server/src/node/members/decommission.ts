@@ -44,7 +44,7 @@ export class Decommission implements Part {
   /** The cluster has committed that this member is removed. */
   begin(reason: string): void {
     if (this.#timer !== undefined) return;
-    // Durable before anything else: a start on this directory must not look like one that only lags behind.
+    // Persist the removal first, so that a restart does not treat this directory as that of a lagging member.
     this.#directory.identityFile.write({ ...this.#identity, standing: "removed" });
     this.#logger.warn({ reason }, "this member was removed from the cluster: shutting down permanently");
     const removal = new MemberRemoved(reason);

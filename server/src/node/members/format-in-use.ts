@@ -3,12 +3,12 @@ import type { Member } from "../../raft/index.js";
 import type { StateMachine } from "../../state-machine/index.js";
 
 /**
- * The newest command format that the state shows to be in use, among those that a released version may lack;
- * 1 if none.
+ * The newest command format whose use is visible in the state, considering only formats that some released
+ * version lacks; 1 if none.
  *
- * Invariant: the cluster's format never decreases. Each marker entered the state when every member supported
- * its format, and stays there. An older node that joins later cannot read the log or a snapshot, and must not
- * downgrade the others.
+ * Invariant: the cluster's format never decreases. The data that reveals a format was written when every
+ * member supported that format, and stays in the state. An older node that joins later cannot read the log or
+ * a snapshot, and must not downgrade the others.
  */
 export function formatInUse(
   machine: Pick<StateMachine, "member" | "auth" | "historyId" | "clusterLevel" | "hasRandomLeaseIds">,

@@ -99,7 +99,7 @@ it("detects the removal of an initial member that never published its record", (
   expect([known.isRemoved(1), known.isRemoved(2), known.isRemoved(3)]).toEqual([false, true, false]);
 });
 
-it("checks a member's incarnation against the local record and the log independently", () => {
+it("checks a member's data directory ID against the local record and the log independently", () => {
   const known = memberList();
   known.acquaint(2, "bb");
   expect(known.otherIncarnationOf(2, "bb")).toBeUndefined();
@@ -111,7 +111,7 @@ it("checks a member's incarnation against the local record and the log independe
   expect(known.acquaint(2, "cc")).toBe("bb");
 });
 
-it("permanently remembers the newest start lineage of a member", () => {
+it("permanently remembers a member's latest process start", () => {
   const [first, twin, next] = [
     { number: 4, nonce: "aa", before: [] },
     { number: 4, nonce: "bb", before: [] },
@@ -126,12 +126,12 @@ it("permanently remembers the newest start lineage of a member", () => {
   expect(memberList().meet(2, { number: 5, nonce: "dd", before: [] })).toEqual(next);
 });
 
-/** Records calls from unknown peers, each with its own start lineage. */
+/** Records calls from unknown peers, each with its own process start. */
 function meetUnknownPeers(known: MemberList, from: number, count: number): void {
   for (let id = from; id < from + count; id++) known.meet(id, { number: 1, nonce: "ff", before: [] });
 }
 
-it("enforces the start lineage of a peer that is not yet known as a member, also after a restart", () => {
+it("rejects an outdated process start of a peer that is not yet known as a member, also after a restart", () => {
   expect(memberList().meet(7, { number: 4, nonce: "aa", before: [] })).toBeUndefined();
   notes = new KnownPeers(join(dir, "peers.json"));
   expect(memberList().meet(7, { number: 4, nonce: "bb", before: [] })).toMatchObject({
@@ -168,7 +168,7 @@ it("a joining node records a bounded number of peers before it knows the members
   expect(notes.lineageCount).toBe(64);
 });
 
-it("enforces a recorded start lineage before any configuration is applied", () => {
+it("rejects a peer's outdated process start even before any configuration is applied", () => {
   configure(voter(1), voter(2), voter(7));
   expect(memberList().meet(7, { number: 4, nonce: "aa", before: [] })).toBeUndefined();
   meetUnknownPeers(memberList(), 1_000, 64);
@@ -182,7 +182,7 @@ it("enforces a recorded start lineage before any configuration is applied", () =
   expect(notes.lineageOf(7)).toBe("5-bb");
 });
 
-it("drops the start lineages of removed members", () => {
+it("drops the recorded process starts of removed members", () => {
   const known = memberList();
   known.meet(2, { number: 1, nonce: "aa", before: [] });
   configure(voter(1), voter(3));
@@ -190,7 +190,7 @@ it("drops the start lineages of removed members", () => {
   expect([notes.lineageOf(2), notes.lineageOf(3)]).toEqual([undefined, "1-bb"]);
 });
 
-it("looks up a member's incarnation in the log or in the bootstrap records", () => {
+it("looks up a member's data directory ID in the log or in the bootstrap records", () => {
   const known = memberList();
   expect(known.acquaint(2, "bb")).toBe("bb");
   expect(known.acquaint(2, "cc")).toBe("bb");

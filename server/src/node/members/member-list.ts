@@ -21,8 +21,8 @@ import type { StateKeeper } from "../state/state-keeper.js";
 import { formatInUse } from "./format-in-use.js";
 
 /**
- * The start lineages of unknown peers are persisted while fewer than this many are on disk. After that, up to
- * as many are kept in memory. It exceeds the number of members that a cluster adds at once.
+ * Process starts of unknown peers are persisted while fewer than this many starts are on disk. Beyond that,
+ * up to this many are kept in memory. A cluster never adds this many members at once.
  */
 const UNKNOWN_PEERS_MAX = 64;
 
@@ -48,7 +48,7 @@ export class MemberList {
   readonly #founding: Configuration;
   readonly #addressBook: ReadonlyMap<string, string>;
   readonly #notes: KnownPeers;
-  /** The start lineages of peers that are not members as of the applied index, least recent first. */
+  /** The latest process starts of peers that are not members as of the applied index, least recent first. */
   readonly #unknownPeers = new Map<number, StartLineage>();
   #decodedFrom: Uint8Array | undefined;
   #decoded: ConfigurationAt;
@@ -116,10 +116,10 @@ export class MemberList {
   }
 
   /**
-   * Whether every member is known to understand commands of this format, as of the applied index. A learner
-   * that has not announced its format does not count: it may never start, and if it is older than every voter
-   * it will stop anyway, whatever is proposed now. Nor does one that came too late for the format that the
-   * state is in: it stops at the log or the snapshot.
+   * Whether every member is known to support this command format, as of the applied index. A learner that has
+   * not announced its format is ignored: it may never start, and if it is older than every voter it will stop
+   * whatever is proposed. A learner too old for the state's current format is ignored too, since it stops
+   * when it reads the log or a snapshot.
    */
   understands(format: number): boolean {
     return format <= this.#machine().clusterLevel || format <= this.level;
@@ -135,9 +135,9 @@ export class MemberList {
   }
 
   /**
-   * Whether every voter that announced a format understands a newer one than this learner is known to. The
-   * log may already hold entries in such a format: all who were voters at the time of an entry, or were
-   * promoted since, understand it.
+   * Whether this learner's format is older than that of every voter that has announced one. The log may then
+   * already contain entries that the learner cannot read, since an entry's format need only be supported by
+   * the voters at the time and those promoted since.
    */
   isOlderThanVoters(id: number): boolean {
     const told = this.applied.configuration.members.filter(
@@ -183,18 +183,15 @@ export class MemberList {
     return this.#founding.members.some((founder) => founder.id === id);
   }
 
-  /**
-   * The incarnation of the member's data directory, as claimed through the log or noted when the cluster
-   * formed.
-   */
+  /** The ID of the member's data directory, as recorded in the log or during bootstrap. */
   incarnationOf(id: number): string | undefined {
     return this.#machine().member(id)?.incarnation ?? this.#notes.incarnationOf(id);
   }
 
   /**
-   * Another incarnation by which the member is known; undefined when there is none. The log and this node's
-   * own notes count alike: until a first member's record is in the log, only the notes tell that it may have
-   * voted.
+   * Returns a recorded data directory ID of the member that differs from the given one, if any. Checks both
+   * the log and this node's bootstrap records: until an initial member's record is in the log, only the
+   * latter show that it may have voted.
    */
   otherIncarnationOf(id: number, incarnation: string): string | undefined {
     const known = [this.#machine().member(id)?.incarnation, this.#notes.incarnationOf(id)];
@@ -202,17 +199,17 @@ export class MemberList {
   }
 
   /**
-   * Durably notes the incarnation of a fresh node, unless another one is known. Returns the one that is known
-   * afterwards.
+   * Durably records a new node's data directory ID, unless one is already recorded. Returns the recorded ID.
    */
   acquaint(id: number, incarnation: string): string {
     return this.otherIncarnationOf(id, incarnation) ?? this.#notes.note(id, incarnation);
   }
 
   /**
-   * Durably records a member's start lineage, or returns the newer one that takes precedence. An unknown peer
+   * Durably records a member's process start, or returns the newer start that supersedes it. An unknown peer
    * may be a member that this node has not learned of yet, so a stale copy of it must be rejected after a
-   * restart too. But any host can connect, so beyond a limit these lineages are only cached in memory.
+   * restart too. But any host can connect, so beyond a limit the starts of unknown peers are only cached in
+   * memory.
    */
   meet(id: number, lineage: StartLineage): StartLineage | undefined {
     const text = startText(lineage);
@@ -234,7 +231,7 @@ export class MemberList {
   }
 
   /**
-   * Called after a configuration is applied. Persists the start lineages of new members that connected before
+   * Called after a configuration is applied. Persists the process starts of new members that connected before
    * they were known.
    */
   noteNewMembers(): void {
@@ -334,10 +331,10 @@ export class MemberList {
   }
 
   /**
-   * Where to dial a member. An address set by a later change is newer than what this node was told at its
-   * start, and wins. Otherwise the node's own list is used: the first configuration is the first leader's
-   * list, and addresses may differ from node to node. A first member's list applies to first members only: a
-   * later member may have the name of one that was removed.
+   * The address at which to dial a member. An address set by a membership change takes precedence, since it
+   * is newer than this node's options. Otherwise the options apply, because the initial configuration has the
+   * first leader's addresses, which may differ from this node's. On an initial member, the options apply only
+   * to other initial members, since a later member may reuse a removed member's name.
    */
   #addressOf({ id, name, address, readdressed }: Member): string {
     if (readdressed === true) return address;

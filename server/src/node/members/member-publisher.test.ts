@@ -68,7 +68,7 @@ it("retries a failed member record after a delay, or immediately after a leader 
   expect(node.proposed).toHaveLength(1);
 });
 
-it("publishes the placement once every member supports it, and keeps it when an older member joins", () => {
+it("publishes zone and leader priority once every member supports them, and keeps them when an older member joins", () => {
   const node = new FakeNode();
   node.understood = 8;
   const east = { zone: "east", leaderPriority: 70, seeksVote: false };

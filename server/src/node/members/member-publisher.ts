@@ -73,8 +73,9 @@ export class MemberPublisher implements Part {
   }
 
   /**
-   * The placement to publish: this node's own only if every member understands it. Otherwise the one that the
-   * cluster already has, so that it stays unchanged when an older member joins later.
+   * The placement (zone, leader priority and whether to become a voter) to publish. Unless every member
+   * supports it, the previously published value is kept, so that it does not change when an older member
+   * joins.
    */
   #placement(): Pick<SetMember, "placement"> {
     const { about, memberList, state } = this.#parts;

@@ -22,9 +22,8 @@ export function versionProblem(
 }
 
 /**
- * A member that runs an older version would stop at a configuration with a changed address. The member to be
- * moved need not have announced its version while the leader hears nothing from it: its old address may be
- * the very reason.
+ * Checks that all members support address changes, since an older version would stop at one. The member being
+ * moved need not have announced its version if it is unreachable: its outdated address may be the cause.
  */
 function unreadable(raft: Raft, memberList: MemberList, named: string): Failure | undefined {
   const moved = findMember(raft.configuration, named)?.id;

@@ -1,7 +1,10 @@
 import { bounds } from "../../bounds.js";
 import type { Command, CommandBody, KeyRange, Range } from "../../state-machine/index.js";
 
-/** A command whose submitter may already know the {@link weight} of its body, stored values included. */
+/**
+ * A command with an optional precomputed {@link weight} (approximate size), including the stored values that
+ * it reads.
+ */
 export interface WeighedCommand extends Command {
   readonly bytes?: number;
 }
@@ -37,7 +40,7 @@ function rangeWeight({ key, end }: KeyRange): number {
   return 64 + key.length + (end?.length ?? 0);
 }
 
-/** The approximate work of replicating and applying a command of weight `bytes`, in small puts. */
+/** The approximate cost of replicating and applying a command of size `bytes`. A small put costs 1. */
 export function cost(body: CommandBody, bytes: number): number {
   return operationCount(body) + Math.floor(bytes / bounds.costUnitBytes);
 }

@@ -4,7 +4,7 @@ import type { Raft } from "../../raft/index.js";
 type Progress = Pick<Raft, "isLeader" | "applicableIndex" | "appliedIndex">;
 
 interface Held {
-  /** The applicable index when it arrived. */
+  /** Raft's `applicableIndex` when the proposal arrived. The proposal waits until this index is applied. */
   readonly index: number;
   readonly bytes: number;
   readonly propose: () => void;

@@ -111,7 +111,7 @@ export class ProposalRoute {
         if (traces !== undefined && at === 0) this.#traced?.appendedFor(proposal.index, traces);
         continue;
       }
-      // The bytes go into the log as they are. Only a refused batch is decoded, to name it.
+      // Batches are appended without decoding. A rejected batch is decoded only to get its ID.
       const batchIds = [BigInt(decodeBatch(bytes).batchId)];
       const overloaded = proposal.reason === "overloaded";
       const transferring = proposal.reason === "transferring";

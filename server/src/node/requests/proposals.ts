@@ -43,11 +43,11 @@ interface Collected {
 
 /** What proposals need. */
 export interface ProposalsParts {
-  /** Random number of this run of the process: an entry of an earlier run has no callers here. */
-  readonly origin: bigint;
   /**
-   * Batch ids count from it: random, so that a refusal of an earlier run's batch matches none of this run.
+   * Random ID of this process. Entries proposed before a restart have a different ID, and no waiting callers.
    */
+  readonly origin: bigint;
+  /** The first batch ID. It is random, so that a rejection meant for an earlier process matches no batch. */
   readonly firstBatchId: number;
   /** Milliseconds after which an unanswered batch is given up. */
   readonly timeoutMs: number;
@@ -98,8 +98,8 @@ export class Proposals implements Part {
   }
 
   /**
-   * Adds a command to this turn's batch. One `ofLeases` is never refused for load: they are few, and without
-   * them leases that are kept alive would end.
+   * Adds a command to the current batch. Lease commands (`ofLeases`) are never rejected for overload: they
+   * are few, and without them leases would expire despite keepalives.
    */
   collect(command: WeighedCommand, done: Done, ofLeases = false, trace?: OperationTrace): void {
     if (ofLeases) {
@@ -117,7 +117,7 @@ export class Proposals implements Part {
     // A large command gets an entry of its own, so that it fails alone if the entry is too large. So does a
     // transaction that reads old versions: a node holds the results of a whole entry in memory.
     const isAlone = bytes >= bounds.batchBytesMax || (body.kind === "txn" && body.limitsPastReads === true);
-    // The values that an entry's puts keep also stay in memory until all of it is applied.
+    // Stored values that puts reuse also stay in memory until the whole entry is applied.
     const valueReads = valueReadsOf(body);
     if (isAlone || this.#valueReads + valueReads > UNCOUNTED_VALUE_READS_MAX) this.#close();
     this.#valueReads += valueReads;
@@ -206,7 +206,7 @@ export class Proposals implements Part {
 
   /** Gives the results to the entry's callers, if they are here and still waiting. */
   applied({ batch, results }: Pick<AppliedEntry, "batch" | "results">): void {
-    // A leader's first entry has no commands, and follows all that it inherited.
+    // A new leader's first entry has no commands. Batches sent to its predecessor cannot be applied after it.
     if (batch === undefined) this.#failSome(this.#inherited.splice(0).values(), leaderLost);
     if (batch?.origin !== this.#origin) return;
     const callers = this.#take(batch.batchId, this.#applyingMs);

@@ -23,7 +23,10 @@ interface ReadBatch {
 /** What linearizable reads need. */
 export interface ReadsParts {
   readonly raft: Pick<Raft, "readIndex" | "isDetached" | "isLed">;
-  /** Contexts count from it: random, so that a response to an earlier run of the process matches none. */
+  /**
+   * The first ReadIndex request ID. It is random, so that responses meant for an earlier process match no
+   * request.
+   */
   readonly firstContext: number;
   /** Milliseconds after which an unanswered attempt is repeated. */
   readonly retryMs: number;
@@ -56,8 +59,8 @@ export class Reads implements Part {
   }
 
   /**
-   * Adds a read to this turn's batch. One for a keepalive is never refused for load: without it, a lease
-   * would end.
+   * Adds a read to the current batch. A keepalive's read is never rejected for overload, or its lease could
+   * expire.
    */
   collect(fresh: Fresh, ofLeases = false, confirmed?: Confirmed): void {
     if (!ofLeases && this.#count >= bounds.pendingReadsMax) {
@@ -97,7 +100,10 @@ export class Reads implements Part {
     this.#parts.raft.readIndex(context);
   }
 
-  /** Passes Raft's responses to the reads that have a `Confirmed`. It serves none: `answered` must follow. */
+  /**
+   * Reports read indexes to the reads that have a `Confirmed` callback. It does not serve the reads, so
+   * `answered` must be called afterwards.
+   */
   announce(states: readonly ReadState[]): void {
     for (const { context, index } of states) {
       if (index === undefined) continue;

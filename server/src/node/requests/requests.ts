@@ -23,7 +23,10 @@ export interface RequestsParts {
   readonly reads: Reads;
   readonly revisionWaits: RevisionWaits;
   readonly applyBarrier: ApplyBarrier;
-  /** Serves linearizable reads from this node's state as it is: to test the checkers. */
+  /**
+   * Test-only: serves linearizable reads from possibly stale local state, to verify that the consistency
+   * checkers notice.
+   */
   readonly unsafeSkipReadIndex: boolean;
 }
 

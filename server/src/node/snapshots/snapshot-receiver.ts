@@ -79,11 +79,11 @@ export class SnapshotReceiver {
   }
 
   /**
-   * Takes one piece, or without data the question where to resume. After the last piece, makes the snapshot
-   * durable, verifies it and hands it to `target`.
-   * @throws DamagedSnapshot when the snapshot does not match its checksum or is not the announced state;
-   * Error when the piece is damaged, out of order, from a snapshot that a newer one has replaced, or from one
-   * of a later term than its sender's: the pieces received so far are kept.
+   * Receives one piece; a request without data queries the resume offset. After the last piece, syncs and
+   * verifies the snapshot and passes it to `target`.
+   * @throws DamagedSnapshot if the snapshot does not match its checksum or the announced state. Throws Error,
+   * keeping the pieces received so far, if the piece is corrupt or out of order, or its snapshot is
+   * superseded or has a later term than its sender.
    */
   receive(piece: SendSnapshotRequest, target: SnapshotTarget): Promise<SnapshotProgress> {
     const received = this.#last.then(() => this.#take(piece, target));

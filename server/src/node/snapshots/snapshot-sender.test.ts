@@ -254,7 +254,7 @@ test("a snapshot copy that the follower finds corrupt is recreated", async () =>
   expect(await sender.send(behind.link, 3)).toBe(41);
 });
 
-test("no copy is made that would use the disk reserve", async () => {
+test("no snapshot copy is created if it would use the reserved disk space", async () => {
   await state.close();
   const onDamage = vi.fn();
   state = new StateKeeper({
@@ -269,7 +269,7 @@ test("no copy is made that would use the disk reserve", async () => {
 });
 
 test.each(["sent", "kept"])(
-  "a copy that is being %s is deleted when the disk reaches its reserve",
+  "a snapshot copy that is being %s is deleted when free disk space falls to the reserve",
   async (use) => {
     const behind = await follower(2);
     if (use === "kept") behind.disturb = refuse;

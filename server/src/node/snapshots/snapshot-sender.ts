@@ -211,7 +211,7 @@ export class SnapshotSender {
     try {
       copy?.remove();
     } catch (error) {
-      // The next copy, or the next start, removes it.
+      // The leftover file is removed by the next copy or the next start.
       this.#logger.warn({ err: error }, "could not delete a temporary snapshot file");
     }
   }

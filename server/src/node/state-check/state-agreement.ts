@@ -20,7 +20,10 @@ export interface AgreementParts {
   readonly send: (to: number, message: AgreementMessage) => void;
   /** Milliseconds between two comparisons. */
   readonly intervalMs: number;
-  /** Milliseconds after which a difference that no majority has decided counts against the follower. */
+  /**
+   * Milliseconds after which a follower whose hash differs from the leader's is stopped, if no hash has a
+   * majority.
+   */
   readonly timeoutMs: number;
 }
 
@@ -42,7 +45,7 @@ interface Round {
 export class StateAgreement implements Part {
   readonly #parts: AgreementParts;
   readonly #own = new StateHashes(bounds.stateHashesKept);
-  // Samples of indexes that this node has not applied yet, by index, with the member that asked.
+  // Hash requests for indexes that this node has not applied yet. Maps each index to the requesting member.
   readonly #awaited = new Map<number, number>();
   // The leader's newest rounds, by index.
   readonly #rounds = new Map<number, Round>();

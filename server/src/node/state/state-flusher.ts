@@ -58,7 +58,8 @@ export class StateFlusher {
   /** Whether so much waits for the storage that nothing more should be applied. */
   get isBehind(): boolean {
     if (this.#busy === undefined) return false;
-    // One entry can exceed the bound several times over; a second one must not join it in memory.
+    // Count the delta being written too: one entry can exceed the limit several times over, and two such
+    // entries must not be in memory at once.
     return isDeltaFull(this.#parts.machine()) || this.#writingBytes >= 2 * bounds.unwrittenBytesMax;
   }
 

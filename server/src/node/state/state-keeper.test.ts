@@ -156,7 +156,7 @@ it("drops the current state before loading a snapshot if both do not fit in memo
   }
 });
 
-it("rebuilds an old file after a crash that left a part of its copy", async () => {
+it("rebuilds an old state file even if a crash left a partial copy behind", async () => {
   const { stateFile, outgoingFile } = directory;
   state.machine.apply(1, 1, [sessionless(put("key", "v"))]);
   const { hash } = state.machine;

@@ -21,8 +21,8 @@ import { ChangeCache } from "./change-cache.js";
 import { StateFlusher } from "./state-flusher.js";
 
 /**
- * Bytes of memory that must be free for each byte of a received file except for its large values, to build
- * its state beside the current one: small keys take three, and the rest is left for the node's work.
+ * Free memory required per byte of a received snapshot, excluding large values, to load it alongside the
+ * current state. Small keys need three bytes, and the rest is headroom.
  */
 const MEMORY_PER_FILE_BYTE = 5;
 

@@ -94,7 +94,7 @@ it("reads values only from the new file after a snapshot", async () => {
 });
 
 it.each([false, true])(
-  "gives a slow watch its previous values, or ends it (compacted: %s)",
+  "a slow watch receives previous values, or is cancelled if they were compacted (compacted: %s)",
   async (compacts) => {
     vi.spyOn(bounds, "watchReplyBytesMax", "get").mockReturnValue(50_000);
     const events: Change[] = [];

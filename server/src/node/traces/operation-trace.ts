@@ -2,8 +2,8 @@ import type { WireErrorCode } from "@quorate/proto";
 import type { Span } from "./tracer.js";
 
 /**
- * What a mutation waits for, in order. On a follower, "propose" is sending it to the leader, whose "commit"
- * span is below that one.
+ * The stages of a mutation, in order. On a follower, "propose" covers forwarding to the leader, and is the
+ * parent of the leader's "commit" span.
  */
 export type Step = "queue" | "propose" | "commit" | "apply" | "answer";
 

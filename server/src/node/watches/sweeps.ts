@@ -1,7 +1,7 @@
 import type { Steps } from "../../state-machine/index.js";
 import { during } from "../turn-shares.js";
 
-/** Watches that are visited in one iteration of the event loop: a few milliseconds of work. */
+/** Maximum number of watches visited per event-loop iteration (a few milliseconds). */
 export const SWEPT_WATCHES_MAX = 1_024;
 
 /**

@@ -311,7 +311,7 @@ describe("a watch of large revisions", () => {
     expect(sink.keys).toEqual(["/1/0", "/2/0", "/3/0"]);
   });
 
-  it("a watch skips revisions that a raise jumped over, and fails as compacted only if it missed earlier changes", async () => {
+  it("a watch continues across a revision bump, and fails as compacted only if it missed earlier changes", async () => {
     const { history, hub, apply } = hubOf();
     const sink = new Sink();
     const behind = new Sink();

@@ -193,9 +193,9 @@ export class WatchHub implements Part {
   }
 
   /**
-   * Offers changes, up to the limits for one turn. Returns whether the watch has now seen all of them. A
-   * revision has ended only when a later one, or nothing, follows: the next turn goes on within one that has
-   * not.
+   * Feeds changes from history to a watch, up to the limits of one event-loop iteration. Returns whether the
+   * watch has caught up. A revision is complete only when a later revision or the end of history follows;
+   * otherwise the next iteration resumes within it.
    */
   #offerHistory(watch: Watch): boolean {
     const history = this.#history;

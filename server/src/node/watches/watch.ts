@@ -272,7 +272,7 @@ interface Part {
 
 function restOfRevision(batch: readonly Change[], start: number): readonly Change[] {
   const revision = batch[start]?.revision;
-  // From the end: this is asked again for each part of a revision that may have a million changes.
+  // Search from the end, since this runs for each part of a revision that may have a million changes.
   return batch.slice(start, batch.findLastIndex((change) => change.revision === revision) + 1);
 }
 

@@ -95,21 +95,24 @@ it.each([
 it.each([
   [false, ["first", "second"]],
   [true, ["OVERLOADED", "second"]],
-])("a session stream's writes time out in the queue only if the stream has ended (%s)", async (isGone, expected) => {
-  const backlog = { added: vi.fn(), removed: vi.fn() };
-  const write = (name: string): void =>
-    scheduler.queue("write", { address: "a", isGone, backlog }, 0, (failure) =>
-      outcomes.push(failure?.code ?? name),
-    );
-  scheduler.proposed(bounds.proposedCostMax);
-  write("first");
-  vi.advanceTimersByTime(bounds.queuedMsMax);
-  write("second");
-  scheduler.settled(1);
-  await turn();
-  expect(outcomes).toEqual(expected);
-  expect(backlog.removed).toHaveBeenCalledTimes(2);
-});
+])(
+  "a session stream's writes time out in the queue only if the stream has ended (%s)",
+  async (isGone, expected) => {
+    const backlog = { added: vi.fn(), removed: vi.fn() };
+    const write = (name: string): void =>
+      scheduler.queue("write", { address: "a", isGone, backlog }, 0, (failure) =>
+        outcomes.push(failure?.code ?? name),
+      );
+    scheduler.proposed(bounds.proposedCostMax);
+    write("first");
+    vi.advanceTimersByTime(bounds.queuedMsMax);
+    write("second");
+    scheduler.settled(1);
+    await turn();
+    expect(outcomes).toEqual(expected);
+    expect(backlog.removed).toHaveBeenCalledTimes(2);
+  },
+);
 
 it.each([
   [bounds.queuedBehindValuesMsMax - 1, "a"],

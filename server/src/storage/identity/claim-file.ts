@@ -5,7 +5,7 @@ import { UnusableDataDirectory } from "../errors.js";
 
 const FORMAT = 1;
 
-/** A claim that a user is to be an administrator, left by somebody with access to a node's machine. */
+/** A request to make a user an administrator, written by `quorate auth regain` on the node's machine. */
 export interface AdministratorClaim {
   readonly user: string;
   /** The issued token's id, SHA-256 hash, and creation time in ms since 1970. */

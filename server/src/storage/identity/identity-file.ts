@@ -41,16 +41,14 @@ export interface Identity {
   readonly memberId: number;
   readonly name: string;
   /**
-   * Random number of this directory, in hexadecimal digits: a member that lost its disk comes back with
-   * another one.
+   * The random ID of this directory, in hexadecimal. A member that lost its disk returns with a different ID.
    */
   readonly incarnation: string;
   readonly standing: MemberState;
-  /** How often a process was started on it; 0 if only versions that do not count have run. */
+  /** The number of process starts on this directory; 0 if only versions that do not count starts have run. */
   readonly starts: number;
   /**
-   * Random numbers of the last starts, the latest first, in hexadecimal digits: copies of the directory
-   * differ in them.
+   * Random hexadecimal IDs of the most recent starts, newest first. They distinguish copies of the directory.
    */
   readonly nonces: readonly string[];
   /** The members that the cluster began with, when this is one of them; otherwise none. */

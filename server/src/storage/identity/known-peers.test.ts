@@ -13,7 +13,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-it("keeps a peer's first incarnation permanently, across restarts", () => {
+it("keeps a peer's first data directory ID permanently, across restarts", () => {
   const notes = new KnownPeers(file);
   expect(notes.incarnationOf(7)).toBeUndefined();
   expect(notes.note(7, "aa")).toBe("aa");
@@ -24,7 +24,7 @@ it("keeps a peer's first incarnation permanently, across restarts", () => {
   expect(again.incarnationOf(8)).toBe("cc");
 });
 
-it("keeps each member's newest start lineage across restarts, until it is no longer needed", () => {
+it("keeps each member's latest process start across restarts, until it is no longer needed", () => {
   const notes = new KnownPeers(file);
   notes.note(7, "aa");
   notes.noteLineage(7, "3-ab", () => true);
@@ -32,13 +32,13 @@ it("keeps each member's newest start lineage across restarts, until it is no lon
   const again = new KnownPeers(file);
   expect([again.incarnationOf(7), again.lineageOf(7), again.lineageOf(8)]).toEqual(["aa", "3-ab", "1-cd"]);
   again.noteLineage(7, "4-ef", (id) => id !== 8);
-  // Recording another incarnation must preserve the lineages.
+  // Recording another data directory ID must preserve the recorded process starts.
   again.note(9, "bb");
   const last = new KnownPeers(file);
   expect([last.lineageOf(7), last.lineageOf(8), last.incarnationOf(9)]).toEqual(["4-ef", undefined, "bb"]);
 });
 
-it("a peer's incarnation is on disk before the call returns", () => {
+it("a peer's data directory ID is on disk before the call returns", () => {
   new KnownPeers(file).note(7, "aa");
   expect(JSON.parse(readFileSync(file, "utf8"))).toEqual({ format: 1, peers: { 7: "aa" } });
 });

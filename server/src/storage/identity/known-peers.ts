@@ -38,12 +38,14 @@ export class KnownPeers {
     }
   }
 
-  /** The recorded incarnation of a member. */
+  /** The recorded incarnation (data directory ID) of a member. */
   incarnationOf(id: number): string | undefined {
     return this.#incarnations.get(id);
   }
 
-  /** Durably records a member's incarnation, unless one is recorded already. Returns the recorded one. */
+  /**
+   * Durably records a member's data directory ID, unless one is recorded already. Returns the recorded ID.
+   */
   note(id: number, incarnation: string): string {
     const known = this.#incarnations.get(id);
     if (known !== undefined) return known;
@@ -52,17 +54,17 @@ export class KnownPeers {
     return incarnation;
   }
 
-  /** The newest recorded start lineage of a member. */
+  /** A member's latest recorded process start, as an encoded `StartLineage`. */
   lineageOf(id: number): string | undefined {
     return this.#lives.get(id);
   }
 
-  /** The number of members with a recorded start lineage. */
+  /** The number of members with a recorded process start. */
   get lineageCount(): number {
     return this.#lives.size;
   }
 
-  /** Durably records a member's newest start lineage, and drops the lineages that are no longer needed. */
+  /** Durably records a member's latest process start, and drops the records that are no longer needed. */
   noteLineage(id: number, lineage: string, isNeeded: (id: number) => boolean): void {
     const lives = new Map([...this.#lives].filter(([other]) => isNeeded(other)).concat([[id, lineage]]));
     this.#write(this.#incarnations, lives);
@@ -83,13 +85,14 @@ export class KnownPeers {
     try {
       this.#write(this.#incarnations, this.#lives);
     } catch {
-      // The address only saves a wait for DNS. The node's other writes report a failing disk.
+      // Ignore the error: the address only avoids waiting for DNS, and other writes will report a failing
+      // disk.
     }
   }
 
   #write(incarnations: ReadonlyMap<number, string>, lives: ReadonlyMap<number, string>): void {
     const peers = Object.fromEntries(incarnations);
-    // Older versions do not know lineages and addresses, and drop them when they write.
+    // Older versions drop the process starts and IP addresses when they rewrite this file.
     const value = {
       format: FORMAT,
       peers,

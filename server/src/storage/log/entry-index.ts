@@ -10,7 +10,7 @@ export interface EntryPlace {
   readonly offset: number;
   /** Bytes of the entry, its header included. */
   readonly bytes: number;
-  /** The mask of its group. */
+  /** The XOR mask of the write group that contains the entry: see mask.ts. */
   readonly mask: number;
 }
 
@@ -107,7 +107,7 @@ export class EntryIndex {
     return this.#column(this.#terms, index);
   }
 
-  /** Number of the segment that holds it. */
+  /** The number of the segment that contains an entry. */
   segment(index: number): number {
     return this.#column(this.#segments, index);
   }

@@ -36,9 +36,7 @@ export interface Scanned {
   readonly offset: number;
   /** Number of the first segment that belongs to the log; those before it were dropped. */
   readonly first: number;
-  /**
-   * The end of what an unsynced write, or anything else, left after the log; `offset` if there is nothing.
-   */
+  /** The end offset of any leftover data after the log, such as a torn write; `offset` if there is none. */
   readonly dirtyTo: number;
 }
 
@@ -131,7 +129,7 @@ class LogScan {
     }
     if (isFirst && !begins) throw this.#damage(offset, "begins with a group that is not a segment header");
     if (nextBytes === undefined) return;
-    // The next segment is read into the same memory.
+    // Copy the bytes, because the buffer is reused for the next segment.
     this.#lastGroup = { segment, offset, bytes: Buffer.from(this.#lastGroup.bytes) };
     this.#enter(segment + 1, nextBytes);
   }
@@ -158,7 +156,7 @@ class LogScan {
     }
     this.#number = number;
     this.#at = 0;
-    // A listener may keep the data of entries.
+    // Reuse the buffer only if there is no listener, since a listener may retain entry data.
     this.#bytes = this.#segments.read(number, this.#onRecord === undefined ? this.#bytes : undefined);
     this.#checkLength(bytes);
   }
@@ -175,7 +173,8 @@ class LogScan {
     if (found.kind === "broken" && !found.unwritten) {
       throw this.#damage(at, "holds a damaged group that had been written completely");
     }
-    // Fewer non-zero bytes cannot be a damaged header: some bits flipped where nothing was written.
+    // A sector with fewer non-zero bytes is not a damaged header, but unwritten space with a few flipped
+    // bits.
     if (found.kind === "noise" && found.bytes >= MARKED_BYTES / 2) {
       throw this.#damage(at, "holds a group with a damaged header");
     }
@@ -203,8 +202,8 @@ class LogScan {
 }
 
 /**
- * The first segment of the unbroken sequence that ends with the last one. Those before a gap were dropped,
- * and came back after a crash.
+ * The first segment of the contiguous run that ends with the last segment. Segments before a gap were
+ * deleted, and reappeared after a crash.
  */
 function firstOf(numbers: readonly number[]): number {
   let first = numbers[numbers.length - 1] ?? 0;

@@ -34,7 +34,7 @@ export function maskFor(group: Buffer): number {
     const word = group.readUInt32LE(at);
     if (repeatsOneWord(group, at)) repeated.add(word);
   }
-  // There are fewer sectors than words, so one is free.
+  // A group has fewer sectors than there are 32-bit values, so a suitable mask always exists.
   let mask = 1;
   while (repeated.has(mask)) mask += 1;
   return mask;

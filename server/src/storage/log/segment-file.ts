@@ -26,7 +26,7 @@ const zeros = Buffer.alloc(ZEROS_BYTES);
 const NAME = /^(\d{12})\.log$/;
 const TEMPORARY = /^\d{12}\.[0-9a-f]+\.new$/;
 
-/** When a segment that is being made is needed. */
+/** How urgently a segment under construction is needed. */
 export type Need = "later" | "now" | "none";
 
 /** The files of a log. */

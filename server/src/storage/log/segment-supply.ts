@@ -35,8 +35,8 @@ export class SegmentSupply {
         this.#making = undefined;
         this.#ready = number;
       },
-      // Not retried: on a full disk, each attempt would use up what is left, which the state and others need,
-      // and fail as well.
+      // Do not retry: on a full disk, each attempt would fail after using up the remaining space that other
+      // files need.
       () => undefined,
     );
     this.idle = Promise.all([this.idle, made]).then(() => undefined);

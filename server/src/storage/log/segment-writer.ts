@@ -136,7 +136,7 @@ export class SegmentWriter {
     }
   }
 
-  /** Makes any other record durable. */
+  /** Durably writes a record that is not a log entry. */
   *remarking(remark: Remark): DiskWork {
     this.#group.begin();
     this.#group.add(remark);

@@ -65,7 +65,10 @@ export class SqliteLog {
     }
   }
 
-  /** Two numbers on which safety rests: a flipped bit could lower the term, or change the vote. */
+  /**
+   * Reads and verifies a pair of safety-critical numbers: a flipped bit could lower the term or change the
+   * vote.
+   */
   #checkedPair(table: "hard_state" | "log_start", columns: string): readonly [number, number] {
     const row = this.#db
       .prepare<[], [number, number, number]>(`SELECT ${columns}, checksum FROM ${table}`)

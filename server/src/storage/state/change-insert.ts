@@ -1,7 +1,7 @@
 import type { Database, Statement } from "better-sqlite3";
 import { type RowContent, rowChecksum } from "./change-row.js";
 
-/** Rows that one statement inserts: most of the cost of a small row is the call. */
+/** The number of rows per INSERT statement. Batching helps because call overhead dominates for small rows. */
 const ROWS_PER_STATEMENT = 32;
 
 type Column = number | string | Uint8Array | null;

@@ -11,7 +11,8 @@ import { summaryAt } from "./large-values.js";
 import { leaseIdIn } from "./state-tables.js";
 
 /**
- * Changes read at once, and bytes of a value above which it is read by itself: a page has at most 1.3 MiB.
+ * The number of changes per page, and the value size above which a change is read separately. A page has at
+ * most 1.3 MiB.
  */
 const PAGE_CHANGES = 256;
 const PAGED_VALUE_BYTES_MAX = 4_096;
@@ -22,7 +23,7 @@ interface PageRow {
   readonly bytes: Buffer | null;
 }
 
-/** A change without its bytes; `valueBytes` is -1 for none. */
+/** The fields of a change other than its key and value. `valueBytes` is -1 if it has no value. */
 type Numbers = [...ChangeNumbers, valueBytes: number, checksum: number, user?: string];
 
 /**
@@ -47,9 +48,9 @@ export class ChangePages {
     this.#file = file;
     this.#names = names;
     this.#changeOf = changeOf;
-    // Both aggregates see the rows in the same order; if it were not by number, the state machine would
-    // refuse them. Of a row with a large value, no column behind that is asked for, and no subquery passes it
-    // on: either would read the whole value.
+    // Both aggregates see the rows in the same order, and the state machine rejects them unless that is seq
+    // order. For a row with a large value, the query neither selects columns after the value nor passes the
+    // value through a subquery: either would read the whole value.
     const isLarge = `length(value) > ${PAGED_VALUE_BYTES_MAX}`;
     this.#select = db.prepare(
       `SELECT
@@ -90,8 +91,8 @@ export class ChangePages {
 }
 
 /**
- * The changes of a page. Those with a value too large for it are given by number, so that only one is in
- * memory at a time. An array: passing a million of them through a second generator takes a while.
+ * Decodes a page of changes. A change with an oversized value is returned as its seq, so that only one such
+ * value is in memory at a time. Returns an array, since a second generator is slow for millions of changes.
  */
 function changesOf(
   rows: readonly Numbers[],

@@ -9,9 +9,9 @@ import type { DeltaPart } from "./state-writer.js";
 
 /** Changes that are examined in one step, before any is written: some milliseconds. */
 const EXAMINED_CHANGES = 32_768;
-/** Seqs and lease ids that are copied in the time that one change takes. */
+/** Copying this many sequence numbers or lease IDs costs as much as encoding one change. */
 const IDS_PER_ROW = 8;
-/** Changes that are encoded in the time that one lease takes. */
+/** Encoding one lease costs as much as encoding this many changes. */
 const ROWS_PER_LEASE = 4;
 
 /**

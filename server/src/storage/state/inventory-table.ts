@@ -6,7 +6,10 @@ import { hasTable } from "../sqlite.js";
 
 type Indexed = Inventory & Pick<StateMeta, "appliedIndex">;
 
-/** Writes the inventory, in the transaction of its delta. Older versions ignore this table. */
+/**
+ * Writes the inventory (expected row counts and settings hash) in its delta's transaction. Older versions
+ * ignore this table.
+ */
 export function writeInventory(db: Database, inventory: Inventory, { appliedIndex }: StateMeta): void {
   db.exec(`CREATE TABLE IF NOT EXISTS inventory (
     id INTEGER PRIMARY KEY CHECK (id = 0), applied_index INTEGER NOT NULL, changes INTEGER NOT NULL,
@@ -18,8 +21,9 @@ export function writeInventory(db: Database, inventory: Inventory, { appliedInde
 }
 
 /**
- * The inventory of the state with this metadata; undefined if an older version wrote the last delta.
- * @throws CorruptData when it is not what was written, or the metadata is missing.
+ * Reads the expected row counts and settings hash for this metadata; undefined if an older version wrote the
+ * last delta.
+ * @throws CorruptData if the row is corrupt, or the metadata is missing.
  */
 export function readInventory(
   db: Database,

@@ -32,7 +32,7 @@ export class MetaTable {
   read(): StateMeta | undefined {
     const row = this.#select.get();
     if (row === undefined) return undefined;
-    // A plain array of its own: SQLite returns a view.
+    // Copy the configuration into a plain array, since SQLite returns a view.
     const { checksum, ...meta } = { ...row, configuration: Uint8Array.from(row.configuration) };
     if (metaChecksum(meta) !== checksum) {
       throw new CorruptData(`${this.#file}: the state's metadata does not match its checksum`);

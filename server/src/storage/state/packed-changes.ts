@@ -7,7 +7,7 @@ export interface PackedChanges {
   readonly count: number;
   /** The numbers of all changes, and then their keys and values. */
   readonly buffer: ArrayBuffer;
-  /** By position, for the changes that have them. */
+  /** User names and large lease IDs, indexed by the change's position; undefined for a change without one. */
   readonly users: readonly (string | undefined)[];
   readonly largeLeases: readonly (LeaseId | undefined)[];
 }

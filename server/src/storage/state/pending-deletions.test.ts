@@ -18,7 +18,7 @@ import { StateVerification } from "./state-verification.js";
 import { StateWriter } from "./state-writer.js";
 
 const KEYS = 600;
-/** A quarter of the file. */
+/** The allowed size of the write-ahead log: a quarter of the state file. */
 const LOG_BYTES_MAX = 600_000;
 
 /** A file in which every second value was just compacted, so that their deletion touches every page. */

@@ -32,7 +32,7 @@ export function copyState(
     db.unsafeMode(true);
     detectingDamage(from, () => {
       db.prepare("ATTACH ? AS source").run(from);
-      // Each page is used once.
+      // A small cache is enough, since each page is used only once.
       db.exec("PRAGMA main.cache_size = 64; PRAGMA source.cache_size = 64; BEGIN");
       copyTables(db, from);
       let values: LargeValues | undefined;

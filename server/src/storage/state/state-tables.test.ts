@@ -13,7 +13,7 @@ it("adds the user column as ALTER TABLE would, and preserves existing rows", () 
     const db = openDatabase(join(folder, name));
     prepareTables(db, name);
     db.exec("INSERT INTO change VALUES (1, 1, x'2f61', 1, x'', 1, 1, 0, 7)");
-    // Prepared for the table as it was.
+    // Prepare this statement before the column is added.
     const select = db.prepare<[], { user?: string }>("SELECT * FROM change ORDER BY seq");
     expect(select.get()?.user).toBeUndefined();
     if (name === "added") addUsers(db);

@@ -16,8 +16,8 @@ export const HISTORY_ID_STATE_FORMAT = 5;
  */
 export const USERS_STATE_FORMAT = 6;
 /**
- * Adds secrets of sessions, and placements of members, to their records. Used from the first one on, once all
- * members read this format.
+ * Adds session secrets and member placement (such as zone and leader priority). Used once the first such
+ * record is written, after all members support this format.
  */
 export const SECRETS_STATE_FORMAT = 7;
 /**
@@ -36,8 +36,8 @@ export const LEVEL_14_STATE_FORMAT = 10;
 const DELETING = 1_024;
 
 /**
- * A commit only reaches the operating system: a checkpoint makes it durable, which SQLite must not make
- * itself. The operating system caches the file, so SQLite's own cache is small.
+ * Commits are not synced. Checkpoints make them durable, and automatic checkpoints are disabled. The
+ * operating system caches the file, so SQLite's own cache is small.
  */
 const SETTINGS = `PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 0;
   PRAGMA journal_size_limit = ${bounds.stateLogBytesKept}; PRAGMA cache_size = ${-bounds.sqliteCacheBytes / 1_024}`;
@@ -144,9 +144,8 @@ export function addHistoryId(db: Database, id: string): void {
 const usersColumn = "user TEXT NOT NULL DEFAULT ''";
 
 /**
- * Adds a column for the user of each change, in the same time however many there are. SQLite's own ALTER
- * TABLE comes to the same definition, but first reads the whole table, since it is STRICT: it checks the
- * rows, in which nothing changes.
+ * Adds the user column to the change table in constant time. ALTER TABLE would produce the same schema, but
+ * would first scan and check every row, because the table is STRICT.
  */
 export function addUsers(db: Database): void {
   db.unsafeMode(true);

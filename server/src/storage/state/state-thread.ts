@@ -41,7 +41,10 @@ export type StateResponse =
   | { readonly result: unknown }
   | { readonly message: string; readonly code?: string | undefined; readonly name?: string };
 
-/** Beside this file, compiled or bundled. Tests import the sources, which a thread cannot run. */
+/**
+ * The worker script, next to this file when compiled or bundled. Tests import the TypeScript sources, which a
+ * thread cannot run.
+ */
 const PROGRAM = new URL(
   "./state-worker.js",
   import.meta.url.replace(/\/src(\/storage\/state\/[\w-]+\.ts)$/, "/dist$1"),

@@ -22,7 +22,7 @@ let file: string;
 
 beforeEach(() => {
   file = temporaryDirectory().stateFile;
-  // Five values.
+  // Limit each scrub round to five values.
   vi.spyOn(bounds, "scrubRoundBytes", "get").mockReturnValue(50_000);
 });
 
@@ -81,7 +81,7 @@ describe("the migration to format 9", () => {
     }
   });
 
-  it("does not give a damaged value a new checksum", () => {
+  it("the format 9 migration does not give a corrupt value a valid checksum", () => {
     save(withLargeValues(1), file);
     sql(file, "UPDATE change SET value = zeroblob(10000)");
     const { writer, upkeep } = open();

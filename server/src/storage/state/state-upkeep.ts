@@ -46,7 +46,8 @@ export class StateUpkeep {
   /** @throws CorruptData when the scrub finds damage. */
   round(nowMs: number): void {
     const isCompacted = this.#writer.deletePending();
-    // Nothing here is urgent enough to extend a log that a reader keeps from being reused.
+    // Skip this round while a reader blocks checkpoints, so that background work does not grow the
+    // write-ahead log.
     if (!this.#writer.limitLog()) return;
     const hasMoved = this.#scrub(nowMs);
     if ((isCompacted && this.#vacuum()) || hasMoved) this.#writer.sync();

@@ -55,7 +55,7 @@ it("verification accepts an intact state file", () => {
   for (const check of filled().checks) expect(check).not.toThrow();
 });
 
-it("accepts a state whose last delta an older version wrote, without updating the inventory", () => {
+it("verification accepts a state last written by an older version, which does not update the expected row counts", () => {
   const { t, file, checks } = filled();
   sql(file, "ALTER TABLE inventory RENAME TO outdated");
   t.lease();

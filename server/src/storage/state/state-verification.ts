@@ -13,7 +13,7 @@ import { MetaTable } from "./meta-table.js";
 import { PendingDeletions } from "./pending-deletions.js";
 import { readSettings } from "./settings-tables.js";
 
-/** Bytes of a value that take as long to verify as a row does, and bytes of the numbers in a row. */
+/** The fixed cost of verifying a row, expressed in value bytes, and the size of a row's numeric columns. */
 const ROW_COST_BYTES = 1_024;
 const ROW_NUMBERS_BYTES = 24;
 

@@ -37,7 +37,7 @@ interface Leases {
   readonly buffer: ArrayBuffer;
 }
 
-/** The last part of a delta: the tables that are small whatever has changed. */
+/** The last part of a delta: the tables that are always small. */
 interface Commit extends Pick<StateDelta, "quotas" | "limits" | "historyId" | "inventory" | "meta"> {
   readonly kind: "commit";
   readonly members: readonly { readonly id: number; readonly record: Uint8Array }[] | undefined;

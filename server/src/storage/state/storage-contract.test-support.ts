@@ -99,7 +99,7 @@ export function testStorageContract({ directory, open, hasFile }: StorageUnderTe
     return;
   }
 
-  it("keeps a delta that was handed over before it was closed", async () => {
+  it("the storage persists a delta that was submitted just before it was closed", async () => {
     await Promise.all([write(), store.close()]);
     store = open(files.stateFile);
     expect(stored()).toEqual(contentOf(t.machine));
@@ -116,7 +116,7 @@ export function testStorageContract({ directory, open, hasFile }: StorageUnderTe
     expect(stored()).toEqual(copied);
   });
 
-  it("makes no copy that would use the disk reserve", async () => {
+  it("the storage creates no copy that would use the reserved disk space", async () => {
     await write();
     await expect(store.backup(files.outgoingFile, 2 ** 60)).rejects.toThrow("not enough space");
   });

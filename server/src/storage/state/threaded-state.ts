@@ -32,7 +32,7 @@ export class ThreadedState extends StateReader implements StateStorage {
     for (const part of partsOf(delta)) {
       if (part !== undefined) parts.push(part);
       else {
-        // The call for the last part fails with the same error.
+        // Ignore the error here, since sending the last part fails with the same one.
         this.#send(parts.splice(0)).catch(() => undefined);
         yield;
       }
@@ -89,7 +89,8 @@ export class ThreadedState extends StateReader implements StateStorage {
   }
 
   /**
-   * The last connection to close makes a checkpoint and removes the write-ahead log: that is the writer's.
+   * Closes the writer's connection last, so that its thread runs the final checkpoint and removes the
+   * write-ahead log.
    */
   async close(): Promise<void> {
     this.db.close();

@@ -15,7 +15,7 @@ const ANSWER = Buffer.of(HEARD);
  */
 const ACK_INTERVAL_MS = 1_000;
 
-/** Serves calls in frames, by the same rules as those of gRPC. */
+/** Serves the framed peer protocol, with the same admission rules as gRPC. */
 export class FramedService {
   readonly #begin: (call: IncomingExchange) => Exchange | undefined;
   readonly #logger: Logger;
@@ -33,7 +33,7 @@ export class FramedService {
     const caller = `${socket.remoteAddress}:${socket.remotePort}`;
     let hasPreface = false;
     let exchange: Exchange | undefined;
-    // Until a call is accepted, nothing that arrives extends this time.
+    // Incoming data does not reset this timeout until the call is accepted.
     const silence = setTimeout(() => socket.destroy(), 3 * bounds.peerPingMs);
     let answeredMs = Number.NEGATIVE_INFINITY;
     const answer = (): void => {
@@ -42,7 +42,7 @@ export class FramedService {
       // A caller that reads nothing must not make responses pile up.
       if (socket.writableLength === 0) socket.write(ANSWER);
     };
-    /** Undefined when more must arrive first, or the connection was ended for what it sent. */
+    /** Returns undefined if more data is needed, or if the connection was closed because of invalid data. */
     const read = <Read>(next: () => Read): Read | undefined => {
       try {
         return socket.destroyed ? undefined : next();
@@ -104,7 +104,7 @@ function incoming(socket: Socket | TLSSocket, caller: string, metadata: Metadata
       // Without a certificate, Node.js gives an empty object.
       return certificate?.raw === undefined ? {} : { sslPeerCertificate: certificate };
     },
-    // The caller learns the reason from its call by gRPC.
+    // No reason is sent here, since the caller also gets it on its gRPC stream.
     finish: () => socket.destroy(),
   };
 }

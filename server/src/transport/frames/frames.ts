@@ -6,7 +6,7 @@
 // call, for each ping, and every second while bytes arrive. It refuses or ends a call by closing the
 // connection.
 
-/** No HTTP/2 or TLS connection begins with its first byte. */
+/** The preface of a framed connection. Its first byte distinguishes it from HTTP/2 and TLS. */
 export const PREFACE = Buffer.from("QUORATE FRAMES 1\n");
 
 /** The only byte that a called node sends. No HTTP response begins with it. */

@@ -3,7 +3,7 @@ import { expect, it, vi } from "vitest";
 import { Network } from "../../../raft/network.test-support.js";
 import { LeaderTracker } from "./leader-tracker.js";
 
-it("names a stalled disk as the reason why a follower detaches", () => {
+it("logs a stalled disk as the reason why a follower stops serving", () => {
   const network = new Network(3);
   network.elect(1);
   const { raft } = network.node(2);
