@@ -42,6 +42,7 @@
     const height = laneHeight();
     const processes = Array.from({ length: lanes }, () => new Set());
     context.font = "12px system-ui";
+    const marks = [];
     operations.forEach((operation, at) => {
       const [lane, start, end, type, process] = operation;
       if (end < from || start > to) return;
@@ -50,13 +51,21 @@
       const width = Math.max(Math.min(xOf(end), canvas.clientWidth + 2) - left, 1);
       context.fillStyle = colours[type];
       context.fillRect(left, lane * height + height * 0.15, width, Math.max(height * 0.7, 1));
-      if (at !== chosen && !isShown(operation)) return;
+      if (at === chosen || isShown(operation))
+        marks.push({ at, lane, left, width, number: numberOf(operation) });
+    });
+    // Marks are drawn last, so that no bar covers them.
+    const ground = colourOf("ground");
+    for (const { at, lane, left, width, number } of marks) {
       context.strokeStyle = at === chosen ? style.color : colours[3];
       context.lineWidth = 3;
       context.strokeRect(left, lane * height + 1, width, Math.max(height - 2, 2));
+      if (number === undefined) continue;
+      context.fillStyle = ground;
+      context.fillRect(left + 2, (lane + 0.5) * height - 7, context.measureText(number).width + 6, 14);
       context.fillStyle = style.color;
-      context.fillText(numberOf(operation) ?? "", left + 5, (lane + 0.5) * height + 4);
-    });
+      context.fillText(number, left + 5, (lane + 0.5) * height + 4);
+    }
     context.fillStyle = style.color;
     // A row passes to another process when one has ended, so it is labelled with those in view.
     processes.forEach(([first, ...others], lane) => {

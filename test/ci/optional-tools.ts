@@ -36,7 +36,12 @@ const program = (name: string, ...tests: Tests[]): OptionalTool =>
 
 /** The only reasons for which `.ci/run` accepts a skipped test. `.ci/tools` installs the programs. */
 export const optionalTools: readonly OptionalTool[] = [
-  tool("chromium", () => browserProgram() !== undefined, { path: "test/console/" }),
+  tool(
+    "chromium",
+    () => browserProgram() !== undefined,
+    { path: "test/console/" },
+    { path: "test/checkers/report-page.ci.test.ts" },
+  ),
   tool(
     "tmux",
     () => hasTmux,

@@ -1,7 +1,7 @@
 import { availableParallelism } from "node:os";
 import { Worker } from "node:worker_threads";
 import type { WorkerMessage, WorkerTask } from "./check-worker.js";
-import { InputError } from "./input-error.js";
+import { InputError, invalidArgument } from "./input-error.js";
 import type { CheckRequest, Progress } from "./reading.js";
 import { type CheckReport, mergeReports } from "./report.js";
 import type { Share } from "./share.js";
@@ -42,6 +42,8 @@ export interface FileCheckOptions {
  * {@link InputError} if the file is not a valid history for the model.
  */
 export async function checkFile(request: CheckRequest, options: FileCheckOptions = {}): Promise<CheckReport> {
+  if (request?.file === undefined || request.model?.name === undefined)
+    throw invalidArgument("checkFile", "{ file, model: { name } }", request);
   const startedAt = performance.now();
   const small = options.threads === undefined ? checkIfSmall(request) : undefined;
   if (small !== undefined) return mergeReports([small], Math.round(performance.now() - startedAt));

@@ -1,3 +1,4 @@
+import { invalidArgument } from "../checks/input-error.js";
 import type { HistoryEvent } from "../history/event.js";
 
 /** The timeout and error classification for a call into user code. */
@@ -12,6 +13,13 @@ export interface AttemptOptions {
 export interface Invocation extends Pick<HistoryEvent, "f" | "key"> {
   /** The argument. */
   readonly input?: unknown;
+}
+
+/** Validates an invocation from user code. An argument named `value`, as in history files, would be lost. */
+export function validInvocation(source: string, invocation: Invocation): Invocation {
+  if (typeof invocation?.f === "string" && ("input" in invocation || !("value" in invocation)))
+    return invocation;
+  throw invalidArgument(source, "{ f, key, input }", invocation);
 }
 
 type Attempt<Output> =

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { type CustomModel, check, InputError, Recorder, report } from "../index.js";
+import { type CustomModel, check, checkFile, InputError, Recorder, report } from "../index.js";
 
 const stack: CustomModel<unknown[]> = {
   init: () => [],
@@ -68,4 +68,28 @@ it.each([
   const recorder = new Recorder();
   await recorder.record({ f: "read" }, () => recorded);
   expect(check(recorder, { init: () => 0, step: (state) => ({ state, output }) }).verdict).toBe(verdict);
+});
+
+it("rejects a model that misnames its output, but accepts one without an output", async () => {
+  const recorder = await pushTwiceAndPop("b");
+  expect(() => check(recorder, { init: () => 0, step: (state) => ({ state, result: 7 }) })).toThrow(
+    "expected { state, output }",
+  );
+  expect(check(recorder, { init: () => 0, step: (state) => ({ state }) }).verdict).toBe("ok");
+});
+
+it.each<[string, (recorder: Recorder) => unknown]>([
+  [
+    "record: expected { f, key, input }",
+    (recorder) => recorder.record({ f: "write", value: 1 } as never, () => 1),
+  ],
+  ["record: expected a function", (recorder) => recorder.record({ f: "read" }, Promise.resolve() as never)],
+  ["history: expected a Recorder", () => check("history.jsonl" as never, stack)],
+  ["timeLimitMs: expected a number", (recorder) => check(recorder, stack, { timeLimitMs: "5s" as never })],
+  ["report: expected the result", (recorder) => report(recorder, undefined as never)],
+  ["checkFile: expected { file", () => checkFile("history.jsonl" as never)],
+])("rejects a wrong argument with `%s`, and records nothing", async (message, call) => {
+  const recorder = new Recorder();
+  await expect(async () => call(recorder)).rejects.toThrow(message);
+  expect(recorder.lines).toEqual([]);
 });

@@ -1,4 +1,4 @@
-import { InputError } from "../checks/input-error.js";
+import { InputError, invalidArgument } from "../checks/input-error.js";
 import { choiceOf, type ModelChoice, type ModelName } from "../checks/model-choice.js";
 import { type CheckReport, mergeReports } from "../checks/report.js";
 import { checkTexts, isInputProblem, WHOLE } from "../checks/share.js";
@@ -22,6 +22,7 @@ export function check<State, Input>(
   model: ModelName | ModelChoice | CustomModel<State, Input>,
   { timeLimitMs = TIME_LIMIT_MS }: { readonly timeLimitMs?: number } = {},
 ): CheckReport {
+  if (!(timeLimitMs >= 0)) throw invalidArgument("timeLimitMs", "a number of milliseconds", timeLimitMs);
   const startMs = performance.now();
   const elapsedMs = (): number => Math.round(performance.now() - startMs);
   const options = {
@@ -40,9 +41,13 @@ export function check<State, Input>(
 
 /** A self-contained HTML page about a history and the result of its check. */
 export function report(history: RecordedHistory, result: CheckReport, title = "history"): string {
+  if (result?.verdict === undefined)
+    throw invalidArgument("report", "the result of check after the history", result);
   return renderCheck(title, textsOf(history), result);
 }
 
 function textsOf(history: RecordedHistory): HistoryText[] {
+  if (!Array.isArray(history) && !("lines" in Object(history)))
+    throw invalidArgument("history", "a Recorder or an array of events (checkFile reads files)", history);
   return [{ lines: "lines" in history ? history.lines : history.map((event) => jsonOf(event)) }];
 }

@@ -1,6 +1,7 @@
 import { writeFile } from "node:fs/promises";
+import { invalidArgument } from "../checks/input-error.js";
 import { jsonOf } from "../models/custom.js";
-import { type AttemptOptions, attempt, type Invocation } from "./attempt.js";
+import { type AttemptOptions, attempt, type Invocation, validInvocation } from "./attempt.js";
 
 /**
  * Records concurrent calls as a history. Inputs and outputs are copied as JSON.
@@ -33,9 +34,11 @@ export class Recorder {
    * that threw or timed out may still take effect, and is recorded as such.
    */
   async record<Output>(
-    { f, key, input = null }: Invocation,
+    invocation: Invocation,
     call: (signal: AbortSignal) => Output | PromiseLike<Output>,
   ): Promise<Output> {
+    const { f, key, input = null } = validInvocation("record", invocation);
+    if (typeof call !== "function") throw invalidArgument("record", "a function that starts the call", call);
     const process = this.#idle.pop() ?? this.#processes++;
     this.#add({ process, type: "invoke", f, key, value: input });
     const outcome = await attempt(call, this.#options);

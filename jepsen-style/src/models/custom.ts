@@ -88,7 +88,8 @@ export function customModel(custom: CustomModel): Model<CustomCall> {
     const { f, input, output } = call;
     const next = custom.step(stateOf(before), structuredClone({ f, input, output }));
     if (next === undefined) return undefined;
-    if (!("state" in Object(next)))
+    // A misnamed output would never be compared, so every history would pass.
+    if (!("state" in Object(next)) || (!("output" in next) && Object.keys(next).length > 1))
       throw new Error(`expected { state, output } or undefined, found ${inspect(next)}`);
     const isCompared = output !== undefined && "output" in next;
     if (isCompared && !matches(next.output, output)) return undefined;

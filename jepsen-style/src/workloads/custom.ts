@@ -3,7 +3,7 @@ import { isCallError } from "../apis/call-error.js";
 import { InputError } from "../checks/input-error.js";
 import { choiceOf } from "../checks/model-choice.js";
 import { importUserModule } from "../checks/user-module.js";
-import { attempt } from "../library/attempt.js";
+import { attempt, validInvocation } from "../library/attempt.js";
 import type { CustomWorkload } from "../library/custom-workload.js";
 import { jsonOf } from "../models/custom.js";
 import type { Workload } from "./workload.js";
@@ -21,7 +21,10 @@ export async function importWorkload(path: string): Promise<Workload> {
     model: { ...choiceOf(custom.model), module },
     generator: (client, keys, random) => ({
       next: () => {
-        const { f, key, input } = custom.next({ random, keys, client });
+        const { f, key, input } = validInvocation(
+          "the result of next",
+          custom.next({ random, keys, client }),
+        );
         return { f, ...(key !== undefined && { key: String(key) }), value: asJson(input) };
       },
       completed: () => undefined,

@@ -1,0 +1,29 @@
+import { check, Recorder, report } from "@quorate/jepsen-style";
+import { expect, it } from "vitest";
+import { Browser, browserProgram } from "../console/browser.js";
+
+const program = browserProgram();
+
+/** Collects the colour behind each number that the timeline draws. */
+const RECORD_BACKGROUNDS = `{
+  globalThis.backgrounds = {};
+  const { fillText } = CanvasRenderingContext2D.prototype;
+  CanvasRenderingContext2D.prototype.fillText = function (text, x, y, ...rest) {
+    backgrounds[text] = this.getImageData(x + 2, y - 4, 1, 1).data.join();
+    fillText.call(this, text, x, y, ...rest);
+  };
+}`;
+
+it.runIf(program !== undefined)(
+  "the timeline numbers a violation's operations on a readable background",
+  async () => {
+    const recorder = new Recorder();
+    await recorder.record({ f: "read" }, () => "never written");
+    await using browser = await Browser.start(program ?? "");
+    const page = await browser.open("about:blank", { colorScheme: "light" });
+    await page.evaluate(RECORD_BACKGROUNDS);
+    await page.setContent(report(recorder, check(recorder, "register")));
+    await expect.poll(() => page.evaluate("backgrounds[1]")).toBe("255,255,255,255");
+    expect(browser.complaints).toEqual([]);
+  },
+);
