@@ -173,9 +173,29 @@ describe("find", () => {
     expect(await run("find", "/find", "--name", "x")).toMatchObject({ code: 1, stdout: "" });
   });
 
-  it.each(["ls", "get", "tree", "del", "find"])("%s suggests find for a path with *", async (command) => {
-    expect((await run(command, "/find/*/db")).stderr).toContain("`quorate find /find --name '/find/*/db'`");
+  it.each([
+    ["us", "us/**"],
+    ["us/", "us/**"],
+    ["/find/*", "/find/*/**"],
+  ])("find explains that %s matches only directories", async (name, below) => {
+    expect((await run("find", "/find", "--name", name)).stderr).toContain(`use --name '${below}'`);
+    expect(await output("find", "/find", "--name", below)).toContain("/find/us/db\n");
   });
+
+  it("watch warns that * is literal", async () => {
+    await quorate.put("/starred/*", "");
+    expect(await run("watch", "/starred/*", "--initial", "--count", "1")).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining("* is not a wildcard"),
+    });
+  });
+
+  it.each(["ls", "get", "tree", "del", "find", "stat", "export", "history"])(
+    "%s suggests find for a path with *",
+    async (command) => {
+      expect((await run(command, "/find/*/db")).stderr).toContain("`quorate find /find --name '/find/*/db'`");
+    },
+  );
 
   it("find appends value sizes after the existing columns, as ls does", async () => {
     expect(await output("find", "/find", "--name", "db", "--values", "--size")).toBe(

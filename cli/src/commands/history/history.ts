@@ -7,6 +7,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { entryJson, userJson, valueLine } from "../../output/entry.js";
 import { historyJson } from "../../output/json.js";
+import { patternHint } from "../keys/not-found.js";
 import { printChanges, RECURSIVE_HINT } from "./change-log.js";
 import { deletedBelow } from "./deleted-below.js";
 import type { RevisionRange } from "./subtree-history.js";
@@ -71,7 +72,7 @@ export const history = defineCommand({
       list.end();
       if (versions > 0) return;
       const deleted = await deletedBelow(client, argv.path);
-      const why = deleted === undefined ? RECURSIVE_HINT : `, but ${deleted}`;
+      const why = deleted === undefined ? patternHint(argv.path) || RECURSIVE_HINT : `, but ${deleted}`;
       throw new CommandFailure(exitCode.failed, `${argv.path}: no version in that range${why}`);
     });
   },

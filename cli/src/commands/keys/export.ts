@@ -5,6 +5,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { entryJson, valueJson } from "../../output/entry.js";
 import { allKeys } from "./all-keys.js";
+import { patternHint } from "./not-found.js";
 
 /** `quorate export [PATH]`: a subtree with its values, however large it is, all as of one revision. */
 export const exportCommand = defineCommand({
@@ -46,7 +47,7 @@ export const exportCommand = defineCommand({
     });
     // Report a path without keys, so that a typo does not silently produce an empty export.
     if (exported > 0 || argv.path === undefined || argv.path === "/") return;
-    const nothing = `${argv.path}: no keys at or below this path`;
+    const nothing = `${argv.path}: no keys at or below this path${patternHint(argv.path)}`;
     if (context.output.format === "yaml") throw new CommandFailure(exitCode.failed, nothing);
     context.terminal.error(`quorate: ${nothing}`);
   },

@@ -5,6 +5,7 @@ import { wholeNumber } from "../../arguments/whole-number.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
+import { shellWord } from "../../output/shell-word.js";
 import { wholeStore } from "./foreign-names.js";
 import { listBelow, listingOptions } from "./ls.js";
 import { notFound } from "./not-found.js";
@@ -40,9 +41,14 @@ export const find = defineCommand({
       ...(name === undefined ? [] : [nameFilter(name, ignoresCase)]),
       ...(contains === undefined ? [] : [valueFilter(contains, ignoresCase)]),
     ];
+    const below = `${name?.replace(/\/$/, "")}/**`;
+    const isBelowMatch =
+      name !== undefined && contains === undefined ? nameFilter(below, ignoresCase) : () => false;
+    let matchesDirectory = false;
     let searched = 0;
     const matches = (entry: Entry): boolean => {
       searched += 1;
+      matchesDirectory ||= isBelowMatch(entry);
       return filters.every((filter) => filter(entry));
     };
     const read = { ...readOf(argv), keysOnly: !argv.values && !argv.size && contains === undefined };
@@ -54,8 +60,11 @@ export const find = defineCommand({
       context,
     );
     if (searched === 0) throw notFound(path, "no keys at or below this path");
-    if (found === 0)
-      throw new CommandFailure(exitCode.failed, `${path}: no key matches (${searched} searched)`);
+    if (found > 0) return;
+    const hint = matchesDirectory
+      ? `; for the keys in matching directories, use --name ${shellWord(below)}`
+      : "";
+    throw new CommandFailure(exitCode.failed, `${path}: no key matches (${searched} searched)${hint}`);
   },
 });
 

@@ -2,6 +2,7 @@ import type { SubtreeStat } from "@quorate/sdk";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { fieldLines } from "../../output/table.js";
+import { patternHint } from "./not-found.js";
 
 /** `quorate stat [PATH]`: how much a subtree holds. */
 export const stat = defineCommand({
@@ -15,6 +16,8 @@ export const stat = defineCommand({
   async run({ path }, context) {
     const found = await withClient(context, { session: "none" }, (client) => client.stat(path));
     context.output.document({ path, ...found, quota: found.quota ?? null }, () => statText(path, found));
+    const hint = patternHint(path);
+    if (found.keys === 0 && hint !== "") context.terminal.error(`quorate: ${path}: no keys${hint}`);
   },
 });
 

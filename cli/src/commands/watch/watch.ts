@@ -82,6 +82,10 @@ export const watch = defineCommand({
     const unservedTimeoutMs = argv.wait === undefined ? undefined : parseDurationMs("wait", argv.wait);
     const command = readHeldCommand(context.afterDashes);
     if (argv.recursive) warnOfEtcdPrefix(argv.path, context.terminal);
+    if (argv.path.includes("*"))
+      context.terminal.error(
+        "quorate: warning: * is not a wildcard in a path; to watch a subtree, pass its root and --recursive",
+      );
     let count = 0;
     const interruptedBy = await untilInterrupted(context.terminal, (signal) =>
       withClient(context, { session: "none", signal }, async (client) => {
