@@ -13,7 +13,7 @@ const jepsen = join(installed, "dist/main.js");
 const node = (args: string[], env = {}) =>
   spawnSync(process.execPath, args, { cwd: dir, env: { ...process.env, ...env }, encoding: "utf8" });
 
-beforeAll(() => installQuorate(dir, []));
+beforeAll(() => installQuorate(dir, ["better-sqlite3"]));
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
 it("the manual's model and recorder find a lost update, in a project that installed the package", () => {
