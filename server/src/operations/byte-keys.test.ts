@@ -29,7 +29,7 @@ it("only keys that are not paths get an etcd: name", () => {
   ]);
 });
 
-it("a byte key of the maximum size round-trips through its name", () => {
+it("a binary key of the maximum size round-trips through its escaped etcd: form", () => {
   const key = keyOfBytes("\xff".repeat(1_500_000));
   expect(keyOf(pathOf(key)) === key).toBe(true);
 });

@@ -450,8 +450,10 @@ describe("replication", () => {
     network.heal();
     network.tick([1, 2, 3], 5);
     expect(network.commands(1)).toHaveLength(6);
-    // A proposal of any size is accepted while the uncommitted bytes are below the limit.
-    expect(network.node(1).raft.propose(encode("y".repeat(20_000))).accepted).toBe(true);
+    // One byte below the limit: any leftover would make the leader reject the second proposal.
+    const { raft } = network.node(1);
+    const accepted = [9_999, 1, 1].map((bytes) => raft.propose(encode("y".repeat(bytes))).accepted);
+    expect(accepted).toEqual([true, true, false]);
   });
 });
 

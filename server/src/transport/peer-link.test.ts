@@ -433,7 +433,7 @@ it("uses a DNS result that arrives after the dial has timed out", async () => {
   await vi.waitUntil(() => link.isConnected, soon);
 });
 
-it("reaches a peer where it has called from, or was last seen, while DNS is stale", async () => {
+it("with stale DNS, connects to the source IP of the peer's call or to its last known IP", async () => {
   const seen: string[] = [];
   const link = await linkByName(async () => ["::1"], { onSeen: (ip) => seen.push(ip) });
   link.calledFrom("127.0.0.1");

@@ -25,7 +25,7 @@ function stateAt(revision: number, compactedRevision: number): StateReader {
   return new StateReader({ machine, read: (read) => read(), afterApply: (read) => read() });
 }
 
-it("reports the predecessor's release as a lock's acquisition revision, and none for waiters or compacted history", async () => {
+it("a lock's acquisition revision is that of the previous release, or 0 for a waiter or after compaction", async () => {
   const paths = [place(400), place(9_000), place(100), "/lock/data"];
   expect(await acquisitions({ paths }, reader, stateAt(1_000_000, 150))).toEqual({
     revisions: [5_000, 0, 0, 0],
