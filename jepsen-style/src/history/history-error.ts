@@ -16,5 +16,5 @@ export const NOT_TEXT = "\ufffe";
 /** Throws if the line contained invalid UTF-8, because different values could then compare as equal. */
 export function requireText(text: string, line: number): void {
   if (text.includes(NOT_TEXT))
-    throw new HistoryError(line, "expected text in UTF-8: save the file in that encoding");
+    throw new HistoryError(line, "expected text in UTF-8: save the file in that encoding, or decompress it");
 }

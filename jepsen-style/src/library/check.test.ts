@@ -93,3 +93,14 @@ it.each<[string, (recorder: Recorder) => unknown]>([
   await expect(async () => call(recorder)).rejects.toThrow(message);
   expect(recorder.lines).toEqual([]);
 });
+
+it.each([
+  [Number.NaN, "ok"],
+  [Number.POSITIVE_INFINITY, "illegal"],
+  [null, "illegal"],
+])("a recorded read of %s after a write of NaN is %s", async (read, verdict) => {
+  const recorder = new Recorder();
+  await recorder.record({ f: "write", input: Number.NaN }, () => undefined);
+  await recorder.record({ f: "read" }, () => read);
+  expect(check(recorder, "register").verdict).toBe(verdict);
+});

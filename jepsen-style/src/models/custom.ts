@@ -41,10 +41,10 @@ export function isCustomModel(value: unknown): value is CustomModel {
   return ["init", "step"].every((name) => typeof Reflect.get(Object(value), name) === "function");
 }
 
-/** JSON with sets and maps as arrays, and big integers as strings: the form in which values are recorded. */
+/** Encodes a value as JSON, with sets and maps as arrays, and bigints, NaN and ±Infinity as text. */
 export function jsonOf(value: unknown): string {
   return JSON.stringify(value ?? null, (_, part: unknown) => {
-    if (typeof part === "bigint") return String(part);
+    if (typeof part === "bigint" || (typeof part === "number" && !Number.isFinite(part))) return String(part);
     return part instanceof Set || part instanceof Map ? [...part] : part;
   });
 }
