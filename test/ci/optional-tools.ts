@@ -97,7 +97,7 @@ export const optionalTools: readonly OptionalTool[] = [
   tool(
     "linux",
     () => process.platform === "linux",
-    { path: "test/etcd/moving.ci.test.ts", title: "TLS" },
+    { path: "test/etcd/moving.nightly.test.ts", title: "TLS" },
     { path: "test/fuzz/large-store.nightly.test.ts" },
     { path: "test/cluster/disk-faults.ci.test.ts" },
   ),
