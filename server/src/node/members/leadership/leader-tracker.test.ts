@@ -3,7 +3,7 @@ import { expect, it, vi } from "vitest";
 import { Network } from "../../../raft/network.test-support.js";
 import { LeaderTracker } from "./leader-tracker.js";
 
-it("logs a stalled disk as the reason why a follower stops serving", () => {
+it("logs the start and end of a follower's disk stall, and neither as a change of leader", () => {
   const network = new Network(3);
   network.elect(1);
   const { raft } = network.node(2);
@@ -12,12 +12,19 @@ it("logs a stalled disk as the reason why a follower stops serving", () => {
     self: 2,
     raft,
     memberList: { nameOf: (id) => `n${id}`, clientEndpointOf: () => "", clientEndpoints: () => [] },
-    logger: pino({ level: "warn" }, { write: (line) => lines.push(line) }),
+    logger: pino({ level: "info" }, { write: (line) => lines.push(line) }),
   });
   tracker.notice(() => undefined);
   raft.reportDisk("stalled");
   const changed = vi.fn();
   tracker.notice(changed);
   expect(changed).toHaveBeenCalledTimes(1);
-  expect(lines).toEqual([expect.stringContaining("disk has stalled")]);
+  raft.reportDisk("working");
+  tracker.notice(changed);
+  expect(changed).toHaveBeenCalledTimes(2);
+  expect(lines).toEqual([
+    expect.stringContaining("leadership changed"),
+    expect.stringContaining("disk has stalled"),
+    expect.stringContaining("follows the leader again"),
+  ]);
 });

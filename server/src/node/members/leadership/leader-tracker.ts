@@ -106,8 +106,8 @@ export class LeaderTracker implements Part {
   notice(changed: () => void): void {
     const { term, leader, isDetached } = this.#raft;
     const { endpoint } = this;
-    const another =
-      term !== this.#seenTerm || leader !== this.#seenLeader || isDetached !== this.#seenDetached;
+    const isNewLeadership = term !== this.#seenTerm || leader !== this.#seenLeader;
+    const another = isNewLeadership || isDetached !== this.#seenDetached;
     if (!another && endpoint === this.#seenEndpoint && this.#members === this.#seenMembers) return;
     if (leader !== 0 && leader !== this.#lastLeader) {
       this.#lastLeader = leader;
@@ -119,13 +119,13 @@ export class LeaderTracker implements Part {
     this.#seenEndpoint = endpoint;
     this.#seenMembers = this.#members;
     if (another) {
-      this.#log();
+      this.#log(isNewLeadership);
       changed();
     }
     for (const listener of this.#listeners) listener();
   }
 
-  #log(): void {
+  #log(isNewLeadership: boolean): void {
     const { term, leader, isUnheard, isStalled, isDiskStalled, electionCause } = this.#raft;
     const name = this.#memberList.nameOf(leader);
     const reason = reasons[electionCause];
@@ -135,7 +135,8 @@ export class LeaderTracker implements Part {
     if (isDiskStalled) this.#logger.warn(facts, DISK_STALLED);
     else if (isUnheard) this.#logger.warn(facts, "this node's messages do not reach the leader");
     else if (isStalled) this.#logger.warn(facts, "the leader's log entries do not reach this node");
-    else this.#logger.info({ ...facts, reason }, "leadership changed");
+    else if (isNewLeadership) this.#logger.info({ ...facts, reason }, "leadership changed");
+    else this.#logger.info(facts, "this node follows the leader again");
     const note = { timeMs: Date.now(), term, leader: leader === 0 ? "" : name, cause: electionCause, reason };
     if (this.#latest[0]?.term === term && this.#latest[0]?.leader === note.leader) return;
     this.#latest = [note, ...this.#latest].slice(0, LATEST_MAX);
