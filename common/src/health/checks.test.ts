@@ -111,6 +111,13 @@ describe("the health checks", () => {
     expect(finding?.problem).toMatch(/n1 and n2, and n3 were started as different clusters/);
   });
 
+  it("does not advise replacing unreachable nodes that the leader needs for its majority", () => {
+    const advice = (...changes: (Change | undefined)[]) =>
+      clusterFindings(survey(changes)).find(({ node }) => node === "n3")?.advice;
+    expect(advice({}, undefined, undefined)).toContain("inside the cluster's network");
+    expect(advice({}, {}, undefined)).toContain("replace it");
+  });
+
   it("recognizes planned changes of leader by their wording, for servers that send no cause", () => {
     const planned = elections(9).map((each) => ({ ...each, reason: "leadership was handed over" }));
     expect(found(survey([{ report: { leaderships: planned } }, {}, {}]))).toEqual([]);

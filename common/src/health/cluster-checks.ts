@@ -78,7 +78,7 @@ export function clusterFindings(survey: ClusterSurvey): Finding[] {
   );
   return [
     ...leaderless(survey),
-    ...unreachableNodes.map((node) => unreachable(node, isLed)),
+    ...unreachableNodes.map((node) => unreachable(node, isLed, isLed && !reachesMajority(survey))),
     ...waiting.map(notJoined),
     ...cutOff.map(disconnected),
     ...margin(working, members, isLed),
@@ -157,8 +157,16 @@ function disconnected(node: NodeSurvey): Finding {
   };
 }
 
+function reachesMajority({ members, nodes }: ClusterSurvey): boolean {
+  const voters = members.filter(({ learner }) => !learner);
+  const reached = voters.filter(({ name }) =>
+    nodes.some((node) => node.name === name && node.status !== undefined),
+  );
+  return voters.length === 0 || reached.length >= majorityOf(voters.length);
+}
+
 /** Members can be added and removed only while the cluster has a leader. */
-function unreachable(node: NodeSurvey, isLed: boolean): Finding {
+function unreachable(node: NodeSurvey, isLed: boolean, isLikelyRunning = false): Finding {
   const about = { severity: "wrong", check: "reachable", node: nameOf(node) } as const;
   if (node.endpoint === "") {
     return {
@@ -171,6 +179,11 @@ function unreachable(node: NodeSurvey, isLed: boolean): Finding {
   const problem = `it does not respond at ${node.endpoint}${why}`;
   if (/certificate has expired/i.test(why)) {
     const advice = `Issue a new certificate: \`quorate cert node ${node.name ?? "NAME"} --force\`, and copy it to its machine. The server reads it without a restart: \`quorate runbook expired-certificate\`.`;
+    return { ...about, problem, advice };
+  }
+  if (isLikelyRunning) {
+    const advice =
+      "The cluster has a leader although no majority responds here, so this node may be running. Check its --client-advertise, or repeat this check inside the cluster's network, for example with `kubectl exec`.";
     return { ...about, problem, advice };
   }
   const replacement = isLed
