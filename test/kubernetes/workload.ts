@@ -40,6 +40,8 @@ export class Workload {
       imagePullPolicy: "IfNotPresent",
       command: ["sh", "-c", "gzip -d </program/main.gz | node --input-type=module"],
       env: [{ name: "NAMESPACE", value: installation.namespace }, ...(isSecure ? [token] : [])],
+      // Without a request, the client gets too little CPU on a busy machine to keep its session alive.
+      resources: { requests: { cpu: "100m" } },
       volumeMounts: volumes.map(({ name }) => ({ name, mountPath: `/${name}` })),
     };
     installation.apply("Pod", "client", {
@@ -66,7 +68,10 @@ export class Workload {
       assert(keys.has(`${namespace}.${number}`), `acknowledged write ${number} is lost`);
     for (const key of keys) assert(key.startsWith(`${namespace}.`), `${key} is from another installation`);
     const isKept = token === this.#token;
-    assert(isKept || !hadMajority, "the lock was lost although a majority stayed up");
+    if (!isKept && hadMajority) {
+      const errors = this.#installation.kubectl("logs", "client").replace(/^\{.*\n/gm, "");
+      assert.fail(`the lock was lost although a majority stayed up. The client's errors:\n${errors}`);
+    }
     this.#token = token;
     return `${acknowledged} writes, lock ${isKept ? "kept" : "acquired again"}`;
   }
