@@ -99,7 +99,8 @@ const values = {
    */
   moveIntervalMs: 1_000,
   /**
-   * How long to wait before moving again to an endpoint that could not be reached, for example behind a NAT.
+   * How long a session waits before it retries migrating to an unreachable endpoint, such as one behind a
+   * NAT.
    */
   moveRetryMs: 30_000,
   /**
@@ -129,7 +130,7 @@ const values = {
    * How long a replaced stream may still deliver responses before its requests are resent on the new stream.
    */
   drainTimeoutMs: 1_000,
-  /** Minimum pause between the last attempts of a call whose time is running out. */
+  /** The minimum delay between retries when a call is close to its deadline. */
   lastTriesMs: 50,
   /** How long `close` waits for outstanding operations and for the session to end. */
   closeTimeoutMs: 2_000,
@@ -173,7 +174,7 @@ const values = {
    * How long an idle watch stream stays open, so that the brief watches of lock acquisitions can reuse it.
    */
   idleWatchStreamMs: 5_000,
-  /** How long a watch waits by default while no node serves it. */
+  /** The default time for which a watch keeps retrying while no node can serve it. */
   watchUnservedMs: 30_000,
   /**
    * Approximate memory limit for the keys tracked by a watch with `onCompacted: "relist"`, enough for half a
@@ -204,7 +205,7 @@ const values = {
    * needs a lock.
    */
   partitionsMax: 10_000,
-  /** Greatest weight of a worker relative to another. */
+  /** The maximum relative weight of a worker. */
   partitionWeightMax: 1_000,
   /**
    * Maximum attempts of an optimistic transaction. Even fifty clients contending for one key rarely need that

@@ -50,18 +50,18 @@ type Result = OperationResult["result"];
 type SessionCall = ServerDuplexStream<SessionRequest, SessionReply>;
 
 /**
- * What a test does with an operation: serve it, answer something else, apply it without an answer, or ignore
- * it.
+ * How the fake node handles an operation: serve it, return a scripted response, apply it without responding,
+ * or ignore it.
  */
 export type OperationVerdict =
   | { readonly kind: "serve" }
   | { readonly kind: "answer"; readonly code: ErrorCode; readonly after?: Promise<void> }
   | { readonly kind: "apply-silently" }
-  /** Apply it, and answer as if it had been another operation. */
+  /** Apply the operation, but return a response of the wrong type. */
   | { readonly kind: "apply-and-garble" }
   | { readonly kind: "ignore" };
 
-/** One node of a fake cluster: serves a store over real gRPC, and misbehaves as a test scripts it. */
+/** A fake node that serves a store over real gRPC, with faults that tests can script. */
 export class FakeNode {
   readonly store: FakeStore;
   /** Every session message received, hellos included. */
@@ -85,10 +85,10 @@ export class FakeNode {
    */
   historyId = "";
   onOperation: (operation: Operation) => OperationVerdict = () => ({ kind: "serve" });
-  /** Client endpoints of the members it lists, and how often it was asked for them. */
+  /** The endpoints returned by member list requests, and the number of such requests. */
   memberEndpoints: readonly string[] = [];
   memberListRequests = 0;
-  /** How far its clock is ahead, in milliseconds. */
+  /** The node's clock offset in milliseconds, positive if ahead. */
   clockAheadMs = 0;
   port = 0;
   #server: Server | undefined;
@@ -242,7 +242,7 @@ export class FakeNode {
       call.emit("error", { code: status.UNAVAILABLE, details: "broken" });
   }
 
-  /** Operations received, in order, with repetitions. */
+  /** The operations received, in order, including retries. */
   get operations(): Operation[] {
     return this.requests.flatMap((request) => request.operations);
   }
@@ -300,7 +300,7 @@ export class FakeNode {
     });
   }
 
-  /** Tells every stream where the leader is now. */
+  /** Announces the leader's endpoint on every stream. */
   announceLeader(endpoint: string): void {
     this.leaderEndpoint = endpoint;
     for (const call of this.#sessionCalls) call.write(reply([], endpoint));
@@ -333,7 +333,7 @@ export class FakeNode {
     }
   }
 
-  /** Whether a request names another history than the node's. */
+  /** Whether the request's history ID differs from the node's. */
   isForeignHistory(named: string): boolean {
     return this.historyId !== "" && named !== "" && named !== this.historyId;
   }

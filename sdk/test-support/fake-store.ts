@@ -30,7 +30,7 @@ interface SessionRecord {
   readonly results: Map<bigint, Result>;
 }
 
-/** A tiny single-copy key store with sessions, for tests: what every fake node of a cluster serves. */
+/** A minimal, unreplicated key-value store with sessions, shared by the fake nodes of a test cluster. */
 export class FakeStore {
   revision = 0;
   readonly entries = new Map<string, Entry>();
@@ -63,7 +63,7 @@ export class FakeStore {
     });
   }
 
-  /** Applies an operation of a session, once per sequence. */
+  /** Applies a session's operation, deduplicated by sequence number. */
   run(sessionId: bigint, operation: Operation): Result {
     if (operation.operation.case === "keepAlive") return this.apply(operation.operation);
     const record = this.sessions.get(sessionId);
@@ -160,7 +160,10 @@ export class FakeStore {
     };
   }
 
-  /** The outcome of a sequence; one that was not applied yet never will be. */
+  /**
+   * Returns the outcome of an operation, and prevents it from being applied later if it has not been applied
+   * yet.
+   */
   outcome(sessionId: bigint, sequence: bigint): OutcomeResponse {
     const $typeName = "quorate.v1.OutcomeResponse";
     const record = this.sessions.get(sessionId);
@@ -296,7 +299,10 @@ export class FakeStore {
     };
   }
 
-  /** Only what the SDK itself sends: equality of revisions, leases and values, and existence. */
+  /**
+   * Evaluates a compare. Supports only those that the SDK itself sends: existence, and equality of revisions,
+   * leases and values.
+   */
   #compare({ path, target, relation, recursive }: Compare): boolean {
     const entry = this.entries.get(path);
     if (target.case === "version" && target.value === 0n) {

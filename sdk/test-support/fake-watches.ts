@@ -4,26 +4,29 @@ import { type FakeStore, wireError } from "./fake-store.js";
 
 type WatchCall = ServerDuplexStream<WatchRequest, WatchReply>;
 
-/** What watches need from their node. */
+/** The parts of a fake node that its watch service uses. */
 interface WatchedNode {
   readonly store: FakeStore;
   readonly historyId: string;
-  /** Whether a request names another history than the node's. */
+  /** Whether the request's history ID differs from the node's. */
   isForeignHistory(named: string): boolean;
 }
 
-/** The watches of a fake node, which misbehave as a test scripts it. */
+/** The watch service of a fake node, with faults that tests can script. */
 export class FakeWatches {
   /**
    * Whether the node claims to notify lock waiters when they acquire the lock. It never sends the
    * notification.
    */
   promisesTurns = false;
-  /** Every watch that was asked for. */
+  /** All watch create requests received. */
   readonly creates: WatchCreate[] = [];
   /** Ends every new watch at once with this code. */
   refusal: ErrorCode | undefined;
-  /** How many more watches end as compacted after the first page of their initial entries. */
+  /**
+   * The number of upcoming watches that will fail with COMPACTED after the first page of their initial
+   * snapshot.
+   */
   compactInitial = 0;
   /** Entries per page of a watch's initial snapshot, and whether to break the stream after the first page. */
   initialPageEntries = 1_000;
@@ -32,7 +35,7 @@ export class FakeWatches {
   replyEvents = 1_000;
   /** Breaks the streams after the first part of a revision. */
   breakPartsOnce = false;
-  /** How many streams there ever were. */
+  /** The total number of streams opened. */
   opened = 0;
   readonly #node: WatchedNode;
   /** For each stream, the cancel functions of its watches, by watch ID. */
@@ -71,7 +74,7 @@ export class FakeWatches {
     });
   }
 
-  /** The node stops. */
+  /** Called when the node stops. */
   stop(): void {
     for (const call of this.#calls.keys()) this.#drop(call);
     this.#calls.clear();
@@ -156,7 +159,7 @@ export class FakeWatches {
     deliver();
   }
 
-  /** Sends the entries that are there, page by page; returns whether the watch goes on. */
+  /** Sends the initial snapshot in pages. Returns whether the watch is still active. */
   #sendInitial(call: WatchCall, create: WatchCreate, revision: bigint): boolean {
     const entries = [...this.#node.store.entries.values()]
       .filter((entry) => matches(create, entry.path))

@@ -3,14 +3,14 @@ import type { Argument } from "../src/arguments/call.js";
 /** Identifies an argument of a call, or a nested field of an argument. */
 export interface Place {
   readonly argument: number;
-  /** Names of fields, from the argument inwards. */
+  /** The path of field names within the argument, outermost first. */
   readonly fields: readonly string[];
-  /** Its name in messages. */
+  /** The name that error messages use for this argument or field. */
   readonly name: string;
   readonly reader: (value: unknown) => unknown;
 }
 
-/** Every argument, and every option and field inside each. */
+/** Lists every argument, along with its nested options and fields. */
 export function placesOf(parameters: readonly Argument<unknown>[]): Place[] {
   return parameters.flatMap(({ name, reader }, argument) => within({ argument, fields: [], name, reader }));
 }

@@ -23,7 +23,7 @@ export interface Call<Values extends readonly unknown[]> {
   readonly parameters: Arguments<Values>;
 }
 
-/** Defines a call by its name and its parameters, in order. */
+/** Creates the argument validator for a method, given its name and its parameters in order. */
 export function call<Values extends readonly unknown[]>(
   name: string,
   ...parameters: Arguments<Values>

@@ -5,7 +5,7 @@ const EDITS_MAX = 2;
 /** One edit is allowed per this many letters of the name. Swapping two letters counts as two edits. */
 const LETTERS_PER_EDIT = 2.5;
 
-/** The name that was probably meant; undefined when none is near. */
+/** Returns the known name closest to a misspelled one, or undefined if none is close. */
 export function nearest(name: string, known: readonly string[]): string | undefined {
   // Skip very long names: they are not typos, and the comparison takes quadratic time.
   if (name.length > 64) return undefined;
@@ -21,8 +21,8 @@ export function nearest(name: string, known: readonly string[]): string | undefi
 }
 
 /**
- * The distance between two names; undefined when too far apart. A name without its unit or qualifier, such as
- * `timeout`, is near.
+ * Returns the distance between two names, or undefined if they are too different. A name that only lacks a
+ * unit or qualifier, such as `timeout`, counts as close.
  */
 function distanceBetween(given: string, known: string): number | undefined {
   const edits = leven(given, known);

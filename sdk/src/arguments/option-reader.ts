@@ -6,7 +6,7 @@ import { warnOfStray } from "./stray-options.js";
 /** A validator for each option. Omitting one, even for an optional option, is a compile error. */
 export type OptionReaders<Options> = { readonly [Name in keyof Options]-?: Reader<Options[Name]> };
 
-/** A reader that knows the names of its options. */
+/** A validator for an options object, which also exposes the option names. */
 export interface OptionReader<Options> extends Reader<Options> {
   readonly readers: OptionReaders<Options>;
 }
@@ -32,7 +32,7 @@ export function optionsOf(readers: Readonly<Record<string, Reader<unknown>>>): O
   return Object.assign(read, { readers });
 }
 
-/** Adds a check of options that depend on each other: `check` throws a Refusal. */
+/** Adds cross-field validation to an options reader. `check` throws a Refusal for an invalid combination. */
 export function consistent<Options extends object>(
   reader: OptionReader<Options>,
   check: (options: Options) => void,
@@ -59,7 +59,7 @@ export function fieldsOf(readers: Readonly<Record<string, Reader<unknown>>>): Op
   return Object.assign(read, { readers });
 }
 
-/** A field by name, inherited getters included; undefined when there is none. */
+/** Reads a property, including inherited getters. Returns undefined if it does not exist. */
 function fieldOf(value: object, name: string): unknown {
   return Reflect.get(value, name);
 }

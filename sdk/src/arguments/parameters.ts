@@ -6,7 +6,7 @@ import { Refusal } from "./refusal.js";
 
 // Parameters shared by several modules. Each module defines its other parameters in its own `arguments.ts`.
 
-/** Options of every call that waits. */
+/** Validates the options common to all asynchronous calls. */
 export const callOptions = optionsOf<CallOptions>({ timeoutMs: timeout, signal: abortSignal });
 
 /**

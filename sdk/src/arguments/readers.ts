@@ -64,7 +64,10 @@ export function textValue(value: unknown): string {
   return value;
 }
 
-/** A key's value. Bytes are copied: the caller may reuse the buffer before they are sent, or sent again. */
+/**
+ * Validates a key's value. Bytes are copied, because the caller may reuse the buffer before the request is
+ * sent or retried.
+ */
 export function bytesOrText(value: unknown): string | Uint8Array {
   if (typeof value === "string") return textValue(value);
   // This also accepts arrays from other realms, which test runners create.
@@ -141,7 +144,7 @@ export function timeout(value: unknown): number | undefined {
   return value > 0 ? value : bounds.durationMinMs;
 }
 
-/** A duration within the range allowed for settings. */
+/** Validates that a duration is within the range allowed for settings. */
 export function duration(value: unknown): number {
   if (typeof value !== "number" || !(value >= bounds.durationMinMs && value <= bounds.durationMaxMs)) {
     const range = `${bounds.durationMinMs} to ${bounds.durationMaxMs}`;
@@ -150,7 +153,7 @@ export function duration(value: unknown): number {
   return value;
 }
 
-/** As {@link duration}, or Infinity. */
+/** Like {@link duration}, but also accepts Infinity. */
 export function durationOrInfinity(value: unknown): number {
   return value === Number.POSITIVE_INFINITY ? value : duration(value);
 }
@@ -172,7 +175,7 @@ export function fromZero(value: unknown): number {
   return value;
 }
 
-/** As {@link duration}, or 0 for no drain time or delay. */
+/** Like {@link duration}, but also accepts 0, meaning no drain time or delay. */
 export const durationOrZero: Reader<number> = (value) => (value === 0 ? 0 : duration(value));
 
 /**
@@ -200,8 +203,8 @@ function isCallable<Given>(value: unknown): value is Given {
 }
 
 /**
- * A listener. What it throws becomes an uncaught exception, so that it does not interrupt the code that calls
- * the listener.
+ * Validates a listener and wraps it so that its errors become uncaught exceptions instead of interrupting the
+ * caller.
  */
 export function listener<Event>(value: unknown): (event: Event) => void {
   const given = callable<(event: Event) => void>(value);
@@ -247,7 +250,7 @@ function isAbortSignal(value: unknown): value is AbortSignal {
   );
 }
 
-/** An array of at most `itemsMax` items, each validated by `reader`. */
+/** Returns a reader for an array of at most `itemsMax` items, each validated by `reader`. */
 export function listOf<T>(reader: Reader<T>, itemsMax: number): Reader<T[]> {
   return (value) => {
     if (!Array.isArray(value)) throw unexpected("an array", value);

@@ -12,7 +12,7 @@ const PLACE_UNITS_MAX = 120;
  */
 export class Refusal extends Error {
   override readonly name = "Refusal";
-  /** Where inside the argument, for example `.then[0].value`. */
+  /** The location of the invalid value within the argument, such as `.then[0].value`. */
   readonly place: string;
   readonly problem: string;
   readonly tooLarge: boolean;
@@ -30,7 +30,7 @@ export class Refusal extends Error {
     return new Refusal(problem, { place: `${place}${this.place}`, tooLarge, cause });
   }
 
-  /** The error that the application gets; `call` names the call that it made. */
+  /** Builds the error to throw to the application. `call` is the name of the SDK method. */
   error(call: string): QuorateError {
     const { place, problem } = this;
     const short = place.length > PLACE_UNITS_MAX ? `${place.slice(0, 60)}…${place.slice(-40)}` : place;
@@ -52,7 +52,8 @@ export function unexpected(expected: string, value: unknown): Refusal {
 }
 
 /**
- * Turns anything thrown while reading an argument into a Refusal: its own getters and traps may throw, too.
+ * Converts any error thrown during validation to a Refusal, including errors from the argument's getters and
+ * proxy traps.
  */
 export function refusalOf(thrown: unknown): Refusal {
   if (thrown instanceof Refusal) return thrown;

@@ -5,7 +5,10 @@ import { nearest } from "./nearest.js";
  */
 const WARNINGS_MAX = 100;
 const warned = new Set<string>();
-/** The call whose arguments are being read. Reading is synchronous, and readers do not know their call. */
+/**
+ * The name of the method whose arguments are being validated. Readers are not passed this name; a module
+ * variable is safe because validation is synchronous.
+ */
 let reading = "";
 
 /** Sets the call name that subsequent warnings refer to. */
@@ -14,8 +17,8 @@ export function readingFor(call: string): void {
 }
 
 /**
- * Warns, once for each call and name, that an option has no effect. It is no error: programs pass one
- * object of options to several calls, or one with fields of their own.
+ * Warns that an option is ignored, once per method and option name. This is not an error, because
+ * applications often share an options object between calls or add their own fields to it.
  */
 export function warnOfStray(name: string, known: readonly string[]): void {
   const short = name.slice(0, 64);

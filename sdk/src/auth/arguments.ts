@@ -53,9 +53,9 @@ export const password: Reader<string> = (given) => {
 };
 
 const right = oneOf("list", "read", "watch", "write", "delete", "quota") satisfies Reader<Right>;
-/** Limit on the names, rights or rules in one call: far more than anybody needs. */
+/** The maximum number of names, rights or rules in one call, set well above any practical need. */
 const MANY_MAX = 10_000;
-/** A path, or a range of keys, whose syntax the server checks. */
+/** Accepts a path or a key range. The server validates the range syntax. */
 const place: Reader<string> = (given) =>
   typeof given === "string" && /^(?:prefix|range):/.test(given) ? nonEmptyText(given) : absolutePath(given);
 const roleRule = fieldsOf<RoleRule>({

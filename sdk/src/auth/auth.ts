@@ -30,7 +30,7 @@ export interface RoleRule {
 export interface RoleOptions extends CallOptions {
   /** Users with this role may do everything, and change users, roles, tokens and members. Default false. */
   readonly administrator?: boolean | undefined;
-  /** Default none. */
+  /** The role's access rules. Default: none. */
   readonly rules?: readonly RoleRule[] | undefined;
 }
 
@@ -113,7 +113,7 @@ export interface CheckOptions extends CallOptions {
 export interface SavedAuth {
   /** Whether authentication was on. */
   readonly enabled: boolean;
-  /** Lines of JSON, each user after its roles. Secrets are stored as hashes. */
+  /** One JSON record per line. Roles precede the users that have them. Secrets are stored as hashes. */
   readonly records: readonly string[];
 }
 
@@ -165,19 +165,19 @@ export interface Auth {
   setUser(name: string, roles: readonly string[], options?: UserOptions): Promise<void>;
   /** Deletes a user and the user's tokens. Deleting a user that does not exist is not an error. */
   deleteUser(name: string, options?: CallOptions): Promise<void>;
-  /** All users, by name. */
+  /** Lists all users, sorted by name. */
   listUsers(options?: CallOptions): Promise<User[]>;
   /** Adds a role, or replaces the rules of an existing one. */
   setRole(name: string, options?: RoleOptions): Promise<void>;
   /** Deletes a role and removes it from its users. Deleting a role that does not exist is not an error. */
   deleteRole(name: string, options?: CallOptions): Promise<void>;
-  /** All roles, by name. */
+  /** Lists all roles, sorted by name. */
   listRoles(options?: CallOptions): Promise<UserRole[]>;
   /** Creates a token for a user. Pass its `secret` to `connect`; it is never shown again. */
   createToken(user: string, options?: TokenOptions): Promise<Token & { readonly secret: string }>;
   /** Deletes a token. Resolves with whether it existed. */
   deleteToken(id: string, options?: CallOptions): Promise<boolean>;
-  /** All tokens, without their secrets. */
+  /** Lists all tokens, without their secrets. */
   listTokens(options?: CallOptions): Promise<Token[]>;
   /**
    * Sets a user's password, which `connect` then accepts; undefined removes the password. Logins made with

@@ -71,7 +71,7 @@ export class PasswordLogin implements TokenSource {
 }
 
 /**
- * The call that exchanges a password for a token, valid for `ttlMs` milliseconds; 0 for the server's default.
+ * Builds a login request for a token valid for `ttlMs` milliseconds. A TTL of 0 selects the server's default.
  */
 export function loginCall(
   user: string,

@@ -4,7 +4,7 @@ import { Internal, type MutationId, OutcomeUnknown, type QuorateError } from "..
 import { errorOfWire } from "../errors/wire-error.js";
 import type { CallOptions } from "../process/call-options.js";
 
-/** One operation to be run, of any kind. */
+/** A request for a single operation of any type. */
 export type OperationRequest = Exclude<Operation["operation"], { case: undefined }>;
 
 /** A server's response to a successful operation. */
@@ -25,7 +25,7 @@ export interface OperationRunner {
   ): Promise<T>;
 }
 
-/** The error for a response that does not match its request. */
+/** Builds the error for a response that does not match its request. */
 export function unexpectedResponse(
   expected: OperationRequest["case"],
   response: OperationResponse,
@@ -42,8 +42,9 @@ export function responseOf(result: OperationResult["result"]): OperationResponse
 }
 
 /**
- * Converts a response, and rethrows what `convert` throws. A mutation, however, was applied: if its answer
- * cannot be read, this throws OutcomeUnknown. `mutation` identifies it, if it ran on a session.
+ * Converts a response with `convert`. If conversion fails for a read, rethrows the error. If it fails for a
+ * mutation, which has already been applied, throws OutcomeUnknown. `mutation` is the mutation's ID if it ran
+ * on a session.
  */
 export function converted<T>(
   request: OperationRequest,
@@ -89,12 +90,12 @@ function mutates(txn: TxnRequest): boolean {
 /** Upper bound on the bytes that protobuf tags, lengths and numbers add to an operation. */
 const OPERATION_OVERHEAD_BYTES = 96;
 
-/** Upper bound of a text's bytes: one UTF-16 unit takes up to three. */
+/** Returns an upper bound on a string's UTF-8 size: three bytes per UTF-16 code unit. */
 function textBytes(text: string): number {
   return 3 * text.length;
 }
 
-/** Estimates the operation's bytes on the wire. Never less than those of its values and paths. */
+/** Estimates an operation's encoded size. The estimate is at least the total size of its paths and values. */
 export function operationBytes(request: OperationRequest): number {
   switch (request.case) {
     case "put": {

@@ -9,7 +9,7 @@ import { onAbort } from "../process/abort-listeners.js";
 import { Deadline } from "../process/deadline.js";
 import type { UnaryAttempt, UnaryRequest } from "./unary-attempt.js";
 
-/** The responses to one request, on a connected channel. They are received only as fast as they are read. */
+/** A server-streaming call on a connected channel, with backpressure. */
 export class ResponseStream<Request extends Message, Response extends Message> {
   readonly #endpoint: string;
   readonly #call: ClientReadableStream<Response>;
@@ -47,7 +47,7 @@ export class ResponseStream<Request extends Message, Response extends Message> {
       );
   }
 
-  /** The first response, as the result of an attempt. Never rejects. */
+  /** Waits for the first response and returns it as an attempt result. Never rejects. */
   async first(timeoutMs: number): Promise<UnaryAttempt<Response>> {
     const response = await this.next(timeoutMs).catch(() => undefined);
     if (response !== undefined) return { kind: "answered", response, history: this.#history };
@@ -58,7 +58,7 @@ export class ResponseStream<Request extends Message, Response extends Message> {
     return { kind: "failed", sent: true, failure };
   }
 
-  /** The next response; undefined after the last. Rejects with a QuorateError. */
+  /** Returns the next response, or undefined at the end of the stream. Rejects with a QuorateError. */
   async next(timeoutMs: number): Promise<Response | undefined> {
     const deadline = new Deadline(timeoutMs, () =>
       this.cancel(new DeadlineExceeded(`${this.#endpoint}: no response within ${duration(timeoutMs)}`)),
@@ -71,7 +71,9 @@ export class ResponseStream<Request extends Message, Response extends Message> {
     return next?.value;
   }
 
-  /** Ends the call; `next` then rejects with `error`. Must be called, also after the last response. */
+  /**
+   * Cancels the call, after which `next` rejects with `error`. Must be called even if the stream has ended.
+   */
   cancel(error?: QuorateError): void {
     if (error !== undefined) this.#failure ??= { error, fromServer: false };
     this.#forget?.();

@@ -1,6 +1,6 @@
 import type { TraceContext } from "@quorate/proto";
 
-/** Returns the span in which a call is made; undefined for none. */
+/** Returns the caller's active trace span, if any. */
 type TraceSource = () => TraceContext | undefined;
 
 let source: TraceSource | undefined;

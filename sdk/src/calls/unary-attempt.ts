@@ -26,26 +26,26 @@ export interface FailedAttempt {
   readonly failure: CallFailure;
 }
 
-/** One unary call as it is sent. */
+/** A unary request, ready to send. */
 export interface UnaryRequest<Request extends Message, Response extends Message> {
   readonly method: GrpcMethod<Request, Response>;
   readonly request: Request;
-  /** The request, encoded. */
+  /** The encoded request. */
   readonly bytes: Buffer;
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
   /** The history ID that the call expects; "" for any. */
   readonly history: string;
-  /** Secret of the session that the call is about; absent for none. */
+  /** The secret of the session that the request refers to, if any. */
   readonly sessionSecret?: string | undefined;
   /** The span that the call belongs to; undefined for none. */
   readonly trace?: TraceContext | undefined;
 }
 
 /**
- * Makes one call on a connected channel. Never rejects. It does not use gRPC's own deadline: after a stall of
- * the process, that would pass before answers that have already arrived are read; it also depends on the wall
- * clock, and cannot be longer than some days.
+ * Makes one call on a connected channel. Never rejects. Avoids gRPC deadlines for three reasons: after a
+ * process stall they fire before buffered responses are read, they depend on the wall clock, and they are
+ * limited to a number of days.
  */
 export function sendUnary<Request extends Message, Response extends Message>(
   channel: Client,

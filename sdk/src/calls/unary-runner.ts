@@ -43,7 +43,7 @@ export interface UnaryCall<Request extends Message, Response extends Message> {
   readonly method: GrpcMethod<Request, Response>;
   readonly request: Request;
   readonly mutation: boolean;
-  /** Secret of the session that the call is about. */
+  /** The secret of the session that the request refers to. */
   readonly sessionSecret?: string | undefined;
   /** Whether a response with any history ID is accepted. */
   readonly unbound?: boolean;
@@ -178,8 +178,8 @@ export class UnaryRunner implements OperationRunner {
   }
 
   /**
-   * Makes a read with a stream of responses. It is retried like any other until its first response, and not
-   * afterwards. The timeout applies to each response.
+   * Makes a server-streaming read. It is retried only until the first response arrives. The timeout applies
+   * to each response.
    */
   async *stream<Request extends Message, Response extends Message>(
     call: Pick<UnaryCall<Request, Response>, "method" | "request">,
@@ -351,8 +351,8 @@ function unknownHistoryError(name: string, cause: QuorateError): OutcomeUnknown 
 }
 
 /**
- * Encodes the request once, before any attempt: if that fails, it is neither a failure of an endpoint nor an
- * unknown outcome.
+ * Encodes the request before the first attempt, so that an encoding error is not mistaken for an endpoint
+ * failure or an unknown outcome.
  */
 function encoded<Request extends Message, Response extends Message>({
   method,

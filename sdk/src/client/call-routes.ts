@@ -40,8 +40,8 @@ interface RouteParts {
 type Begin<By, Options, Result> = (by: By, options: Options) => Promise<Result>;
 
 /**
- * Routes a client's calls: over its present session, over the next one while that is being opened, or without
- * a session.
+ * Routes each call to the current session, to the replacement session while one is being opened, or to unary
+ * RPCs if there is no session.
  */
 export class CallRoutes implements SessionSource, TransactionClient {
   readonly turns = new Turns();
@@ -161,7 +161,7 @@ export class CallRoutes implements SessionSource, TransactionClient {
     watch: (path, options) => this.#parts.watch(path, options),
   };
 
-  /** Repeats a read on the next session, if there is one, when its session expired meanwhile. */
+  /** Runs a read. If the session expires during the read, retries it on the replacement session, if any. */
   async #overSessions<Result>(read: () => Promise<Result>): Promise<Result> {
     const { sessions } = this.#parts;
     for (;;) {

@@ -58,8 +58,7 @@ import type { Quorate } from "./quorate.js";
 import { SessionRecipes } from "./session-recipes.js";
 
 /**
- * The client behind {@link Quorate}: turns calls into operations, and runs them on the session or as unary
- * calls.
+ * Implements {@link Quorate}. Converts calls to operations, and runs them on the session or as unary calls.
  */
 export class QuorateClient extends SessionRecipes implements Quorate, ConfigClient {
   readonly #sessions: SessionSuccession | undefined;

@@ -51,8 +51,8 @@ const tlsOptions: Reader<boolean | TlsOptions> = (given) =>
   typeof given === "boolean" ? given : tlsFields(given);
 
 /**
- * A token, or a function that returns the current one, "" for none. If the function throws or returns no
- * valid token, the calls that wait for it retry: a token file may just be being written.
+ * Accepts a token, or a function that returns the current token ("" for none). If the function throws or
+ * returns an invalid token, pending calls retry, because a token file may be in the middle of an update.
  */
 const tokenSource: Reader<string | (() => string | Promise<string>)> = (given) => {
   if (typeof given !== "function") return token(given);

@@ -206,7 +206,7 @@ describe("a session", () => {
 });
 
 describe("a watch", () => {
-  /** Reads on until the watch ends, and returns the error. */
+  /** Consumes the watch until it fails, and returns the error. */
   async function endOf(watch: Watch, seen: WatchEvent[] = []): Promise<unknown> {
     try {
       for await (const event of watch) seen.push(event);

@@ -255,7 +255,7 @@ beforeAll(async () => {
     };
     void client.transact(wait, { timeoutMs: Number.POSITIVE_INFINITY });
   });
-  // Without a signal `consume` goes on for ever.
+  // Without an abort signal, `consume` would never return.
   const { send, sendOp, receive, redrive } = queueCalls;
   queue = client.queue("/messages");
   await queue.send("text");

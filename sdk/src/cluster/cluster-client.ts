@@ -193,7 +193,7 @@ export class ClusterClient implements Cluster {
   }
 
   async importBatch(batch: ImportBatch, options: CallOptions): Promise<number> {
-    // A batch that was applied is rejected when it is repeated.
+    // Safe to retry like a read: the server rejects a batch that it has already applied.
     const call = { method: service.import, request: importRequest(batch), mutation: false };
     return Number((await this.#unary.call(call, options)).revision);
   }

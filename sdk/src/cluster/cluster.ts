@@ -110,6 +110,9 @@ export interface TimelineMark {
   readonly revision: number;
   /** Unix time in milliseconds, according to the node's clock. */
   readonly timeMs: number;
-  /** Whether the node was down or behind before this mark, so that it has no times for those revisions. */
+  /**
+   * Whether the node was down or lagging before this mark. If so, the times of the revisions since the
+   * previous mark are unknown.
+   */
   readonly afterGap: boolean;
 }

@@ -5,7 +5,7 @@ import { bounds } from "../bounds.js";
 import { type LeaseId, wireLeaseId } from "../kv/lease-id.js";
 import { leaseIdReader } from "../kv/option-readers.js";
 
-/** Keys and leases of another store, for `importBatch`. */
+/** Keys and leases to import from another store with `importBatch`. */
 export interface ImportBatch {
   /**
    * The revision at which the batch is applied. It must be above the store's revision, and at least as high
@@ -38,7 +38,7 @@ export interface ImportedPut {
   readonly queued?: boolean | undefined;
 }
 
-/** A lease of another store. */
+/** A lease to import from another store. */
 export interface ImportedLease {
   readonly id: LeaseId;
   /** Granted time to live, in milliseconds. */
@@ -72,7 +72,7 @@ export const importBatch = fieldsOf<ImportBatch>({
   leases: listOf(lease, bounds.importItemsMax),
 });
 
-/** The request for a valid batch. */
+/** Builds the request for a validated batch. */
 export function importRequest({ revision, changes, leases }: ImportBatch): ImportRequest {
   return {
     $typeName: "quorate.v1.ImportRequest",

@@ -6,7 +6,7 @@ export interface Member {
   readonly name: string;
   /** The member's ID, as 16 hexadecimal digits. IDs are never reused. */
   readonly memberId: string;
-  /** The address at which the other members connect to it. */
+  /** The address that other members use to connect to this member. */
   readonly peerAddress: string;
   /** The endpoint that it advertises to clients; empty until it has joined. */
   readonly clientEndpoint: string;
@@ -14,7 +14,7 @@ export interface Member {
   readonly learner: boolean;
   /** Whether the responding node considers it the leader. */
   readonly leader: boolean;
-  /** The highest feature level that it supports; 0 until it has joined. */
+  /** The highest feature level that the member supports, or 0 until it has joined. */
   readonly format: number;
   /** Its failure zone, as named by the operator; empty for none. */
   readonly zone: string;

@@ -23,7 +23,7 @@ export interface BackupStatus {
   readonly failing: boolean;
 }
 
-/** A change of leader, as the node learned of it. */
+/** A leader change observed by the node. */
 export interface LeadershipChange {
   /** When the node observed the change, by its own clock. */
   readonly time: Date;
@@ -41,15 +41,15 @@ export interface LeadershipChange {
 
 /** A node's health, and its activity since it started. */
 export interface NodeReport {
-  /** Its wall-clock time. */
+  /** The node's wall-clock time. */
   readonly time: Date;
-  /** Milliseconds since it started. */
+  /** The node's uptime, in milliseconds. */
   readonly uptimeMs: number;
-  /** CPU time that it has used, in milliseconds. */
+  /** The node's total CPU time, in milliseconds. */
   readonly cpuMs: number;
   /** Resident memory of its process, in bytes. */
   readonly memoryBytes: number;
-  /** Share of the heap in use, garbage excluded, from 0 to 1; undefined while unknown. */
+  /** The fraction of the heap used by live objects, from 0 to 1. Undefined if not yet known. */
   readonly heapShare: number | undefined;
   /** Free bytes on the disk of its data directory; undefined if the node does not check. */
   readonly diskFreeBytes: number | undefined;
@@ -84,16 +84,13 @@ export interface NodeReport {
      * certificates.
      */
     readonly revoked?: number;
-    /**
-     * Why its files could not be reloaded; the port keeps using the last valid ones. Absent if they are
-     * valid.
-     */
+    /** The error from reloading the port's TLS files, if any. The port keeps using the last valid files. */
     readonly filesProblem?: string;
   }[];
   /**
-   * CPU time in milliseconds of the longest event-loop iterations of at least the last ten minutes, by their
-   * main cause, such as `apply`, `reads` or `collector` (garbage collection). Every request to the node was
-   * delayed by that long.
+   * The longest event-loop iterations over at least the last ten minutes, in milliseconds of CPU time. They
+   * are grouped by main cause, such as `apply`, `reads` or `collector` (garbage collection). Such an
+   * iteration delays every request to the node.
    */
   readonly turns: readonly { readonly cause: string; readonly cpuMs: number }[];
   /** Its `--heartbeat-ms` and `--election-timeout-ms`; undefined for versions that do not report them. */
@@ -111,13 +108,16 @@ export interface NodeReport {
   readonly failures: readonly { readonly code: string; readonly count: number }[];
   /** The latency of log writes, including fdatasync. */
   readonly logWrites: DurationCounts;
-  /** Milliseconds for which the oldest unsynced change of the log has waited. Absent if there is none. */
+  /** The age of the oldest unsynced log write, in milliseconds. Absent if the log is fully synced. */
   readonly logPendingMs?: number;
-  /** Milliseconds for which its oldest committed entry has waited to be applied. Absent if there is none. */
+  /**
+   * How long the oldest committed but unapplied entry has been waiting, in milliseconds. Absent if there is
+   * none.
+   */
   readonly applyPendingMs?: number;
   /**
-   * Milliseconds for which applied entries have waited for a checkpoint of its state. Absent if there are
-   * none.
+   * How long applied entries have been waiting for a state checkpoint, in milliseconds. Absent if none are
+   * waiting.
    */
   readonly checkpointPendingMs?: number;
   /** The members that the node cannot connect to, by name, and why. Absent if there are none. */
@@ -126,7 +126,7 @@ export interface NodeReport {
     readonly address: string;
     readonly problem: string;
   }[];
-  /** The subtrees that had the most of the last `recentChanges` key changes, busiest first. */
+  /** The most frequently modified subtrees over the last `recentChanges` key changes, busiest first. */
   readonly subtrees: readonly { readonly path: string; readonly changes: number }[];
   readonly recentChanges: number;
   /** The latest changes of leader, newest first. */

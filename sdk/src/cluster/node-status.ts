@@ -4,7 +4,7 @@ import { hexId } from "./member.js";
 /** A node's role in the cluster. */
 export type NodeRole = "follower" | "candidate" | "leader" | "learner" | "unknown";
 
-/** A node's own view of itself. */
+/** The status reported by a node. */
 export interface NodeStatus {
   readonly name: string;
   /** The node's ID, as 16 hexadecimal digits. */
@@ -29,14 +29,14 @@ export interface NodeStatus {
   /** Index of the last log entry it knows to be committed. */
   readonly commitIndex: number;
   /**
-   * Hash of the state at `appliedIndex`: equal on all nodes at equal applied index. While authentication is
-   * on, "" except for administrators.
+   * The hash of the state at `appliedIndex`. Nodes at the same applied index have the same hash. Empty for
+   * non-administrators while authentication is enabled.
    */
   readonly stateHash: string;
   /** The server's version. */
   readonly version: string;
   readonly keyCount: number;
-  /** Leases, sessions included. */
+  /** The number of leases, including sessions. */
   readonly leaseCount: number;
   /** Index of the first entry still in its log. */
   readonly logFirstIndex: number;

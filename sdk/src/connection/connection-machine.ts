@@ -39,11 +39,14 @@ export class ConnectionMachine {
   #actions: ConnectionAction[] = [];
   #nowMs = 0;
   #renewedAtMs = Number.NEGATIVE_INFINITY;
-  /** The leader's endpoint as last reported, until a dial to it fails. */
+  /** The last reported leader endpoint. Cleared when a dial to it fails. */
   #leader: string | undefined;
-  /** Leaders that could not be reached, for example behind a NAT, and until when they are not followed. */
+  /**
+   * Maps unreachable leader endpoints (for example, behind a NAT) to the time when the session may try them
+   * again.
+   */
   readonly #unreachableUntilMs = new Map<string, number>();
-  /** When the next migration that is not urgent may begin. */
+  /** The earliest time for the next non-urgent migration. */
   #migrationAllowedAtMs = 0;
 
   constructor(options: MachineOptions) {
@@ -57,7 +60,7 @@ export class ConnectionMachine {
     return this.#state.name;
   }
 
-  /** When the next `tick` is due; Infinity for never. */
+  /** The time of the next `tick`, or Infinity if none is scheduled. */
   get wakeAtMs(): number {
     const { name, link } = this.#state;
     if (link === undefined || name === "closing") return this.#loop.wakeAtMs;
@@ -128,7 +131,7 @@ export class ConnectionMachine {
     }
   }
 
-  /** Makes the transitions that depend on time, and starts the dial that is due. */
+  /** Applies time-based state transitions, and starts any dial that is due. */
   #advance(): void {
     for (;;) {
       this.#updateMigration();
@@ -184,7 +187,7 @@ export class ConnectionMachine {
     let unresponsive: string | undefined;
     if (state.name === "migrating") {
       const { link, reason } = state;
-      // If the silent node still leads, then the whole cluster is slow.
+      // If the unresponsive node is still the leader, the whole cluster is slow and migrating would not help.
       const isNoBetter = reason === "silent" && (leader === "" || leader === link.endpoint);
       if (isNoBetter) link.triggers.clear("silent");
       if (isNoBetter || isStopping) {
@@ -253,7 +256,7 @@ export class ConnectionMachine {
     if (error !== undefined) this.#actions.push({ kind: "fail", error });
   }
 
-  /** Milliseconds until a TTL has passed since the last renewal. */
+  /** The session's remaining TTL in milliseconds, counted from the last renewal. */
   get #validMs(): number {
     return this.#renewedAtMs + this.#options.pool.pacing.ttlMs - this.#nowMs;
   }

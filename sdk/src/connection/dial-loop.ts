@@ -3,9 +3,9 @@ import type { ConnectionAction } from "./events.js";
 
 /** The endpoints that a connection state dials, and the delays between its rounds. */
 export interface DialPlan {
-  /** The endpoints of a round, best first. */
+  /** Returns the endpoints to dial in a round, in order of preference. */
   targets(round: number, nowMs: number): readonly string[];
-  /** Milliseconds between a failed round and the next; undefined if there is no next one. */
+  /** Returns the delay after a failed round in milliseconds, or undefined to stop dialling. */
   pauseMs(round: number, nowMs: number): number | undefined;
 }
 
@@ -36,7 +36,7 @@ export class DialLoop {
     return this.#plan === undefined && this.#dials.size === 0;
   }
 
-  /** When `poll` has work next. */
+  /** The time at which `poll` should next be called. */
   get wakeAtMs(): number {
     const canDial = this.#plan !== undefined && this.#dials.size < bounds.racingDialsMax;
     return canDial ? this.#nextAtMs : Number.POSITIVE_INFINITY;

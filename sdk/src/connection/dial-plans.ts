@@ -10,7 +10,7 @@ export interface PlanInputs {
   readonly backoff: BackoffOptions;
   readonly random: () => number;
   readonly rejections: Rejections;
-  /** The leader's endpoint, if the session is to follow it. */
+  /** The leader's endpoint, if the session should connect to the leader. */
   readonly leader: string | undefined;
 }
 

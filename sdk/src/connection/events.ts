@@ -18,7 +18,7 @@ export type ConnectionEvent =
       readonly kind: "received";
       /** `rejected`: the node has no quorum. `none`: the message completed no operation. */
       readonly outcome: "served" | "rejected" | "none";
-      /** A new leader's endpoint; "" for no change. */
+      /** The new leader's endpoint, or "" if the leader is unchanged. */
       readonly leader: string;
       readonly isStopping: boolean;
     }

@@ -2,11 +2,14 @@ import { bounds } from "../bounds.js";
 import type { FleetPacing } from "../endpoints/fleet-pacing.js";
 import type { ConnectionEvent } from "./events.js";
 
-/** Why a session leaves a node to which it still has a stream, most urgent first. */
+/** The reasons for migrating a session away from a connected node, most urgent first. */
 const reasons = ["unrenewed", "stopping", "silent", "noQuorum", "leader"] as const;
 export type MigrationReason = (typeof reasons)[number];
 
-/** Whether the session is at risk on its node. Such a migration is retried, and is not rate-limited. */
+/**
+ * Whether staying on the current node puts the session at risk. Urgent migrations are retried and are not
+ * rate-limited.
+ */
 export function isUrgent(reason: MigrationReason): boolean {
   return reason === "unrenewed" || reason === "stopping";
 }
@@ -24,12 +27,15 @@ export class MigrationTriggers {
     this.#pacing = pacing;
   }
 
-  /** The most urgent reason that applies. Reasons that are not urgent apply from `allowedAtMs` on. */
+  /**
+   * Returns the most urgent reason to migrate now, if any. Non-urgent reasons are ignored before
+   * `allowedAtMs`.
+   */
   due(nowMs: number, allowedAtMs: number): MigrationReason | undefined {
     return reasons.find((reason) => this.#startMs(reason, allowedAtMs) <= nowMs);
   }
 
-  /** When the next reason becomes due. */
+  /** Returns the time at which the next migration trigger fires. */
   nextAtMs(nowMs: number, allowedAtMs: number): number {
     let nextMs = NEVER;
     for (const reason of reasons) {

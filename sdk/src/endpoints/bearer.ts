@@ -9,7 +9,7 @@ import { statusOf } from "../errors/wire-error.js";
 
 /** Provides the current token. */
 export interface TokenSource {
-  /** The token; "" for none. Rejects with a QuorateError when it cannot be obtained. */
+  /** Returns the token, or "" if there is none. Rejects with a QuorateError if it cannot be obtained. */
   token(): string | Promise<string>;
   /** Called when a server has refused this token. */
   refused?(token: string): void;

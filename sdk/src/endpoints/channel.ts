@@ -7,7 +7,7 @@ import type { ChannelSecurity } from "./channel-security.js";
 import { nextDial } from "./dials.js";
 import { isUnresolved, targetOf } from "./name-resolver.js";
 
-/** Largest message either way, in bytes: twice the server's own limit. */
+/** The maximum size of a sent or received message, in bytes: twice the server's limit. */
 const MESSAGE_BYTES_MAX = 32 * 1024 * 1024;
 /**
  * The HTTP/2 flow control window, in bytes. With the default of 64 KiB, a long list would take dozens of
@@ -21,8 +21,8 @@ const PING_TIMEOUT_MS = 8_000;
 const FAILURE_TOLD_MS = 100;
 
 /**
- * Opens a channel of its own to one endpoint: channels never share a connection, so none waits behind
- * another. Once closed, it does not keep the process alive. `security` is that of the client's pool.
+ * Opens a channel with a dedicated connection to one endpoint, so that channels cannot block each other. A
+ * closed channel does not keep the process alive. `security` comes from the client's endpoint pool.
  */
 export function openChannel(endpoint: string, security: ChannelSecurity): Client {
   const { credentials, options } = security(endpoint);
@@ -46,8 +46,8 @@ export function openChannel(endpoint: string, security: ChannelSecurity): Client
 }
 
 /**
- * Resolves once the channel is connected. Rejects with Unavailable when connecting failed once, or took
- * longer than `timeoutMs`: unlike grpc-js's own waitForReady, which goes on trying an endpoint that refuses.
+ * Resolves once the channel is connected. Rejects with Unavailable on the first connection failure or after
+ * `timeoutMs`. In contrast, grpc-js's waitForReady keeps retrying a refused connection.
  */
 export function channelReady(client: Client, endpoint: string, timeoutMs: number): Promise<void> {
   const channel = client.getChannel();
@@ -76,7 +76,8 @@ export function channelReady(client: Client, endpoint: string, timeoutMs: number
           void failureOf(client).then((reason) => reject(new Unavailable(`${endpoint}: ${reason}`)));
           return;
         default:
-          // Checks again when the state changes; only the deadline decides when time is up.
+          // Check again on the next state change. The timeout is enforced by our own deadline, not by this
+          // watcher.
           channel.watchConnectivityState(state, Date.now() + deadline.leftMs, check);
       }
     };
@@ -139,11 +140,10 @@ export class ChannelCache {
   }
 
   /**
-   * The endpoint's channel, once it is connected. If a partition dropped the packets of a connection attempt,
-   * the kernel may retry only many seconds after the partition has healed: so an attempt that lasts too long
-   * is given up, and the next call dials anew. A channel that failed to connect pauses before it tries again;
-   * a `hurried` call does not wait for that.
-   * @throws Unavailable when connecting failed, or took longer than `timeoutMs`.
+   * Returns the endpoint's channel once it is connected. A slow connection attempt is abandoned and the next
+   * call dials again, because after a partition heals the kernel may take many seconds to retransmit. A
+   * `hurried` call skips the channel's reconnect backoff.
+   * @throws Unavailable if connecting fails or takes longer than `timeoutMs`.
    */
   async connected(endpoint: string, timeoutMs: number, hurried = false): Promise<Client> {
     const before = hurried ? this.#cached.get(endpoint) : undefined;
@@ -161,11 +161,13 @@ export class ChannelCache {
     }
   }
 
-  /** Makes later calls dial again, since the endpoint may lead to another node by now. */
+  /**
+   * Evicts the channel so that later calls reconnect, since the endpoint may now route to a different node.
+   */
   retire(endpoint: string, channel: Client): void {
     if (this.#cached.get(endpoint)?.channel !== channel) return;
     this.#cached.delete(endpoint);
-    // Closing lets calls in flight finish, but would fail those that are about to start.
+    // Delay the close: it lets in-flight calls finish, but would fail calls that are about to start.
     setTimeout(() => channel.close(), this.#dialTimeoutMs).unref();
   }
 

@@ -3,7 +3,7 @@ import { type BackoffOptions, backoffMs } from "../process/backoff.js";
 /** The state of a circuit breaker. */
 export type BreakerState = "closed" | "open" | "half-open";
 
-/** Bounds of a {@link CircuitBreaker}. */
+/** Options for a {@link CircuitBreaker}. */
 export interface BreakerOptions {
   /** The number of consecutive failures that opens the breaker. */
   readonly failuresMax: number;
@@ -29,7 +29,7 @@ export class CircuitBreaker {
     this.#random = random;
   }
 
-  /** Its state at `nowMs` of the caller's monotonic clock. */
+  /** Returns the breaker's state at `nowMs`, a time on the caller's monotonic clock. */
   state(nowMs: number): BreakerState {
     if (this.#failures < this.#options.failuresMax) return "closed";
     return nowMs < this.#openUntilMs ? "open" : "half-open";

@@ -23,7 +23,7 @@ export class EndpointErrors {
     return this.#mostInformative;
   }
 
-  /** The error for giving up: `message`, followed by every endpoint with its reason. */
+  /** Builds the final error: `message`, followed by each endpoint and the reason that it failed. */
   gaveUp(message: string): QuorateError {
     if (this.#mostInformative === undefined) return new DeadlineExceeded(message);
     const endpoints = new Map<string, string[]>();

@@ -8,8 +8,8 @@ import { HistoryBinding } from "./history-binding.js";
 export const ENDPOINTS_MAX = 64;
 
 /**
- * Reads "host:port,host:port" or a list of such, and drops duplicates.
- * Throws InvalidArgument when there is none, too many, or one without a port.
+ * Parses "host:port,host:port", or an array of such strings, and drops duplicates. Throws InvalidArgument if
+ * the list is empty or too long, or if an endpoint has no port.
  */
 export function parseEndpoints(endpoints: string | readonly string[]): string[] {
   const parts = typeof endpoints === "string" ? [endpoints] : endpoints;
@@ -34,9 +34,8 @@ export type SessionPlace =
   | undefined;
 
 /**
- * The endpoints a client knows, with a circuit breaker for each, and the history that their nodes must have.
- * All connections of the client share one pool, so that what a server says about the members on any of them
- * (session, calls or watches) is known to all.
+ * Tracks a client's known endpoints, a circuit breaker for each, and the expected history ID. The session,
+ * unary calls and watches share one pool, so membership updates received by any of them are visible to all.
  */
 export class EndpointPool {
   readonly history: HistoryBinding;
@@ -123,7 +122,10 @@ export class EndpointPool {
     this.#breakers.set(endpoint, new CircuitBreaker(this.#breakerOptions, this.#random));
   }
 
-  /** Takes the members as a server listed them, and forgets learned endpoints that are not among them. */
+  /**
+   * Records the member endpoints reported by a server, and drops previously discovered endpoints that are no
+   * longer listed.
+   */
   learnMembers(endpoints: readonly string[]): void {
     if (endpoints.length === 0) return;
     this.#members = endpoints;
@@ -135,8 +137,8 @@ export class EndpointPool {
   }
 
   /**
-   * The endpoints to try now, best first: `preferred` if its breaker allows it, then the healthy ones,
-   * starting with another one each time, then those due for a probe. Avoided ones come last.
+   * Returns the endpoints to try, in order: `preferred` if its circuit breaker allows it, healthy endpoints
+   * in round-robin order, endpoints due for a probe, and finally those marked to be avoided.
    */
   candidates(
     nowMs: number,
@@ -167,7 +169,7 @@ export class EndpointPool {
     return [...allowed, ...this.endpoints.filter((endpoint) => !allowed.includes(endpoint))];
   }
 
-  /** How long until some breaker lets an attempt through, in milliseconds; 0 when one does now. */
+  /** Returns the milliseconds until any circuit breaker allows an attempt, or 0 if one already does. */
   waitMs(nowMs: number): number {
     let waitMs = Number.POSITIVE_INFINITY;
     for (const breaker of this.#breakers.values()) {
@@ -177,7 +179,8 @@ export class EndpointPool {
   }
 
   /**
-   * Calls `listener` with every endpoint whose node turns out to hang; the returned function unsubscribes it.
+   * Registers a listener that is called with the endpoint of each node found to be unresponsive. Returns a
+   * function that unsubscribes it.
    */
   onHang(listener: (endpoint: string) => void): () => void {
     this.#onHang.add(listener);

@@ -77,8 +77,8 @@ export class FleetPacing {
   }
 
   /**
-   * Milliseconds before a session that is valid for another `validMs` replaces its broken stream. The
-   * sessions that would expire first dial first.
+   * Returns the reconnect delay in milliseconds for a session with `validMs` of its TTL remaining. Sessions
+   * closer to expiry reconnect sooner.
    */
   reconnectMs(validMs: number): number {
     // 1 just after a keepalive, and 0 when the next one is due.
@@ -95,7 +95,7 @@ export class FleetPacing {
     return this.scaled(0, (1 + this.#place) * this.#reconnectWindowMs);
   }
 
-  /** Milliseconds before the session leaves a node that has announced that it stops. */
+  /** The delay in milliseconds before the session migrates away from a node that is shutting down. */
   get leaveMs(): number {
     return this.#place * Math.min(this.#reconnectWindowMs, bounds.leaveMaxMs);
   }
@@ -109,15 +109,19 @@ export class FleetPacing {
     return Math.max(factor * bounds.dialTimeoutMs, this.scaled(0, largeMs));
   }
 
-  /** Milliseconds to wait for the welcome of a node that has completed the handshake, and so is running. */
+  /**
+   * Returns how long to wait for the welcome message, in milliseconds, once the handshake has shown that the
+   * node is running.
+   */
   welcomeTimeoutMs(factor = 1): number {
     const largeMs = Math.min(bounds.largeFleetWelcomeTimeoutMs, this.#ttlMs / 2);
     return Math.max(factor * bounds.welcomeTimeoutMs, this.scaled(0, largeMs));
   }
 
   /**
-   * Milliseconds after which a session that is valid for another `validMs` also dials the next endpoint. A
-   * new or lapsed session has no deadline to meet, and dials one endpoint at a time.
+   * Returns the delay in milliseconds before the next endpoint is dialled in parallel, given the session's
+   * remaining TTL `validMs`. A new or possibly expired session has no deadline, and dials one endpoint at a
+   * time.
    */
   headStartMs(validMs: number): number {
     if (validMs <= 0) return Number.POSITIVE_INFINITY;

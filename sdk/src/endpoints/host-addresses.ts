@@ -55,7 +55,7 @@ export class HostAddresses {
   #lookUp(name: string): Host {
     const host = this.#hosts.get(name) ?? { known: undefined, listeners: undefined };
     if (host.listeners !== undefined) return host;
-    // The map is in the order of last use.
+    // Reinsert the entry to keep the map in LRU order.
     this.#hosts.delete(name);
     const [oldest] = this.#hosts.keys();
     if (oldest !== undefined && this.#hosts.size >= bounds.knownHostsMax) this.#hosts.delete(oldest);

@@ -1,4 +1,4 @@
-/** A pause that can be cut short, one at a time. */
+/** An interruptible sleep. Supports one waiter at a time. */
 export class InterruptiblePause {
   #wake: (() => void) | undefined;
 
@@ -13,7 +13,7 @@ export class InterruptiblePause {
     });
   }
 
-  /** Ends the pause under way, if there is one. */
+  /** Interrupts the current wait, if any. */
   wake(): void {
     this.#wake?.();
   }

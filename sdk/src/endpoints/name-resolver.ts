@@ -20,12 +20,15 @@ export function isUnresolved(endpoint: string): boolean {
   return hosts.isUnresolved(hostOf(endpoint));
 }
 
-/** Looks up the names among the endpoints that have not been used yet. */
+/** Starts DNS lookups for the endpoints' host names that have not been looked up yet. */
 export function prefetchNames(endpoints: readonly string[]): void {
   for (const host of endpoints.map(hostOf)) if (isIP(host) === 0) hosts.prefetch(host);
 }
 
-/** Resolves a channel's name through {@link HostAddresses}. grpc-js discards a lookup with its channel. */
+/**
+ * Resolves a channel's host name through {@link HostAddresses}, because grpc-js's own resolver discards a
+ * pending lookup when the channel closes.
+ */
 class NameResolver implements experimental.Resolver {
   readonly #endpoint: string;
   readonly #listener: experimental.ResolverListener;

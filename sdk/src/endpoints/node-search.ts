@@ -17,7 +17,7 @@ export interface Order {
 export interface Turn {
   /** The number of failed rounds so far. */
   readonly round: number;
-  /** How many endpoints this round has left, this one included. */
+  /** The number of endpoints left to try in this round, including this one. */
   readonly left: number;
 }
 

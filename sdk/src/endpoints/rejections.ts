@@ -44,7 +44,9 @@ export class Rejections {
     return code !== "HISTORY_CHANGED" || responses >= bounds.foreignResponsesMin;
   }
 
-  /** Whether at least half of all endpoints, or of the given ones, fail with this code. */
+  /**
+   * Whether this code was returned by at least half of all known endpoints, or half of the configured ones.
+   */
   isCommon(code: Code): boolean {
     return [this.#known.endpoints, this.#known.given].some(
       (endpoints) => 2 * endpoints.filter((endpoint) => this.has(endpoint, code)).length >= endpoints.length,

@@ -11,7 +11,7 @@ const names: Readonly<Record<string, string>> = {
   ...Object.fromEntries(Object.keys(AuthService.method).map((name) => [name, `auth.${name}`])),
 };
 
-/** The name under which the user made a call; `wire` is the case of an operation or the path of a method. */
+/** Returns the public method name for `wire`, which is an operation's oneof case or a gRPC method path. */
 export function callName(wire: string): string {
   const method = wire.slice(wire.lastIndexOf("/") + 1);
   const name = method.charAt(0).toLowerCase() + method.slice(1);

@@ -10,10 +10,9 @@ interface StackParts {
 const stacks = new WeakMap<QuorateError, StackParts>();
 
 /**
- * Adds the callers that wait for a failed call to the error's stack, and returns the error. The error was
- * made when something arrived or a time limit passed, where the stack does not show the caller. Call this in
- * the handler of a rejected promise, or after an `await`: from there V8 follows who awaits the outcome.
- * Nested calls may each do it.
+ * Appends the async callers to the error's stack trace, and returns the error. Errors created in I/O or timer
+ * callbacks would otherwise not show the application's call site. Call this in a rejection handler or after
+ * an `await`, where V8 can build an async stack trace. Nested calls may each call it.
  */
 export function withCallers(error: unknown): unknown {
   if (!(error instanceof QuorateError)) return error;
@@ -23,8 +22,7 @@ export function withCallers(error: unknown): unknown {
   const lines = here.stack?.split("\n").slice(2) ?? [];
   const now = lines.flatMap((line) => (line.includes("node:internal") ? [] : `\n${line}`)).join("");
   const { stack, callers } = stacks.get(error) ?? { stack: error.stack ?? "", callers: undefined };
-  // The lines are there already if an inner call added them, or if the error was thrown where its stack shows
-  // them.
+  // Skip the frames if the stack already has them, either originally or because a nested call added them.
   if (`${stack}${callers ?? ""}`.endsWith(now)) return error;
   // Different frames mean that several calls failed with the same error object, as when the client is closed.
   // Show no caller then.

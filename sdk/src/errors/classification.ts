@@ -6,13 +6,14 @@ function definitionOf({ code }: QuorateError): ErrorDefinition {
 }
 
 /**
- * Whether repeating the request, at once or elsewhere, can succeed: the SDK does so until the call's timeout.
+ * Whether a retry, on the same node or another, can succeed. The SDK retries such errors until the call times
+ * out.
  */
 export function isTransient(error: QuorateError): boolean {
   return definitionOf(error).retry === "automatic";
 }
 
-/** Milliseconds that the server asks the client to wait, at least, before it tries again. */
+/** Returns the minimum retry delay requested by the server, in milliseconds. */
 export function retryAfterMsOf(error: QuorateError | undefined): number {
   return error instanceof Overloaded ? error.retryAfterMs : 0;
 }

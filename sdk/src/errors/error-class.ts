@@ -6,7 +6,7 @@ export type QuorateErrorCode = keyof typeof errorDefinitions;
 /** Whether a failed mutation can have been applied. */
 export type Outcome = "did-not-happen" | "unknown";
 
-/** The name of the class of a code: `LeasesExceeded` for `LEASES_EXCEEDED`. */
+/** Maps an error code to its class name: `LEASES_EXCEEDED` becomes `LeasesExceeded`. */
 export type ErrorName<Code extends string> = Code extends `${infer Word}_${infer Rest}`
   ? `${Capitalize<Lowercase<Word>>}${ErrorName<Rest>}`
   : Capitalize<Lowercase<Code>>;
@@ -17,9 +17,9 @@ export type ErrorName<Code extends string> = Code extends `${infer Word}_${infer
  */
 export class QuorateError extends Error {
   override readonly name: string = "QuorateError";
-  /** The stable code, to branch on. */
+  /** A stable error code for programmatic handling. */
   readonly code: QuorateErrorCode;
-  /** `unknown` for OUTCOME_UNKNOWN only, and for the error that is its `cause`. */
+  /** `unknown` only for an OUTCOME_UNKNOWN error and for the error in its `cause`. */
   readonly outcome: Outcome;
 
   constructor(code: QuorateErrorCode, message: string, options?: ErrorOptions) {
@@ -52,19 +52,19 @@ export function withUnknownOutcome(cause: unknown): unknown {
  */
 export class OwnershipLost extends QuorateError {}
 
-/** A {@link QuorateError} of one code. */
+/** A {@link QuorateError} with a specific code. */
 export type ErrorOfCode<Code extends QuorateErrorCode> = QuorateError & {
   readonly code: Code;
   readonly name: ErrorName<Code>;
 };
 
-/** The class of the errors of one code. */
+/** The error class for a specific code. */
 export type ErrorClass<Code extends QuorateErrorCode> = new (
   message: string,
   options?: ErrorOptions,
 ) => ErrorOfCode<Code>;
 
-/** The name of the class of a code. */
+/** Returns the class name for an error code. */
 export function errorName<Code extends QuorateErrorCode>(code: Code): ErrorName<Code>;
 export function errorName(code: QuorateErrorCode): string {
   return code.toLowerCase().replace(/(?:^|_)([a-z])/g, (_, letter: string) => letter.toUpperCase());

@@ -2,8 +2,8 @@ import { errorClass, OwnershipLost, withUnknownOutcome } from "./error-class.js"
 
 export { type Outcome, OwnershipLost, QuorateError, type QuorateErrorCode } from "./error-class.js";
 
-// One class for each code of `errorDefinitions`: `wire-error.ts` does not compile when one is missing. All
-// are public. CompareFailed, which has an entry, is in `kv/`.
+// The public error classes, one per code in `errorDefinitions`. `wire-error.ts` fails to compile if one is
+// missing. CompareFailed is defined in `kv/` because it carries an Entry.
 
 /** An argument is missing, malformed or out of range. */
 export class InvalidArgument extends errorClass("INVALID_ARGUMENT") {}
@@ -82,7 +82,7 @@ export class OutcomeUnknown extends errorClass("OUTCOME_UNKNOWN") {
   }
 }
 
-/** A bounded queue is full, here or at the server, or the client's user exceeds its request limit. */
+/** A queue in the client or server is full, or the user has exceeded the request rate limit. */
 export class Overloaded extends errorClass("OVERLOADED") {
   /**
    * Milliseconds after which to try again, according to the server; 0 when unknown. The client itself retries

@@ -3,8 +3,8 @@ import { DeadlineExceeded } from "./quorate-error.js";
 const waitTimeouts = new WeakSet<object>();
 
 /**
- * The error for a caller's timeout on something that other programs must do, such as releasing a lock. Unlike
- * the timeout of a request, it does not suggest that the cluster is unavailable.
+ * Builds the error for a timeout while waiting for another client, for example to release a lock. Unlike a
+ * request timeout, it does not indicate that the cluster is unavailable.
  */
 export function waitTimeout(message: string): DeadlineExceeded {
   const error = new DeadlineExceeded(message);

@@ -30,9 +30,7 @@ const retryTrailer = "grpc-retry-pushback-ms";
 type RevisionCode = "COMPACTED" | "FUTURE_REVISION";
 type PlainCode = Exclude<WireErrorCode, RevisionCode>;
 
-/**
- * The class of each code, by its name. This does not compile when a code of `errorDefinitions` has no class.
- */
+/** The error classes by name. Fails to compile if a code in `errorDefinitions` has no class. */
 const classes: { readonly [Code in PlainCode as ErrorName<Code>]: ErrorClass<Code> } = errors;
 
 /** The typed error for a server's error code. `revision` is the one sent with it, 0 for none. */
@@ -47,7 +45,7 @@ export function errorOfCode(
   return new classes[errorName(code)](message, options);
 }
 
-/** The typed error of an Error message. */
+/** Converts a protobuf Error message to a typed SDK error. */
 export function errorOfWire({ code, message, revision, retryAfterMs }: WireError): QuorateError {
   const known = wireErrorCode(code);
   if (known === "OVERLOADED") return new Overloaded(message, { retryAfterMs: Number(retryAfterMs) });
@@ -70,7 +68,7 @@ export interface CallFailure {
   readonly fromServer: boolean;
 }
 
-/** The typed error of a gRPC status and its trailers. */
+/** Converts a gRPC status and its trailers to a typed SDK error. */
 export function failureOfStatus(
   status: Pick<StatusObject, "code" | "details" | "metadata">,
   endpoint: string,
@@ -95,8 +93,8 @@ export function failureOfStatus(
 }
 
 /**
- * The status of a call that was not sent because of `error`: {@link failureOfStatus} turns it back into that
- * error.
+ * Builds the gRPC status for a call that was not sent because of `error`. {@link failureOfStatus} converts
+ * it back to an equivalent error.
  */
 export function statusOf(error: unknown): StatusObject {
   const metadata = new Metadata();
@@ -117,8 +115,8 @@ function errorOfGrpc(code: grpcStatus, message: string): QuorateError {
     case grpcStatus.CANCELLED:
     case grpcStatus.INTERNAL:
     case grpcStatus.UNAVAILABLE:
-      // grpc-js reports streams reset by a dying server as INTERNAL, or as CANCELLED. A caller that aborts is
-      // told so directly, not by this status.
+      // grpc-js reports a stream reset by a crashing server as INTERNAL or CANCELLED. Cancellation by the
+      // caller is handled separately.
       return new Unavailable(message);
     default:
       return new Internal(message);

@@ -1,7 +1,7 @@
 import { MemoryStorage } from "@openfeature/flagd-core";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 
-/** Any JSON value, readonly so that constants fit. */
+/** Any JSON value. It is readonly so that `as const` values are assignable to it. */
 export type Json =
   | string
   | number
@@ -18,7 +18,7 @@ export interface FlagDefinition {
   readonly variants: Readonly<Record<string, Json>>;
   /** The variant to use if `targeting` selects none. */
   readonly defaultVariant?: string | null;
-  /** A JsonLogic rule that chooses a variant; its operation `fractional` spreads subjects over variants. */
+  /** A JsonLogic rule that selects a variant. Use the `fractional` operation for percentage rollouts. */
   readonly targeting?: Readonly<Record<string, Json>>;
   readonly metadata?: Readonly<Record<string, string | number | boolean>>;
 }
@@ -35,8 +35,8 @@ const ignore = (): void => undefined;
 const quiet = { error: ignore, warn: ignore, info: ignore, debug: ignore };
 
 /**
- * Creates a store for flags. It interprets rules: if it compiled them, anybody who may write flags could run
- * code in every process that reads them.
+ * Creates a flag store that interprets rules. Compiling them would let anyone who can write flags run code in
+ * every process that reads them.
  */
 export function flagStorage(): MemoryStorage {
   return new MemoryStorage(quiet, { disableDynamicCodeGeneration: true });

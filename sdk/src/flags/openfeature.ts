@@ -1,3 +1,4 @@
-// What `@quorate/sdk/openfeature` exports. Only programs that import it need the OpenFeature packages.
+// The entry point of `@quorate/sdk/openfeature`. Only applications that import it need the OpenFeature
+// packages.
 export { type FlagDefinition, type FlagDefinitions, flagSchemas, type Json } from "./flag-definitions.js";
 export { QuorateProvider } from "./provider.js";

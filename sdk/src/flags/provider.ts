@@ -65,7 +65,7 @@ export class QuorateProvider implements Provider {
     await new Promise<void>((resolve, reject) => void this.#follow(signal, resolve, reject));
   }
 
-  /** Called by OpenFeature when it gets another provider, or is closed. */
+  /** Called by OpenFeature on shutdown, or when this provider is replaced. */
   async onClose(): Promise<void> {
     this.#following.abort();
   }
@@ -156,13 +156,13 @@ export class QuorateProvider implements Provider {
     throw config.signal.reason;
   }
 
-  /** Uses the newest flags from now on. Returns the names of those that changed. */
+  /** Switches to the latest flag definitions. Returns the names of the flags that changed. */
   #use({ documents }: Config<typeof flagSchemas>): string[] {
     return this.#storage.setConfigurations(JSON.stringify(documents.flags));
   }
 }
 
-/** Why the flags may be out of date; undefined while they are not. */
+/** Returns the reason why the flags may be stale, or undefined if they are current. */
 function staleness({ problem, silentMs }: Config<typeof flagSchemas>): string | undefined {
   if (problem !== undefined) return problem.message;
   return silentMs > SILENT_MAX_MS ? "the flags may be stale: no node of the cluster is reachable" : undefined;

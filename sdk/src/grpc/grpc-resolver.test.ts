@@ -23,7 +23,7 @@ afterEach(async () => {
 const path = "/orders.Orders/WhoAreYou";
 const asIs = (value: Buffer): Buffer => value;
 
-/** A server that answers with its name, and is registered. */
+/** Starts and registers a server that responds with its own name. */
 async function serve(
   quorate: Quorate,
   name: string,

@@ -53,7 +53,7 @@ export interface ResolverOptions {
 const unavailable = 14;
 /** How long an attempt waits for a reachable node before the failure is reported to the channel. */
 const UNSERVED_TIMEOUT_MS = 5_000;
-/** Pause before the next try, in milliseconds. */
+/** The retry delay, in milliseconds. */
 const RETRY_MS = 1_000;
 
 const experimental: Reader<GrpcExperimental> = (value) => {
@@ -183,8 +183,8 @@ class ServiceResolver implements Resolver {
   }
 
   /**
-   * Reports the addresses of the instances that are up, if they have changed: a channel starts over with each
-   * report.
+   * Reports the addresses of healthy instances to the channel. Skips unchanged lists, because each update
+   * resets the channel's load balancing.
    */
   #reportInstances({ instances }: DiscoveredService): void {
     const endpoints = instances.flatMap(({ status, address }) =>
@@ -208,7 +208,7 @@ class ServiceResolver implements Resolver {
   }
 }
 
-/** A gRPC endpoint for "host:port"; none for an address that is something else. */
+/** Converts "host:port" to a gRPC endpoint. Addresses in any other format are skipped. */
 function endpointOf(address: string): { readonly addresses: readonly object[] }[] {
   const [, bracketed, plain, port] = /^(?:\[(.+)\]|([^:]+)):(\d+)$/.exec(address) ?? [];
   const host = bracketed ?? plain;

@@ -1,7 +1,7 @@
 import { compareCalls, relationCalls } from "./arguments.js";
 import type { CompareOptions, CompareTarget, Relation, TxnCompare } from "./txn.js";
 
-/** Completes a condition on a number. */
+/** The comparison operators for a numeric attribute of a key. */
 export interface NumberCompare {
   equals(number: number): TxnCompare;
   notEquals(number: number): TxnCompare;
@@ -9,7 +9,7 @@ export interface NumberCompare {
   greaterThan(number: number): TxnCompare;
 }
 
-/** Completes a condition on a value, compared bytewise. */
+/** The comparison operators for a key's value. Values are compared bytewise. */
 export interface ValueCompare {
   equals(value: string | Uint8Array): TxnCompare;
   notEquals(value: string | Uint8Array): TxnCompare;

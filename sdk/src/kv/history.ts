@@ -49,7 +49,7 @@ async function* versions(
     const last = page.events.at(-1)?.entry?.modRevision;
     if (!page.more || last === undefined) return;
     from = last + 1n;
-    // Leave out what is written while the pages are being read.
+    // Pin the end revision, to exclude writes made during pagination.
     if (to === 0n) to = page.revision;
     if (from > to) return;
   }

@@ -7,10 +7,9 @@ import { markAsUntransferable } from "node:worker_threads";
 const BESIDES_BYTES_MAX = 16 * 1024;
 
 /**
- * A value as applications get it, always a Buffer. A received value is a view into its whole message, of up
- * to some MiB, and would keep all of that in memory: so a value that is small compared with its message is
- * copied. A value that shares its memory cannot be transferred to another thread, since that would empty the
- * others.
+ * Converts a received value to the Buffer returned to the application. The value is a view into a message of
+ * up to several MiB, so a relatively small value is copied to avoid retaining the whole message. Values that
+ * are not copied cannot be transferred to another thread, since that would detach the other views.
  */
 export function keptBytes(received: Uint8Array): Uint8Array {
   if (received.buffer.byteLength > 2 * received.byteLength + BESIDES_BYTES_MAX) return Buffer.from(received);

@@ -21,7 +21,7 @@ import { deleteRequest, getRequest, listRequest, putRequest, txnRequest } from "
 import { putOperation, type RecipeTxn, type TxnOp } from "./txn.js";
 
 /**
- * Reads and changes keys: passes one operation per call to its runner. The arguments are already validated.
+ * Implements the key-value calls, each as one operation on the runner. Arguments must already be validated.
  */
 export class KvClient {
   readonly #runner: OperationRunner;
@@ -35,7 +35,7 @@ export class KvClient {
     return this.#runner.run({ case: "get", value: getRequest(path, options) }, toEntry, options);
   }
 
-  /** As `get`, and returns the revision of the read with it. */
+  /** Like `get`, but also returns the revision of the read. */
   read(path: string, options: GetOptions): Promise<GetOutcome> {
     return this.#runner.run({ case: "get", value: getRequest(path, options) }, toGetOutcome, options);
   }

@@ -20,7 +20,7 @@ export function isLeaseIdText(value: unknown): value is `${bigint}` {
   return exactLeaseId(BigInt.asIntN(64, BigInt(value))) === value;
 }
 
-/** An id in its wire form. Throws InvalidArgument if it is not valid. */
+/** Converts a lease ID to its wire format. Throws InvalidArgument if it is invalid. */
 export function wireLeaseId(id: LeaseId): bigint {
   if (typeof id === "number" ? Number.isSafeInteger(id) && id >= 0 : isLeaseIdText(id)) return BigInt(id);
   throw new InvalidArgument(`lease: ${id} is not a non-negative whole number`);

@@ -30,14 +30,14 @@ import type { WalkOptions } from "./walk.js";
 
 // One reader for the options of each call. The compiler checks that it covers every option of its interface.
 
-/** A lock, a leadership, or an object that names one. Other fields are ignored. */
+/** Accepts a lock, a leadership, or any object with the fields of `Ownership`. Other fields are ignored. */
 export const ownership: Reader<Ownership> = fieldsOf<Ownership>({
   key: text,
   token: positiveNumber,
   shared: optional(flag),
 });
 
-/** The id of a lease. */
+/** Validates a lease ID. */
 export const leaseIdReader: Reader<LeaseId> = (value) =>
   isLeaseIdText(value) ? value : positiveNumber(value);
 

@@ -67,7 +67,7 @@ export interface PutFields {
   readonly lease?: LeaseChoice | LeaseId | undefined;
   /** Create `path`/NNNNNNNNNNNNNNNN, where the number is the revision of the change. Default false. */
   readonly sequential?: boolean | undefined;
-  /** Return the entry as it was before. Default false. */
+  /** Return the previous entry. Default false. */
   readonly returnPrevious?: boolean | undefined;
 }
 

@@ -15,8 +15,8 @@ import { wireLeaseId } from "./lease-id.js";
 import type { DeleteFields, GetOptions, ListOptions, Ownership, PutFields, ReadOptions } from "./options.js";
 import type { RecipeTxn, Relation as RelationName, TxnCompare, TxnOp } from "./txn.js";
 
-// Messages are written as literals rather than with create(): several times cheaper, and as complete, since
-// the compiler asks for every field.
+// Messages are built as object literals, which is several times faster than create(). The compiler checks
+// that no field is missing.
 
 function bytesOf(value: string | Uint8Array): Uint8Array {
   return typeof value === "string" ? Buffer.from(value) : value;

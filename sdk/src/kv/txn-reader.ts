@@ -37,7 +37,7 @@ class TxnReading {
   #parts = 0;
   #depth = 0;
 
-  /** Readers of the two branches and their conditions. */
+  /** Validators for a transaction's compares and its two branches. */
   readonly branches = {
     compares: this.#partsOf((value) => compareOf(value)),
     then: this.#partsOf((value) => this.operation(value)),
@@ -91,7 +91,7 @@ class TxnReading {
   }
 }
 
-/** All fields of an operation, a condition and a condition's target. */
+/** The known field names of operations, compares and compare targets. */
 const operationFields = ["kind", "path", "value", "revision", "options", "spec"];
 const compareFields = ["path", "recursive", "relation", "target"];
 const targetFields = ["attribute", "bytes", "number"];
@@ -129,13 +129,13 @@ function targetOf(value: unknown): CompareTarget {
     : { attribute: chosen, number: readAt(wholeNumber, fields("number"), ".number") };
 }
 
-/** An operation made by `op`. */
+/** Validates an operation built with `op`. */
 export const txnOp: Reader<TxnOp> = (value) => new TxnReading().operation(value);
 
-/** The conditions and branches of a transaction, without the options of the call. */
+/** Validates a transaction's compares and branches, excluding call options. */
 export const txnBranches = txnReader((branches) => optionsOf<TxnBranches>(branches));
 
-/** A transaction with the options that its specification may hold. */
+/** Validates a transaction, including any call options given in the same object. */
 const txnSpec = txnReader((branches) => optionsOf<TxnSpec>({ ...branches, ...mutationOptions.readers }));
 
 function txnReader<Spec extends TxnBranches>(

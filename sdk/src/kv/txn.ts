@@ -57,7 +57,7 @@ export interface TxnBranches {
  */
 export interface TxnSpec extends TxnBranches, MutationOptions {}
 
-/** A transaction of a recipe. */
+/** A transaction issued internally by a recipe, such as a lock. */
 export interface RecipeTxn extends TxnSpec {
   /**
    * Whether puts of empty values may exceed quotas and the space limit by a small reserve. This is for keys

@@ -68,8 +68,8 @@ class SubtreeWalk extends Handle implements Walk {
   async *#walk(signal: AbortSignal): AsyncGenerator<Entry, void, undefined> {
     this.#options = { ...this.#options, signal };
     let page = await this.#list(undefined);
-    // `page.revision` is the store's current one, even if an earlier one was asked for; 0 asks for the
-    // current one.
+    // Prefer the requested revision, because `page.revision` is always the store's current revision. A
+    // requested revision of 0 means the current one.
     const revision = this.#options.revision || page.revision;
     this.#revision = revision;
     const own = await this.#root(revision);
@@ -110,7 +110,7 @@ class SubtreeWalk extends Handle implements Walk {
     );
   }
 
-  /** A serializable read may go to another node, which may still have to reach this revision. */
+  /** A serializable read may be served by another node that has not reached this revision yet. */
   #asOf(revision: number): Pick<ReadOptions, "revision" | "minRevision"> {
     return this.#options.consistency === "serializable" ? { revision, minRevision: revision } : { revision };
   }

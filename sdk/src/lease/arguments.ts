@@ -4,7 +4,7 @@ import { positiveNumber, text } from "../arguments/readers.js";
 import { leaseIdReader, mutationOptions } from "../kv/option-readers.js";
 import type { SavedLease } from "./leases.js";
 
-/** The id of a lease, as an argument. */
+/** Validates a lease ID argument. */
 export const leaseId = argument("id", leaseIdReader);
 
 /** Validates a lease from a backup. */

@@ -12,13 +12,13 @@ export interface BatchLimits {
   readonly hedgeDelayMs: number;
 }
 
-/** The result of one call for several leases: when it was sent, and their TTLs in order. */
+/** The result of a batched keepalive: its send time, and the TTL of each lease in request order. */
 export interface RenewedLeases {
   readonly ttlsMs: readonly number[];
   readonly sentAtMs: number;
 }
 
-/** Makes one call for several leases. */
+/** Sends one keepalive request for several leases. */
 export type SendBatch = (
   endpoint: string,
   ids: readonly bigint[],
@@ -31,13 +31,13 @@ interface Waiting extends BatchLimits {
 }
 
 /**
- * Batches keepalives that go to the same endpoint at about the same time: with a call for each lease, a
- * client with thousands of them would do nothing else. A lone keepalive is sent at once, and none waits
+ * Batches keepalives sent to the same endpoint at about the same time, since one RPC per lease would
+ * overwhelm a client with thousands of leases. An isolated keepalive is sent immediately, and none waits
  * longer than `gatherMs`.
  */
 export class KeepAliveBatches {
   readonly #send: SendBatch;
-  /** Waiting keepalives by endpoint. An endpoint has a list for `gatherMs` after each call to it. */
+  /** Queued keepalives by endpoint. An endpoint stays in the map for `gatherMs` after each request to it. */
   readonly #waiting = new Map<string, Waiting[]>();
 
   constructor(send: SendBatch) {

@@ -104,9 +104,9 @@ export class KeepAliveConnections {
   }
 
   /**
-   * Sends one keepalive, for one or more leases. If the newest connection has been silent for `freshAfterMs`,
-   * the keepalive goes on a new one, so at most one is dialled in that time. `history` is the one that the
-   * leases belong to, "" for none. Never rejects.
+   * Sends a keepalive for one or more leases. Opens a new connection if the newest one has been unresponsive
+   * for `freshAfterMs`, so at most one is opened per such interval. `history` is the leases' history ID, or
+   * "" if there is none. Never rejects.
    */
   async send(
     endpoint: string,
@@ -201,7 +201,7 @@ export class KeepAliveConnections {
     return fresh;
   }
 
-  /** Closes idle connections that will get no further calls: all but the newest, and that one if it broke. */
+  /** Closes idle connections to the endpoint, keeping only the newest one unless it is broken. */
   #tidy(endpoint: string): void {
     const connections = this.#connections.get(endpoint);
     if (connections === undefined) return;

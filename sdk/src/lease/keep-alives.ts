@@ -245,7 +245,10 @@ class Renewing {
     return tried;
   }
 
-  /** `tried` has just failed to renew the lease, so it comes last in the first round. */
+  /**
+   * Looks for a node to renew the lease. The endpoint `tried` has just failed, so it is tried last in the
+   * first round.
+   */
   #search(tried?: string): void {
     const { search, order } = this.#options;
     void search.find({

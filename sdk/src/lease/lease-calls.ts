@@ -8,7 +8,7 @@ import { fenceOf, int64 } from "../kv/request.js";
 import type { SavedLease } from "./leases.js";
 import type { Renewer, RenewOptions } from "./renewer.js";
 
-/** A lease as a server granted it. */
+/** The server's response to a lease grant. */
 export interface Granted {
   readonly id: number;
   readonly ttlMs: number;
@@ -41,7 +41,7 @@ export async function grantLease(
   );
 }
 
-/** Recreates a lease of a backup. */
+/** Recreates a lease from a backup. */
 export async function restoreLease(
   runner: OperationRunner,
   { id, ttlMs, remainingMs, user }: SavedLease,
@@ -108,7 +108,7 @@ function fencePart({ fence }: MutationOptions): { readonly fence?: Fence } {
   return wire === undefined ? {} : { fence: wire };
 }
 
-/** A lease id in its wire form. Throws InvalidArgument if it is not valid. */
+/** Converts a lease ID to its wire format. Throws InvalidArgument if it is invalid. */
 export function leaseId(id: LeaseId): bigint {
   if (id === 0) throw new InvalidArgument("0 is not a valid lease ID");
   return wireLeaseId(id);

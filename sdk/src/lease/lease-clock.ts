@@ -13,10 +13,10 @@ export interface SharedValidity {
 }
 
 /**
- * The client's own, conservative estimate of how long a lease is sure to live: its TTL from the moment the
- * last answered keepalive was *sent*. The servers start counting later, so while this clock runs the lease
- * has not expired. It runs on the process's monotonic clock, and counts the time that the machine was
- * suspended, as far as that can be told: see `SleepMeter`. Beyond that only fences protect.
+ * A conservative client-side estimate of a lease's expiry: one TTL after the last acknowledged keepalive was
+ * *sent*. The servers start counting later, so the lease cannot expire before then. Uses the monotonic clock,
+ * plus any system suspend time that `SleepMeter` can detect. Only fencing protects against undetected
+ * suspends.
  */
 export class LeaseClock {
   readonly #now: () => number;

@@ -19,7 +19,7 @@ export interface LeaseKeeperOptions {
   readonly renewer: Renewer;
   readonly leaseId: number;
   readonly ttlMs: number;
-  /** When the request that made the lease was sent. */
+  /** The time at which the grant request was sent. */
   readonly sentAtMs: number;
   /** State shared with the thread that keeps the lease alive while this one is busy. */
   readonly shared?: (SharedValidity & { markResponsive(): void }) | undefined;
@@ -28,9 +28,9 @@ export interface LeaseKeeperOptions {
    * late renewal. `lastError` is the cause, if known.
    */
   readonly onLapse: (lastError: QuorateError | undefined) => void;
-  /** A request that was sent at `sentAtMs` renewed the lease. */
+  /** Called when a request sent at `sentAtMs` has renewed the lease. */
   readonly onRenewed?: ((sentAtMs: number) => void) | undefined;
-  /** The lease was renewed after it had lapsed. */
+  /** Called when a renewal succeeds after the client had assumed that the lease might have expired. */
   readonly onRevival?: (() => void) | undefined;
   /**
    * Called when a server reports that the lease does not exist, or all servers have a different history ID.
@@ -53,8 +53,8 @@ export class LeaseKeeper {
   readonly #letGo = new AbortController();
   #stopped = false;
   /**
-   * Whether a keepalive is under way. It tries one node after another, so a second one would only double the
-   * calls.
+   * Whether a keepalive is in progress. It already fails over between nodes, so a second one would be
+   * redundant.
    */
   #renewing = false;
   /** Why keepalives have failed since the last successful one. */
@@ -78,7 +78,7 @@ export class LeaseKeeper {
     return this.#lastError;
   }
 
-  /** The lease was renewed for `ttlMs` by a keepalive or another request, sent at `sentAtMs`. */
+  /** Records that a keepalive or other request, sent at `sentAtMs`, renewed the lease for `ttlMs`. */
   renewed(sentAtMs: number, ttlMs: number): void {
     if (this.#stopped) return;
     this.#options.onRenewed?.(sentAtMs);

@@ -16,7 +16,7 @@ import type { LeaseInfo, LeaseStatus, SavedLease } from "./leases.js";
 
 const { leases: method } = grpcServiceDefinition(LeaseService);
 
-/** Every lease, a page at a time. */
+/** Iterates over all leases, fetching one page at a time. */
 export function allLeases(
   unary: UnaryRunner,
   options: CallOptions,
@@ -51,7 +51,7 @@ function idFields(id: bigint, alias: bigint | undefined): Pick<LeaseInfo, "id" |
   return { id: Number(alias ?? id), ...(exactId !== undefined && { exactId }) };
 }
 
-/** Every lease that is not a session, with its remaining time. */
+/** Returns all leases except sessions, with their remaining TTLs. */
 export async function saveLeases(unary: UnaryRunner, options: CallOptions): Promise<SavedLease[]> {
   const saved: SavedLease[] = [];
   for await (const { leaseId: id, grantedTtlMs, remainingMs, session, user, shared } of listed(
@@ -86,7 +86,7 @@ async function* listed(
   }
 }
 
-/** One lease; undefined when it does not exist. */
+/** Returns the status of a lease, or undefined if it does not exist. */
 export async function leaseStatus(
   runner: OperationRunner,
   id: LeaseId,
@@ -109,7 +109,7 @@ export async function leaseStatus(
   };
 }
 
-/** The keys of a lease, a page at a time. */
+/** Iterates over the keys attached to a lease, fetching one page at a time. */
 export function leaseKeys(
   runner: OperationRunner,
   id: LeaseId,

@@ -24,7 +24,9 @@ import type { Renewer } from "./renewer.js";
  */
 export class Lease extends Handle implements AsyncDisposable {
   readonly id: number;
-  /** Time to live in milliseconds, as the server granted it: a TTL below its minimum is raised. */
+  /**
+   * The granted TTL in milliseconds. A requested TTL below the server's minimum is raised to that minimum.
+   */
   readonly ttlMs: number;
   readonly #runner: OperationRunner;
   readonly #keeper: LeaseKeeper;
@@ -67,9 +69,7 @@ export class Lease extends Handle implements AsyncDisposable {
     });
   }
 
-  /**
-   * Grants a lease and starts to keep it alive. `onEnd` is called once, when nothing keeps it alive any more.
-   */
+  /** Grants a lease and starts renewing it. `onEnd` is called once, when renewal stops. */
   static async grant(
     runner: OperationRunner,
     renewer: Renewer,
@@ -137,8 +137,8 @@ export class Lease extends Handle implements AsyncDisposable {
 }
 
 /**
- * Whether a failed revoke certainly changed nothing, so that the lease must be kept alive. Without its
- * session or client, nothing can renew it.
+ * Whether a failed revoke definitely had no effect, so that renewal must continue. False if the session has
+ * expired or the client is closed, since renewal is then impossible.
  */
 function revokeHadNoEffect(error: unknown): boolean {
   return !isWithoutSession(error) && error instanceof QuorateError && error.outcome === "did-not-happen";

@@ -39,10 +39,11 @@ export interface SavedLease {
 /** Operations on any lease, by ID. Unlike `Quorate.lease`, these calls do not renew leases automatically. */
 export interface Leases {
   /**
-   * All leases and sessions in the order of their ids, read page by page during iteration: not a snapshot.
+   * Iterates over all leases and sessions in ID order. Pages are fetched on demand, so the result is not a
+   * consistent snapshot.
    */
   leases(options?: CallOptions): AsyncIterableIterator<LeaseInfo>;
-  /** A lease and its remaining time; undefined if it does not exist. */
+  /** Returns a lease and its remaining TTL, or undefined if it does not exist. */
   leaseStatus(id: LeaseId, options?: CallOptions): Promise<LeaseStatus | undefined>;
   /**
    * Iterates over the paths of the keys attached to a lease, in order, one page at a time. Yields nothing if
@@ -65,8 +66,8 @@ export interface Leases {
   /** Revokes a lease and deletes its keys. Throws LeaseNotFound if it does not exist. */
   revokeLease(id: LeaseId, options?: MutationOptions): Promise<void>;
   /**
-   * The leases that the caller may use, without sessions, for a backup. Servers below feature level 13 report
-   * the full TTL as the remaining time.
+   * Returns the leases that the caller may use, excluding sessions, for a backup. Servers below feature level
+   * 13 report the full TTL as the remaining time.
    */
   saveLeases(options?: CallOptions): Promise<SavedLease[]>;
   /**

@@ -23,7 +23,7 @@ export interface RenewOptions extends CallOptions {
   readonly onAttemptError?: ((error: QuorateError) => void) | undefined;
 }
 
-/** Renews leases without waiting for any operation of the client. */
+/** Renews leases without queueing behind the client's other operations. */
 export interface Renewer {
   /** Renews one lease. Rejects with a QuorateError if no node responds in time. */
   renew(leaseId: LeaseId, options: RenewOptions): Promise<Renewal>;

@@ -1,9 +1,9 @@
 import { hostname } from "node:os";
 import { basename } from "node:path";
 
-/** The process that opened a session, as it describes itself. */
+/** Self-reported information about the process that opened a session. */
 export interface ClientInfo {
-  /** The name of its machine. */
+  /** The host name. */
   readonly host: string;
   /** Its process ID; 0 if unknown. */
   readonly pid: number;

@@ -2,10 +2,11 @@
 const listeners = new WeakMap<AbortSignal, Set<() => void>>();
 
 /**
- * Calls `listener` when the signal is aborted, not if it already is; the returned function unsubscribes.
+ * Registers an abort listener and returns a function that removes it. The listener is not called if the
+ * signal is already aborted.
  *
- * However many calls wait on a signal, this library adds only one listener to it: the runtime warns of a leak
- * from eleven on, and adding one takes longer the more there are.
+ * All listeners of a signal share one native listener, because Node.js warns of a leak above ten listeners,
+ * and adding one gets slower as their number grows.
  */
 export function onAbort(signal: AbortSignal, listener: () => void): () => void {
   const own = () => listener();
@@ -45,7 +46,7 @@ export function abortWith(stop: AbortController, causes: readonly AbortSignal[])
   };
 }
 
-/** Removes this library's listener from each signal. */
+/** Maps each signal to the function that removes its native listener. */
 const stops = new WeakMap<AbortSignal, () => void>();
 
 function listen(signal: AbortSignal): Set<() => void> {

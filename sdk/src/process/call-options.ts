@@ -1,4 +1,4 @@
-/** Options of every call that waits. */
+/** Options common to all asynchronous calls. */
 export interface CallOptions {
   /**
    * The timeout in milliseconds, above 0, which overrides the client's `requestTimeoutMs`. There is no upper

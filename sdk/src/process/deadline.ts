@@ -42,7 +42,7 @@ export class Deadline {
     return this.#passed;
   }
 
-  /** Milliseconds left: 0 only once it has passed. */
+  /** The remaining time in milliseconds. It is 0 only after the deadline has expired. */
   get leftMs(): number {
     return this.#passed ? 0 : Math.max(1, this.#atMs - performance.now());
   }
@@ -79,7 +79,7 @@ export class DeadlineTicks {
   #tickedAtMs: number;
   #stall: { readonly sinceMs: number; readonly untilMs: number } | undefined;
 
-  /** `tickMs`: how often it ticks, from `nowMs` on. */
+  /** `tickMs` is the tick interval, and `nowMs` is the start time. */
   constructor(tickMs: number, nowMs: number) {
     this.#tickMs = tickMs;
     this.#tickedAtMs = nowMs;

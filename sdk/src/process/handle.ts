@@ -1,18 +1,18 @@
 /**
- * The method by which an object tells Node.js what `console.log` shows. The symbol is a registered one, so it
- * needs no import from Node.js, which a bundler for another platform could not resolve.
+ * The symbol for customizing `console.log` output in Node.js. It is taken from the global symbol registry to
+ * avoid a Node.js import, which bundlers for other platforms could not resolve.
  */
 const inspectCustom: unique symbol = Symbol.for("nodejs.util.inspect.custom");
 
 /**
- * An object with private state that the application holds. When it is logged or serialized as JSON, it shows
- * a summary of that state.
+ * Base class for objects with private state that are returned to the application. Logging or serializing one
+ * shows a summary of that state.
  */
 export abstract class Handle {
   /** The fields to show. They must never include credentials or the values of keys. */
   abstract toJSON(): Readonly<Record<string, unknown>>;
 
-  /** What `console.log` of Node.js shows. */
+  /** Formats the object for `console.log` in Node.js. */
   [inspectCustom](
     _depth: number,
     options: object,

@@ -7,7 +7,8 @@ export interface LongTimer {
 }
 
 /**
- * Calls back after `delayMs`, however long that is; never for Infinity. Keeps the process alive meanwhile.
+ * Like setTimeout, but supports any delay, and never fires for Infinity. Keeps the process alive while
+ * pending.
  */
 export function after(delayMs: number, callback: () => void): LongTimer {
   const dueAtMs = performance.now() + delayMs;

@@ -59,7 +59,7 @@ export class RestartPause {
     return this.#failures;
   }
 
-  /** Waits before the next run, but not once the signal is aborted. */
+  /** Waits before the next run. Returns early if the signal is aborted. */
   wait(signal: AbortSignal): Promise<void> {
     return pauseUnlessAborted(backoffMs(this.#failures, restartPauses, Math.random), signal);
   }
@@ -106,8 +106,7 @@ interface ServedOptions {
 }
 
 /**
- * Retries a read until a node serves it, for as long as a watch would wait. Rejects once the signal is
- * aborted.
+ * Retries a read until a node serves it, with the same timeout as a watch. Rejects if the signal is aborted.
  */
 export async function untilServed<T>(
   read: () => Promise<T>,

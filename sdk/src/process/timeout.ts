@@ -5,7 +5,7 @@ import { onAbort } from "./abort-listeners.js";
 import type { CallOptions } from "./call-options.js";
 import { Deadline } from "./deadline.js";
 
-/** Waits for `work`, but no longer than `timeoutMs` or the signal; the work itself goes on. */
+/** Waits for `work` until `timeoutMs` elapses or the signal is aborted. Does not cancel `work`. */
 export function untilDeadline<T>(
   work: Promise<T>,
   timeoutMs: number,
@@ -28,9 +28,7 @@ export function untilDeadline<T>(
   });
 }
 
-/**
- * Throws Cancelled if the signal is aborted already, before anything begins. `action` says what was not done.
- */
+/** Throws Cancelled if the signal is already aborted. `action` names the operation in the error message. */
 export function refuseAborted(action: string, signal: AbortSignal | undefined): void {
   if (signal?.aborted) throw new Cancelled(`${action}: aborted`, { cause: signal.reason });
 }

@@ -4,7 +4,7 @@ import { onAbort } from "../process/abort-listeners.js";
 import type { OperationQueue } from "./operation-queue.js";
 import type { PendingOperation } from "./pending-operation.js";
 
-/** Gives an operation up when its caller's signal is aborted. */
+/** Cancels an operation when the caller's signal is aborted. */
 export function giveUpOnAbort(queue: OperationQueue, operation: PendingOperation, signal: AbortSignal): void {
   const forget = onAbort(signal, () => {
     queue.giveUp(

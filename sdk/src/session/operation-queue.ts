@@ -15,7 +15,7 @@ import { abandonedError, deadlineError, finalError } from "./operation-errors.js
 import type { PendingOperation, StreamId } from "./pending-operation.js";
 import { predecessorOf, WritePipeline } from "./write-pipeline.js";
 
-/** Margin before its deadline that a mutation needs for another attempt, in milliseconds. */
+/** The minimum time before its deadline at which a mutation is still retried, in milliseconds. */
 const LAST_RETRY_MARGIN_MS = 100;
 
 /** Options of {@link OperationQueue}. */
@@ -38,9 +38,9 @@ export interface OperationSpec {
   readonly fail: (error: QuorateError) => void;
 }
 
-/** The effect of a reply. */
+/** A summary of how a reply affected the pending operations. */
 export interface ReplySummary {
-  /** Operations that ended. */
+  /** The number of operations that completed or failed. */
   readonly settled: number;
   /** The last NO_QUORUM or UNAVAILABLE error in the reply. */
   readonly lastError: QuorateError | undefined;
@@ -71,20 +71,20 @@ export class OperationQueue {
    */
   readonly #doubts = new Set<number>();
   readonly #writes = new WritePipeline();
-  /** The sequence of the newest mutation. */
+  /** The sequence number of the latest mutation. */
   #lastMutation = 0;
   /** The rejection that caused writes to be resent; undefined once the backlog has been sent. */
   #writeRejection: QuorateError | undefined;
   /** Latency of the last write that ended while others waited in the pipeline. */
   #writeLatencyMs: number | undefined;
-  /** Reads that wait to be sent, from `#readyHead` on. */
+  /** The queue of unsent reads, starting at index `#readyHead`. */
   #ready: PendingOperation[] = [];
   #readyHead = 0;
   #nextSequence = 1;
   #lowest = 1;
-  /** No pending operation's deadline is before this. */
+  /** A lower bound on the deadlines of all pending operations. */
   #earliestDeadlineMs = Number.POSITIVE_INFINITY;
-  /** No retry is due before this. */
+  /** A lower bound on the times of all scheduled retries. */
   #earliestRetryMs = Number.POSITIVE_INFINITY;
 
   constructor(options: OperationQueueOptions) {
@@ -100,7 +100,7 @@ export class OperationQueue {
     return this.#readyHead < this.#ready.length || this.#writes.next?.retryAtMs === 0;
   }
 
-  /** The sequence that the next operation gets. */
+  /** The sequence number of the next operation. */
   get nextSequence(): number {
     return this.#nextSequence;
   }
@@ -109,7 +109,10 @@ export class OperationQueue {
     return this.#pending.has(sequence);
   }
 
-  /** The lowest sequence still waited for or in doubt; the next one to be given when there is none. */
+  /**
+   * The lowest sequence number that is pending or has an unknown outcome. If there is none, the next sequence
+   * number.
+   */
   get lowestPending(): number {
     while (this.#lowest < this.#nextSequence && !this.#isHeld(this.#lowest)) this.#lowest += 1;
     return this.#lowest;
@@ -135,14 +138,14 @@ export class OperationQueue {
     this.#doubts.delete(sequence);
   }
 
-  /** Whether too many operations are pending for one more. */
+  /** Whether the limit on pending operations has been reached. */
   get isFull(): boolean {
-    // Counts all sequences from the lowest pending one on, not only pending operations: a server keeps a
-    // result for each.
+    // Count all sequence numbers since the lowest pending one, including completed operations, because the
+    // server stores a result for each.
     return this.#nextSequence - this.lowestPending >= this.#options.pendingMax;
   }
 
-  /** Why an operation is refused while the queue is full. */
+  /** Builds the error for an operation that is rejected because the queue is full. */
   overloaded(): Overloaded {
     return new Overloaded(`${this.#pending.size} operations are pending on this client: slow down`);
   }
@@ -183,7 +186,10 @@ export class OperationQueue {
     else this.#ready.push(operation);
   }
 
-  /** The next batch for a stream, in flight from now on; empty if nothing may be sent now. */
+  /**
+   * Returns the next batch to send on `stream` and marks it as in flight. The batch is empty if nothing can
+   * be sent yet.
+   */
   take(stream: StreamId, operationsMax: number, bytesMax: number, nowMs: number): Operation[] {
     const batch: Operation[] = [];
     let bytes = 0;
@@ -298,7 +304,7 @@ export class OperationQueue {
     operation.lastError = error;
     const pauseMs =
       retryAfterMsOf(error) + backoffMs(operation.retries, this.#options.backoff, this.#options.random);
-    // At least 1 ms, so that `retryAtMs` is never the 0 that means none.
+    // Add at least 1 ms, because a `retryAtMs` of 0 means that no retry is scheduled.
     operation.retryAtMs = nowMs + Math.max(1, pauseMs);
     operation.retries += 1;
     if (isTooLate(operation, operation.retryAtMs, nowMs - operation.sentAtMs)) {
@@ -317,7 +323,7 @@ export class OperationQueue {
         operation.uncertain = true;
         if (operation.isPipelined) this.#writes.returned(operation);
       }
-      // The backoff was for this stream's node, and would delay all later writes.
+      // Cancel the backoff: it applied only to this stream's node, and would delay all later writes.
       if (operation.isPipelined) operation.retryAtMs = 0;
       else if (operation.stream === undefined && operation.retryAtMs === 0) ready.push(operation);
     }
@@ -370,7 +376,7 @@ export class OperationQueue {
     }
   }
 
-  /** Fails one operation that cannot be encoded, and never will be. */
+  /** Fails an operation that cannot be encoded, without retrying it. */
   unsendable(sequence: number, reason: QuorateError): void {
     const operation = this.#pending.get(sequence);
     if (operation === undefined) return;

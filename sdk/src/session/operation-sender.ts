@@ -26,9 +26,9 @@ import type { SessionStream } from "./session-stream.js";
 /** What {@link OperationSender} needs from its session. */
 export interface SenderOptions extends Pick<ClientOptions, "backoff" | "requestTimeoutMs"> {
   readonly mutationId: (sequence: number) => MutationId;
-  /** Where operations go now; undefined while there is no stream. */
+  /** Returns the current stream, or undefined while disconnected. */
   readonly stream: () => SessionStream | undefined;
-  /** What keeps the session from working, if anything. */
+  /** Returns the error that currently prevents the session from working, if any. */
   readonly lastError: () => QuorateError | undefined;
   /** Called when no operation is pending any more. */
   readonly onDrained: () => void;
@@ -81,8 +81,8 @@ export class OperationSender {
       }
       const { queue } = this;
       if (queue.isFull) {
-        // Reject in a later turn: a caller that retries in a tight loop would otherwise block everything
-        // else, keepalives included.
+        // Reject in a later event-loop iteration. Otherwise a caller that retries in a tight loop would
+        // starve everything else, including keepalives.
         immediately(() => reject(queue.overloaded()));
         return;
       }
@@ -114,15 +114,15 @@ export class OperationSender {
   scheduleFlush(): void {
     if (this.#flushScheduled) return;
     this.#flushScheduled = true;
-    // Immediates run after the I/O of this turn: the batch includes everything issued in response to its
-    // replies, and an idle process sends without delay.
+    // Immediates run after the event loop's I/O phase, so the batch includes all operations triggered by the
+    // replies just received, and an idle process still sends without delay.
     immediately(() => {
       this.#flushScheduled = false;
       this.flush();
     });
   }
 
-  /** Sends waiting operations for as long as the stream takes them. */
+  /** Sends queued operations while the stream is writable. */
   flush(): void {
     const stream = this.#options.stream();
     if (stream === undefined) return;

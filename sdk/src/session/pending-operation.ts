@@ -13,7 +13,7 @@ export interface PendingOperation {
    */
   sequence: number;
   readonly request: OperationRequest;
-  /** The span that it belongs to; undefined for none. */
+  /** The operation's trace span, if any. */
   readonly trace: TraceContext | undefined;
   readonly bytes: number;
   /** The caller's deadline, on the queue's clock. */
@@ -26,11 +26,11 @@ export interface PendingOperation {
   stream: StreamId | undefined;
   /** Whether any attempt may have been applied without a response confirming it. Never reset. */
   uncertain: boolean;
-  /** When it was last handed to a stream. */
+  /** The time at which the operation was last sent. */
   sentAtMs: number;
   /** The number of retryable rejections so far. */
   retries: number;
-  /** When to send it again; 0 if no retry is scheduled. */
+  /** The time of the next retry, or 0 if none is scheduled. */
   retryAtMs: number;
   /** The error of the last retryable rejection. */
   lastError: QuorateError | undefined;

@@ -3,8 +3,8 @@ import { grpcServiceDefinition, type Operation, type SessionRequest, SessionServ
 const { requestSerialize: encode } = grpcServiceDefinition(SessionService).connect;
 
 /**
- * Encodes a message of a session's stream. An operation that cannot be encoded, for whatever reason, is left
- * out and reported: it would break this stream and every later one, and with them all other operations.
+ * Encodes a message for the session stream. Operations that cannot be encoded are omitted and reported.
+ * Otherwise they would break this stream and each replacement, failing all other operations.
  */
 export function encodeRequest(
   request: SessionRequest,

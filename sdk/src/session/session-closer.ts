@@ -1,7 +1,7 @@
 import { bounds } from "../bounds.js";
 import { Deadline } from "../process/deadline.js";
 
-/** What closing needs from a session. */
+/** The session methods used while closing a session. */
 export interface ClosingSession {
   /** Whether an operation is still pending. */
   readonly isBusy: () => boolean;
@@ -48,17 +48,17 @@ export class SessionCloser {
     return this.#onFinished !== undefined;
   }
 
-  /** Repeats the request on a new stream: the one that carried it may have broken. */
+  /** Resends the close request on a new stream, since it may have been lost with the previous one. */
   resend(): void {
     if (this.isRequested) this.#session.sendClose();
   }
 
-  /** No operation is pending any more. */
+  /** Called when the last pending operation has completed. */
   drained(): void {
     this.#onDrained?.();
   }
 
-  /** The session has ended, or its end can no longer be confirmed. */
+  /** Called when the session has ended, or the close can no longer be confirmed. */
   finished(): void {
     this.#onFinished?.();
   }

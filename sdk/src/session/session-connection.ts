@@ -8,15 +8,15 @@ import type { ClientOptions } from "../options/options.js";
 import { Deadline } from "../process/deadline.js";
 import { type Dialled, type Hello, SessionStream, type StreamHandlers } from "./session-stream.js";
 
-/** The session that a connection carries. */
+/** The session that owns a connection. */
 export interface ConnectionOwner {
   readonly handlers: StreamHandlers;
   hello(): Hello;
   /** Makes the stream the current one. */
   adopt(dialled: Dialled): void;
-  /** A dial failed while the session has no stream. */
+  /** Called when a dial fails while the session is disconnected. */
   report(endpoint: string, error: QuorateError): void;
-  /** The session cannot be opened or resumed. */
+  /** Called when the session cannot be opened or resumed. */
   fail(error: QuorateError): void;
 }
 
@@ -25,7 +25,7 @@ interface Dial {
   dialled?: Dialled;
 }
 
-/** Runs a {@link ConnectionMachine} against the clock and the network. */
+/** Drives a {@link ConnectionMachine} with real timers and network connections. */
 export class SessionConnection {
   readonly #pool: EndpointPool;
   readonly #owner: ConnectionOwner;
@@ -47,7 +47,7 @@ export class SessionConnection {
     for (const action of actions) this.#carryOut(action);
   }
 
-  /** A reply arrived on the current stream. */
+  /** Handles a reply received on the current stream. */
   received(reply: SessionReply, outcome: "served" | "rejected" | "none"): void {
     if (reply.sessions !== undefined) this.#pool.pacing.resized(fleetOf(reply));
     this.step({

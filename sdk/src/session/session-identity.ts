@@ -6,7 +6,7 @@ import type { Hello } from "./session-stream.js";
 
 /** Identifies a session to the servers, and its mutations in outcome queries. */
 export class SessionIdentity {
-  /** 0 until a server has made the session. */
+  /** The session ID, or 0 until a server has created the session. */
   id = 0;
   readonly #history: HistoryBinding;
   readonly #ttlMs: number;
@@ -20,7 +20,7 @@ export class SessionIdentity {
     this.#ttlMs = ttlMs;
   }
 
-  /** The secret that only its client knows. */
+  /** The session secret, which proves that this client owns the session. */
   get secret(): string {
     return this.#secret.value;
   }

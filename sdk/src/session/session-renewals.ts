@@ -32,7 +32,7 @@ export interface RenewalsOptions extends Pick<ClientOptions, "backoff"> {
   readonly queue: Pick<OperationQueue, "size" | "lowestPending">;
   /** The session's secret. */
   readonly secret: string;
-  /** The present stream; undefined while there is none. */
+  /** Returns the current stream, or undefined while disconnected. */
   readonly stream: () => SessionStream | undefined;
   /** Whether the client is closing, in which case it waits for pending responses even from a hung node. */
   readonly isClosing: () => boolean;
@@ -65,7 +65,8 @@ export class SessionRenewals implements Renewer {
     const { pool, stream, sessionId } = this.#options;
     const { pacing } = pool;
     const { timeoutMs } = options;
-    // However many sessions the node has, a second node is tried in the last quarter of the TTL.
+    // Cap the delay so that a second node is always tried in the last quarter of the TTL, regardless of the
+    // session count.
     const staggerMs = Math.min(pacing.suspicionMs, timeoutMs / 4);
     const resumeMs = stream() === undefined && staggerMs > bounds.tickMs ? staggerMs : 0;
     // Migrating to another node also renews the session. Relying on that needs only one new connection per
@@ -83,8 +84,8 @@ export class SessionRenewals implements Renewer {
   }
 
   /**
-   * Returns how to send keepalives on the present stream, if it leads to `endpoint` and few operations are
-   * ahead of them.
+   * Returns a function that sends keepalives on the current stream, if that stream is connected to `endpoint`
+   * and has few pending operations.
    */
   #idleStream(endpoint: string): SendOnStream | undefined {
     const { queue } = this.#options;

@@ -18,7 +18,7 @@ export class SessionStates {
     return this.#state;
   }
 
-  /** Whether nothing but `closed` can follow any more. */
+  /** Whether the session has expired or been closed. */
   get over(): boolean {
     return this.#state === "expired" || this.#state === "closed";
   }
@@ -32,14 +32,14 @@ export class SessionStates {
     this.#report(change);
   }
 
-  /** The stream is lost. */
+  /** Records that the stream was lost. */
   suspended(): void {
     if (this.#state !== "connected") return;
     this.#state = "suspended";
     this.#report("suspended");
   }
 
-  /** The session is over. One that expired can still be closed. */
+  /** Records that the session has ended. An expired session can still transition to `closed`. */
   ended(state: "expired" | "closed"): void {
     if (this.#state === "closed" || this.#state === state) return;
     this.#state = state;

@@ -25,14 +25,14 @@ import { StreamKeepAlives } from "./stream-keep-alives.js";
 const abandoned = new Unavailable("the session is no longer needed");
 const connectMethod = grpcServiceDefinition(SessionService).connect;
 
-/** Which session to open a stream for: `sessionId` 0 for a new one. */
+/** The first message of a session stream. A `sessionId` of 0 requests a new session. */
 export interface Hello {
   readonly sessionId: number;
   readonly ttlMs: number;
   readonly secret: string;
   /** The expected history ID; "" accepts any. */
   readonly historyId: string;
-  /** The newest revision of that history that the client has seen; 0 for none. */
+  /** The latest revision that the client has seen under this history ID, or 0 if it has seen none. */
   readonly seenRevision: bigint;
   /** For a new session: the description of this process. */
   readonly client?: ClientInfo | undefined;
@@ -46,7 +46,7 @@ export interface Dialled {
   readonly sentAtMs: number;
 }
 
-/** What a stream reports to its session. */
+/** Callbacks from a stream to its session. */
 export interface StreamHandlers {
   /**
    * Checks the history ID in a node's response (`reported`) against the hello's (`named`); "" means none.
@@ -54,15 +54,15 @@ export interface StreamHandlers {
    */
   onHistory(reported: string, named: string, endpoint: string): QuorateError | undefined;
   onReply(stream: SessionStream, reply: SessionReply): void;
-  /** More can be written. */
+  /** Called when the stream becomes writable again. */
   onDrain(stream: SessionStream): void;
-  /** An operation cannot be encoded, and was not sent. */
+  /** Called when an operation was not sent because it could not be encoded. */
   onUnsendable(operation: Operation, cause: unknown): void;
   /** Called when the stream ends. No further callback follows. */
   onEnd(stream: SessionStream, failure: CallFailure): void;
 }
 
-/** One bidirectional stream that carries a session, on a channel of its own. */
+/** A bidirectional session stream on a dedicated channel. */
 export class SessionStream {
   readonly endpoint: string;
   readonly #channel: Client;
@@ -154,7 +154,7 @@ export class SessionStream {
         },
       );
       cancel = () => {
-        // A new session can be closed only after its welcome.
+        // A new session cannot be closed until its welcome message has arrived.
         if (!stream.#isNew) stream.destroy(abandoned);
       };
       const welcomeTimeoutMs = pacing.welcomeTimeoutMs(timeoutFactor);
@@ -179,7 +179,7 @@ export class SessionStream {
     });
   }
 
-  /** Whether more may be written now; if not, `onDrain` tells when. */
+  /** Whether the stream accepts writes. If not, `onDrain` is called when it does again. */
   get writable(): boolean {
     return this.#writable && !this.#ended;
   }
@@ -232,7 +232,7 @@ export class SessionStream {
     });
   }
 
-  /** Ends a stream that was never used. If it created its session, it closes that first. */
+  /** Closes an unused stream. If the stream created a new session, closes that session first. */
   discard(): void {
     if (!this.#isNew) this.destroy(abandoned);
     if (this.#ended) return;

@@ -10,7 +10,7 @@ import type { StateChange } from "../options/options.js";
 const { startNode, open } = fakeCluster();
 const reopening = (node: FakeNode): Promise<Quorate> => open(node);
 
-/** Ends the client's session at the servers, and resolves once the client has heard of it. */
+/** Expires the client's session on the server, and waits until the client notices. */
 async function expire(node: FakeNode, client: Quorate): Promise<void> {
   const { sessionSignal } = client;
   node.store.endLease(BigInt(client.sessionId));

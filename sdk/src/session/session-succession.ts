@@ -15,7 +15,7 @@ import { WaitingCalls } from "./waiting-calls.js";
  */
 interface Opened {
   readonly session: Session;
-  /** Reports the changes so far, and every later one. */
+  /** Replays past state changes to `report`, and subscribes it to future ones. */
   readonly subscribe: (report: (change: StateChange) => void) => void;
 }
 
@@ -32,11 +32,11 @@ export class SessionSuccession {
   readonly #options: ClientOptions;
   readonly #closing = new AbortController();
   readonly #calls = new WaitingCalls(() => this.#settled());
-  /** Calls that had to wait, and have not begun yet. */
+  /** The number of calls that were queued for a session and have not started yet. */
   #waiting = 0;
   #recheck: NodeJS.Timeout | undefined;
   #current: Session;
-  /** Pending while the next session is being opened; stays rejected if there can be no other. */
+  /** Pending while a replacement session is being opened. Stays rejected if none can be opened. */
   #next: Promise<void> | undefined;
   /** The last error from an attempt to open the next session. */
   #lastError: QuorateError | undefined;
@@ -57,7 +57,7 @@ export class SessionSuccession {
     return new SessionSuccession(pool, options, await open(pool, options, signal));
   }
 
-  /** The newest session. It may be over. */
+  /** The most recent session, which may have ended. */
   get current(): Session {
     return this.#current;
   }
@@ -75,7 +75,7 @@ export class SessionSuccession {
     return this.#waiting > 0 || this.isReopening || this.#current.isInDoubt;
   }
 
-  /** What keeps the session from working now, or the next one from being opened, if anything. */
+  /** The error that currently prevents the session from working or being replaced, if any. */
   get lastError(): QuorateError | undefined {
     return this.#next === undefined ? this.#current.lastError : this.#lastError;
   }
@@ -114,7 +114,7 @@ export class SessionSuccession {
     while (this.isReopening || this.#current.isInDoubt) await (this.#next ?? this.#current.decided());
   }
 
-  /** Ends the session, or the opening of one. Never rejects. */
+  /** Closes the session, or cancels an attempt to open one. Never rejects. */
   async close(): Promise<void> {
     this.#closing.abort(new Closed("the client was closed"));
     clearTimeout(this.#recheck);

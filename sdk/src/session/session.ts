@@ -56,11 +56,11 @@ export class Session implements OperationRunner, Renewer {
   #keeper: LeaseKeeper | undefined;
   /** The renewal thread; undefined unless the application enabled it. */
   readonly #thread: LeaseThread | undefined;
-  /** Why there is no stream, or why the servers refuse. */
+  /** The latest connection error or server rejection. */
   #lastError: QuorateError | undefined;
   #closing = false;
   #closed: Promise<void> | undefined;
-  /** Why the session is over; undefined while it is not. */
+  /** The reason why the session ended, or undefined while it is active. */
   #endReason: QuorateError | undefined;
   readonly #closer: SessionCloser;
 
@@ -152,7 +152,10 @@ export class Session implements OperationRunner, Renewer {
     return this.#states.current;
   }
 
-  /** Why the session does not work now: no stream, or a node that refuses. Undefined when it works. */
+  /**
+   * The connection error or server rejection that currently affects the session, or undefined if it is
+   * healthy.
+   */
   get lastError(): QuorateError | undefined {
     const renewalError = this.isInDoubt ? this.#keeper?.lastError : undefined;
     if (renewalError !== undefined) return this.#connection.reportable(renewalError);
@@ -160,7 +163,7 @@ export class Session implements OperationRunner, Renewer {
     return this.#current !== undefined && this.#queue.size === 0 ? undefined : this.#lastError;
   }
 
-  /** Aborted when the session has ended or first may have ended, whichever comes first. */
+  /** Aborted as soon as the session has ended or may have expired. */
   get lostSignal(): AbortSignal {
     return this.#lost.signal;
   }
@@ -187,7 +190,10 @@ export class Session implements OperationRunner, Renewer {
     this.#undecided.clear();
   }
 
-  /** Calls `listener` whenever the session ended or may have; the returned function unsubscribes. */
+  /**
+   * Registers a listener that is called whenever the session has ended or may have expired. Returns a
+   * function that unsubscribes it.
+   */
   onLapse(listener: (reason: QuorateError) => void): () => void {
     this.#lapseListeners.add(listener);
     return () => this.#lapseListeners.delete(listener);
@@ -202,7 +208,7 @@ export class Session implements OperationRunner, Renewer {
     return refusal === undefined ? this.#sender.run(request, convert, options) : Promise.reject(refusal);
   }
 
-  /** Renews a lease, the session's own or another one, as long as the session is not over. */
+  /** Renews the session's lease or any other lease, provided that the session has not ended. */
   async renew(leaseId: LeaseId, options: RenewOptions): Promise<Renewal> {
     const refusal = this.refusal;
     // While the client is closing, keep renewing: operations under way still need the session.
@@ -211,7 +217,7 @@ export class Session implements OperationRunner, Renewer {
     return this.#renewals.renew(leaseId, options);
   }
 
-  /** The sequence of the next operation: outcomes can be asked for lower ones only. */
+  /** The sequence number of the next operation. Outcomes can be queried only for lower numbers. */
   get nextSequence(): number {
     return this.#queue.nextSequence;
   }
@@ -235,8 +241,9 @@ export class Session implements OperationRunner, Renewer {
   }
 
   /**
-   * Ends the session: waits a bounded time for outstanding operations, then for the session's end, so that
-   * its keys and locks are free at once. Never rejects; without a stream the session ends by its TTL.
+   * Closes the session. Waits a limited time for outstanding operations and then for the server's
+   * confirmation, so that keys and locks are released immediately. If disconnected, the session expires after
+   * its TTL instead. Never rejects.
    */
   close(): Promise<void> {
     this.#closed ??= this.#close();

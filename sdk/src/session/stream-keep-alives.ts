@@ -10,7 +10,7 @@ import type { StreamKeepAliveResult } from "../lease/keep-alive-connections.js";
  */
 const firstSequence = 2n ** 52n;
 
-/** The keepalives that one stream of a session carries beside its operations. */
+/** Tracks the keepalives sent on a session stream. */
 export class StreamKeepAlives {
   readonly #waiting = new Map<bigint, (answer: StreamKeepAliveResult) => void>();
   #nextSequence = firstSequence;
@@ -20,7 +20,7 @@ export class StreamKeepAlives {
     return this.#waiting.size;
   }
 
-  /** Makes a keepalive to send. `answered` is called once, with its answer or failure. */
+  /** Creates a keepalive request. `answered` is called once, with the response or an error. */
   begin(leaseIds: readonly bigint[], answered: (answer: StreamKeepAliveResult) => void): Operation {
     const sequence = this.#nextSequence++;
     this.#waiting.set(sequence, answered);

@@ -2,7 +2,7 @@ import { bounds } from "../bounds.js";
 import { Overloaded } from "../errors/quorate-error.js";
 import { immediately } from "../process/immediate.js";
 
-/** One call that waits. */
+/** The promise callbacks of a waiting call. */
 interface Waiter {
   readonly resolve: () => void;
   readonly reject: (reason: unknown) => void;

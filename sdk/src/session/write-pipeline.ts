@@ -13,7 +13,9 @@ import type { PendingOperation, StreamId } from "./pending-operation.js";
  * in the client, where a timeout leaves no doubt about the outcome.
  */
 export class WritePipeline {
-  /** The end of a list in call order, linked by `earlier` and `later`. */
+  /**
+   * The tail of the list of pending writes, which is in call order and linked through `earlier` and `later`.
+   */
   #last: PendingOperation | undefined;
   #next: PendingOperation | undefined;
   #inFlight = 0;
@@ -66,7 +68,7 @@ export class WritePipeline {
     return true;
   }
 
-  /** A write has ended, with or without a response. */
+  /** Removes a write that has finished, with or without a response. */
   remove(write: PendingOperation): void {
     const { earlier, later } = write;
     if (write.stream !== undefined) this.#inFlight -= 1;

@@ -71,7 +71,7 @@ export class SpaceClient implements Quotas {
   }
 }
 
-/** Counts what a subtree holds. */
+/** Counts the keys and bytes in a subtree. */
 export async function subtreeStat(
   unary: UnaryRunner,
   path: string,

@@ -99,10 +99,7 @@ export function instrument<Client extends Quorate>(quorate: Client): Client {
   return quorate;
 }
 
-/**
- * Marks a span as failed, and returns the error's attribute for the metric, which must have few different
- * values.
- */
+/** Marks a span as failed, and returns a low-cardinality error attribute for the metric. */
 function recordError(span: Span, error: unknown): { "error.type": string } {
   const type = error instanceof QuorateError ? error.code : error instanceof Error ? error.name : "_OTHER";
   span.setAttribute("error.type", type);
@@ -113,7 +110,7 @@ function recordError(span: Span, error: unknown): { "error.type": string } {
   return { "error.type": type };
 }
 
-/** The active span in the form of W3C Trace Context. */
+/** Returns the active span as a W3C Trace Context. */
 function activeSpan(): TraceContext | undefined {
   const span = trace.getSpanContext(context.active());
   if (span === undefined || !trace.isSpanContextValid(span)) return undefined;

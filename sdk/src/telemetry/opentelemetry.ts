@@ -1,2 +1,2 @@
-// The entry point "@quorate/sdk/opentelemetry": it alone needs @opentelemetry/api.
+// The entry point of "@quorate/sdk/opentelemetry". No other entry point needs @opentelemetry/api.
 export { instrument } from "./instrument.js";

@@ -40,7 +40,7 @@ function knownPaths(value: unknown): string[] {
   for (const each of value) {
     const path = readAt(text, each, `[${paths.length}]`);
     paths.push(path);
-    // Counts some overhead for each path, so that even endless empty ones reach the limit.
+    // Add a fixed overhead per path, so that an infinite iterable of empty paths still reaches the limit.
     units += path.length + 64;
     if (2 * units > bounds.watchKnownBytesMax) {
       throw new Refusal(`the paths exceed ${bounds.watchKnownBytesMax} bytes`, { tooLarge: true });

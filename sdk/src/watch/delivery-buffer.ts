@@ -4,13 +4,13 @@ import type { Delivered } from "./watch-event.js";
 /** Approximate size of an event in bytes, excluding its values. */
 const OVERHEAD_BYTES = 256;
 
-/** The parts of an event whose bytes count: its value and the previous one. */
+/** The fields that contribute to an event's size: the new and the previous value. */
 interface Valued {
   readonly entry?: { readonly value: Uint8Array } | undefined;
   readonly previous?: { readonly value: Uint8Array } | undefined;
 }
 
-/** About how many bytes an event takes. */
+/** Estimates the size of an event in bytes. */
 export function eventBytes({ entry, previous }: Valued): number {
   return OVERHEAD_BYTES + (entry?.value.length ?? 0) + (previous?.value.length ?? 0);
 }
@@ -31,7 +31,7 @@ export class DeliveryBuffer {
     return this.#events.at(-1);
   }
 
-  /** Whether nothing more should be put in. */
+  /** Whether the buffer has reached its limit. */
   get isFull(): boolean {
     return this.#size >= bounds.watchBufferEventsMax || this.#bytes >= bounds.watchBufferBytesMax;
   }

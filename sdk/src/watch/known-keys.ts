@@ -5,8 +5,8 @@ import { TooLarge } from "../errors/quorate-error.js";
 const KEY_OVERHEAD_BYTES = 128;
 
 /**
- * The keys that exist according to what a watch has delivered, with their mod revisions where known, to
- * compare with a later state. Bounded: throws TooLarge.
+ * Tracks which keys exist according to the events delivered by a watch, with their mod revisions if known,
+ * for comparison with a later listing. Throws TooLarge if its size limit is exceeded.
  */
 export class KnownKeys {
   readonly #watched: string;
@@ -18,8 +18,8 @@ export class KnownKeys {
   }
 
   /**
-   * The mod revision a key was delivered with, 0 when only its path is known; undefined when it did not
-   * exist.
+   * Returns the key's last delivered mod revision, 0 if only its path is known, or undefined if the key is
+   * not tracked.
    */
   get(path: string): number | undefined {
     return this.#modRevisions.get(path);

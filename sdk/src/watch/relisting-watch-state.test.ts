@@ -9,7 +9,7 @@ import type { Delivered, Watch, WatchEvent, WatcherOptions } from "./watch-event
 /** A stub store that keeps every revision, responds like a server, and can fail reads. */
 class Versions implements RelistedClient {
   readonly requestTimeoutMs = 1_000;
-  /** Asked before each read; throws to make it fail. */
+  /** Called before each read. Throw to make the read fail. */
   onRead: (read: { kind: "get" | "list"; revision: number | undefined }) => void = () => undefined;
   compactedRevision = 0;
   /** Maximum number of keys in a page. */

@@ -9,9 +9,9 @@ import { untilServed } from "../process/retry.js";
 import { KnownKeys } from "./known-keys.js";
 import type { Delivered, Watch, WatchEvent, WatcherOptions, WatchShown } from "./watch-event.js";
 
-/** What relisting needs from a client. */
+/** The client methods that a relisting watch uses. */
 export interface RelistedClient extends WalkedClient {
-  /** A watch that ends when it finds a revision compacted. */
+  /** Opens an ordinary watch, which fails on compaction. */
   plainWatch(path: string, options: WatcherOptions): Watch<Delivered>;
   readonly requestTimeoutMs: number;
 }
@@ -23,11 +23,11 @@ interface State {
 }
 
 /**
- * A watch that outlives compaction.
+ * A watch that recovers from compaction by listing the keys again.
  *
- * Invariant: `#known` holds the keys that exist according to everything taken from the iteration so far, that
- * is, as of `#position`. So at a later revision, a key whose mod revision is above `#position` has changed,
- * and a known key that is missing was deleted; there is no other difference.
+ * Invariant: `#known` holds the keys that exist as of `#position`, according to the events consumed so far.
+ * At any later revision, the only differences are keys with a mod revision above `#position` (changed) and
+ * known keys that are missing (deleted).
  */
 export class RelistingWatch extends Handle implements Watch<Delivered> {
   readonly #client: RelistedClient;
@@ -58,7 +58,8 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
     this.#known = new KnownKeys(path);
     const { signal } = options;
     if (signal !== undefined) this.#forget = onceAborted(signal, () => this.#stop.abort(signal.reason));
-    // Start at once, so that the watch covers everything from this call on; the iteration reports a failure.
+    // Start immediately, so that the watch covers all changes after this call. Any error is thrown during
+    // iteration.
     this.#started = this.#start();
     this.#started.catch(() => undefined);
     this.#deliveries = this.#deliver();
@@ -112,7 +113,8 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
         } catch (error) {
           if (!(error instanceof Compacted)) throw error;
         }
-        // A watch that broke off before its initial entries were complete begins again with them.
+        // If the watch failed before its initial snapshot was complete, restart the snapshot instead of
+        // relisting.
         if (this.#position !== undefined) yield* this.#relist();
       }
     } finally {
@@ -192,7 +194,10 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
     }
   }
 
-  /** Delivers the difference between what was delivered and what exists now, and moves the position there. */
+  /**
+   * Yields the differences between the delivered state and the current state, and advances the position to
+   * the current revision.
+   */
   async *#relist(): AsyncGenerator<WatchEvent, void, undefined> {
     const position = this.#position ?? 0;
     // Track delivered keys even for a put-only watch, so that a retry after an interrupted relist does not
@@ -243,7 +248,7 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
     const read = { ...options, history: this.#options.history, signal: this.#stop.signal };
     if (this.#options.recursive === true) {
       const walk = walkSubtree(this.#client, this.#path, read);
-      // The first page names the revision; its entries are delivered as well.
+      // Read the first page to learn the revision. Its entries are delivered too.
       const first = await walk.next();
       return { revision: walk.revision ?? 0, entries: resumed(first, walk) };
     }
@@ -290,7 +295,7 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
   }
 }
 
-/** The event that a relist delivers for a key: a put of its entry, or a delete if there is none. */
+/** Builds a synthesized event for a relisted key: a put if it has an entry, otherwise a delete. */
 function synthesized(path: string, entry: Entry | undefined, revision: number): WatchEvent {
   const user = entry?.user ?? "";
   const change = { path, previous: undefined, revision, user, initial: false, synthesized: true };

@@ -32,11 +32,11 @@ export class WatchConnection implements WatchFeed, StreamUser {
   /** Active watches by their id on the stream; a watch gets a new id each time it is started. */
   readonly #active = new Map<bigint, Watcher>();
   readonly #ids = new Map<Watcher, bigint>();
-  /** Watches that are not over and not paused: what a new stream must start. */
+  /** The watches that must be restarted on a new stream: all that are neither closed nor paused. */
   readonly #wanted = new Set<Watcher>();
   readonly #retries = new Map<Watcher, NodeJS.Timeout>();
   #size = 0;
-  /** Ends the stream when nothing was watched for long enough. */
+  /** The idle timer that closes the stream when it has no watches. */
   #idle: NodeJS.Timeout | undefined;
   /**
    * The last connection error. A watch that starts during an outage may time out before any attempt of its
@@ -62,7 +62,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
     this.#stream = new WatchStream(pool, options, served, this);
   }
 
-  /** Watches that are not over, paused ones included. */
+  /** The number of open watches, including paused ones. */
   get size(): number {
     return this.#size;
   }

@@ -144,5 +144,5 @@ export interface Watch<Event = WatchEvent> extends AsyncIterableIterator<Event>,
   return(): Promise<IteratorResult<Event>>;
 }
 
-/** A watch as it is logged, or written as JSON. */
+/** The fields shown when a watch is logged or serialized as JSON. */
 export type WatchShown = Pick<Watch, "revision" | "history"> & { readonly path: string };

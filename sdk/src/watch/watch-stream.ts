@@ -29,7 +29,7 @@ interface Present {
   readonly forget: () => void;
 }
 
-/** The watches that a stream is for. */
+/** The interface through which a stream notifies the watches that it serves. */
 export interface StreamUser {
   /** Whether any watch needs a stream. */
   readonly wantsStream: boolean;
@@ -40,9 +40,9 @@ export interface StreamUser {
   readonly prefersLeader: boolean;
   /** Called when a new stream opens, before any watch is created on it. */
   opened(): void;
-  /** Takes a reply for one watch, from the present stream. */
+  /** Handles a reply for one watch from the current stream. */
   receive(reply: WatchReply): void;
-  /** An endpoint could not be reached; others are tried. */
+  /** Called when an endpoint is unreachable. The stream goes on to try other endpoints. */
   unserved(reason: QuorateError): void;
   /** Called when the stream breaks. It is reopened if any watch still needs it. */
   lost(reason: QuorateError): void;
@@ -51,8 +51,8 @@ export interface StreamUser {
 }
 
 /**
- * The stream that serves many watches, on a channel of its own so that a flood of events never delays an
- * answer. If it breaks, it is replaced at another endpoint, as long as there is anything to watch.
+ * A stream shared by many watches. It uses a dedicated channel so that heavy event traffic does not delay
+ * other responses. If it breaks while watches remain, it reconnects to another endpoint.
  */
 export class WatchStream {
   readonly #pool: EndpointPool;
@@ -60,9 +60,8 @@ export class WatchStream {
   readonly #user: StreamUser;
   #present: Present | undefined;
   /**
-   * Endpoints that have failed to serve watches since a watch was last served. They are tried after all
-   * others: nodes that accept connections but have no quorum would otherwise come before those that could not
-   * be reached for a while.
+   * Endpoints that have failed to serve watches since the last success. They are tried last. Otherwise,
+   * reachable nodes without a quorum would be preferred over nodes that were temporarily unreachable.
    */
   readonly #avoided = new Set<string>();
   /**
@@ -132,12 +131,12 @@ export class WatchStream {
     return pacing.prefersLeader && this.#user.prefersLeader ? session.endpoint : undefined;
   }
 
-  /** Ends the pause between attempts, to check at once whether a stream is wanted. */
+  /** Interrupts the reconnect backoff, to check immediately whether a stream is still needed. */
   wake(): void {
     this.#retryPause.wake();
   }
 
-  /** `pauseMs`: how long to wait first. */
+  /** Connects after an initial delay of `pauseMs`. */
   async #connect(pauseMs = 0): Promise<void> {
     this.#connecting = true;
     const pause = (ms: number): Promise<void> => this.#retryPause.wait(ms);
@@ -245,7 +244,7 @@ export class WatchStream {
     // now.
     const isOutdated = error.code === "UNAUTHENTICATED" && present.letIn;
     if (error.code === "INVALID_ARGUMENT" || (error.code === "UNAUTHENTICATED" && !isOutdated)) {
-      // The request itself is invalid, or no node admits the client.
+      // The request is invalid, or every node rejects this client.
       this.#user.refused(error);
       return;
     }

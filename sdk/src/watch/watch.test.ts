@@ -483,7 +483,7 @@ function putOf(path: string, bytes = 0): Parameters<FakeStore["apply"]>[0] {
   };
 }
 
-/** Puts of all of the keys at one revision. */
+/** Builds a transaction that puts all the given keys at one revision. */
 function revisionOf(paths: readonly string[]): Parameters<FakeStore["apply"]>[0] {
   const then = paths.map((path) => ({ operation: { case: "put" as const, value: { path } } }));
   return { case: "txn", value: create(TxnRequestSchema, { then }) };

@@ -19,9 +19,9 @@ import type {
   WatchShown,
 } from "./watch-event.js";
 
-/** What a watcher asks of the connection that feeds it. */
+/** The connection methods that a watcher uses. */
 export interface WatchFeed {
-  /** Stop delivering to the watcher; it will ask to be resumed. */
+  /** Stops delivering events to the watcher until it requests a resume. */
   pause(watcher: Watcher): void;
   resume(watcher: Watcher): void;
   /** Removes a watcher that has ended. */
@@ -34,9 +34,9 @@ interface Waiter {
 }
 
 /**
- * One watch as its consumer sees it: a bounded buffer, and the position from which a broken stream is
- * resumed. Every revision enters the buffer once, in order, whole. The initial snapshot, and a revision that
- * comes in parts, enter only when they are complete: what breaks off is read again from the start.
+ * The consumer side of a watch: a bounded event buffer, and the position from which to resume after a
+ * disconnect. Each revision is buffered exactly once, in order. The initial snapshot and fragmented revisions
+ * are buffered only when complete; if interrupted, they are read again from the start.
  */
 export class Watcher extends Handle implements Watch<Delivered> {
   readonly #path: string;
@@ -48,11 +48,11 @@ export class Watcher extends Handle implements Watch<Delivered> {
   #onTurn: WatcherOptions["onTurn"];
   #initialEntries: Entry[] = [];
   #initialBytes = 0;
-  /** The parts so far of a revision too large for one reply. */
+  /** The events received so far for a revision that is split across several replies. */
   #parts: Event[] = [];
   #partsBytes = 0;
   /**
-   * Every event up to this revision is in the buffer or was taken; undefined before the first position is
+   * The revision up to which all events have been buffered or consumed. Undefined until the start revision is
    * known.
    */
   #position: number | undefined;
@@ -64,12 +64,9 @@ export class Watcher extends Handle implements Watch<Delivered> {
   #leftAt: { readonly revision: number | undefined } | undefined;
   #over: { readonly error: QuorateError | undefined } | undefined;
   #unserved: Deadline | undefined;
-  /** Why no node serves the watch, as last heard. */
+  /** The latest error that prevented a node from serving the watch. */
   #lastError: QuorateError | undefined;
-  /**
-   * How often the initial entries were started over because their revision was compacted before they were
-   * complete.
-   */
+  /** The number of times that a compaction has forced the initial snapshot to restart. */
   #restarts = 0;
   /** The history ID in the last create request; "" for none. */
   named = "";
@@ -110,7 +107,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
     return next.initial ? undefined : next.revision - 1;
   }
 
-  /** What is watched, and how far the application has got. */
+  /** Describes the watch's target and the consumer's progress. */
   toJSON(): WatchShown {
     return { path: this.#path, revision: this.revision, history: this.history };
   }
@@ -127,7 +124,10 @@ export class Watcher extends Handle implements Watch<Delivered> {
     return this.#over !== undefined;
   }
 
-  /** Whether any revision was received yet: from then on, the position cannot be in the future. */
+  /**
+   * Whether the server has reported a revision yet. Once it has, the watch's position cannot be a future
+   * revision.
+   */
   get started(): boolean {
     return this.#position !== undefined && this.#position !== (this.#options.fromRevision ?? 0) - 1;
   }
@@ -143,7 +143,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
     return this.#restarts < bounds.watchRelistAttemptsMax;
   }
 
-  /** The history that the application asked for; undefined if it named none. */
+  /** The history ID that the application specified, if any. */
   get wanted(): string | undefined {
     return this.#options.history;
   }
@@ -326,7 +326,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
     this.#position = revision;
   }
 
-  /** Ends the iteration once the buffer is empty: with `error`, or as done. */
+  /** Ends the iteration once the buffer is drained, throwing `error` if one is given. */
   end(error: QuorateError | undefined): void {
     if (this.#over !== undefined) return;
     this.#over = { error };
@@ -381,9 +381,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
     else waiter.resolve({ done: false, value: event });
   }
 
-  /**
-   * Resumes only a half-empty buffer, so that a consumer as fast as the server does not pause at every event.
-   */
+  /** Resumes delivery only once the buffer is half empty, to avoid pausing and resuming on every event. */
   #resumeFeed(): void {
     if (!this.#paused || !this.#buffer.isHalfEmpty) return;
     this.#paused = false;

@@ -42,14 +42,14 @@ const LOST_ANSWERS_MS = 150;
  * await quorate.put("/a", "1"); // works all the same
  */
 export class TestCluster implements AsyncDisposable {
-  /** Where clients connect. */
+  /** The endpoints for clients to connect to. */
   readonly endpoints: readonly string[];
   readonly #bundle: ServerBundle;
   readonly #parts: Parts;
   /** An administrative client that bypasses the proxies, so that injected faults do not affect it. */
   readonly #operator: Quorate;
   #delayMs = 0;
-  /** Whether everything that the servers send to clients is lost. */
+  /** Whether all server-to-client traffic is being dropped. */
   #losing = false;
   #closed: Promise<void> | undefined;
 
@@ -66,7 +66,7 @@ export class TestCluster implements AsyncDisposable {
     }
   }
 
-  /** Starts it; see `startCluster`. */
+  /** Starts a cluster; see `startCluster`. */
   static async start(options: TestClusterOptions): Promise<TestCluster> {
     const nodes = nodesOf(options);
     const bundle = await loadServer();
@@ -77,7 +77,7 @@ export class TestCluster implements AsyncDisposable {
         return new TestCluster(bundle, parts, operator);
       } catch (error) {
         await parts.stop();
-        // Somebody else took a port between its choice and its use.
+        // Retry if another process bound one of the ports after it was chosen.
         if (tries >= START_TRIES_MAX || !String(error).includes("in use")) throw error;
       }
     }
@@ -156,8 +156,8 @@ export class TestCluster implements AsyncDisposable {
       try {
         if ((await this.#operator.transferLeadership()).name !== before) return;
       } catch (error) {
-        // A new leader may not have heard from the others yet, and on a slow machine it may be unknown who
-        // leads now.
+        // Retry these errors: a new leader may not have contacted its followers yet, and on a slow machine
+        // the outcome of the transfer may be unknown.
         const passes = error instanceof MembershipRefused || error instanceof OutcomeUnknown;
         if (this.endpoints.length === 1 || looks >= POLLS_MAX || !passes) throw error;
         if ((await this.#leader()) !== before) return;
@@ -166,7 +166,7 @@ export class TestCluster implements AsyncDisposable {
     }
   }
 
-  /** The name of the server that leads. */
+  /** Returns the name of the current leader. */
   async #leader(): Promise<string | undefined> {
     // This read completes only once there is a leader.
     await this.#operator.get(readyPath);
@@ -185,7 +185,7 @@ export class TestCluster implements AsyncDisposable {
   }
 
   async #fill(): Promise<void> {
-    // Try larger values again after each that fits, since a compaction may have freed much room meanwhile.
+    // Try a larger value after each successful put, since a compaction may have freed space in the meantime.
     for (let bytes = FILLER_BYTES; bytes > 0; ) {
       bytes = (await this.#puts(bytes)) ? Math.min(4 * bytes, FILLER_BYTES) : Math.floor(bytes / 4);
     }
@@ -202,7 +202,7 @@ export class TestCluster implements AsyncDisposable {
     await this.#operator.delete(fillerPath, { recursive: true });
   }
 
-  /** Adds a value of that many bytes; returns false if there is no room for it. */
+  /** Writes a value of the given size. Returns false if the store is full. */
   async #puts(bytes: number): Promise<boolean> {
     try {
       await this.#operator.put(fillerPath, "x".repeat(bytes), { sequential: true });

@@ -3,7 +3,10 @@ import type { Socket } from "node:net";
 import { performance } from "node:perf_hooks";
 import { clearTimeout, setTimeout } from "node:timers";
 
-/** Bytes in transit before the sender has to wait: enough that latency does not limit throughput. */
+/**
+ * The maximum bytes in transit before backpressure applies. Large enough that latency does not limit
+ * throughput.
+ */
 const UNDER_WAY_BYTES_MAX = 64 * 1024 * 1024;
 
 interface Parcel {
@@ -19,7 +22,7 @@ export class DelayLine {
   #bytes = 0;
   #timer: NodeJS.Timeout | undefined;
 
-  /** Calls `onDrained` whenever there is room again, or nothing is in transit any more. */
+  /** `onDrained` is called whenever the buffer drops below its limit or becomes empty. */
   constructor(to: Socket, onDrained: () => void) {
     this.#to = to;
     this.#onDrained = onDrained;
@@ -33,8 +36,8 @@ export class DelayLine {
   }
 
   /**
-   * Sends bytes, to arrive after this latency and after all earlier ones. Returns false when the sender has
-   * to wait for room.
+   * Queues bytes for in-order delivery after `latencyMs`. Returns false if the buffer is full and the sender
+   * must wait.
    */
   send(bytes: Buffer, latencyMs: number): boolean {
     if (this.#to.destroyed) return true;

@@ -15,8 +15,8 @@ const MEMORY_BYTES_MIN = 268_435_456;
  */
 const prefix = `quorate-testing-${processNamespace()}-`;
 /**
- * Age at which folders from another container are removed, in milliseconds: whether their processes still run
- * is not visible from here.
+ * The age in milliseconds after which another container's folders are removed, since there is no way to check
+ * whether their processes are still running.
  */
 const STALE_MS = 3_600_000;
 
@@ -52,7 +52,7 @@ async function hasMemory(): Promise<boolean> {
   }
 }
 
-/** Removes the folders of killed processes, which could not do so themselves. */
+/** Removes folders left behind by killed processes. */
 async function removeStale(parent: string): Promise<void> {
   for (const name of await readdir(parent)) {
     const pid = /^quorate-testing-\d+-(\d+)-/.exec(name)?.[1];
@@ -81,7 +81,7 @@ function isAlive(pid: number): boolean {
   try {
     return process.kill(pid, 0);
   } catch (error) {
-    // A process of another user is alive as well.
+    // A permission error means that the process exists but belongs to another user.
     return !(error instanceof Error && "code" in error && error.code === "ESRCH");
   }
 }

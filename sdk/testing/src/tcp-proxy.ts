@@ -10,11 +10,13 @@ export interface Flow {
   readonly direction: Direction;
 }
 
-/** What happens to bytes in transit, chunk by chunk. */
+/** A network fault, applied to each chunk in transit. */
 export interface Disturbance {
   /** The latency of the next chunk in milliseconds; chunks stay in order. By default none. */
   readonly latencyMs?: () => number;
-  /** Returns what arrives instead of a chunk. An empty buffer loses it. By default the chunk itself. */
+  /**
+   * Transforms a chunk before delivery. Return an empty buffer to drop it. By default chunks are unchanged.
+   */
   readonly alter?: (bytes: Buffer, flow: Flow) => Buffer;
 }
 
@@ -27,8 +29,8 @@ interface Connection {
 }
 
 /**
- * A TCP proxy on one link. Held bytes are kept, not lost, and delivered late after the release, as TCP does
- * across a partition; a close is held back likewise. Holds are counted, so that faults may overlap.
+ * A TCP proxy for one link. While a direction is held, its data and any close are buffered and then delivered
+ * on release, as with TCP across a partition. Holds are reference-counted, so faults may overlap.
  */
 export class TcpProxy implements Disposable {
   /** Whether new connections are closed at once. */
@@ -47,7 +49,7 @@ export class TcpProxy implements Disposable {
 
   /** Listens on a free local port and forwards to the target port. */
   static async open(targetPort: number): Promise<TcpProxy> {
-    // Each side closes on its own, as without a proxy.
+    // Allow half-open connections, so that each side can close independently.
     const server = createServer({ allowHalfOpen: true });
     const proxy = new TcpProxy(server, targetPort);
     server.listen(0, "127.0.0.1");
@@ -55,7 +57,7 @@ export class TcpProxy implements Disposable {
     return proxy;
   }
 
-  /** Where to dial, as host:port. */
+  /** The proxy's address, as host:port. */
   get address(): string {
     return `127.0.0.1:${this.port}`;
   }
@@ -89,8 +91,8 @@ export class TcpProxy implements Disposable {
   }
 
   /**
-   * Disturbs all traffic in both directions. The returned function ends that, but bytes in transit keep their
-   * latency.
+   * Applies a fault to all traffic in both directions. Returns a function that removes it; bytes already in
+   * transit keep their latency.
    */
   disturb(disturbance: Disturbance): () => void {
     // A copy, so that the same disturbance can be added twice.
@@ -180,7 +182,7 @@ export class TcpProxy implements Disposable {
     return line;
   }
 
-  /** Passes a close on to the other side, after all that was sent before, unless its direction is held. */
+  /** Forwards a close to the other side after all earlier data, unless that direction is held. */
   #propagateClose(connection: Connection): void {
     const { dialer, target, lines } = connection;
     const mayPass = (direction: Direction): boolean =>

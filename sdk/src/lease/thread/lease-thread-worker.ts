@@ -49,7 +49,7 @@ function poll(): void {
         const isCovered = performance.now() < lease.validUntilMs;
         if (isCovered && renewal.ttlMs > 0) lease.extend(renewal.sentAtMs + renewal.ttlMs);
       },
-      // The next check tries again.
+      // Ignore the error: the next poll retries.
       () => undefined,
     )
     .finally(() => {

@@ -21,7 +21,7 @@ export interface ClockReading {
 /** A message from the thread: a request for a `ClockReading`, or a ready notification. */
 export type LeaseThreadMessage = "clock" | "ready";
 
-/** What the thread is started with. */
+/** The data passed to the worker thread at startup. */
 export interface LeaseThreadData extends LeaseThreadUpdate, ClockReading {
   readonly memory: SharedArrayBuffer;
   /** The id of the session. */
@@ -36,7 +36,7 @@ export interface LeaseThreadData extends LeaseThreadUpdate, ClockReading {
 /** The delay before restarting a thread that has exited, in milliseconds, since the cause may persist. */
 const REPLACE_AFTER_MS = 1_000;
 
-/** The file that the thread runs. */
+/** Returns the URL of the worker thread's script. */
 function program(): URL {
   const [name, beside] = ["./lease-thread-worker.js", import.meta.url];
   const url = URL.canParse(name, beside) ? new URL(name, beside) : undefined;

@@ -3,13 +3,14 @@ const VALID_UNTIL = 0;
 const RESPONSIVE_AT = 1;
 
 /**
- * What the threads that keep a lease alive know about it, in shared memory. Times are in milliseconds of each
- * thread's own `performance.now()`.
+ * Lease state shared between the threads that renew it. Each thread passes and receives times on its own
+ * `performance.now()` clock.
  *
- * Threads have no clock in common: under Bun and Deno even `process.hrtime` starts anew in each. The memory
- * holds times of the application's thread, and another thread converts them with readings that it is sent.
+ * Threads have no common clock: under Bun and Deno even `process.hrtime` has a per-thread origin. Shared
+ * memory stores times on the application thread's clock, and the worker converts them using clock readings
+ * sent by that thread.
  *
- * Invariant: the offset is never too large, so a converted expiry is never later than the real one.
+ * Invariant: the offset is never overestimated, so a converted expiry is never later than the real one.
  */
 export class SharedLease {
   readonly memory: SharedArrayBuffer;
@@ -18,7 +19,10 @@ export class SharedLease {
   /** A lower bound on how far the application thread's clock is ahead of this thread's. */
   #offsetMicros = 0;
 
-  /** Another thread passes the `memory` of the application's instance, and a reading of its clock. */
+  /**
+   * The worker thread passes the `memory` of the application thread's instance, and a reading of that
+   * thread's clock.
+   */
   constructor(shared?: { readonly memory: SharedArrayBuffer; readonly clockMs: number }) {
     this.memory = shared?.memory ?? new SharedArrayBuffer(2 * BigInt64Array.BYTES_PER_ELEMENT);
     this.#times = new BigInt64Array(this.memory);
@@ -33,7 +37,7 @@ export class SharedLease {
     this.#offsetMicros = Math.max(this.#offsetMicros, microsAhead(clockMs));
   }
 
-  /** Until when the lease is sure to live, as far as any thread knows. */
+  /** The time until which the lease is guaranteed to be valid, based on renewals by any thread. */
   get validUntilMs(): number {
     return this.#read(VALID_UNTIL);
   }

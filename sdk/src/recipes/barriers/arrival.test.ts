@@ -14,7 +14,7 @@ it("a party that gives up and retries never has two entries at the barrier", asy
   });
   node.onOperation = ({ operation }) => {
     if (operation.case === "txn") {
-      // The first call gives up while its entry is being put.
+      // Abort the first call while its put is in flight.
       first.abort();
       entryCounts.push(node.store.entries.size);
     }

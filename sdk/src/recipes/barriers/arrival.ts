@@ -5,14 +5,17 @@ import type { QueueEntry } from "../ownership/queue.js";
 import type { QueueClient } from "../ownership/queue-client.js";
 import { enterQueue } from "../ownership/turn.js";
 
-/** By session and barrier: resolves once the entries of all calls that gave up are deleted. */
+/**
+ * Pending cleanups by session and barrier key. Each resolves once the entries of all abandoned calls are
+ * deleted.
+ */
 const withdrawals = new WeakMap<QueueClient, Map<string, Promise<unknown>>>();
 
 /**
- * Puts a party's entry below a barrier. Rejects once the signal is aborted, and then withdraws the entry.
+ * Creates a party's entry under a barrier's key. If the signal is aborted, rejects and deletes the entry.
  *
- * Invariant: it is put only after the entries of this session's earlier, failed calls are gone. Otherwise a
- * party that retries would count twice, and the round would begin with too few.
+ * Invariant: the entry is created only after the entries of this session's earlier failed calls are deleted.
+ * Otherwise a party that retries would count twice, and the round would start with too few parties.
  */
 export async function arrive(client: QueueClient, key: string, signal: AbortSignal): Promise<QueueEntry> {
   const unlessAborted = <T>(work: Promise<T>): Promise<T> =>
@@ -30,7 +33,7 @@ export async function arrive(client: QueueClient, key: string, signal: AbortSign
   }
 }
 
-/** Deletes the entry of a call that gave up, in the background. */
+/** Deletes the entry of an abandoned call in the background. */
 export function withdraw(client: QueueClient, key: string, entering: Promise<QueueEntry>): void {
   const pending = withdrawals.get(client) ?? new Map<string, Promise<unknown>>();
   withdrawals.set(client, pending);

@@ -216,11 +216,11 @@ class Entrance {
         then: parties.map(({ path, lease }) => op.put(path, round, { lease })),
       };
       try {
-        // Wait until the outcome is known or the session is over: nobody else starts the round while this
-        // party is the first.
+        // Use no timeout, because no other party will start the round while this one is first in the queue.
         await this.#client.txn(spec, { timeoutMs: Number.POSITIVE_INFINITY });
       } catch {
-        // One of the sessions has just ended, maybe this one. The cache will soon show who is left.
+        // A party's session has just ended, possibly this one. The next cache update shows the remaining
+        // parties.
       }
       await pause(DISTURBED_PAUSE_MS);
     }

@@ -10,9 +10,9 @@ import { untilDeadline } from "../../process/timeout.js";
 import type { Watch, WatchOptions } from "../../watch/watch-event.js";
 import type { AcquireOptions } from "../ownership/options.js";
 
-/** The client methods that `until` uses, across any number of sessions. */
+/** The client methods that `until` uses. They keep working when the session is replaced. */
 export interface ConditionClient {
-  /** Reads a key, and returns the revision of the read with it. */
+  /** Reads a key, and also returns the revision of the read. */
   read(path: string, options: ReadOptions): Promise<GetOutcome>;
   watch(path: string, options?: WatchOptions): Watch;
 }
@@ -24,8 +24,8 @@ export interface ConditionClient {
 export type Condition = (entry: Entry | undefined) => boolean;
 
 /**
- * Waits until a key satisfies a condition. Invariant: no state of the key is missed, from the present one on,
- * unless history was compacted meanwhile: then the wait goes on from the newest one.
+ * Waits until a key satisfies a condition. The condition sees every state of the key, starting with the
+ * current one. If intermediate states were compacted, it continues from the latest state.
  */
 export async function untilHolds(
   client: ConditionClient,

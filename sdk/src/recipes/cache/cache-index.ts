@@ -4,11 +4,16 @@ import type { CacheChange } from "./cache-update.js";
 /** Returns the index keys of an entry: one, an array of several, or undefined for none. */
 export type KeysOf<Key> = (entry: Entry) => Key | readonly Key[] | undefined;
 
-/** An index of a cache's entries by keys that a function computes, kept up to date with the cache. */
+/**
+ * A secondary index over a cache's entries, with keys computed by a function. It is updated together with the
+ * cache.
+ */
 export class CacheIndex<Key> {
   readonly #keysOf: KeysOf<Key>;
   readonly #entries = new Map<Key, Map<string, Entry>>();
-  /** The keys found for each path, since the function may not return the same ones again. */
+  /**
+   * The index keys computed for each path. They are stored because the key function may not be deterministic.
+   */
   readonly #keys = new Map<string, readonly Key[]>();
 
   constructor(keysOf: KeysOf<Key>) {

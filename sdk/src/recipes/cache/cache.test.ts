@@ -18,7 +18,7 @@ function contents(cache: Cache): Record<string, string> {
   );
 }
 
-/** The updates from now on, each as the paths that changed with their new values. */
+/** Records the cache's future updates, each as a map from changed paths to new values. */
 function updatesOf(cache: Cache): Record<string, string | undefined>[] {
   const seen: Record<string, string | undefined>[] = [];
   cache.onChange(({ changes }) => {

@@ -60,14 +60,14 @@ export class Cache extends Handle implements AsyncDisposable {
   }
 
   /**
-   * The revision whose state the cache shows. It advances with every change, and every few seconds without
-   * one.
+   * The revision that the cache reflects. It advances with every change, and every few seconds when the
+   * subtree is idle.
    */
   get revision(): number {
     return this.#position.revision;
   }
 
-  /** The history that `revision` belongs to; undefined while the cluster has none. */
+  /** The history ID that `revision` belongs to, or undefined if the cluster has none yet. */
   get history(): string | undefined {
     return this.#position.history;
   }
@@ -88,7 +88,7 @@ export class Cache extends Handle implements AsyncDisposable {
     return this.#ended.signal;
   }
 
-  /** Number of its entries. */
+  /** The number of cached entries. */
   get size(): number {
     return this.#current.size;
   }
@@ -182,7 +182,7 @@ export class Cache extends Handle implements AsyncDisposable {
     return this.#entries;
   }
 
-  /** Follows the subtree until the cache ends, and resolves with the reason. */
+  /** Keeps the cache in sync until it is closed or fails, and resolves with the reason. */
   async #keep(options: CacheOptions, opened: () => void): Promise<unknown> {
     const { entriesMax = bounds.cacheEntriesMax, bytesMax = bounds.cacheBytesMax, signal } = options;
     const abort = (): void =>
@@ -224,7 +224,7 @@ export class Cache extends Handle implements AsyncDisposable {
     if (changes.length > 0) notifyAll(this.#listeners, { changes, revision, history });
   }
 
-  /** Applies the step to the entries, and returns the difference. */
+  /** Applies a feed event to the cached entries, and returns the resulting changes. */
   #changes(step: FeedEvent): CacheChange[] {
     const entries = this.#entries;
     if (step.kind === "state") {
@@ -254,13 +254,13 @@ export class Cache extends Handle implements AsyncDisposable {
     }
   }
 
-  /** Learning the id of the cluster's history for the first time is no change of history. */
+  /** Whether the history ID has changed. Receiving the first history ID does not count as a change. */
   #isOther(history: string | undefined): boolean {
     return this.history !== undefined && history !== this.history;
   }
 }
 
-/** The changes from one state to another; after a change of history, everything is new. */
+/** Computes the changes between two states. If the history ID has changed, every entry counts as changed. */
 function difference(
   from: CachedEntries | undefined,
   to: CachedEntries,

@@ -2,7 +2,7 @@ import { TooLarge } from "../../errors/quorate-error.js";
 import type { Entry } from "../../kv/entry.js";
 import type { CacheLimits } from "./cache-options.js";
 
-/** Approximate bytes that an entry takes besides its path and value. */
+/** The approximate memory overhead per entry, in bytes, excluding its path and value. */
 const ENTRY_OVERHEAD_BYTES = 256;
 
 /** The entries of a subtree by path. */

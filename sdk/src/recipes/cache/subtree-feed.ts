@@ -5,7 +5,7 @@ import type { ProgressWatchOptions, Watch, WatchEvent, WatchProgress } from "../
 import type { CacheLimits } from "./cache-options.js";
 import { CachedEntries } from "./cached-entries.js";
 
-/** What a cache needs from a client. */
+/** The client methods that a cache uses. */
 export interface CachedClient {
   watch(path: string, options: ProgressWatchOptions): Watch<WatchEvent | WatchProgress>;
   /** A second client for the same endpoints, owned by this one, which takes over after a history change. */
@@ -21,16 +21,16 @@ export interface Position {
   readonly history: string | undefined;
 }
 
-/** One step in following a subtree. */
+/** An event in the update stream of a subtree. */
 export type FeedEvent =
-  /** The whole subtree at this position. */
+  /** A full snapshot of the subtree at this position. */
   | ({ readonly kind: "state"; readonly entries: CachedEntries } & Position)
   /** All changes of one revision. */
   | ({ readonly kind: "changes"; readonly events: readonly WatchEvent[] } & Position)
   /** Nothing else has changed up to this position. */
   | ({ readonly kind: "unchanged" } & Position);
 
-/** How a subtree is followed. */
+/** Options for the update stream of a subtree. */
 export interface FeedOptions {
   /** The size limits of the subtree. */
   readonly limits: CacheLimits;
@@ -78,7 +78,7 @@ export async function* feedSubtree(
   }
 }
 
-/** Groups the changes of each revision: half of a transaction would be a state that never existed. */
+/** Groups events by revision, so that the cache never exposes a partially applied transaction. */
 async function* grouped(
   watch: Watch<WatchEvent | WatchProgress>,
   path: string,

@@ -59,7 +59,7 @@ export interface ConfigDifference {
 }
 
 /**
- * Typed documents below one directory that belong together, kept up to date.
+ * A set of related, typed documents under one directory, kept up to date.
  *
  * Invariant: `documents` all come from one revision, are all valid, and never go back to an older revision
  * within the same history. If a newer version has an invalid document, the last valid version stays in place,
@@ -79,7 +79,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
   readonly #problemListeners = new Set<(problem: InvalidDocument) => void>();
   #shown: ConfigState<Of> | undefined;
   #problem: InvalidDocument | undefined;
-  /** Whether a newer state is still to be read. */
+  /** Whether a newer state is waiting to be processed. */
   #behind = false;
   #catchingUp: Promise<void> | undefined;
 
@@ -122,7 +122,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     return this.#current.revision;
   }
 
-  /** The history that `revision` belongs to; undefined while the cluster has none. */
+  /** The history ID that `revision` belongs to, or undefined if the cluster has none yet. */
   get history(): string | undefined {
     return this.#current.history;
   }
@@ -137,7 +137,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     return this.#cache.silentMs;
   }
 
-  /** Aborted when the documents are no longer kept up to date, with the reason. */
+  /** Aborted when the documents stop receiving updates. The abort reason gives the cause. */
   get signal(): AbortSignal {
     return this.#cache.signal;
   }
@@ -378,8 +378,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     const message = `config ${this.#path}: the version at revision ${revision} is not valid: ${issuesShown(issues)}`;
     this.#problem = new InvalidDocument(message, issues, revision);
     notifyAll(this.#problemListeners, this.#problem);
-    // A client that starts now has no last valid state of its own: show the newest valid one that was
-    // published.
+    // A newly started client has no previous valid state, so fall back to the newest valid published version.
     for (const version of this.#shown === undefined ? versions : []) {
       const earlier = await validated(this.#schemas, new Map(Object.entries(version.documents)));
       if (earlier.issues !== undefined) continue;

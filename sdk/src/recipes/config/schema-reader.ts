@@ -43,7 +43,7 @@ function asWritten(value: unknown): unknown {
   }
 }
 
-/** Schemas of documents, by name. */
+/** Validates a map from document names to schemas. */
 export function schemas(value: unknown): Readonly<Record<string, StandardSchemaV1>> {
   const named = Object.entries(namedValues(value));
   if (named.length === 0) throw new Refusal("expected at least one document");

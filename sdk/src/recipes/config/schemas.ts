@@ -62,7 +62,7 @@ function issueOf(document: string, { message, path = [] }: StandardSchemaV1.Issu
   return { document, message, path: path.map((part) => String(typeof part === "object" ? part.key : part)) };
 }
 
-/** Whether every schema has returned its document. */
+/** Whether there is a validated document for every schema. */
 function areDocumentsOf<Of extends Schemas>(
   schemas: Of,
   documents: Readonly<Record<string, unknown>>,

@@ -3,7 +3,7 @@ import { compare } from "../../kv/compare.js";
 import { op } from "../../kv/op.js";
 import type { TxnSpec } from "../../kv/txn.js";
 
-/** A configuration's transaction in the SDK's form. */
+/** Converts a configuration transaction to a TxnSpec. */
 export function txnSpecOf({ expected, writes }: ConfigTransaction): TxnSpec {
   return {
     compares: expected.map(([path, modRevision]) => compare.modRevision(path).equals(modRevision)),

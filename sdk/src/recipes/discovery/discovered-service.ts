@@ -32,7 +32,7 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
   readonly #picker = new Picker(Math.random);
   readonly #ejections = new Ejections(Math.random);
   readonly #instances = new Map<string, ServiceInstance>();
-  /** Sorted by id; undefined after a change, until it is needed. */
+  /** The instances sorted by ID. Computed lazily, and cleared on each change. */
   #sorted: SortedInstances | undefined;
 
   private constructor(service: string, cache: Cache) {

@@ -2,9 +2,9 @@ import { type BreakerOptions, CircuitBreaker } from "../../endpoints/circuit-bre
 import type { ServiceInstance } from "./instance.js";
 
 /**
- * How long an instance is not picked after a failure, in milliseconds: about a second, and twice as long each
- * time that it fails again. So one lost request costs little, and a dead instance only a request now and
- * then.
+ * How long a failed instance is excluded from selection, in milliseconds. The time starts at about a second
+ * and doubles with each further failure, so a single failure has little effect and a dead instance receives
+ * only occasional requests.
  */
 const ejection: BreakerOptions = { failuresMax: 1, open: { baseMs: 1_000, maxMs: 30_000 } };
 
@@ -13,12 +13,12 @@ export class Ejections {
   readonly #random: () => number;
   readonly #breakers = new Map<string, CircuitBreaker>();
 
-  /** `random` returns a number from 0 to below 1. */
+  /** `random` returns a number in [0, 1). */
   constructor(random: () => number) {
     this.#random = random;
   }
 
-  /** An instance has failed at `nowMs` of the monotonic clock. */
+  /** Records a failure of an instance at `nowMs`, a monotonic clock time. */
   failed(id: string, nowMs: number): void {
     let breaker = this.#breakers.get(id);
     // Reset the backoff if the instance has been healthy for a long time.

@@ -17,7 +17,7 @@ export interface HealthCheckOptions {
   readonly check: Check;
   /** The delay from the end of one check to the start of the next. */
   readonly intervalMs: number;
-  /** A check that takes longer has failed. */
+  /** The timeout after which a check counts as failed. */
   readonly timeoutMs: number;
 }
 
@@ -45,7 +45,7 @@ export class HealthCheck {
     }, this.#options.intervalMs);
   }
 
-  /** Also abandons the check in progress. */
+  /** Stops the periodic checks and aborts any check in progress. */
   stop(): void {
     this.#stopped = true;
     clearTimeout(this.#timer);

@@ -9,12 +9,12 @@ export interface ServiceInstance extends InstanceDetails {
   readonly id: string;
 }
 
-/** The id of the instance with that key. */
+/** Extracts the instance ID from the path of its key. */
 export function idOf(path: string): string {
   return path.slice(path.lastIndexOf("/") + 1);
 }
 
-/** The instance described by an entry directly below a service; undefined if it has no address. */
+/** Parses a service instance from its entry. Returns undefined if the entry has no address. */
 export function instanceFrom(entry: Entry): ServiceInstance | undefined {
   const details = parseInstance(entry.text());
   return details && { id: idOf(entry.path), ...details };

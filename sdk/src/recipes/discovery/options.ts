@@ -7,7 +7,10 @@ export interface InstanceUpdate {
   readonly metadata?: Readonly<Record<string, string>> | undefined;
   /** Its weight relative to the other instances. Default 1. */
   readonly weight?: number | undefined;
-  /** How busy it is, in a unit that all instances share, for the strategy `least-loaded`. Default 0. */
+  /**
+   * The instance's current load, used by the `least-loaded` strategy. All instances must use the same unit.
+   * Default 0.
+   */
   readonly load?: number | undefined;
 }
 

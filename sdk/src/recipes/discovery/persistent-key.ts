@@ -25,7 +25,7 @@ interface Waiter {
   readonly reject: (error: unknown) => void;
 }
 
-/** The keys that each client keeps, by path. */
+/** The persistent keys maintained by each client, by path. */
 const keptBy = new WeakMap<SessionSource, Map<string, PersistentKey>>();
 
 /**
@@ -60,7 +60,7 @@ export class PersistentKey {
    * expired on the servers.
    */
   #ownRevision = 0;
-  /** The newest revision at which the key was seen deleted, or put by somebody else. */
+  /** The latest revision at which the key was seen to be deleted, or overwritten by another client. */
   #goneRevision = 0;
   /** Whether the same client has created a newer instance for this key. */
   #isReplaced = false;
@@ -68,7 +68,7 @@ export class PersistentKey {
   #session: SessionClient | undefined;
   #wake: () => void = () => undefined;
 
-  /** `action` is the call that needs the key. */
+  /** `action` is the name of the SDK call, for error messages. */
   constructor(sessions: SessionSource, action: string, path: string, value: string) {
     this.#sessions = sessions;
     this.#action = action;
@@ -208,7 +208,7 @@ export class PersistentKey {
       unsubscribe();
       watching.abort();
     }
-    // The key has ended with the session.
+    // The key was deleted when the session ended.
     this.#writtenVersion = 0;
     if (this.#modRevision !== undefined) this.#modRevision = 0;
   }
@@ -219,7 +219,10 @@ export class PersistentKey {
     ]);
   }
 
-  /** Puts the present value. Throws when somebody else has taken the key, or when it can never be put. */
+  /**
+   * Writes the current value. Throws if another client has taken over the key, or if the put fails
+   * permanently.
+   */
   async #write(client: SessionClient): Promise<void> {
     const version = this.#version;
     try {
@@ -246,7 +249,7 @@ export class PersistentKey {
         this.#modRevision = current?.modRevision ?? 0;
         return;
       }
-      // If an earlier value was accepted, only this value is refused, not the key.
+      // If an earlier put succeeded, the key itself is valid, so only this value is rejected.
       const isRefused = error instanceof InvalidArgument || error instanceof TooLarge;
       if (isFinal(error) && !(isRefused && this.#modRevision !== undefined)) throw error;
       if (!isTemporary(error)) this.#settle(version, ({ reject }) => reject(error));

@@ -6,7 +6,7 @@ function instance(id: string, fields: Partial<ServiceInstance> = {}): ServiceIns
   return { id, address: `${id}:80`, metadata: {}, weight: 1, load: 0, status: "up", ...fields };
 }
 
-/** Numbers from 0 to below 1, evenly spread, the same in every run. */
+/** Returns a deterministic generator of evenly distributed numbers in [0, 1). */
 function evenly(): () => number {
   let at = 0;
   return () => {

@@ -16,12 +16,15 @@ export interface PickOptions {
   readonly key?: string | undefined;
 }
 
-/** Chooses an instance; undefined if there are none. Each picker has its own rotation. */
+/**
+ * Selects a service instance, or returns undefined if there are none. Each picker has its own round-robin
+ * position.
+ */
 export class Picker {
   readonly #random: () => number;
   #turn: number;
 
-  /** `random` returns a number from 0 to below 1. */
+  /** `random` returns a number in [0, 1). */
   constructor(random: () => number) {
     this.#random = random;
     // Start at a random position, so that clients that start together do not all pick the same instance.
@@ -44,7 +47,7 @@ export class Picker {
     }
   }
 
-  /** Draws one in proportion to the weights; any one when all weights are 0. */
+  /** Picks a random instance by weight. If all weights are 0, any instance may be picked. */
   #draw(instances: readonly ServiceInstance[]): ServiceInstance | undefined {
     const total = instances.reduce((sum, { weight }) => sum + weight, 0);
     if (total === 0) return instances[Math.floor(this.#random() * instances.length)];
@@ -67,7 +70,7 @@ export class Picker {
 function highestScore(instances: readonly ServiceInstance[], key: string): ServiceInstance | undefined {
   let best: { readonly score: number; readonly instance: ServiceInstance } | undefined;
   for (const instance of instances) {
-    // With the logarithm, an instance scores highest in proportion to its weight.
+    // The logarithm makes each instance's chance of scoring highest proportional to its weight.
     const score = -instance.weight / Math.log(fractionOf(`${key}\0${instance.id}`));
     if (best === undefined || score > best.score) best = { score, instance };
   }
@@ -75,8 +78,8 @@ function highestScore(instances: readonly ServiceInstance[], key: string): Servi
 }
 
 /**
- * Hashes a text to a number between 0 and 1, everywhere the same: FNV-1a over its UTF-16 units, then
- * MurmurHash3's final mix.
+ * Deterministically hashes a string to a number between 0 and 1, using FNV-1a over its UTF-16 code units
+ * followed by the MurmurHash3 finalizer.
  */
 function fractionOf(text: string): number {
   let hash = 0x811c9dc5;

@@ -87,7 +87,7 @@ export class Registration extends Handle implements AsyncDisposable {
     return new Registration(key, id, details, health, drainMs);
   }
 
-  /** Path of its key. */
+  /** The path of the instance's key. */
   get path(): string {
     return this.#key.path;
   }
@@ -168,7 +168,7 @@ export class Registration extends Handle implements AsyncDisposable {
   }
 }
 
-/** Whether everything that an update may change is the same. */
+/** Whether two instances are equal in all updatable fields. */
 function isAlike(one: InstanceDetails, other: InstanceDetails): boolean {
   return one.metadata === other.metadata && one.weight === other.weight && one.load === other.load;
 }

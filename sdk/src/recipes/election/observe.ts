@@ -8,7 +8,7 @@ import { oldestFirst } from "../ownership/etcd-contenders.js";
 import { isContender, ownerOf, queuePages } from "../ownership/queue.js";
 import type { QueueClient } from "../ownership/queue-client.js";
 
-/** What following a leader needs from a client, across any number of sessions. */
+/** The client methods used to observe an election. They keep working when the session is replaced. */
 type QueueReader = Pick<QueueClient, "list" | "watch">;
 
 /** The current leader and its fencing token. */
@@ -26,7 +26,7 @@ export interface ObserveOptions {
   readonly unservedTimeoutMs?: number | undefined;
 }
 
-/** The leader now, linearizably. */
+/** Returns the current leader, using a linearizable read. */
 export async function leaderOf(
   client: QueueReader,
   key: string,
@@ -40,8 +40,8 @@ function leaderFrom(entry: Entry | undefined): Leader | undefined {
 }
 
 /**
- * Every leader, and every value it proclaims, from the present one on; undefined while there is none. You can
- * leave the loop at any time, even while nothing happens.
+ * Yields the current leader, then each new leader and each proclaimed value. Yields undefined when there is
+ * no leader. The iteration can be stopped at any time, even while it is waiting.
  */
 export function observeLeader(
   client: QueueReader,

@@ -5,7 +5,7 @@ import { Refusal } from "../../arguments/refusal.js";
 import { bounds } from "../../bounds.js";
 import { ownership } from "../../kv/option-readers.js";
 
-/** Lock keys without duplicates: a caller that wanted a key twice would wait for itself. */
+/** Validates a list of distinct lock keys. Acquiring the same key twice would deadlock. */
 export const distinctKeys: Reader<string[]> = (given) => {
   const keys = listOf(queueKey, bounds.lockedKeysMax)(given);
   if (keys.length === 0) throw new Refusal("expected at least one key, got none");

@@ -26,7 +26,7 @@ const statement = (key: string, token: string): string =>
 export const fenceGate = {
   /** Creates the table, which has a row for each key. */
   table: "CREATE TABLE IF NOT EXISTS quorate_fence (key TEXT PRIMARY KEY, token BIGINT NOT NULL)",
-  /** The statement for SQLite, from 3.35 on. */
+  /** The statement for SQLite 3.35 or later. */
   sqlite: statement("?", "?"),
   /** The statement for PostgreSQL. */
   postgresql: statement("$1", "$2"),

@@ -5,17 +5,17 @@ import type { QueueClient } from "../ownership/queue-client.js";
 import type { Turn } from "../ownership/turn.js";
 import { Lock } from "./lock.js";
 
-// Readers and writers each have a queue below the key. Entries are named by the revision that created them,
-// so both queues share one order, and nobody overtakes: a reader that comes after a waiting writer waits for
-// it. An etcd client that queues for the key itself counts as a writer.
+// Readers and writers have separate queues under the key. Entries are named by their create revision, which
+// gives one FIFO order across both queues: a reader that arrives after a waiting writer waits for that
+// writer. An etcd client that queues for the key itself counts as a writer.
 
-/** Waits for a read lock: until every writer that came before is gone. */
+/** Acquires a read lock, waiting until all earlier writers have left the queue. */
 export async function acquireReadLock(client: QueueClient, key: string, options: LockOptions): Promise<Lock> {
   const turn: Turn = { shared: true, others: [writersOf(key)], lock: key };
   return new Lock(await Contender.acquire(client, readersOf(key), options.value ?? "", options, turn));
 }
 
-/** Waits for the write lock: until everybody who came before is gone. */
+/** Acquires the write lock, waiting until all earlier readers and writers have left the queue. */
 export async function acquireWriteLock(
   client: QueueClient,
   key: string,

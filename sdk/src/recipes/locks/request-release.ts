@@ -30,7 +30,7 @@ export async function requestRelease(
   const listening = owners.filter((owner) => !isEtcdContender(key, owner));
   await Promise.all(
     listening.map(({ path, createRevision, lease }) => {
-      // An owner that is gone by now needs no request.
+      // Skip the request if the owner's entry no longer exists.
       const compares = [compare.createRevision(path).equals(createRevision)];
       return client.txn({ compares, then: [op.put(releaseRequestPath(path), note, { lease })] }, options);
     }),
@@ -38,7 +38,7 @@ export async function requestRelease(
   return owners.length > 0;
 }
 
-/** The entries of all owners: of a mutex or leadership, a read-write lock, or permits of a semaphore. */
+/** Returns the queue entries of all current owners of a mutex, leadership, read-write lock or semaphore. */
 async function ownersOf(client: ReleaseRequestClient, key: string, options: CallOptions): Promise<Entry[]> {
   const [owner, etcd, firstWriter, readers, holders] = await Promise.all([
     ownerOf(client, key, options),

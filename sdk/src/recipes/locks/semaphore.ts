@@ -50,10 +50,10 @@ export class Permit extends Held {
   }
 }
 
-/** A semaphore, as seen by a client that wants a permit. */
+/** The parameters for acquiring a semaphore permit. */
 interface Semaphore {
   readonly client: QueueClient;
-  /** The key below which each taken permit has an entry. */
+  /** The directory that contains one entry per held permit. */
   readonly holders: string;
   /** How many permits there are. */
   readonly permits: number;
@@ -103,7 +103,7 @@ async function waitForFreePermit(semaphore: Semaphore, signal: AbortSignal): Pro
   }
 }
 
-/** Counts the taken permits, up to the total number. */
+/** Counts the held permits, stopping at the semaphore's limit. */
 async function permitsOut(
   { client, holders, permits }: Semaphore,
   signal: AbortSignal,

@@ -56,7 +56,7 @@ describe("a read-write lock", () => {
       });
     const lateWrites = at(clients, 4).writeLock("/rw");
     await until(() => below(node, "/rw/write").length === 2 && below(node, "/rw/read").length === 3);
-    // The writer waits for both readers, in whatever order they go.
+    // The writer waits for both readers, regardless of the order in which they release.
     await first.release();
     expect(await Promise.race([writes, second.signal.aborted])).toBe(false);
     expect(order).toEqual([]);

@@ -31,7 +31,7 @@ export class Contender implements Ownership {
   readonly token: number;
   /** Whether others may own the key at the same time. */
   readonly shared: boolean;
-  /** Path of its entry. */
+  /** The path of the contender's queue entry. */
   readonly path: string;
   readonly #client: QueueClient;
   /** Checks the session's clock on access, so that a paused process sees the loss before its timers fire. */
@@ -59,9 +59,9 @@ export class Contender implements Ownership {
   }
 
   /**
-   * Queues for `key` and resolves once it is the contender's turn. Rejects, and leaves the queue, when the
-   * signal is aborted (Cancelled), the time is over (DeadlineExceeded), the entry was deleted by somebody
-   * (Fenced), or the session is over (SessionExpired, HistoryChanged or Closed).
+   * Joins the queue for `key` and resolves once the key is acquired. Leaves the queue and rejects if the
+   * signal is aborted (Cancelled), the timeout expires (DeadlineExceeded), another client deletes the entry
+   * (Fenced), or the session ends (SessionExpired, HistoryChanged or Closed).
    */
   static acquire(
     client: QueueClient,
@@ -101,8 +101,8 @@ export class Contender implements Ownership {
   }
 
   /**
-   * Aborted once the ownership ended or may have: released, session expired or perhaps expired, or entry
-   * deleted.
+   * Aborted when the ownership is released, the queue entry is deleted, or the session has or may have
+   * expired.
    */
   get signal(): AbortSignal {
     return this.#lost.signal;
@@ -119,9 +119,9 @@ export class Contender implements Ownership {
   }
 
   /**
-   * Gives the ownership up. Resolves when the entry is gone or its session is over: an expired session has
-   * removed the entry, and a closed one will by its TTL at the latest. Rejects with OutcomeUnknown if that
-   * takes too long; the release goes on in the background, and another call waits for it again.
+   * Releases the ownership. Resolves when the entry is deleted or the session has ended, in which case the
+   * entry is removed within the session's TTL. Rejects with OutcomeUnknown on timeout; the release then
+   * continues in the background, and calling this again waits for it.
    */
   release(): Promise<void> {
     this.#isReleased ||= !this.signal.aborted;

@@ -56,8 +56,8 @@ export async function deleteFromSession(
 }
 
 /**
- * Whether a delete failed because the session is over, which has removed the entry or will by its TTL. Then
- * the outcome of the delete does not matter: nobody creates the entry again.
+ * Whether a delete failed because the session has ended. The entry is then removed within the session's TTL
+ * and is never recreated, so the outcome of the delete does not matter.
  */
 function endsWithSession(error: unknown): boolean {
   const reason = error instanceof OutcomeUnknown ? error.cause : error;

@@ -5,7 +5,7 @@ import type { DeleteOutcome, PutOutcome, TxnOutcome } from "../../kv/outcome.js"
 import type { TxnSpec } from "../../kv/txn.js";
 import { Handle } from "../../process/handle.js";
 
-/** The calls of a client that take a fence. */
+/** The client methods that accept a fence. */
 interface Writer {
   put(path: string, value: string | Uint8Array, options?: PutOptions): Promise<PutOutcome>;
   delete(path: string, options?: DeleteOptions): Promise<DeleteOutcome>;
@@ -49,9 +49,8 @@ export class FencedWrites extends Handle {
 }
 
 /**
- * The options with the fence added. Anything that is not an object is left for the client to refuse.
- * @throws InvalidArgument if the options already have another fence, which the write would not be checked
- * against.
+ * Adds the fence to the options. Non-objects are passed through for the client to reject.
+ * @throws InvalidArgument if the options already contain a different fence, which would otherwise be ignored.
  */
 function under<Options extends object>(
   fence: Ownership,

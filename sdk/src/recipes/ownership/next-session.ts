@@ -2,8 +2,8 @@ import { retryTemporary } from "../../process/retry.js";
 import type { SessionClient, SessionSource } from "./queue-client.js";
 
 /**
- * Waits for a live session without a time limit, for a recipe that runs as long as its program. When too many
- * calls wait already, it tries again later. Rejects if no session will follow, or once `signal` is aborted.
+ * Waits indefinitely for a live session, for use by long-running recipes. Retries later if too many calls are
+ * already waiting. Rejects if no new session will be opened, or if `signal` is aborted.
  */
 export function nextSession(
   sessions: SessionSource,

@@ -32,13 +32,13 @@ export interface ReleaseRequestOptions extends CallOptions {
 export interface RunFailure {
   /** The error that the work threw. */
   readonly error: QuorateError;
-  /** Key of the lock, leadership or partition that it owned. */
+  /** The key of the lock, leadership or partition held during the failed run. */
   readonly key: string;
   /** The number of consecutive failed runs, starting at 1. */
   readonly attempt: number;
 }
 
-/** Callbacks of a call that restarts its work. */
+/** Callbacks for calls that restart their `work` function after a failure. */
 export interface RunListeners {
   /**
    * Called when the work fails with a transient error, before it is restarted. An error from this callback

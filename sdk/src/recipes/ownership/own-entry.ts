@@ -6,18 +6,22 @@ import { retryTemporary } from "../../process/retry.js";
 import { placeInQueue, type QueueEntry } from "./queue.js";
 import type { QueueClient } from "./queue-client.js";
 
-/** Why an entry is gone: it expired with its session, or somebody deleted it. */
+/**
+ * Builds the error for a missing queue entry, which either expired with the session or was deleted by another
+ * client.
+ */
 export function goneError(client: QueueClient, { key, path }: QueueEntry): QuorateError {
-  // The session's own clock runs out before the servers' do, so no entry expires before `lapsed` is true.
+  // The client's TTL estimate runs out before the servers' does, so the entry cannot have expired unless
+  // `lapsed` is true.
   return client.lapsed
     ? new SessionExpired(`${key}: the session expired, which deleted the entry ${path}`)
     : new Fenced(`${key}: the entry ${path} was deleted by another client, or its session was revoked`);
 }
 
 /**
- * Watches a contender's own entry from its creation on, both while it waits and while it owns the key: when
- * somebody deletes it, such as an operator, the contender is out of the queue at once. An entry created again
- * in its place does not count.
+ * Watches a contender's own queue entry, both while waiting and while holding the key, so that a deletion
+ * (for example by an operator) is noticed immediately. Recreating the entry does not restore the contender's
+ * place.
  */
 export class OwnEntry {
   readonly #client: QueueClient;
@@ -138,7 +142,8 @@ export class OwnEntry {
   }
 
   /**
-   * The error when the entry cannot be watched: a contender that does not see its entry cannot rely on it.
+   * Builds the error for a failed watch. Without the watch, the contender cannot know whether its entry still
+   * exists.
    */
   #unwatched(error: unknown): QuorateError {
     if (error instanceof QuorateError) return error;

@@ -3,8 +3,8 @@ import type { QueueClient } from "./queue-client.js";
 const ownedBy = new WeakMap<QueueClient, Map<string, number>>();
 
 /**
- * Notes that a client's session owns a key, counting each shared ownership; the returned function undoes
- * that.
+ * Records that the client's session owns a key. Shared ownerships are reference-counted. Returns a function
+ * that removes the record.
  */
 export function noteOwned(client: QueueClient, key: string): () => void {
   const keys = ownedBy.get(client) ?? new Map<string, number>();

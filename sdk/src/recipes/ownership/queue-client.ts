@@ -20,11 +20,14 @@ export interface QueueClient {
   readonly departures: Departures;
   /** Whether the session may have expired, by the client's own clock. */
   readonly lapsed: boolean;
-  /** Calls `listener` whenever the session ended or may have; the returned function unsubscribes. */
+  /**
+   * Registers a listener that is called whenever the session has ended or may have expired. Returns a
+   * function that unsubscribes it.
+   */
   onLapse(listener: (reason: QuorateError) => void): () => void;
   /**
-   * Why the session cannot be relied on now, as an error for `action`; undefined when nothing is known to be
-   * wrong.
+   * Returns an error for `action` that describes the session's current problem, or undefined if none is
+   * known.
    */
   lastError(action: string): QuorateError | undefined;
 }
@@ -47,9 +50,9 @@ export interface SessionSource {
   /** Why the session is not working or the next one cannot be opened; undefined if no error is known. */
   readonly lastError: QuorateError | undefined;
   /**
-   * The client on the current session; while a new one is being opened, resolves once it is up. Rejects with
-   * SessionExpired, HistoryChanged or Closed if no other session will follow, with InvalidArgument if the
-   * client has none, and as the options say. `action` is the call that needs it.
+   * Returns a client bound to the current session, waiting if a new session is being opened. Rejects with
+   * SessionExpired, HistoryChanged or Closed if no new session will be opened, with InvalidArgument if
+   * sessions are disabled, or on timeout or cancellation. `action` names the call in error messages.
    */
   onSession(action: string, options: CallOptions): Promise<SessionClient>;
 }

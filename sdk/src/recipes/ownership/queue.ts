@@ -21,23 +21,23 @@ import type { QueueClient } from "./queue-client.js";
  * waiters read about 6 MB in total.
  */
 
-/** What reading a queue needs from a client. */
+/** The client methods needed to read a queue. */
 type QueueReader = Pick<QueueClient, "list">;
 
-/** A contender's entry: where it is, and its create revision, the fencing token. */
+/** Identifies a contender's queue entry. The entry's create revision is the fencing token. */
 export interface QueueEntry {
   readonly key: string;
   readonly path: string;
   readonly token: number;
 }
 
-/** Where an entry stands in the queue for a key. */
+/** The position of an entry in a key's queue. */
 export interface QueuePlace {
   /** Whether the entry is in the queue at all. */
   readonly present: boolean;
-  /** Path of the entry right before it; undefined when it is the first, and so owns the key. */
+  /** The path of the preceding entry, or undefined if this entry is first and therefore owns the key. */
   readonly predecessor: string | undefined;
-  /** Revision at which it was seen. */
+  /** The revision at which the queue was read. */
   readonly revision: number;
 }
 
@@ -61,12 +61,12 @@ export function entryPath(key: string, revision: number): string {
   return `${key}/${String(revision).padStart(SEQUENCE_DIGITS, "0")}`;
 }
 
-/** Whether a client of the native API holds or waits for `key` with this entry. */
+/** Whether `entry` is a native API client's entry in the queue for `key`. */
 export function isQueued(key: string, entry: Entry | undefined): entry is Entry {
   return entry !== undefined && isSequentialEntry(key, entry);
 }
 
-/** Whether a client of either API holds or waits for `key` with this entry. */
+/** Whether `entry` is a native or etcd client's entry in the queue for `key`. */
 export function isContender(key: string, entry: Entry | undefined): entry is Entry {
   return entry !== undefined && isInQueue(key, entry);
 }
@@ -80,9 +80,9 @@ function isItem({ lease, version }: Entry): boolean {
 }
 
 /**
- * Reads, in a transaction, the front of a queue for `placeInQueue`. Every node of the cluster
- * does so when it applies the transaction. The list is recursive because each node would otherwise count the
- * children of whatever follows the queue, perhaps a million.
+ * Builds a transaction operation that lists the front of a queue, for `placeInQueue`. Every node executes it
+ * when applying the transaction. The list is recursive because a non-recursive list would count the children
+ * of the keys after the queue, which may be very many.
  */
 export function frontOfQueue(key: string, isShared: boolean): TxnOp {
   return {
@@ -147,7 +147,9 @@ interface ScanResult extends QueuePlace {
   readonly complete: boolean;
 }
 
-/** Reads the queue after the path `after` up to an entry; with a limit, at most that many nodes. */
+/**
+ * Scans the queue from the path `after` to the given entry, reading at most `limit` nodes if a limit is set.
+ */
 async function scanQueue(
   client: QueueReader,
   { key, path, token }: QueueEntry,
@@ -185,7 +187,7 @@ async function scanQueue(
   }
 }
 
-/** The entry that owns the key now, linearizably; undefined when nobody does. */
+/** Returns the current owner's entry using a linearizable read, or undefined if the key has no owner. */
 export async function ownerOf(
   client: QueueReader,
   key: string,

@@ -17,7 +17,7 @@ import type { SessionClient, SessionSource } from "./queue-client.js";
  */
 export type OwnedWork<Owned, Result> = (signal: AbortSignal, owned: Owned) => Result | Promise<Result>;
 
-/** Waits for an ownership on one session. */
+/** Acquires a lock or leadership on the given session. */
 type Acquire<Owned> = (client: SessionClient, options: AcquireOptions) => Promise<Owned>;
 
 /** The number of consecutive failures that triggers a process warning if there is no listener. */
@@ -108,8 +108,8 @@ function warnOf(action: string): (failure: RunFailure) => void {
 }
 
 /**
- * Acquires the ownership, however long that takes and however often it fails, except for an initial refusal.
- * Undefined once aborted.
+ * Acquires the ownership, retrying indefinitely unless the first attempt is refused. Returns undefined if
+ * aborted.
  */
 async function acquireWithRetry<Owned>(
   sessions: SessionSource,

@@ -27,18 +27,21 @@ import {
 } from "./queue.js";
 import type { QueueClient } from "./queue-client.js";
 
-/** Pause before the session's own clock is checked again, in milliseconds. */
+/** The delay before checking again whether the session may have expired, in milliseconds. */
 const LAPSED_PAUSE_MS = 50;
 
 /** The rules that decide when a contender acquires the key. */
 export interface Turn {
-  /** Whether others in its own queue may own the key at the same time. */
+  /** Whether other contenders in the same queue may own the key concurrently. */
   readonly shared: boolean;
   /** Other queues whose earlier entries the contender must also wait for. */
   readonly others: readonly string[];
-  /** The read-write lock that its queue belongs to: etcd clients that queue for that key count as writers. */
+  /**
+   * The key of the read-write lock that this queue belongs to. etcd clients that queue for that key count as
+   * writers.
+   */
   readonly lock?: string;
-  /** false to give up with {@link Taken} instead of waiting for anybody. Default true. */
+  /** If false, fail with {@link Taken} instead of waiting. Default true. */
   readonly blocking?: boolean;
   /** Called when another contender is found to be ahead. */
   readonly onWait?: (() => void) | undefined;
@@ -77,9 +80,8 @@ export async function enterQueue(
   { fence, blocking = true, shared = false }: Partial<Turn> = {},
 ): Promise<Entered> {
   signal.throwIfAborted();
-  // Without a deadline of its own, the put is repeated until its outcome is known or the session over: giving
-  // it up half-way could leave an entry in the queue that blocks everyone behind it for as long as the
-  // session lives.
+  // The put has no deadline, and is retried until its outcome is known or the session ends. Abandoning it
+  // could leave an orphaned entry that blocks the queue for the lifetime of the session.
   const then = [op.put(key, value, { sequential: true, lease: "session" }), frontOfQueue(key, shared)];
   const options = { ...(fence === undefined ? {} : { fence }), timeoutMs: Number.POSITIVE_INFINITY };
   const enter = async (waitsForEtcd: boolean): Promise<Entered> => {
@@ -114,7 +116,9 @@ export async function enterQueue(
   }
 }
 
-/** Whether the contender waits for a single queue, in which the server can report its turn. */
+/**
+ * Whether the contender waits in a single queue, so that the server can notify it when it acquires the key.
+ */
 export function awaitsNotification(
   { entry, front }: Entered,
   { shared, others, blocking = true }: Turn,
@@ -139,7 +143,7 @@ export async function waitForTurn(
   // The initial listing is usable only if there are no other queues to wait for. Otherwise it is outdated by
   // then.
   let front = others.length === 0 ? entered.front : undefined;
-  // The newest revision known: the queue is never read as of an older one. Undefined if none is known.
+  // The latest known revision, if any. Later reads of the queue must be at least this recent.
   let since: number | undefined = token;
   if (notification !== undefined) {
     onWait?.();
@@ -215,9 +219,9 @@ async function latest<T>(read: () => Promise<T>, signal: AbortSignal): Promise<T
 }
 
 /**
- * Waits until an entry seen at `revision` is gone, and resolves with the revision of its delete, or undefined
- * if history no longer has that. Each contender watches a single entry, so that a release wakes one, not all.
- * Others may still be ahead, so the caller looks again.
+ * Waits for the deletion of an entry seen at `revision`. Resolves with the revision of the delete, or
+ * undefined if it was compacted. Each contender watches a single entry, so a release wakes only one waiter.
+ * Other entries may still be ahead, so the caller must read the queue again.
  */
 function goneAfter(
   client: QueueClient,
@@ -230,8 +234,8 @@ function goneAfter(
 }
 
 /**
- * Resolves with the revision of the next delete that a watch with these options sees, or undefined if the
- * history was compacted: then the caller looks again.
+ * Watches for the next delete and resolves with its revision. Resolves with undefined after a compaction, in
+ * which case the caller must read the queue again.
  */
 export async function waitForDelete(
   client: QueueClient,

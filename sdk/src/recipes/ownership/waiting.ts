@@ -52,7 +52,7 @@ export async function whileWaiting<T>(
   try {
     return await work(stop);
   } catch (error) {
-    // Once stopped, report the reason for that, not the error that the stopping caused.
+    // After an abort, throw the abort reason instead of the error that the abort caused.
     throw withCallers(stop.signal.aborted ? stop.signal.reason : error);
   } finally {
     deadline.cancel();

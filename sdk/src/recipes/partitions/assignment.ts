@@ -1,4 +1,4 @@
-/** A worker of a group, as an assignment sees it. */
+/** A worker, as input to the partition assignment. */
 export interface Share {
   readonly id: string;
   /** Its share of the partitions relative to the other workers; 0 for none. */
@@ -9,11 +9,11 @@ export interface Share {
 export type Assignment = ReadonlyMap<string, readonly number[]>;
 
 /**
- * Assigns the partitions 0 to `count` - 1 to the workers, after these or `count` have changed.
+ * Assigns partitions 0 to `count` - 1 to the workers, after the set of workers or `count` has changed.
  *
- * Invariants: the result depends on the arguments alone. Every partition has one worker, and each worker its
- * share by weight, give or take one. A partition moves only if its worker is gone or had too many: so once
- * nothing changes, nothing moves.
+ * Invariants: the result is deterministic. Every partition has one worker, and each worker gets its weighted
+ * share, plus or minus one. A partition moves only if its worker has left or had too many, so a stable group
+ * keeps its assignment.
  */
 export function assign(before: Assignment, workers: readonly Share[], count: number): Assignment {
   const taken = new Set<number>();

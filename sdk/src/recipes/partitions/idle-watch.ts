@@ -14,10 +14,7 @@ export class IdleWatch {
   #timer: NodeJS.Timeout | undefined;
   #times = 0;
 
-  /**
-   * `root` is the key of the group. Without `onIdle`, the process warns once for each time that the worker
-   * has become idle.
-   */
+  /** `root` is the group's key. If `onIdle` is not given, one process warning is emitted per idle period. */
   constructor(root: string, onIdle: ((reason: QuorateError) => void) | undefined) {
     this.#root = root;
     this.#notify = onIdle ?? ((reason) => this.#warn(reason));

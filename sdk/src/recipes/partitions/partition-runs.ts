@@ -32,7 +32,7 @@ export interface PartitionRunsOptions extends RunListeners {
  */
 export class PartitionRuns {
   readonly #options: PartitionRunsOptions;
-  /** By partition, the controller that stops its run. */
+  /** The abort controller of each running partition. */
   readonly #runs = new Map<number, AbortController>();
   readonly #owned = new Map<number, Partition>();
   /** One warning shared by all partitions, of which there may be thousands. */
@@ -52,13 +52,13 @@ export class PartitionRuns {
     return this.#runs.size;
   }
 
-  /** The partitions that it owns, by number. */
+  /** The partitions that this worker owns, in ascending order. */
   get owned(): readonly Partition[] {
     const owned = [...this.#owned.values()].filter(({ signal }) => !signal.aborted);
     return owned.sort((a, b) => a.id - b.id);
   }
 
-  /** Whether it was assigned partitions and owns none of them. */
+  /** Whether the worker has been assigned partitions but has acquired none of them. */
   get isIdle(): boolean {
     return this.#wanted.size > 0 && this.owned.length === 0;
   }
@@ -104,7 +104,10 @@ export class PartitionRuns {
     onChange();
   }
 
-  /** Resolves once the partition has to be given up and the work on it has ended or used up `drainMs`. */
+  /**
+   * Runs the work for a partition. Resolves once the partition must be released and the work has either
+   * returned or exceeded `drainMs`.
+   */
   async #work(signal: AbortSignal, partition: Partition): Promise<void> {
     const { drainMs, sessions, work, onChange } = this.#options;
     this.#owned.set(partition.id, partition);
@@ -112,7 +115,7 @@ export class PartitionRuns {
     try {
       const ended = Promise.resolve(work(signal, partition));
       const stopped = abortOf(signal);
-      // Work that has ended by itself keeps its partition.
+      // The worker keeps the partition even if the work function returns early.
       await Promise.all([Promise.race([ended, stopped]), stopped]);
       await atMost(ended, drainMs, sessions.closed);
     } finally {
@@ -122,7 +125,7 @@ export class PartitionRuns {
   }
 }
 
-/** Waits for `work`, but no longer than `ms`, and not once `closed` is aborted; the work itself goes on. */
+/** Waits for `work` until `ms` elapses or `closed` is aborted. Does not cancel `work`. */
 function atMost(work: Promise<unknown>, ms: number, closed: AbortSignal): Promise<unknown> {
   return new Promise((resolve, reject) => {
     const deadline = new Deadline(ms, () => resolve(undefined));

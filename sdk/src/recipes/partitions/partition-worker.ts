@@ -18,7 +18,10 @@ import type { Partition } from "./partition.js";
 import { PartitionRuns } from "./partition-runs.js";
 import { Planner } from "./planner.js";
 
-/** A leaving worker gives others `drainMs` plus this many times `settleMs` to take over its partitions. */
+/**
+ * A leaving worker waits up to `drainMs` + HAND_OVER_TIMES * `settleMs` for others to take over its
+ * partitions.
+ */
 const HAND_OVER_TIMES = 8;
 
 /** The parts of a worker. */
@@ -184,7 +187,7 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
     if (this.#failure !== undefined) throw this.#failure.reason;
   }
 
-  /** Resolves once no run is left and `isToWork` returns false; after `ms` at the latest. */
+  /** Waits up to `ms` until all partition runs have ended and `isToWork` returns false. */
   async #ended(ms: number, isToWork: () => boolean): Promise<void> {
     await new Promise<void>((resolve) => {
       const deadline = new Deadline(ms, resolve);
@@ -236,7 +239,9 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
   }
 }
 
-/** Ten characters: a collision within a group would take some ten million workers. */
+/**
+ * Returns a random ten-character ID. Collisions become likely only at about ten million workers per group.
+ */
 function randomId(): string {
   return Math.random().toString(36).slice(2, 12).padEnd(10, "0");
 }

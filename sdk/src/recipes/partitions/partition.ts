@@ -14,7 +14,7 @@ interface Assigned {
  * cluster rejects writes from a former owner that was paused or notified late.
  */
 export class Partition extends Held {
-  /** Its number, from 0. */
+  /** The zero-based partition number. */
   readonly id: number;
   /** Revision of the assignment that gave it to this worker. */
   readonly epoch: number;

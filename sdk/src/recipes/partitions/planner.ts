@@ -5,12 +5,12 @@ import { DISTURBED_PAUSE_MS } from "../../process/retry.js";
 import type { SessionSource } from "../ownership/queue-client.js";
 import type { Group } from "./group.js";
 
-/** Partitions wait at most this many times `settleMs` while workers keep coming and going. */
+/** The maximum rebalancing delay while workers keep joining and leaving, as a multiple of `settleMs`. */
 const SETTLE_TIMES_MAX = 5;
 
 /**
- * Milliseconds that each worker waits longer than the one before it, so that usually only one writes the
- * assignment.
+ * The stagger between the workers' attempts to write the assignment, in milliseconds, so that usually only
+ * one writes it.
  */
 const TURN_MS = 50;
 const TURNS_MAX = 20;
@@ -20,10 +20,10 @@ export interface PlannerOptions {
   readonly sessions: SessionSource;
   /** The key of the assignment. */
   readonly path: string;
-  /** The id of the worker that it belongs to. */
+  /** The ID of the worker that runs this planner. */
   readonly id: string;
   readonly settleMs: number;
-  /** The group as it is known now. */
+  /** Returns the latest known state of the group. */
   readonly group: () => Group;
 }
 
@@ -47,7 +47,7 @@ export class Planner {
     this.#refusals = new RefusalWarning(`partitions ${options.path}: no partition can be assigned`);
   }
 
-  /** Why the last assignment was not written, if it was refused. */
+  /** The error from the last assignment write, if the cluster rejected it. */
   get refusal(): QuorateError | undefined {
     return this.#refusals.refusal;
   }
@@ -91,10 +91,10 @@ export class Planner {
       const client = await sessions.onSession("partitions", { signal });
       await this.#refusals.of(client.put(path, next, { ifModRevision: epoch }));
     } catch (error) {
-      // Another worker has written an assignment, and the group will show it soon.
+      // Another worker wrote an assignment first. It will arrive with the next group update.
       if (signal.aborted || error instanceof CompareFailed) return;
     }
-    // Until the group shows the assignment, the write may have failed: try again.
+    // The write may have failed, so schedule a retry until the new assignment is observed.
     if (!signal.aborted) this.#wait(DISTURBED_PAUSE_MS);
   }
 }

@@ -63,7 +63,7 @@ export class MessageQueue extends Handle {
   readonly #claimants = new WeakMap<QueueClient, Claimant>();
   /** How many messages may be sent before the length is measured again. */
   #credit = 0;
-  /** Pending while the length is measured. */
+  /** Set while a read of the queue's length is in flight. */
   #measuring: Promise<void> | undefined;
   /** Why the last measurement failed. */
   #lastError: QuorateError | undefined;
@@ -317,7 +317,7 @@ export class MessageQueue extends Handle {
   }
 }
 
-/** What the concurrent consumers of one call share. */
+/** State shared by the concurrent consumers of one `consume` call. */
 interface Consuming {
   readonly work: OwnedWork<Message, unknown>;
   readonly stopped: AbortSignal;
@@ -331,11 +331,11 @@ interface Consuming {
   left: number;
 }
 
-/** Works on a message, and reports its outcome. Resolves with whether the message is done. */
+/** Processes a message and reports the outcome. Resolves with whether the message was acknowledged. */
 async function processMessage(message: Message, consuming: Consuming): Promise<boolean> {
   const { work, stopped, failing } = consuming;
   const { retryDelayMs = 1_000, onFailure } = failing;
-  // No time limit: a message whose outcome is not reported would be worked on again.
+  // Use no timeout, because the message would be redelivered if its outcome were not reported.
   const timeoutMs = Number.POSITIVE_INFINITY;
   const stop = lazyAbortController(() => message.signal.aborted);
   const forget = abortWith(stop, [message.signal, stopped]);
@@ -384,8 +384,8 @@ function untilReported(report: Promise<void>, { stopped, departures }: Consuming
 const REASON_UNITS_MAX = 1_000;
 
 /**
- * The text of an error in a form that can be stored. Never throws: the message must be delivered again,
- * whatever the work threw.
+ * Converts a thrown value to a string that can be stored. Never throws, because the message must be requeued
+ * regardless of what was thrown.
  */
 function reasonOf(error: unknown): string {
   try {

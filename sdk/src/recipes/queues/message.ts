@@ -46,7 +46,7 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
    * must wait for it.
    */
   #retried: Promise<unknown> | undefined;
-  /** Once the message is no longer held, resolves when its claim is gone. */
+  /** Resolves once this receiver's lock on the message has been deleted after a release. */
   #givenBack: Promise<void> = Promise.resolve();
 
   constructor(

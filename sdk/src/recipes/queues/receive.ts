@@ -84,8 +84,8 @@ export class Claimant {
   }
 
   /**
-   * Waits for a message, and claims it. Rejects once the signal is aborted; a claim that was under way then
-   * is given back.
+   * Waits for a message and locks it for this receiver. If the signal is aborted, rejects and releases any
+   * lock that was being acquired.
    */
   next(signal: AbortSignal): Promise<Claim> {
     return new Promise((resolve, reject) => {

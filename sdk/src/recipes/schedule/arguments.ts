@@ -5,12 +5,12 @@ import { runOptions } from "../ownership/arguments.js";
 import { CronSchedule } from "./cron-schedule.js";
 import type { CronOptions } from "./options.js";
 
-/** A cron pattern: five fields, or six with seconds first. */
+/** Validates a cron pattern: five fields, or six with seconds first. */
 export function cronPattern(value: unknown): string {
   return validated(nonEmptyText(value), (pattern) => new CronSchedule(pattern, "UTC"));
 }
 
-/** The name of a time zone that this machine knows. */
+/** Validates a time zone name against those known to this machine. */
 function timezone(value: unknown): string {
   return validated(nonEmptyText(value), (name) => new Intl.DateTimeFormat("en", { timeZone: name }));
 }

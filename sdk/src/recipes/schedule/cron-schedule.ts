@@ -1,6 +1,6 @@
 import { Cron } from "croner";
 
-/** The times at which something is due. */
+/** Computes the scheduled times of a cron pattern. */
 export class CronSchedule {
   readonly #cron: Cron;
 

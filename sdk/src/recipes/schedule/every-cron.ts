@@ -22,7 +22,7 @@ const CLOCKS_DIFFER_MAX_MS = 600_000;
 
 /** One run of the work. Pass it as `fence` with every write that only this run may do. */
 export interface CronRun extends Ownership {
-  /** When it was due. */
+  /** The scheduled time of this run. */
   readonly at: Date;
 }
 

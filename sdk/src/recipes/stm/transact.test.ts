@@ -22,7 +22,7 @@ afterEach(async () => {
   node.stop();
 });
 
-/** Adds one to a counter, and returns what it is then. */
+/** Increments a counter and returns the new value. */
 const increment =
   (path: string) =>
   async (tx: Transaction): Promise<number> => {

@@ -14,7 +14,7 @@ import type { Turns } from "./turns.js";
 
 /** The client methods that a transaction uses. */
 export interface TransactionClient {
-  /** Reads a key, and says as of which revision. */
+  /** Reads a key, and also returns the revision of the read. */
   read(path: string, options: ReadOptions): Promise<GetOutcome>;
   txn(spec: TxnSpec, options: MutationOptions): Promise<TxnOutcome>;
   /** Default deadline of one operation, in milliseconds. */
@@ -39,7 +39,7 @@ interface Write {
 export class Transaction extends Handle {
   readonly #client: TransactionClient;
   readonly #options: () => ReadOptions;
-  /** The store at the revision of all reads; undefined before the first one. */
+  /** The snapshot that all reads use. Undefined before the first read. */
   #snapshot: Promise<Snapshot> | undefined;
   readonly #reads = new Map<string, Promise<Entry | undefined>>();
   readonly #writes = new Map<string, Write>();
@@ -120,9 +120,9 @@ export class Transaction extends Handle {
   }
 
   /**
-   * The transaction that applies all writes if nothing that was read has changed, and otherwise reads that
-   * again. Undefined if there is nothing to write, since reads of one revision need no confirmation. Rejects
-   * with the error of the first failed read, even if the function has caught it.
+   * Builds the commit transaction, which applies all writes if the read set is unchanged, and otherwise reads
+   * those keys again. Returns undefined if there are no writes, since reads from one snapshot need no
+   * validation. Rejects with the error of the first failed read, even if the application caught it.
    */
   async spec(): Promise<TxnSpec | undefined> {
     const read = await Promise.all(
