@@ -62,7 +62,7 @@ const loaders: Readonly<Record<string, () => Promise<Command | CommandGroup>>> =
   complete: async () => (await import("./commands/complete.js")).complete,
 };
 
-/** Every command, in the order of the help. */
+/** Loads all commands, in the order in which the help lists them. */
 export function loadCatalogue(): Promise<Catalogue> {
   return Promise.all(Object.values(loaders).map((load) => load()));
 }

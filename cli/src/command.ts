@@ -37,7 +37,7 @@ export interface Command {
   readonly details?: string;
   readonly positionals?: Positionals;
   readonly options?: Options;
-  /** What may follow `--`, as shown in the usage; if absent, nothing may. */
+  /** Usage text for the arguments after `--`. If omitted, the command takes no such arguments. */
   readonly afterDashes?: string;
   /**
    * Set if the command does not connect to a cluster. With `true` it takes no global options; with `prints`,
@@ -70,7 +70,7 @@ export interface CommandGroup {
 /** All commands of `quorate`. */
 export type Catalogue = readonly (Command | CommandGroup)[];
 
-/** Defines a command whose `run` gets its arguments with the types that follow from their definitions. */
+/** Defines a command, inferring the argument types of `run` from the declared options and positionals. */
 export function defineCommand<
   const P extends Positionals = Record<never, never>,
   const O extends Options = Record<never, never>,

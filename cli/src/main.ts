@@ -10,7 +10,7 @@ enableCompileCache(process.env);
 void main(process.argv.slice(2));
 
 async function main(argv: readonly string[]): Promise<void> {
-  // Loaded only now: static imports would load everything before the first line runs and listens for signals.
+  // Import dynamically, because static imports would be evaluated before the signal handlers are installed.
   const [{ runCli }, { processTerminal }] = await Promise.all([
     import("./program.js"),
     import("./process-terminal.js"),

@@ -4,7 +4,7 @@ import { exitCode, signalExitCode } from "./errors/exit-code.js";
 import { wholeInput } from "./files/whole-input.js";
 import type { Terminal } from "./terminal.js";
 
-/** The terminal of this process. */
+/** Creates a Terminal backed by the standard streams of this process. */
 export function processTerminal(): Terminal {
   const closing = new AbortController();
   let failure: CommandFailure | undefined;
@@ -14,7 +14,7 @@ export function processTerminal(): Terminal {
     failure ??= outputFailure(error);
     closing.abort(failure);
   });
-  // There is nowhere left to report that stderr is gone, and the exit code still tells how the command ended.
+  // Ignore errors on stderr, since they cannot be reported. The exit code still shows the outcome.
   process.stderr.on("error", () => {});
   return {
     out(data) {
@@ -78,8 +78,8 @@ export function processTerminal(): Terminal {
 }
 
 /**
- * The failure for an error of stdout. A reader that closes the pipe early (`quorate ls | head -1`) causes no
- * message, and the exit code is that of SIGPIPE, as for any other command in such a pipe.
+ * Converts a stdout error to a command failure. If the reader closed the pipe early (`quorate ls | head -1`),
+ * the command exits silently with the SIGPIPE exit code, like other Unix tools.
  */
 function outputFailure(error: NodeJS.ErrnoException): CommandFailure {
   if (error.code === "EPIPE") return new CommandFailure(signalExitCode("SIGPIPE"), "", { cause: error });

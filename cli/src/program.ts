@@ -129,8 +129,8 @@ function environmentOf({ local, keepsContexts }: Command, { env }: Terminal): Te
 }
 
 /**
- * The terminal of a command run by `quorate shell`: stdin belongs to the shell, whose global options apply to
- * the command.
+ * Creates the terminal for a command run inside `quorate shell`. The command inherits the shell's global
+ * options but not its stdin.
  */
 function nestedTerminal(terminal: Terminal, options: GlobalOptions): Terminal {
   const inherited = {
@@ -143,7 +143,7 @@ function nestedTerminal(terminal: Terminal, options: GlobalOptions): Terminal {
   };
   return {
     ...terminal,
-    // A pager would take the keyboard from the shell.
+    // Disable the pager, which would compete with the shell for keyboard input.
     rows: undefined,
     env: { ...terminal.env, ...inherited },
     input: () => {

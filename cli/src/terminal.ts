@@ -1,4 +1,4 @@
-/** Where a command's output goes and its input comes from: the process's streams, or a test's. */
+/** A command's input and output streams. Tests substitute an in-memory implementation. */
 export interface Terminal {
   /**
    * Writes to stdout.
@@ -28,7 +28,7 @@ export interface Terminal {
   readonly isStderrTerminal: boolean;
   /** Whether stdout is a terminal. */
   readonly interactive: boolean;
-  /** How many characters fit on a line of stdout; undefined when it is no terminal. */
+  /** The terminal width in characters, or undefined if stdout is not a terminal. */
   readonly columns: number | undefined;
   /** The screen height in lines; undefined if stdout is not a terminal, or inside `quorate shell`. */
   readonly rows: number | undefined;

@@ -1,6 +1,6 @@
 import type { Entry } from "@quorate/sdk";
 
-/** An entry at revision 3, for tests of the output. */
+/** Creates an entry at revision 3 for output tests. */
 export function entry(path: string, value: string | Uint8Array, user = ""): Entry {
   const bytes = typeof value === "string" ? new TextEncoder().encode(value) : value;
   return {

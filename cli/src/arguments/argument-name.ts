@@ -1,4 +1,7 @@
-/** How errors name an argument: an option as `--limit`, a positional argument in capitals, as in the help. */
+/**
+ * Formats an argument's name for errors as the help does: `--limit` for an option, upper case for a
+ * positional argument.
+ */
 export function argumentName(name: string): string {
   return name === name.toUpperCase() ? name : `--${name}`;
 }

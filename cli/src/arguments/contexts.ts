@@ -17,8 +17,8 @@ export interface Contexts {
 }
 
 /**
- * The file of contexts: `QUORATE_CONTEXTS`, else `quorate/contexts.json` in the user's configuration
- * directory; undefined for a user without a home directory.
+ * Returns the path of the contexts file: `QUORATE_CONTEXTS` if set, otherwise `quorate/contexts.json` in the
+ * user's configuration directory. Returns undefined if the user has no home directory.
  */
 export function contextsPath(env: Terminal["env"]): string | undefined {
   if (env.QUORATE_CONTEXTS) return env.QUORATE_CONTEXTS;

@@ -13,10 +13,10 @@ export const DURATION_MS_MAX = 24 * 60 * 60 * 1_000;
 const BARE_SECONDS_MAX = 999;
 
 /**
- * Milliseconds of a duration such as `500ms`, `5s`, `1m30s` or `2h`; a bare number means seconds, and is
- * refused if large.
+ * Parses a duration such as `500ms`, `5s`, `1m30s` or `2h` into milliseconds. A number without a unit means
+ * seconds, and is rejected if it is large.
  *
- * @throws CommandFailure (usage) when `text` is not a duration, is not positive, or is over `maxMs`.
+ * @throws CommandFailure (usage) when `text` is not a duration, is not positive, or exceeds `maxMs`.
  */
 export function parseDurationMs(name: string, text: string, maxMs = DURATION_MS_MAX): number {
   const trimmed = text.trim();

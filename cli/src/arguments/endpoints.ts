@@ -13,10 +13,11 @@ interface EndpointOption {
 const ownEndpoints: EndpointOption = { name: "endpoints", port: 7400 };
 
 /**
- * The endpoints of comma-separated lists as `host:port`, in order, without duplicates. The port is optional;
- * `http://host:port/`, `https://host:port`, `dns:///host` and a bare IPv6 address are accepted too.
+ * Parses comma-separated endpoints into `host:port` form, keeping their order and dropping duplicates. The
+ * port is optional; `http://host:port/`, `https://host:port`, `dns:///host` and a bare IPv6 address are
+ * accepted too.
  *
- * @throws CommandFailure (usage) when there is none, or one is invalid.
+ * @throws CommandFailure (usage) if the list is empty or an endpoint is invalid.
  */
 export function parseEndpoints(lists: readonly string[], option = ownEndpoints): string[] {
   const given = lists.flatMap((list) => list.split(/[,;]/)).map((endpoint) => endpoint.trim());

@@ -94,7 +94,7 @@ export function globalOptionsOf({ local }: { readonly local?: true | "prints" })
 
 /** The validated global options. */
 export interface GlobalOptions {
-  /** Where to connect, `host:port` each. */
+  /** The endpoints to connect to, as `host:port`. */
   readonly endpoints: string[];
   /** How long one request may take, in milliseconds. */
   readonly timeoutMs: number;
@@ -111,8 +111,8 @@ export interface GlobalOptions {
   /** The context in use. */
   readonly context: string | undefined;
   /**
-   * The context's credentials and TLS settings, if they are withheld because the given endpoints are not the
-   * context's.
+   * The context's credentials and TLS settings. Set only if they were not applied because the user gave
+   * endpoints outside the context.
    */
   readonly reserved: Reserved | undefined;
 }
@@ -124,7 +124,7 @@ export interface Reserved extends Pick<GlobalOptions, "endpoints" | "token" | "t
   readonly flags: readonly string[];
 }
 
-/** The environment variable of an option: `QUORATE_TIMEOUT` for `timeout`. */
+/** Returns the environment variable for an option, such as `QUORATE_TIMEOUT` for `timeout`. */
 export function environmentVariable(name: string): string {
   return `QUORATE_${flagOf(name).replaceAll("-", "_").toUpperCase()}`;
 }
@@ -146,7 +146,7 @@ export const contextualOptions = [
 /** Options that apply only to the context's own cluster, unless the context is selected with `--context`. */
 const reservedOptions = ["tlsCa", "tlsCert", "tlsKey", "tlsServerName", "token"] as const;
 
-/** The value of an option, and where it was given, for messages. */
+/** An option's value and its source, which error messages mention. */
 interface Given {
   readonly text: string;
   readonly from: string;
@@ -212,7 +212,7 @@ export function readGlobalOptions(
       ? [`--${flagOf(name)}`]
       : [],
   );
-  // A context without endpoints belongs to no cluster, so its credentials apply to any.
+  // A context without endpoints is not tied to a cluster, so its credentials are used for any endpoint.
   const isElsewhere = named === undefined && flags.length > 0 && own.length > 0 && !areAmong(endpoints, own);
   const reserved =
     context !== undefined && isElsewhere

@@ -26,7 +26,7 @@ export interface Positional {
  */
 export interface Option {
   readonly type: "boolean" | "string";
-  /** One letter: `r` for `-r`. */
+  /** The single-letter alias, such as `r` for `-r`. */
   readonly short?: string;
   /** The placeholder for its value in the help. */
   readonly value?: string;
@@ -69,7 +69,9 @@ export type ArgumentsOf<P extends Positionals, O extends Options> = {
   readonly [Name in keyof P]: PositionalValue<P[Name]>;
 } & { readonly [Name in keyof O]: OptionValue<O[Name]> };
 
-/** The name on the command line, without dashes in front: `if-mod-revision` for `ifModRevision`. */
+/**
+ * Converts an option key to its flag name without leading dashes: `ifModRevision` becomes `if-mod-revision`.
+ */
 export function flagOf(key: string): string {
   return key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 }

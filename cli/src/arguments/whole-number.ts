@@ -3,12 +3,12 @@ import { exitCode } from "../errors/exit-code.js";
 import { argumentName } from "./argument-name.js";
 
 /**
- * The argument `name` as a whole number of at least `minimum`; undefined when it is absent.
+ * Parses the argument `name` as an integer of at least `minimum`. Returns undefined if it is absent.
  *
- * Options are read as strings and checked here, since yargs would turn `--revision abc` into NaN and carry
- * on.
+ * Options are read as strings and validated here, because yargs would silently turn `--revision abc` into
+ * NaN.
  *
- * @throws CommandFailure (usage) when it is not such a number.
+ * @throws CommandFailure (usage) if the value is invalid.
  */
 export function wholeNumber(name: string, text: string | undefined, minimum: number): number | undefined {
   if (text === undefined) return undefined;

@@ -30,7 +30,7 @@ export interface ClientContext {
   readonly clients?: ClientPool | undefined;
 }
 
-/** Connects, runs `use` and closes the client, or uses a client that commands share. */
+/** Runs `use` with a pooled client if possible. Otherwise opens a new client and closes it afterwards. */
 export async function withClient<T>(
   context: ClientContext,
   needs: ClientNeeds,
@@ -62,7 +62,8 @@ export async function withClient<T>(
 }
 
 async function open(options: GlobalOptions, needs: ClientNeeds): Promise<Quorate> {
-  // Loading the SDK takes most of a command's startup time, so help and usage errors do without it.
+  // Import the SDK lazily: it accounts for most of the startup time, and help and usage errors do not need
+  // it.
   const { connect } = await import("@quorate/sdk");
   return connect(options.endpoints, {
     session: needs.session !== "none",

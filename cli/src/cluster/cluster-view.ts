@@ -49,8 +49,8 @@ export function viewOf(
 }
 
 /**
- * One line for each node. Endpoints that did not answer and that no member advertises get a line only while
- * the members are unknown. See {@link strangers}.
+ * Builds one row per node. An unreachable endpoint that no member advertises gets a row only if the member
+ * list is unavailable. See {@link strangers}.
  */
 function nodeLines(members: readonly Member[], responses: ReadonlyMap<string, StatusResult>): NodeLine[] {
   const lines = new Map<string, NodeLine>();

@@ -19,7 +19,7 @@ const columns: readonly Column[] = [
   { heading: "HISTORY", align: "left", optional: true },
 ];
 
-/** The nodes of a cluster as a table, with the leader and unreachable nodes marked by colour. */
+/** Formats the nodes as a table, highlighting the leader and unreachable nodes. */
 export function nodeTable(nodes: readonly NodeLine[], { columns: widthMax, colors }: Screen = {}): string[] {
   const [headings = "", ...lines] = tableLines(
     columns,

@@ -21,7 +21,7 @@ export interface Survey extends Omit<ClusterView, "nodes"> {
   readonly nodes: readonly SurveyedNode[];
 }
 
-/** Surveys every node of a cluster repeatedly. Never throws for nodes that do not answer. */
+/** Polls the state of every node in a cluster. Unreachable nodes do not cause an error. */
 export class Surveyor implements AsyncDisposable {
   readonly #client: Quorate;
   readonly #configured: readonly string[];

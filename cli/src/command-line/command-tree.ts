@@ -36,8 +36,8 @@ export function optionsOf(topic: Topic): Options {
 }
 
 /**
- * A yargs instance that never prints or exits. The options are declared at its root, so they may precede the
- * name of the command.
+ * Creates a yargs instance that never prints or exits. Options are declared at the top level, so they may
+ * precede the command name.
  */
 export function parserOf(args: readonly string[], options: Options = {}): Argv {
   // Pass a directory explicitly: yargs defaults to the working directory, which may have been deleted.

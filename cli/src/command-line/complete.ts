@@ -15,7 +15,7 @@ export type Word = readonly [word: string, meaning: string];
 /** Replaces the word being typed, so that parsing shows which argument that word belongs to. */
 const CURSOR = "\0";
 
-/** What may come next on a command line; the last of the words is the one being typed, and may be empty. */
+/** Determines the possible completions of the last word, which is the one being typed and may be empty. */
 export function completionOf(words: readonly string[], catalogue: Catalogue): Completion {
   const typed = words.at(-1) ?? "";
   const prefix = /^--[^=]+=/.exec(typed)?.[0] ?? "";

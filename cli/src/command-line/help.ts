@@ -12,7 +12,7 @@ import {
 } from "./command-tree.js";
 import { wrapped } from "./wrap.js";
 
-/** Bounds of the text width, in columns: wider lines are hard to read, and in narrower ones nothing fits. */
+/** Maximum and minimum width of the help text, in columns, chosen for readability. */
 const WIDTH_MAX = 100;
 const WIDTH_MIN = 40;
 

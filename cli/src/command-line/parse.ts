@@ -18,7 +18,7 @@ import { rejectForeignCommand, unknownCommand, unknownOption, wrongUsage } from 
 /** The values of a command's arguments and options, by their keys in its definition. */
 export type Input = Readonly<Record<string, ArgumentValue>>;
 
-/** What a command line requests. */
+/** The action requested by a command line. */
 export type Request =
   | { readonly kind: "help"; readonly topic: Topic }
   | { readonly kind: "version" }
@@ -84,7 +84,7 @@ export function parseArguments(args: readonly string[], catalogue: Catalogue): P
     problem = message;
   });
   const { _, $0, ...argv } = dispatch(parser);
-  // An option has taken a word of the command's name as its value.
+  // Part of the command name was consumed as the value of an option.
   if (reached !== topic) problem = "the options must follow the name of the command";
   const valuesOf = (key: string): unknown[] => [argv[flagOf(key)] ?? []].flat();
 
@@ -115,7 +115,10 @@ export function parseArguments(args: readonly string[], catalogue: Catalogue): P
   return { topic, input, unknown: unknown?.replace(/=.*/s, ""), problem };
 }
 
-/** The words that are neither options nor values of global options. The name of the command comes first. */
+/**
+ * Returns the arguments that are neither options nor values of global options, starting with the command
+ * name.
+ */
 export function plainWords(args: readonly string[]): string[] {
   const { _ } = Parser(normalized(args, globalOptions), {
     narg: Object.fromEntries(Object.keys(globalOptions).map((key) => [flagOf(key), 1])),

@@ -11,7 +11,7 @@ const SHARING_MIN = 3;
 /** Matches the descriptions of path arguments, which the reference explains only once. */
 const pathArgument = /\ban absolute path$/i;
 
-/** The reference of the command line as Markdown: `docs/cli.md`, kept in sync by a test. */
+/** Generates the CLI reference as Markdown. A test checks that `docs/cli.md` matches it. */
 export function reference(catalogue: Catalogue): string {
   const listed = catalogue.filter((each) => !("hidden" in each));
   const single = listed.flatMap((each) => ("commands" in each ? [] : [linkTo(each.name)]));
@@ -64,7 +64,9 @@ const argumentsOf = (command: Command): Row[] =>
 
 type Rows = ReadonlyMap<string, Row>;
 
-/** The options or arguments that several commands share, by term, each with its most common description. */
+/**
+ * Finds the options or arguments that several commands share, and maps each to its most common description.
+ */
 function sharedRows(commands: readonly Command[], rowsOf: (command: Command) => Row[]): Rows {
   const counts = new Map<string, number>();
   const rows = commands.flatMap(rowsOf);
@@ -104,7 +106,7 @@ function sectionOf(command: Command, shared: Rows, sharedArguments: Rows): strin
   ];
 }
 
-/** The positional arguments of a command as names and descriptions. */
+/** Returns the name and description of each positional argument. */
 function positionalRows({ positionals = {} }: Command): Row[] {
   return Object.entries(positionals).map(([name, { describe, choices, default: usual }]) => [
     flagOf(name),
@@ -112,7 +114,7 @@ function positionalRows({ positionals = {} }: Command): Row[] {
   ]);
 }
 
-/** The options of a command as names and descriptions. */
+/** Returns the name and description of each option. */
 function optionRows(options: Options): Row[] {
   return Object.entries(options).map(([key, option]) => [
     optionTerm(key, option),

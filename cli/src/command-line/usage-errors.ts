@@ -6,7 +6,7 @@ import { exitCode } from "../errors/exit-code.js";
 import { optionsOf, type Topic, usageLine } from "./command-tree.js";
 import { answerOf, findForeignCommand, optionAdvice } from "./habits.js";
 
-/** A usage error that ends with the command's usage line. Messages of yargs are reworded. */
+/** Builds a usage error that ends with the command's usage line. Rewords messages that come from yargs. */
 export function wrongUsage(problem: string, command: Command): CommandFailure {
   const options = Object.entries(optionsOf(command));
   const find = (name: string) => options.find(([key, { short }]) => name === flagOf(key) || name === short);
@@ -32,7 +32,7 @@ export function wrongUsage(problem: string, command: Command): CommandFailure {
   return failure(command, `${text}; usage: ${usageLine(command)} (see ${helpCall(command)})`);
 }
 
-/** @throws CommandFailure that names the equivalent, if the words are a command of another tool. */
+/** @throws CommandFailure that suggests the Quorate equivalent, if the user typed another tool's command. */
 export function rejectForeignCommand(words: readonly string[], group: CommandGroup | undefined): void {
   const habit = words.length > (group === undefined ? 0 : 1) ? findForeignCommand(words) : undefined;
   if (habit === undefined) return;
@@ -44,7 +44,7 @@ export function rejectForeignCommand(words: readonly string[], group: CommandGro
   throw failure(undefined, `"${typed}" is a command of ${tool}; ${advice}`);
 }
 
-/** The error for words that name no command, or only a group. */
+/** Builds the error for an unknown command, or for a group given without a subcommand. */
 export function unknownCommand(
   words: readonly string[],
   group: CommandGroup | undefined,
@@ -82,7 +82,7 @@ function helpCall(topic: Topic): string {
   return `\`quorate ${topic === undefined ? "" : `${topic.name} `}--help\``;
 }
 
-/** The known name that was probably meant; undefined when none is close. */
+/** Returns the known name closest to a misspelled one, or undefined if none is close. */
 function nearest(name: string, known: readonly string[]): string | undefined {
   const near = known
     .map((each) => ({ each, edits: each.startsWith(name) && name.length > 1 ? 0 : editsBetween(name, each) }))
@@ -91,7 +91,7 @@ function nearest(name: string, known: readonly string[]): string | undefined {
   return near[0]?.each;
 }
 
-/** The edit distance, except that two swapped letters count as one edit. */
+/** Computes the edit distance, counting a transposition as one edit. */
 function editsBetween(typed: string, known: string): number {
   const edits = leven(typed, known);
   const letters = (word: string): string => [...word].sort().join("");

@@ -1,4 +1,4 @@
-/** Wraps a text to a width, between words. A word longer than a line stays whole. */
+/** Wraps text at word boundaries. Words longer than `width` are not split. */
 export function wrapped(text: string, width: number): string[] {
   const lines: string[] = [];
   for (const word of text.split(" ")) {

@@ -5,7 +5,7 @@ import { withClient } from "../client/client.js";
 import { type CommandContext, defineCommand } from "../command.js";
 import { type Completion, completionOf, type Word } from "../command-line/complete.js";
 
-/** How long a suggestion may take, in milliseconds. */
+/** The timeout for fetching completion candidates, in milliseconds. */
 const SUGGESTION_TIMEOUT_MS = 700;
 /** The maximum number of completion candidates to show. */
 const CANDIDATES_MAX = 200;
@@ -26,7 +26,7 @@ export const complete = defineCommand({
   },
 });
 
-/** The candidates for the last of these words, with their meanings. */
+/** Returns the completion candidates for the last word, with their descriptions. */
 export async function candidatesFor(
   words: readonly string[],
   context: CommandContext,
@@ -44,8 +44,8 @@ export async function candidatesFor(
 }
 
 /**
- * Asks the cluster that the command line refers to. Never reports an error, which would disturb the person
- * typing.
+ * Fetches candidates from the cluster that the command line refers to. Errors are suppressed so that they do
+ * not interrupt typing.
  */
 async function liveWords(
   { completes, input }: Extract<Completion, { kind: "live" }>,

@@ -6,7 +6,7 @@ const shells = ["bash", "zsh", "fish"] as const;
 type Shell = (typeof shells)[number];
 
 /**
- * `quorate completion SHELL`: a script that lets a shell complete commands, options, keys, members and
+ * `quorate completion SHELL`: prints a shell completion script for commands, options, keys, members and
  * leases.
  */
 export const completion = defineCommand({

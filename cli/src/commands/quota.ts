@@ -103,7 +103,7 @@ const quotaRemove = defineCommand({
   },
 });
 
-/** `quorate quota …`: limits on what subtrees may hold. */
+/** `quorate quota …`: manages subtree quotas. */
 export const quota: CommandGroup = {
   name: "quota",
   summary: "Manage quotas, which limit the size of subtrees",

@@ -70,7 +70,7 @@ async function atPrompt(session: Session): Promise<ExitCode> {
   }
 }
 
-/** The next line; undefined at the end of the input, and an empty one after Ctrl-C. */
+/** Reads the next line. Returns undefined at the end of input, and "" after Ctrl-C. */
 function nextLine(reader: Interface): Promise<string | undefined> {
   return new Promise((resolve) => {
     reader.once("close", () => resolve(undefined));

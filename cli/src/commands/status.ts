@@ -5,7 +5,7 @@ import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
 import { count } from "../output/quantity.js";
 
-/** `quorate status`: every node, its role and progress; exits with 3 when no node leads. */
+/** `quorate status`: shows the role and progress of each node. Exits with code 3 if there is no leader. */
 export const status = defineCommand({
   name: "status",
   summary: "Show every node: role, term, revision; exits 3 if there is no leader",

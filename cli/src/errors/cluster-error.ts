@@ -2,7 +2,7 @@ import { errorDefinitions, QuorateError } from "@quorate/sdk";
 import { CommandFailure } from "./command-failure.js";
 import { type ExitCode, exitCode } from "./exit-code.js";
 
-/** The exit code for an error: the one that the SDK's `errorDefinitions` give for its code. */
+/** Maps an error to an exit code using the SDK's `errorDefinitions`. */
 export function exitCodeOf(error: unknown): ExitCode {
   if (error instanceof CommandFailure) return error.exitCode;
   return error instanceof QuorateError ? errorDefinitions[error.code].exitCode : exitCode.failed;

@@ -1,7 +1,7 @@
 /** Ends the command with a user-facing message and an exit code, without a stack trace. */
 export class CommandFailure extends Error {
   override readonly name = "CommandFailure";
-  /** The exit code of the process: one from `exit-code.ts`, or that of a command that it ran. */
+  /** The process exit code: either a code from `exit-code.ts` or a child command's exit code. */
   readonly exitCode: number;
 
   /** `message` is one line without a final period, and says what to do. */

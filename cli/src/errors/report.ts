@@ -19,7 +19,7 @@ export async function reportFailure(error: unknown, terminal: Terminal): Promise
   const advice = adviceFor(error);
   terminal.error(`quorate: ${oneLine(message)}${advice === undefined ? "" : ` (${advice})`}`);
   if (terminal.env.QUORATE_DEBUG === "1" && error instanceof Error) terminal.error(error.stack ?? "");
-  // An error of the operating system, such as an unwritable file, is not a defect.
+  // System errors, such as an unwritable file, are not reported as bugs.
   const isOfSystem = error instanceof Error && "syscall" in error;
   if (!(error instanceof QuorateError) && !isOfSystem) {
     terminal.error("quorate: this is a bug; QUORATE_DEBUG=1 shows where it happened");

@@ -1,11 +1,11 @@
 import { CommandFailure } from "./command-failure.js";
 
-/** The exit codes of shells for a command that cannot be found, or cannot be run. */
+/** The conventional shell exit codes for "command not found" and "cannot execute". */
 const NOT_FOUND_EXIT_CODE = 127;
 const NOT_EXECUTABLE_EXIT_CODE = 126;
 
 /**
- * Why a command that `quorate` was to run did not start: `code` and `reason` are those of the system's error.
+ * Builds the error for a child command that failed to start. `code` and `reason` come from the system error.
  */
 export function startFailure(program: string, code: string, reason: string, cause?: unknown): CommandFailure {
   return code === "ENOENT"

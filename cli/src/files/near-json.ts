@@ -2,7 +2,7 @@ import type { Document, Scalar } from "yaml";
 
 type Yaml = Pick<typeof import("yaml"), "visit" | "isScalar" | "isCollection">;
 
-/** Numbers that JavaScript and Python print, but JSON does not have. */
+/** Non-finite numbers, which JavaScript and Python print but which are not valid JSON. */
 export const nonFinite = /^[-+]?(?:NaN|Infinity)$/;
 
 /** A comment after a JSON literal: YAML reads both as one string. */
@@ -14,9 +14,9 @@ export function isJsonPair(yaml: Yaml, map: unknown, key: unknown): boolean {
 }
 
 /**
- * YAML accepts most mistakes in JSON, and reads something that the author did not mean. Describes the first
- * such place, or returns undefined. Forms that YAML reads as intended, such as `{requests: 100,}`, pass.
- * `isJson`: the file's name says that it is JSON, so a string value needs quotes.
+ * Detects JSON typos that YAML would accept with an unintended meaning. Describes the first one, or returns
+ * undefined. Harmless forms, such as `{requests: 100,}`, are allowed. Set `isJson` if the file name indicates
+ * JSON; string values must then be quoted.
  */
 export function misreadJson(yaml: Yaml, document: Document, isJson: boolean): string | undefined {
   const isPlainString = (node: unknown): node is Scalar<string> =>

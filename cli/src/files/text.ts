@@ -35,8 +35,8 @@ export function textIn(bytes: Uint8Array, what: string): string {
 }
 
 /**
- * A suffix for error messages that names characters pasted from editors, web pages or chats that JSON and
- * YAML do not accept; "" if there are none.
+ * Returns an error message suffix that names any characters, typically pasted from an editor, web page or
+ * chat, that JSON and YAML do not accept. Returns "" if there are none.
  */
 export function strayCharacterHint(text: string): string {
   if (/\r[^\n]/.test(text)) return "; it has CR-only line endings: save it with LF or CRLF line endings";
@@ -79,8 +79,8 @@ async function* inUtf8(input: AsyncIterable<Uint8Array>, what: string): AsyncGen
 }
 
 /**
- * The lines of a text, as it is read. @throws CommandFailure (usage) that names the line, or says why it
- * cannot be read.
+ * Yields the lines of a text stream. @throws CommandFailure (usage) if a line is invalid or the input cannot
+ * be read.
  */
 export async function* linesIn(input: AsyncIterable<Uint8Array>, what: string): AsyncGenerator<string> {
   let number = 0;

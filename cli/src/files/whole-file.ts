@@ -37,7 +37,10 @@ export async function writeWhole<Result>(
   return result;
 }
 
-/** The path with links resolved, which need not exist; undefined for anything but a regular file. */
+/**
+ * Resolves symlinks in `path`. Returns `path` unchanged if it does not exist, and undefined if it exists but
+ * is not a regular file.
+ */
 function fileBehind(path: string): string | undefined {
   try {
     return statSync(path).isFile() ? realpathSync(path) : undefined;

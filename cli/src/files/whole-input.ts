@@ -38,7 +38,7 @@ export async function wholeFile(path: string, what: string): Promise<Uint8Array>
   }
 }
 
-/** The failure for an input longer than anything the cluster accepts. */
+/** Builds the error for input that exceeds the cluster's size limits. */
 export function tooLong(what: string): CommandFailure {
   return new CommandFailure(
     exitCode.usage,

@@ -10,7 +10,7 @@ export const colorChoices = ["auto", "always", "never"] as const;
 /** See {@link colorChoices}. */
 export type ColorChoice = (typeof colorChoices)[number];
 
-/** The colours of an output; NO_COLOR and FORCE_COLOR decide for `auto`, as in most programs. */
+/** Returns the colour functions for an output stream. In `auto` mode, honours NO_COLOR and FORCE_COLOR. */
 export function colorsFor(
   choice: ColorChoice,
   { interactive, env }: Pick<Terminal, "interactive" | "env">,

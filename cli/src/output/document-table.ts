@@ -1,12 +1,12 @@
 import { valueLine } from "./entry.js";
 import { type Column, tableLines } from "./table.js";
 
-/** The minimum width of a column whose later cells are still unknown. */
+/** The minimum column width in a streamed table, where later rows are not known in advance. */
 const GROWING_WIDTH_MIN = 12;
 /** The maximum width: one long value must not push all others off the screen. */
 const GROWING_WIDTH_MAX = 40;
 
-/** A document as a table: a row for each of its elements, or for each field if it is not a list. */
+/** Formats a document as a table, with one row per list element, or one row per field if it is not a list. */
 export function documentTable(document: object, elements: readonly object[] | undefined): string {
   if (elements === undefined) {
     const rows = Object.entries(document).map(([name, value]) => [name, cell(value)]);
@@ -24,7 +24,7 @@ export function documentTable(document: object, elements: readonly object[] | un
   return text(tableLines(columns, rows));
 }
 
-/** Prints rows one by one. A row with a new field gets new headings above it. */
+/** Prints a table incrementally. The header is printed again when a row introduces a new field. */
 export class GrowingTable {
   #names: readonly string[] = [];
   #widths: readonly number[] = [];
@@ -53,7 +53,7 @@ function column(name: string, numeric: boolean): Column {
   return { heading: heading(name), align: numeric ? "right" : "left" };
 }
 
-/** `MOD REVISION` for `modRevision`. */
+/** Converts a field name to a column heading: `modRevision` becomes `MOD REVISION`. */
 function heading(name: string): string {
   return name.replace(/(?<=[a-z])[A-Z]/g, " $&").toUpperCase();
 }

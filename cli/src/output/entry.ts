@@ -10,22 +10,22 @@ import type { Entry } from "@quorate/sdk";
 import { count } from "./quantity.js";
 import { fieldLines } from "./table.js";
 
-/** An entry's JSON. */
+/** Converts an entry to its JSON representation. */
 export function entryJson(entry: Entry): ExportRecord {
   return exportRecord(entry.path, valueJson(entry.value), entry);
 }
 
-/** An entry's JSON, with its value only on request. */
+/** Converts an entry to JSON, including the value only if `withValue` is set. */
 export function keyJson(entry: Entry, withValue: boolean): object {
   return withValue ? entryJson(entry) : { key: entry.path, ...exportMetadata(entry) };
 }
 
-/** The name of the user who made a change, if known. */
+/** Returns the JSON field for the author of a change, or an empty object if the author is unknown. */
 export function userJson(user: string): { readonly user?: string } {
   return user === "" ? {} : { user };
 }
 
-/** A value's JSON. */
+/** Converts a value to its JSON representation. */
 export function valueJson(value: Uint8Array): ExportedValue {
   return exportValue(value, (bytes) => Buffer.from(bytes).toString("base64"));
 }
@@ -39,15 +39,15 @@ export function valueLine(value: Uint8Array): string {
 }
 
 /**
- * A value as shown on a terminal, ending in a newline; undefined if it is not text. Control characters are
- * escaped, except those for layout.
+ * Formats a value for a terminal, with a trailing newline and with control characters other than whitespace
+ * escaped. Returns undefined for binary values.
  */
 export function valueOnScreen(value: Uint8Array): string | undefined {
   const text = decodeValue(value)?.replace(/(?!\n|\t)\p{Cc}/gu, escapeControl);
   return text === undefined || text.endsWith("\n") ? text : `${text}\n`;
 }
 
-/** An entry with all its metadata, one field per line. */
+/** Formats an entry and its metadata, one field per line. */
 export function entryFields(entry: Entry): string {
   const { path, createRevision, modRevision, version, lease, user, value } = entry;
   return fieldLines([

@@ -24,7 +24,7 @@ const columns: readonly Column[] = [
 /** The columns that are omitted when they are empty. */
 const sparse: ReadonlySet<string> = new Set(["SERVICE", "CLIENT", "REASON"]);
 
-/** The cells of an instance, for all columns. */
+/** Returns the table cells for a service instance, one per column. */
 export function instanceCells(instance: ListedInstance): string[] {
   const { service = "", id, address, status, weight, load, metadata, client, reason = "" } = instance;
   const pairs = Object.entries(metadata).map(([name, value]) => `${name}=${value}`);
@@ -32,7 +32,7 @@ export function instanceCells(instance: ListedInstance): string[] {
   return cells.map((cell) => valueLine(Buffer.from(String(cell))));
 }
 
-/** Instances as a table that fits the width. */
+/** Formats service instances as a table that fits the given width. */
 export function instanceTable(instances: readonly ListedInstance[], widthMax: number | undefined): string[] {
   const rows = instances.map(instanceCells);
   const isShown = columns.map(

@@ -1,8 +1,8 @@
 import type { Member } from "@quorate/sdk";
 
 /**
- * The warning that removing this member leaves no fault tolerance. Undefined if some remains, if the member
- * is not a voter, or if the cluster rejects the removal anyway.
+ * Returns a warning if removing this member would leave the cluster unable to tolerate a failure. Returns
+ * undefined if the member is not a voter, or if the cluster would reject the removal anyway.
  */
 export function lostTolerance(members: readonly Member[], named: string): string | undefined {
   const voters = members.filter(({ learner }) => !learner);

@@ -15,7 +15,8 @@ const columns: readonly Column[] = [
 const PLACEMENT_COLUMNS = 2;
 
 /**
- * The members of a cluster as a table. A member that never joined has no client endpoint and no format yet.
+ * Formats the members as a table. The client endpoint and feature level are unknown until a member has
+ * joined.
  */
 export function memberTable(members: readonly Member[], widthMax?: number): string[] {
   const isPlaced = members.some(({ zone }) => zone !== "") || new Set(members.map(priorityOf)).size > 1;

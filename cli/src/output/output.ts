@@ -24,7 +24,7 @@ export const formatRules: readonly (readonly [format: OutputFormat, rule: string
   ["raw", "the bytes of a value and nothing else, for `get`"],
 ];
 
-/** Where the results of a command go: as text for people, or as documents for programs. */
+/** Prints a command's results, either as human-readable text or as structured documents. */
 export interface Output {
   /** The format in use. */
   readonly format: OutputFormat;
@@ -39,7 +39,10 @@ export interface Output {
   document(document: object, text: () => string, elements?: readonly object[]): void;
   /** Starts streaming a list of any length as the command's only result. */
   list(name: string): ListOutput;
-  /** Prints one event of a command that follows changes, or `text`, immediately. */
+  /**
+   * Immediately prints one event of a streaming command, using `event` for structured formats and `text`
+   * otherwise.
+   */
   event(event: () => object, text: () => string): void;
 }
 
@@ -54,7 +57,7 @@ export interface ListOutput {
   end(): void;
 }
 
-/** The output of a command in a format. */
+/** Creates the Output for the given format. */
 export async function outputIn(format: OutputFormat, terminal: Terminal, colors: Colors): Promise<Output> {
   const plain = format === "text" || format === "raw";
   const write = plain ? undefined : await writerOf(format);
@@ -87,7 +90,7 @@ interface Writer {
   document(document: object, elements: readonly object[] | undefined): string;
   /** Formats one element of the named list. The first element also opens the list. */
   element(name: string, element: object, first: boolean): string;
-  /** What follows the last element of a list, or represents an empty one. */
+  /** Returns the text that closes a list, or the text for an empty list if `empty` is set. */
   end(name: string, empty: boolean): string;
   event(event: object): string;
 }

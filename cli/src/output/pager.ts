@@ -11,7 +11,7 @@ import type { Terminal } from "../terminal.js";
  */
 const LESS = "FRX";
 
-/** A terminal on which long output is read a page at a time. */
+/** A terminal that sends long output through a pager. */
 export interface PagedTerminal extends Terminal {
   /**
    * Prints the output if it fits the screen, or waits until the user quits the pager. Call it exactly once,
@@ -21,14 +21,14 @@ export interface PagedTerminal extends Terminal {
 }
 
 /**
- * The terminal with a pager: `QUORATE_PAGER`, `PAGER`, or less if installed. It starts once the output
- * exceeds the screen. Undefined without a screen or a pager.
+ * Wraps the terminal with a pager (`QUORATE_PAGER`, `PAGER`, or less if installed), which starts once the
+ * output exceeds one screen. Returns undefined if stdout is not a terminal or no pager is available.
  */
 export function pagedTerminal(terminal: Terminal): PagedTerminal | undefined {
   const { env, rows } = terminal;
   const command = pagerIn(env);
   if (rows === undefined || command === undefined) return undefined;
-  // Output that still fits the screen.
+  // Output is buffered as long as it fits on one screen.
   let held: Buffer[] = [];
   let lines = 0;
   let pager: Pager | undefined;
@@ -54,7 +54,7 @@ export function pagedTerminal(terminal: Terminal): PagedTerminal | undefined {
   };
 }
 
-/** A pager's process, which has the keyboard until it ends. */
+/** A pager process, which receives keyboard input until it exits. */
 class Pager {
   readonly #process;
   readonly #ended: Promise<void>;

@@ -2,19 +2,18 @@ import type { Entry, ListedNode } from "@quorate/sdk";
 
 /** A node of the key hierarchy, with its subtree. */
 export interface PathTree {
-  /** Its last segment; the whole path for the root of the tree. */
+  /** The last path segment, or the full path for the root of the tree. */
   readonly name: string;
   /** Its absolute path. */
   readonly path: string;
-  /** Its entry; undefined for a pure directory. */
+  /** The key's entry, or undefined for a directory without a value. */
   entry: Entry | undefined;
   /** Its children by segment, in the order of the entries. */
   readonly children: Map<string, PathTree>;
 }
 
 /**
- * Folds keys and directories, all at or below `root`, into a tree. Directories are implicit, so they are
- * created on the way.
+ * Builds a tree from keys and directories at or below `root`, creating intermediate directories as needed.
  */
 export function pathTree(root: string, places: Iterable<Pick<ListedNode, "path" | "entry">>): PathTree {
   const tree: PathTree = { name: root, path: root, entry: undefined, children: new Map() };
@@ -46,7 +45,7 @@ export function pathTree(root: string, places: Iterable<Pick<ListedNode, "path" 
   return tree;
 }
 
-/** The lines of a drawn tree; `label` returns the text after a name, such as its value. */
+/** Renders a tree as lines. `label` returns the text to show after a name, such as its value. */
 export function treeLines(tree: PathTree, label: (tree: PathTree) => string): string[] {
   return [tree.name + label(tree), ...branchLines(tree, "", label)];
 }

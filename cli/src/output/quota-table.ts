@@ -9,7 +9,7 @@ const columns: readonly Column[] = [
   { heading: "OF", align: "right" },
 ];
 
-/** Quotas and the usage of their subtrees, as a table. */
+/** Formats quotas and their current usage as a table. */
 export function quotaTable(quotas: readonly Quota[]): string[] {
   return tableLines(
     columns,

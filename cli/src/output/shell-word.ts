@@ -1,4 +1,4 @@
-/** A word to type into a shell, quoted if the shell would split or interpret it. */
+/** Quotes a word for the shell if necessary. */
 export function shellWord(word: string): string {
   return /^[\w./:=,@%+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

@@ -2,15 +2,15 @@
 export interface Column {
   /** Its heading. */
   readonly heading: string;
-  /** How its cells are aligned: numbers go right. */
+  /** Cell alignment. Numbers are right-aligned. */
   readonly align: "left" | "right";
   /** Whether the column may be dropped if the table is too wide. The last such column is dropped first. */
   readonly optional?: true;
 }
 
 /**
- * The lines of a table with aligned columns two spaces apart, headings first, without trailing spaces.
- * Optional columns are left out until it fits `widthMax` characters.
+ * Formats a table with a header row, two spaces between columns, and no trailing spaces. Drops optional
+ * columns until the table fits in `widthMax` characters.
  */
 export function tableLines(
   columns: readonly Column[],
@@ -45,7 +45,7 @@ function allLines(columns: readonly Column[], rows: readonly (readonly string[])
   );
 }
 
-/** Names and values in two columns, each pair on a line. */
+/** Formats name-value pairs in two columns, one pair per line. */
 export function fieldLines(fields: readonly (readonly [name: string, value: string])[]): string {
   const width = Math.max(...fields.map(([name]) => name.length));
   return fields.map(([name, value]) => `${name.padEnd(width)}  ${value}\n`).join("");

@@ -7,7 +7,7 @@ import { type ProgramInput, type ProgramLine, runProgram } from "./run-program.j
 export interface Followed {
   /** Calls `listener` after every change; the returned function unsubscribes it. */
   onChange(listener: () => void): () => void;
-  /** Aborted, with the reason, when it is no longer kept up to date. */
+  /** Aborted when the state stops receiving updates. The abort reason gives the cause. */
   readonly signal: AbortSignal;
 }
 

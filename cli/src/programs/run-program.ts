@@ -32,14 +32,15 @@ export async function runProgram(
   const child = spawn(program, args, {
     stdio: ["pipe", "inherit", "inherit"],
     env: { ...process.env, ...environment },
-    // In its own process group, so that a signal also reaches its children: a shell would leave them behind.
+    // Use a new process group so that signals also reach the program's children. A shell would not forward
+    // them.
     detached: true,
   });
   const signalAll = (name: NodeJS.Signals): void => {
     try {
       if (child.pid !== undefined) process.kill(-child.pid, name);
     } catch {
-      // The whole group has ended.
+      // All processes in the group have already exited.
     }
   };
   // A program need not read its stdin.

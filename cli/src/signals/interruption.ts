@@ -38,21 +38,18 @@ export function listenForInterruption(onSignal: (count: number) => void = () => 
   };
 }
 
-/**
- * The failure of a command that a signal ended before its work was done. Its exit code is the one that shells
- * use.
- */
+/** Builds the error for a command interrupted by a signal, with the conventional shell exit code. */
 export function interruptedBefore(work: string, by: EndingSignal): CommandFailure {
   const code: ExitCode = signalExitCode(by);
   return new CommandFailure(code, `interrupted by ${by} before ${work}`);
 }
 
 /**
- * Runs work until an ending signal arrives or the reader of stdout closes it. Then the signal given to `work`
- * is aborted; an error that this causes is not a failure.
+ * Runs `work`, and aborts its AbortSignal if a termination signal arrives or stdout is closed. Errors caused
+ * by that abort are ignored.
  *
- * @returns the signal that ended it; undefined if it ended by itself.
- * @throws CommandFailure when stdout is closed, and any other error of `work`.
+ * @returns the termination signal, or undefined if `work` finished normally.
+ * @throws CommandFailure when stdout is closed, and any other error from `work`.
  */
 export async function untilInterrupted(
   { closed }: Terminal,

@@ -3,7 +3,7 @@ import { constants } from "node:os";
 /** Signals that end a command gracefully: Ctrl-C, a supervisor's stop, a closed terminal, Ctrl-\. */
 export const endingSignals = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT"] as const;
 
-/** A signal of the operating system that ends a command. */
+/** An OS signal that terminates a command. */
 export type EndingSignal = (typeof endingSignals)[number];
 
 /** Signals that are only forwarded to the child command. Without a listener they would kill this process. */

@@ -48,7 +48,7 @@ export function isRange(path: string): boolean {
   return /^(?:prefix|range):/.test(path);
 }
 
-/** A warning for a rule whose path looks like a pattern of another service; undefined for any other rule. */
+/** Returns a warning if the rule's path looks like another service's pattern syntax, otherwise undefined. */
 export function patternWarning(rule: Required<RoleRule>): string | undefined {
   if (isRange(rule.path)) {
     return /\$\{user\}/.test(rule.path)
@@ -69,7 +69,7 @@ function rightOf(option: string, text: string, name: string): Right {
   );
 }
 
-/** A rule in the syntax that `parseRules` reads. */
+/** Formats a rule in the syntax that `parseRules` accepts. */
 export function ruleText({ rights, path, recursive }: Required<RoleRule>): string {
   const names = rights.length === rightNames.length ? "all" : rights.join(",");
   return `${names}:${path}${recursive && path !== "/" ? "/" : ""}`;

@@ -6,7 +6,7 @@ import { exitCode } from "../../errors/exit-code.js";
 import { tableLines } from "../../output/table.js";
 
 const single = { session: "none" } as const;
-/** The longest validity of a token that expires, in milliseconds: ten years. */
+/** The maximum token TTL, in milliseconds (ten years). */
 const TTL_MS_MAX = 10 * 365 * 24 * 60 * 60 * 1_000;
 
 const create = defineCommand({
@@ -64,7 +64,7 @@ const list = defineCommand({
   },
 });
 
-/** `quorate token …`: the tokens that authenticate users. */
+/** `quorate token …`: manages authentication tokens. */
 export const token: CommandGroup = {
   name: "token",
   summary: "Create, list and revoke tokens",

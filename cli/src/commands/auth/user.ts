@@ -122,7 +122,7 @@ const list = defineCommand({
   },
 });
 
-/** `quorate user …`: the users that the cluster knows. */
+/** `quorate user …`: manages users. */
 export const user: CommandGroup = {
   name: "user",
   summary: "Manage users and their roles",

@@ -77,7 +77,7 @@ export interface SavedKey extends ExportedKey {
 }
 
 /**
- * Opens a backup; - for stdin.
+ * Opens a backup file, or stdin if `file` is `-`.
  *
  * @throws CommandFailure when it cannot be read or is not a backup.
  */

@@ -4,7 +4,7 @@ import { backupExport } from "./export.js";
 import { backupRestore } from "./restore.js";
 import { backupVerify } from "./verify.js";
 
-/** `quorate backup …`: everything a cluster holds, in one file. */
+/** `quorate backup …`: manages single-file backups of a cluster. */
 export const backup: CommandGroup = {
   name: "backup",
   summary: "Back up and restore a cluster",

@@ -65,8 +65,8 @@ async function save(
   context: CommandContext,
 ): Promise<Saved> {
   const { root, revision: now } = await allKeys(client, context.terminal);
-  // Pass an explicit revision from the first page on: the cluster retains such a revision while more pages
-  // remain.
+  // Pass an explicit revision even for the first page, so that the cluster retains it until the last page is
+  // read.
   const walk = client.walk(root, { revision: as.revision ?? now });
   const first = await walk.next();
   const { revision = 0 } = walk;

@@ -9,7 +9,7 @@ import type { SavedKey } from "./archive.js";
 /** The number of leases restored concurrently, well below a session's limit of pending requests. */
 const LEASES_AT_ONCE = 256;
 
-/** A key of a backup that has a lease. */
+/** A backed-up key that is attached to a lease. */
 export type LeasedKey = Omit<SavedKey, "line">;
 
 /**

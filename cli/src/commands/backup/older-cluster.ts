@@ -8,7 +8,7 @@ import { hasFeature } from "../cluster/feature-level.js";
 /** The maximum number of users and roles listed in an error message. */
 const NAMED_MAX = 20;
 
-/** The lowest feature level of a cluster that accepts these users and roles as they are. */
+/** Returns the minimum cluster feature level needed to restore these users and roles unchanged. */
 export function requiredLevel(records: readonly string[]): number {
   if (records.length === 0) return 1;
   return levelOf(newerAccounts(records).length > 0 ? "etcdAuth" : "raisedRevisions");
@@ -39,7 +39,7 @@ export async function supportedRecords(
   );
 }
 
-/** The users and roles that need the feature `etcdAuth`. */
+/** Returns the users and roles that require the `etcdAuth` feature. */
 function newerAccounts(records: readonly string[]): string[] {
   return records.map(savedAuthRecord).flatMap((saved) => {
     if (saved?.kind !== "role" && saved?.kind !== "user") return [];

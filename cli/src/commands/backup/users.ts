@@ -9,21 +9,21 @@ import type { OpenBackup } from "./archive.js";
 const RECORDS_MAX = 256;
 const LENGTH_MAX = 524_288;
 
-/** The number of users among saved records; the others are roles, passwords and tokens. */
+/** Counts the user records, ignoring roles, passwords and tokens. */
 export function usersIn(records: readonly string[]): number {
   return records.filter((line) => readRecord(line).auth === "user").length;
 }
 
-/** The phrase about users that follows the key count in a summary. `users` is null if they were omitted. */
+/** Formats the user count for a summary line. `users` is null if users were omitted. */
 export function withUsers(users: number | null): string {
   if (users === null) return ", without users,";
   return users === 0 ? "" : ` and ${count(users, "user")}`;
 }
 
 /**
- * Whether to restore the users of a backup, or to keep those of the cluster.
+ * Decides whether to restore the backup's users or keep the cluster's.
  *
- * Invariant: secured data is never written into a cluster that is open to everybody.
+ * Invariant: data that was protected by authentication is never restored into a cluster without it.
  *
  * @throws CommandFailure when neither is possible.
  */
@@ -54,7 +54,7 @@ export async function restoresUsers(
   );
 }
 
-/** What is left to do after {@link beginUsers}. */
+/** The result of {@link beginUsers}, used to complete the restore. */
 export interface BegunUsers {
   /** An administrator's token for the rest of the restore; undefined if authentication is off. */
   readonly token: { readonly id: string; readonly secret: string } | undefined;

@@ -4,7 +4,7 @@ import { checkBackup } from "./checks.js";
 import { requiredLevel } from "./older-cluster.js";
 import { usersIn, withUsers } from "./users.js";
 
-/** `quorate backup verify FILE`: whether a backup is complete and undamaged. */
+/** `quorate backup verify FILE`: checks that a backup is complete and not corrupted. */
 export const backupVerify = defineCommand({
   name: "backup verify",
   summary: "Check the integrity of a backup, and summarize its contents",

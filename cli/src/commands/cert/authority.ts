@@ -25,13 +25,13 @@ export const DAY_MS = 24 * 60 * 60 * 1_000;
 /** How far certificates are backdated, in milliseconds, for machines whose clocks are behind. */
 const CLOCK_MARGIN_MS = 60 * 60 * 1_000;
 
-/** The certificate library, loaded only when needed. */
+/** Loads the certificate library on demand. */
 export async function library(): Promise<typeof import("@peculiar/x509")> {
   await import("reflect-metadata");
   return import("@peculiar/x509");
 }
 
-/** Makes a certificate authority, self-signed. */
+/** Creates a self-signed certificate authority. */
 export async function makeAuthority(name: string, days: number): Promise<Issued> {
   const x509 = await library();
   const keys = await crypto.subtle.generateKey(algorithm, true, ["sign", "verify"]);
@@ -74,7 +74,7 @@ export async function issue(authority: Issued, request: CertificateRequest): Pro
   return { cert: pemText(certificate.toString("pem")), key: await keyText(keys.privateKey) };
 }
 
-/** The private key of an authority, for signing. */
+/** Imports the CA's private key for signing. */
 export async function signingKeyOf(authority: Issued): Promise<webcrypto.CryptoKey> {
   const { PemConverter } = await library();
   const [der = new ArrayBuffer(0)] = PemConverter.decode(authority.key);
@@ -91,7 +91,7 @@ async function keyText(key: webcrypto.CryptoKey): Promise<string> {
   return pemText(PemConverter.encode(await crypto.subtle.exportKey("pkcs8", key), "PRIVATE KEY"));
 }
 
-/** PEM as it is written to files. */
+/** Formats PEM text for writing to a file. */
 export function pemText(pem: string): string {
   return `${pem.trimEnd()}\n`;
 }

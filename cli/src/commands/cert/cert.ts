@@ -5,7 +5,7 @@ import { certNode } from "./node.js";
 import { certRevoke } from "./revoke.js";
 import { certShow } from "./show.js";
 
-/** `quorate cert …`: certificates for a cluster that uses TLS. */
+/** `quorate cert …`: manages TLS certificates. */
 export const cert: CommandGroup = {
   name: "cert",
   summary: "Create TLS certificates for a cluster and its clients",

@@ -11,7 +11,7 @@ import {
   writeIssued,
 } from "./files.js";
 
-/** `quorate cert client NAME`: the certificate of a person or program that connects. */
+/** `quorate cert client NAME`: issues a client certificate. */
 export const certClient = defineCommand({
   name: "cert client",
   summary: "Create a client certificate",

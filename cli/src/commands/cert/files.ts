@@ -25,7 +25,7 @@ export const certificateOptions = {
   force: { type: "boolean", describe: "Overwrite an existing certificate" },
 } as const satisfies Options;
 
-/** The longest validity, in days: beyond it other programs may misread the dates. */
+/** The maximum validity period, in days. Other programs may misread later expiry dates. */
 const DAYS_MAX = 36_500;
 
 /** Parses the validity of a certificate, in days. @throws CommandFailure (usage). */
@@ -118,7 +118,7 @@ export function warnIfOutlived(authorityFile: string, days: number, terminal: Te
   );
 }
 
-/** The first certificate of a file. @throws CommandFailure (usage). */
+/** Reads the first certificate in a file. @throws CommandFailure (usage). */
 export function readCertificate(file: string): X509Certificate {
   const text = readPem(file, "certificate");
   return parsed(file, () => new X509Certificate(text));

@@ -4,7 +4,7 @@ import { makeAuthority } from "./authority.js";
 import { authorities, certificateOptions, readDays, writeIssued } from "./files.js";
 import { revocationListPath, revoke } from "./revocation-list.js";
 
-/** `quorate cert init`: the authorities that sign the certificates of a cluster. */
+/** `quorate cert init`: creates the certificate authorities for a cluster. */
 export const certInit = defineCommand({
   name: "cert init",
   summary: "Create the two CAs that sign a cluster's certificates",

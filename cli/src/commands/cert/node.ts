@@ -16,7 +16,7 @@ import {
 import { readHosts } from "./hosts.js";
 import { revocationListPath } from "./revocation-list.js";
 
-/** `quorate cert node NAME`: the certificates of a node. */
+/** `quorate cert node NAME`: issues a node's certificates. */
 export const certNode = defineCommand({
   name: "cert node",
   summary: "Create the certificates of a node",
@@ -90,7 +90,9 @@ export const certNode = defineCommand({
   },
 });
 
-/** The names and addresses in a certificate; none when there is no such file. */
+/**
+ * Returns the host names and addresses in a certificate file, or an empty list if the file does not exist.
+ */
 function hostsOf(file: string): string[] {
   if (!existsSync(file)) return [];
   const names = readCertificate(file).subjectAltName?.split(", ") ?? [];

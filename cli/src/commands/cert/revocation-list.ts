@@ -52,7 +52,7 @@ export async function revoke(
   const renewed = await x509.X509CrlGenerator.create({
     issuer: issuer.subject,
     thisUpdate: now,
-    // Valid as long as the authority, so that the list never has to be renewed just because of its date.
+    // The list expires together with the CA, so it needs no periodic renewal.
     nextUpdate: issuer.notAfter,
     entries: [
       ...before.map(({ serialNumber, revocationDate }) => ({ serialNumber, revocationDate })),

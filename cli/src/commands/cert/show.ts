@@ -6,7 +6,7 @@ import { readCertificate } from "./files.js";
 
 const DAY_MS = 24 * 60 * 60 * 1_000;
 
-/** `quorate cert show FILE`: the contents of a certificate. */
+/** `quorate cert show FILE`: prints the contents of a certificate. */
 export const certShow = defineCommand({
   name: "cert show",
   summary: "Show the names and expiry of a certificate",

@@ -2,7 +2,7 @@ import { describeLevels, type Feature, type LevelDescription, levelOf } from "@q
 import { featureLevelMembers, outdatedMembers } from "@quorate/common/health/membership";
 import type { Member, Quorate } from "@quorate/sdk";
 
-/** The feature level of a cluster, and what keeps it from rising. */
+/** A cluster's feature level, and what prevents an upgrade to a higher one. */
 export interface FeatureLevel {
   /** The highest level that all members support; 0 while a voter has not reported its own. */
   readonly level: number;

@@ -9,7 +9,7 @@ import { configValidate } from "./validate.js";
 import { configVersions } from "./versions.js";
 import { configWatch } from "./watch.js";
 
-/** `quorate config …`: sets of documents that programs read with the SDK's `config`. */
+/** `quorate config …`: manages the configuration documents that applications read with the SDK's `config`. */
 export const config: CommandGroup = {
   name: "config",
   summary: "Read and publish configurations: sets of documents that change atomically",

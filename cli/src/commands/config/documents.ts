@@ -10,7 +10,7 @@ const anyDocument: Schemas[string] = {
   "~standard": { version: 1, vendor: "quorate", validate: (value) => ({ value }) },
 };
 
-/** A configuration whose documents may be anything. */
+/** A configuration that accepts any JSON document. */
 export type AnyConfig = Config<Record<string, typeof anyDocument>>;
 
 /** Opens a configuration that includes all existing documents, plus those with the given names. */
@@ -33,7 +33,7 @@ function nameOf(path: string): string {
 }
 
 /**
- * The present state of a configuration.
+ * Returns the current state of a configuration.
  *
  * @throws InvalidDocument when a document is not JSON.
  */

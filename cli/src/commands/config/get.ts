@@ -4,7 +4,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { openConfig, presentStateOf } from "./documents.js";
 
-/** `quorate config get PATH [NAME]`: the documents of a configuration, or one of them. */
+/** `quorate config get PATH [NAME]`: prints one or all documents of a configuration. */
 export const configGet = defineCommand({
   name: "config get",
   summary: "Print the documents of a configuration, or one of them",

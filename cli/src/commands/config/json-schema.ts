@@ -31,9 +31,9 @@ export async function readSchema(file: string | undefined, terminal: Terminal): 
 }
 
 /**
- * The JSON Schema in a file, unchecked. `what` is the argument that names the file.
+ * Reads a JSON Schema file without validating the schema. `what` names the argument in error messages.
  *
- * @throws CommandFailure (usage) when the file cannot be read or holds no object.
+ * @throws CommandFailure (usage) when the file cannot be read or does not contain an object.
  */
 export async function schemaIn(file: string, what: string, terminal: Terminal): Promise<JsonSchema> {
   const text = textIn(await wholeFile(file, what), `${what}: ${file}`);

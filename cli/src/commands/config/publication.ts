@@ -19,7 +19,10 @@ export const publishOptions = {
 /** What to publish, where, and under which conditions. */
 export interface Publication {
   readonly path: string;
-  /** The new documents by name, undefined to delete one; `present` has the names of the existing ones. */
+  /**
+   * Returns the documents to write, by name. An undefined value deletes the document. `present` lists the
+   * existing names.
+   */
   change(present: readonly string[]): Readonly<Record<string, unknown>>;
   readonly ifRevision: string | undefined;
   readonly note: string | undefined;

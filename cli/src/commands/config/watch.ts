@@ -5,7 +5,7 @@ import { forEachState, runForState } from "../../programs/each-state.js";
 import { untilInterrupted } from "../../signals/interruption.js";
 import { readHeldCommand } from "../lock/hold-options.js";
 
-/** `quorate config watch PATH`: each new state of a configuration, until Ctrl-C. */
+/** `quorate config watch PATH`: prints the configuration whenever it changes, until interrupted. */
 export const configWatch = defineCommand({
   name: "config watch",
   summary: "Follow a configuration, until Ctrl-C",
@@ -56,7 +56,7 @@ export const configWatch = defineCommand({
 
 /** The present state of a configuration. */
 interface PresentState {
-  /** The revision of its last change: publishing always puts a key, even to delete a document. */
+  /** The revision of the last change. Deletions count too, because every publish writes at least one key. */
   readonly revision: number;
   readonly documents: Readonly<Record<string, unknown>>;
   /** Which documents are not JSON, and why. */

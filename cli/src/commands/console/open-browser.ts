@@ -6,7 +6,7 @@ const openers: Readonly<Record<string, readonly [program: string, ...args: strin
   win32: ["rundll32", "url.dll,FileProtocolHandler"],
 };
 
-/** Opens an address in the browser; does nothing where there is none. */
+/** Opens a URL in the default browser, if one is available. */
 export function openBrowser(address: string): void {
   const [program, ...args] = openers[process.platform] ?? ["xdg-open"];
   const child = spawn(program, [...args, address], { stdio: "ignore", detached: true });

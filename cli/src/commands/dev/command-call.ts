@@ -9,10 +9,10 @@ export function optionCall(env: Terminal["env"], option: string): string {
 }
 
 /**
- * How to call this command line from the shell that started it: `quorate` if it is on the PATH, else its
+ * Returns the command that runs this CLI from the user's shell: `quorate` if it is on the PATH, otherwise its
  * path.
  *
- * @param script the file that runs.
+ * @param script the path of the running script.
  */
 export function commandCall(env: Terminal["env"], script: string): string {
   // npm adds folders to the PATH only while it runs.

@@ -18,7 +18,7 @@ import { listenForKeys } from "./keys.js";
 import { LocalCluster } from "./local-cluster.js";
 import { type ClusterPlan, checkDataDir, planCluster } from "./node-plan.js";
 
-/** `quorate dev`: a cluster on this machine, stopped with Ctrl-C; its data stays for the next time. */
+/** `quorate dev`: runs a local cluster until interrupted. Its data is kept between runs. */
 export const dev = defineCommand({
   name: "dev",
   summary: "Start a local cluster and show its state; Ctrl-C stops it, and its data is kept",

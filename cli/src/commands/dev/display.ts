@@ -13,10 +13,7 @@ export interface Display {
   close(): void;
 }
 
-/**
- * The display that fits the terminal: a table refreshed in place, or a line per change when stdout is no
- * terminal.
- */
+/** Returns a live table if stdout is a terminal, otherwise a display that prints one line per change. */
 export function displayFor(terminal: Terminal, footer: string, colors?: Colors): Display {
   return terminal.interactive ? new LiveTable(terminal, footer, colors) : new ChangeLines(terminal);
 }

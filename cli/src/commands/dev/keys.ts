@@ -1,9 +1,9 @@
-/** Listens for single keys on a terminal until closed; does nothing if stdin is not one. */
+/** Listens for key presses until closed. Does nothing if stdin is not a terminal. */
 export interface Keys {
   close(): void;
 }
 
-/** What each key does. Ctrl-C counts as `q`, since a raw terminal sends no signal for it. */
+/** Handlers for key presses. Ctrl-C is treated as `q`, because it raises no signal in raw mode. */
 export interface KeyActions {
   readonly quit: () => void;
   readonly restart: () => void;

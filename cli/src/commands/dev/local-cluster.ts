@@ -9,10 +9,7 @@ import type { Display } from "./display.js";
 import type { ClusterPlan, NodePlan } from "./node-plan.js";
 import { NodeProcess } from "./node-process.js";
 
-/**
- * Interval between polls of the nodes, in milliseconds: short enough to see an election, long enough to spare
- * a laptop.
- */
+/** The status polling interval, in milliseconds: short enough to show an election, without using much CPU. */
 const POLL_INTERVAL_MS = 500;
 
 /** The nodes of a local cluster, started, watched and stopped together. */
@@ -76,7 +73,7 @@ export class LocalCluster {
     }
   }
 
-  /** Restarts the nodes that have ended. */
+  /** Restarts the nodes that have exited. */
   restartEnded(): void {
     for (const node of [...this.#nodes.values()]) {
       if (node.exit === undefined || this.#stopping.signal.aborted) continue;
@@ -91,7 +88,7 @@ export class LocalCluster {
     await Promise.all([...this.#nodes.values()].map((node) => node.stop()));
   }
 
-  /** Ends every node at once. */
+  /** Kills all nodes immediately. */
   kill(): void {
     for (const node of this.#nodes.values()) node.kill();
   }
@@ -111,7 +108,7 @@ export class LocalCluster {
         );
         return;
       }
-      // A node that will not even start suggests a wrong configuration, and waiting would not help.
+      // A node that fails at startup is probably misconfigured, so do not keep waiting.
       if (!this.#ready && exit.code === exitCode.usage) {
         this.#refused = new CommandFailure(
           exitCode.usage,

@@ -4,7 +4,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { count } from "../../output/quantity.js";
 
-/** A port that a node will listen on, and what for. */
+/** A port that a node will listen on, and its purpose. */
 export interface PlannedPort {
   readonly purpose: "clients" | "peers" | "http" | "etcd";
   readonly port: number;
@@ -12,7 +12,7 @@ export interface PlannedPort {
 
 /** One node of a local cluster. */
 export interface NodePlan {
-  /** n1, n2, … */
+  /** The node's name: n1, n2 and so on. */
   readonly name: string;
   /** The endpoint for clients. */
   readonly endpoint: string;
@@ -40,8 +40,8 @@ const PORT_STRIDE = 10;
 const PORT_MAX = 65_535;
 
 /**
- * Plans a local cluster: node k, from 0, listens on `port` + 10·k for clients, one above for peers, two above
- * for HTTP, and with `etcd` three above for clients of etcd.
+ * Plans a local cluster. Node k (zero-based) uses `port` + 10·k as its client port. The next ports are for
+ * peers, HTTP and, if `etcd` is set, the etcd API.
  *
  * @throws CommandFailure (usage) when a port would be out of range.
  */
@@ -50,7 +50,7 @@ export function planCluster(request: {
   readonly port: number;
   readonly dataDir: string;
   readonly inMemory?: boolean;
-  /** Whether clients of etcd are served as well. */
+  /** Whether to serve the etcd API too. */
   readonly etcd?: boolean;
 }): ClusterPlan {
   const highest = request.port + PORT_STRIDE * (request.nodes - 1) + (request.etcd ? 3 : 2);

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import type { NodePlan } from "./node-plan.js";
 
-/** How a node ended. */
+/** The exit status of a node process. */
 export interface NodeExit {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
@@ -23,7 +23,7 @@ export class NodeProcess {
   readonly #child: ChildProcess;
   #exit: NodeExit | undefined;
 
-  /** `server` is the path of the program that it runs. */
+  /** `server` is the path of the server program. */
   constructor(plan: NodePlan, server: string) {
     this.plan = plan;
     const log = openSync(plan.logPath, "a");
@@ -71,8 +71,8 @@ export class NodeProcess {
 }
 
 /**
- * The environment without settings for a single node or for the command line, which must not apply to every
- * node.
+ * Returns the environment for node processes, without node-specific and CLI settings, which the nodes must
+ * not inherit.
  */
 export function nodeEnvironment(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const own = new Set(
@@ -83,7 +83,7 @@ export function nodeEnvironment(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(env).filter(([name]) => !own.has(name)));
 }
 
-/** The message in the last line of a log, be it JSON or plain text. */
+/** Extracts the message from the last line of a JSON or plain-text log. */
 export function lastLogMessage(logPath: string): string {
   let end: string;
   try {

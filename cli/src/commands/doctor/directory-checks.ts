@@ -6,7 +6,7 @@ import { translateErrors } from "../repair/server-errors.js";
 /** The default of the server's --disk-space-min-bytes. */
 const DISK_FREE_BYTES_MIN = 268_435_456;
 
-/** Whether a node could start on a data directory, and has enough disk space there. */
+/** Checks that a node could start with this data directory, and that enough disk space is free. */
 export async function directoryFindings(directory: string): Promise<Finding[]> {
   const { freeBytesOf, inspect } = await loadRepair();
   const { identity, inUse, problems } = await translateErrors(async () => inspect(directory));

@@ -19,11 +19,11 @@ interface Diagnosis {
   readonly findings: readonly Finding[];
   /** Names of the nodes. */
   readonly nodes: readonly string[];
-  /** Whether the cluster has a leader; for a single node, whether nothing is wrong with it. */
+  /** True if the cluster has a leader or, when a single node is checked, if that node has no problems. */
   readonly serves: boolean;
 }
 
-/** `quorate doctor`: what is wrong or risky, and what to do about it. */
+/** `quorate doctor`: reports problems and risks, and suggests fixes. */
 export const doctor = defineCommand({
   name: "doctor",
   summary: "Diagnose problems and risks, and suggest fixes",

@@ -49,7 +49,7 @@ export async function workFindings(client: Reader): Promise<Finding[]> {
       return lasting.length === 0 ? [] : [finding(work, lasting)];
     });
   } catch {
-    // Other checks say what is wrong with the cluster.
+    // Cluster errors are reported by the other checks.
     return [];
   }
 }
@@ -117,7 +117,7 @@ async function unslashedDirectories(client: Reader): Promise<string[]> {
   return [...directories];
 }
 
-/** The number of partitions in an assignment; 0 if the key holds something else. */
+/** Returns the partition count of an assignment, or 0 if the key does not hold an assignment. */
 async function partitionsOf(client: Reader, path: string): Promise<number> {
   const entry = await client.get(path, { consistency: "serializable" });
   const { partitions } = parseAssignment(entry?.text() ?? "");
@@ -138,7 +138,7 @@ async function unowned(
   return idle;
 }
 
-/** The partitions below a path whose locks are held. */
+/** Returns the partitions under `path` that are currently locked by an owner. */
 async function ownedOf(client: Reader, path: string): Promise<Set<number>> {
   const owned = new Set<number>();
   let after: string | undefined;

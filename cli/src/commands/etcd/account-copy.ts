@@ -19,7 +19,7 @@ export class AccountCopy {
   readonly #own: { readonly roles: ReadonlySet<string>; readonly users: ReadonlySet<string> };
   #copied: Accounts = { roles: [], users: [] };
   #hasLoginPassword = false;
-  /** The roles and users of etcd that were not copied, because this cluster has its own of that name. */
+  /** The etcd roles and users that were skipped because their names already exist in this cluster. */
   kept: readonly string[] = [];
 
   private constructor(client: Quorate, login: EtcdAccess["user"], { roles, users }: Accounts) {

@@ -17,9 +17,9 @@ function isAboutBatch(error: unknown): boolean {
 }
 
 /**
- * Writes a batch, and halves it when the store rejects it: the limits of either store are configurable.
- * `isLast` is true for the part that completes the batch.
- * @throws CommandFailure that names the key whose change is rejected even alone.
+ * Writes a batch, splitting it in half if the store rejects it, since both stores have configurable limits.
+ * `isLast` is true for the final part.
+ * @throws CommandFailure that names the key, if a batch with a single change is rejected.
  */
 export async function writeBatch(
   batch: readonly EtcdChange[],

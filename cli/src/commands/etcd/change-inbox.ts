@@ -5,7 +5,7 @@ import type { EtcdChange, EtcdChanges } from "./etcd-watch.js";
 const WAITING_MAX = 100_000;
 const WAITING_BYTES_MAX = 268_435_456;
 
-/** Reads a watch while other work goes on, and buffers its changes until they are taken. */
+/** Reads a watch in the background and buffers its changes until they are consumed. */
 export class ChangeInbox<Watch extends AsyncIterable<EtcdChanges>> {
   readonly watch: Watch;
   #received: EtcdChanges[] = [];

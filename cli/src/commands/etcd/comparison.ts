@@ -73,7 +73,7 @@ export async function compareWithEtcd(
   return found;
 }
 
-/** The first field in which a copy differs from its original; undefined if there is none. */
+/** Describes the first field in which a copy differs from the original. Returns undefined if they match. */
 export function differenceOf(
   copy: Pick<Entry, "value" | "createRevision" | "modRevision" | "version" | "lease" | "exactLease">,
   original: Omit<KeyValue, "$typeName" | "key">,

@@ -65,7 +65,7 @@ export class CopyLease implements AsyncDisposable {
     this.#lease = undefined;
   }
 
-  /** Deletes the copies. If the store does not respond, they expire. */
+  /** Deletes the copied keys. If the store is unreachable, they expire with the lease. */
   async [Symbol.asyncDispose](): Promise<void> {
     const lease = this.#lease;
     this.#drop();

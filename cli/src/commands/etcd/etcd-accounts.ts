@@ -59,7 +59,10 @@ const rightsOfTypes: Readonly<Record<Type, readonly Right[]>> = {
   [Type.READWRITE]: ["read", "watch", "write", "delete"],
 };
 
-/** A permission as a rule, written as the cluster lists it; undefined for one that covers no key. */
+/**
+ * Converts an etcd permission to a rule in normalized form. Returns undefined if the permission covers no
+ * keys.
+ */
 export function ruleOf({
   permType,
   key,
@@ -88,7 +91,7 @@ function pathOf(key: Buffer, end: Buffer): string | undefined {
   return `range:${bound(key)},${isOpen ? "" : bound(end)}`;
 }
 
-/** The end of the range of all keys with this prefix. */
+/** Returns the range end for a prefix query. */
 function prefixEnd(prefix: Buffer): Buffer {
   const last = prefix.findLastIndex((byte) => byte !== 0xff);
   return last === -1 ? zero : Buffer.from([...prefix.subarray(0, last), prefix.readUInt8(last) + 1]);

@@ -10,7 +10,9 @@ const options = {
   "grpc.enable_http_proxy": 0,
 };
 
-/** A client of one node of etcd. With TLS, the node's certificate must be for the host that is dialled. */
+/**
+ * Creates a client for one etcd member. With TLS, the member's certificate must match the endpoint's host.
+ */
 export function clientOf(endpoint: string, tls: EtcdAccess["tls"]): Client {
   if (tls === undefined) return new Client(endpoint, credentials.createInsecure(), options);
   const host = endpoint.replace(/:\d+$/, "").replace(/^\[(.*)\]$/, "$1");

@@ -51,7 +51,7 @@ export type WatchStream = ClientDuplexStream<WatchRequest, WatchResponse>;
 /** A client for an etcd cluster. */
 export class EtcdClient implements Disposable {
   readonly connection: EtcdConnection;
-  /** Identifies the cluster, once {@link revision} was called. */
+  /** The etcd cluster ID. Empty until {@link revision} has been called. */
   clusterId = "";
 
   /** `timeoutMs`: how long one member may take to respond. */
@@ -66,7 +66,7 @@ export class EtcdClient implements Disposable {
     return Number(header?.revision ?? 0n);
   }
 
-  /** The entry of a key. */
+  /** Reads a single key. */
   async entryOf(key: KeyRange): Promise<KeyValue | undefined> {
     return (await this.connection.call(kv.range, wholeRange(key))).kvs[0];
   }
@@ -110,7 +110,7 @@ export class EtcdClient implements Disposable {
     return (await this.connection.call(leaseGrant, { $typeName, ID: 0n, TTL: BigInt(ttlSeconds) })).ID;
   }
 
-  /** Renews a lease once, on a stream of its own. */
+  /** Sends a single keep-alive for a lease over a new stream. */
   async keepAlive(id: bigint): Promise<void> {
     await this.connection.call(leaseKeepAlive, { $typeName: "etcdserverpb.LeaseKeepAliveRequest", ID: id });
   }
@@ -124,7 +124,7 @@ export class EtcdClient implements Disposable {
     return await this.connection.call(kv.txn, request);
   }
 
-  /** Opens a stream for watches of a range, which fails if its member becomes unavailable. */
+  /** Opens a watch stream for a range. The stream fails if the member becomes unavailable. */
   async watch(member: number, range: KeyRange): Promise<WatchStream> {
     return await this.connection.stream(member, watch, { method: kv.range, request: revisionRequest(range) });
   }
@@ -152,7 +152,7 @@ function revisionRequest({ key }: KeyRange): RangeRequest {
   return { ...wholeRange(single(key)), countOnly: true };
 }
 
-/** The request for all of a range. */
+/** Builds a request that reads the entire range. */
 export function wholeRange({ key, end }: KeyRange): RangeRequest {
   return {
     $typeName: "etcdserverpb.RangeRequest",

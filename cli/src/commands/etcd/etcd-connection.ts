@@ -8,9 +8,9 @@ import type { EtcdAccess } from "./etcd-options.js";
 
 const { authenticate } = etcdServiceDefinition(Auth);
 
-/** Milliseconds for which a request is retried while no member of etcd responds. */
+/** How long to keep retrying a request while no etcd member responds, in milliseconds. */
 const RETRY_MS = 30_000;
-/** Milliseconds between two attempts. */
+/** The delay between retries, in milliseconds. */
 const PAUSE_MS = 250;
 /** The interval and timeout of health probes to the member that serves a stream, in milliseconds. */
 const PROBE_INTERVAL_MS = 2_000;
@@ -30,7 +30,7 @@ export interface Probe {
 
 type Status = Pick<ServiceError, "code" | "details">;
 
-/** Whether another attempt, at another member, may succeed. */
+/** Whether a retry on another member may succeed. */
 function isTransient({ code, details }: Status): boolean {
   return (
     [status.UNAVAILABLE, status.DEADLINE_EXCEEDED, status.CANCELLED].includes(code) ||
@@ -38,12 +38,15 @@ function isTransient({ code, details }: Status): boolean {
   );
 }
 
-/** Whether a token has expired or, as a JWT, predates a change of etcd's users or roles. */
+/**
+ * Whether the error means that the token has expired, or is a JWT issued before etcd's users or roles
+ * changed.
+ */
 export function isStaleToken(details: string): boolean {
   return /invalid auth token|revision of auth store is old/.test(details);
 }
 
-/** The connections to a cluster of etcd: logs in, and fails over between members. */
+/** Manages the connections to an etcd cluster, including login and failover between members. */
 export class EtcdConnection implements Disposable {
   readonly #access: EtcdAccess;
   readonly #timeoutMs: number;
@@ -71,9 +74,9 @@ export class EtcdConnection implements Disposable {
   }
 
   /**
-   * Sends a request until a member responds, so etcd may apply it twice. `retryWith` makes the request of the
-   * next attempt from that of a failed one.
-   * @throws CommandFailure if etcd rejects it, or no member responds.
+   * Retries a request until a member responds, so etcd may apply it twice. `retryWith` can modify the request
+   * before each retry.
+   * @throws CommandFailure if etcd rejects the request, or no member responds.
    */
   async call<Request extends object, Response>(
     method: Method<Response>,

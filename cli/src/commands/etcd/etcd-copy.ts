@@ -3,7 +3,7 @@ import type { EtcdClient } from "./etcd-client.js";
 import { type EtcdChange, type EtcdChanges, EtcdWatch, putOf } from "./etcd-watch.js";
 import type { KeyRange } from "./key-range.js";
 
-/** Milliseconds between two requests for progress. */
+/** The interval between watch progress requests, in milliseconds. */
 const POLL_MS = 500;
 
 /** A range of etcd's keys that was read at one revision. */
@@ -32,7 +32,7 @@ export class EtcdCopy implements Disposable {
   readonly #target: CopyTarget;
   #inbox: ChangeInbox<EtcdWatch> | undefined;
   #parts: ReadPart[] = [];
-  /** The number of keys copied, and of changes applied since. */
+  /** The number of keys in the initial copy, and the number of changes applied afterwards. */
   keys = 0;
   changes = 0;
   /** All changes up to this etcd revision have been copied. */
@@ -44,7 +44,7 @@ export class EtcdCopy implements Disposable {
     this.#target = target;
   }
 
-  /** The oldest change in etcd that is known and has not been copied. */
+  /** The oldest change received from etcd that has not been copied yet. */
   get pending(): EtcdChange | undefined {
     return this.#inbox?.next;
   }
@@ -63,7 +63,7 @@ export class EtcdCopy implements Disposable {
     }
   }
 
-  /** Applies changes until the revision returned by `until` has been copied, which may be never. */
+  /** Applies changes until the copy reaches the revision returned by `until`. May run indefinitely. */
   async follow(until: () => number, signal?: AbortSignal): Promise<void> {
     await this.#apply(this.#inbox?.take() ?? []);
     while (this.revision < until() && signal?.aborted !== true) {

@@ -48,7 +48,7 @@ export interface ImportReport {
   readonly surplus: number;
   /** The revision of etcd that was compared. */
   readonly revision: number;
-  /** Whether revisions, versions, lease ids and remaining TTLs are those of etcd. */
+  /** Whether etcd's revisions, versions, lease IDs and remaining TTLs were preserved. */
   readonly preserved: boolean;
   readonly roles: number;
   readonly users: number;
@@ -164,7 +164,7 @@ async function beginAccounts({
   return accounts;
 }
 
-/** Says which users need a password. */
+/** Formats a message listing the users that still need a password. */
 export function passwordAdvice(users: readonly string[]): string {
   return `the passwords of these users were not copied: ${users.join(", ")}. Set them with \`quorate user passwd NAME\`, unless you have already done so or the user has a certificate`;
 }

@@ -6,9 +6,9 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { type PemKind, readPem } from "../../files/pem.js";
 
-/** How to reach a cluster of etcd. */
+/** Connection settings for an etcd cluster. */
 export interface EtcdAccess {
-  /** `host:port` each. */
+  /** The endpoints, as `host:port`. */
   readonly endpoints: readonly string[];
   /** Undefined for plaintext. */
   readonly tls: { readonly ca?: Buffer; readonly cert?: Buffer; readonly key?: Buffer } | undefined;
@@ -95,7 +95,10 @@ function fileOf(variable: string, path: string | undefined, kind: PemKind): Buff
   return path === undefined || path === "" ? undefined : Buffer.from(readPem(path, kind, `${variable}: `));
 }
 
-/** Keeps revisions, and so fencing tokens, rising for programs that move from etcd. */
+/**
+ * The option that raises the revision, so that applications migrating from etcd never see revisions or
+ * fencing tokens decrease.
+ */
 export const raiseByOption = {
   type: "string",
   value: "REVISIONS",

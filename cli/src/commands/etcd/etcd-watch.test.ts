@@ -23,7 +23,7 @@ import { rangeBelow } from "./key-range.js";
 
 type Stream = ServerDuplexStream<WatchRequest, WatchResponse>;
 
-/** The behaviour of a scripted member of etcd, which issues the tokens "1", "2" and so on. */
+/** The behaviour of a mock etcd member, which issues the tokens "1", "2" and so on. */
 interface Member {
   /** Called with the revision at which a watch begins. */
   readonly watch?: (stream: Stream, from: number, token: string) => void;
@@ -130,7 +130,7 @@ function event(revision: number): WatchResponse {
   return response({ events: [{ $typeName: "mvccpb.Event", type: 0, kv }] });
 }
 
-/** Makes every reading of the clock a second later than the last. */
+/** Mocks the clock to advance by one second on every read. */
 function slowClock(): void {
   let nowMs = performance.now();
   vi.spyOn(performance, "now").mockImplementation(() => {
@@ -217,7 +217,7 @@ it("requests a smaller page after one that timed out", async () => {
 });
 
 it("dials etcd directly when http_proxy is set", async () => {
-  // A gRPC server is no HTTP proxy, so a connection through it would fail.
+  // The proxy address points at a gRPC server, so the connection would fail if the client used the proxy.
   const proxy = `http://${await start({})}`;
   for (const name of ["grpc_proxy", "https_proxy", "http_proxy"]) vi.stubEnv(name, proxy);
   for (const name of ["no_grpc_proxy", "no_proxy"]) vi.stubEnv(name, "");

@@ -12,7 +12,7 @@ import type { EtcdClient, WatchStream } from "./etcd-client.js";
 import { isStaleToken } from "./etcd-connection.js";
 import type { KeyRange } from "./key-range.js";
 
-/** A change of one key of etcd. */
+/** A put or delete of one etcd key. */
 export interface EtcdChange {
   readonly key: Uint8Array;
   /** Undefined for a delete. */
@@ -57,7 +57,7 @@ export class EtcdWatch implements AsyncIterable<EtcdChanges> {
   #stream: WatchStream | undefined;
   #isOver = false;
 
-  /** Delivers the changes from the revision `from` on. */
+  /** Watches `range`, starting at revision `from`. */
   constructor(client: EtcdClient, range: KeyRange, from: number) {
     this.#client = client;
     this.#range = range;
@@ -87,7 +87,7 @@ export class EtcdWatch implements AsyncIterable<EtcdChanges> {
       const { member } = connection;
       try {
         this.#stream = await this.#client.watch(member, this.#range);
-        // Cancelling a stream emits an error, also when nothing reads it any more.
+        // Cancelling a stream emits an error even if it has no reader.
         this.#stream.on("error", () => undefined);
         if (this.#isOver) return;
         this.#unconfirmed = undefined;

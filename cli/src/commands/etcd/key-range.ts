@@ -21,7 +21,7 @@ export function directoryOf(given: string | undefined): string | undefined {
   return directory.length === 0 ? "/" : nameOfBytes(directory);
 }
 
-/** All keys, or those below a directory of this name. */
+/** Returns the key range under the directory `path`, or the whole keyspace if `path` is undefined. */
 export function rangeBelow(path: string | undefined): KeyRange {
   if (path === undefined) return { key: zero, end: zero };
   const directory = path === "/" ? Buffer.alloc(0) : bytesOfName(path);

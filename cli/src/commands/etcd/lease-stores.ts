@@ -6,7 +6,7 @@ import type { EtcdClient } from "./etcd-client.js";
 import { single } from "./key-range.js";
 import { withRetry } from "./retry.js";
 
-/** The leases of this cluster. */
+/** Returns a LeaseStore backed by the Quorate cluster. */
 export function clusterLeases(client: Quorate, markerKey: Buffer): LeaseStore {
   const isLeaseNotFound = (error: unknown): boolean => hasCode(error, "LEASE_NOT_FOUND");
   return {
@@ -25,7 +25,7 @@ export function clusterLeases(client: Quorate, markerKey: Buffer): LeaseStore {
   };
 }
 
-/** The leases of etcd. */
+/** Returns a LeaseStore backed by etcd. */
 export function etcdLeases(etcd: EtcdClient, markerKey: Buffer): LeaseStore {
   const isLeaseNotFound = (error: unknown): boolean => /requested lease not found/.test(String(error));
   return {

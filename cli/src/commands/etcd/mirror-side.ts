@@ -14,7 +14,9 @@ export interface MirrorSide {
   take(): { readonly changes: readonly EtcdChange[]; readonly revision: number };
   /** Resolves when changes are available, or the signal is aborted. */
   any(signal: AbortSignal): Promise<void>;
-  /** The present entry of each key, as the change that wrote it; undefined for a key that does not exist. */
+  /**
+   * Reads the current entry of each key and returns it as a change, or undefined if the key does not exist.
+   */
   read(keys: readonly Uint8Array[]): Promise<readonly (EtcdChange | undefined)[]>;
   /**
    * Applies the changes in one transaction, which also records a checkpoint of how far the other side has
@@ -57,7 +59,7 @@ export function isMirrorKey({ checkpoint, marker }: MirrorKeys, key: Uint8Array)
   return checkpoint.equals(key) || marker.equals(key);
 }
 
-/** Whether a change puts a key on a lease. */
+/** Whether the change is a put with a lease. */
 export function isLeased({ value, lease }: EtcdChange): boolean {
   return value !== undefined && lease !== 0n;
 }

@@ -155,7 +155,9 @@ function onOneLease({ client, keys, lease }: Mirrored): CopyLeases {
   };
 }
 
-/** Mirrors until a signal comes. Returns how many changes went to this cluster, and to etcd. */
+/**
+ * Mirrors until interrupted by a signal. Returns the number of changes copied to this cluster and to etcd.
+ */
 async function run(
   { client, etcd, path, keys, lease, operations, etcdFrom, storeFrom }: Mirrored & Start,
   { terminal }: CommandContext,

@@ -12,13 +12,13 @@ const CHECKPOINT_INTERVAL_MS = 30_000;
 /** The number of operations that the mirror adds to each transaction: its checkpoint and its lease marker. */
 const OWN_PARTS = 2;
 
-/** One direction: where changes come from, and where they go. */
+/** The source and destination of one mirroring direction. */
 export interface Direction {
   readonly from: MirrorSide;
-  /** Identifies the store of `from`. */
+  /** The ID of the source store. */
   readonly of: string;
   readonly to: MirrorSide;
-  /** Everything up to this revision of `from` was copied. */
+  /** All changes up to this source revision have been copied. */
   revision: number;
   /** The number of changes copied. */
   copied: number;
@@ -73,7 +73,8 @@ async function copy(
   const due = newest.filter((change) => !ends.has(change.revision) || deletes.has(change));
   const batches = changeBatches(due, OWN_PARTS);
   for (const [at, batch] of batches.entries()) {
-    // The checkpoint advances only with the last batch; until then, a restart must resume before the first.
+    // Advance the checkpoint only with the last batch, so that a restart before then replays all of the
+    // batches.
     await writeBatch(batch, (part, isLast) =>
       to.write(part, { of, revision: isLast && at === batches.length - 1 ? revision : direction.revision }),
     );

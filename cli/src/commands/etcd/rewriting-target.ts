@@ -6,7 +6,7 @@ import type { CopyTarget } from "./etcd-copy.js";
 import type { EtcdChange } from "./etcd-watch.js";
 import { withRetry } from "./retry.js";
 
-/** Chooses the leases of the copies. */
+/** Decides which lease each copied key is attached to. */
 export interface CopyLeases {
   /** Returns this cluster's lease for a key attached to the etcd lease `id`; undefined for none. */
   of(id: bigint, key: string): Promise<LeaseId | undefined>;

@@ -39,8 +39,8 @@ export async function checkEmpty(client: Quorate, path: string | undefined): Pro
 }
 
 /**
- * Why an import cannot preserve revisions and lease ids; undefined if it can. Preserving them compacts the
- * whole store and ends its watches, so the cluster must not be in use.
+ * Returns the reason why an import cannot preserve revisions and lease IDs, or undefined if it can.
+ * Preserving them compacts the whole store and cancels its watches, so the cluster must not be in use.
  */
 export async function whyNotPreserved(client: Quorate): Promise<string | undefined> {
   if (!(await hasFeature(client, "imports"))) return "this cluster's version is below 13";

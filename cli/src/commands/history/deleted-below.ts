@@ -17,8 +17,8 @@ interface Deletion {
 }
 
 /**
- * Advice on restoring the keys deleted below a path. Undefined if nothing is missing, the history does not
- * show the deletion, or the user lacks watch permission.
+ * Returns a hint on how to restore keys deleted under a path. Returns undefined if nothing is missing, the
+ * deletion is not in the history, or the user lacks watch permission.
  */
 export async function deletedBelow(client: Quorate, path: string): Promise<string | undefined> {
   try {
@@ -31,8 +31,8 @@ export async function deletedBelow(client: Quorate, path: string): Promise<strin
 }
 
 /**
- * The retained change that deleted the most keys below a path; the latest wins a tie. Keys deleted with a
- * lease are ignored, because their owners recreate them.
+ * Finds the change in the retained history that deleted the most keys under a path, preferring the latest on
+ * a tie. Keys deleted with a lease are ignored, because their owners recreate them.
  */
 async function largestDeletion(client: Quorate, path: string): Promise<Deletion | undefined> {
   const { Compacted } = await import("@quorate/sdk");

@@ -5,7 +5,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { valueOnScreen } from "../../output/entry.js";
 
-/** `quorate diff KEY`: how the last change altered a key, or how it differs between two revisions. */
+/** `quorate diff KEY`: shows the last change to a key, or the difference between two revisions. */
 export const diff = defineCommand({
   name: "diff",
   summary: "Show the changes to a key's value; exits 1 if it changed, 2 if the values cannot be compared",
@@ -64,7 +64,7 @@ async function rethrowReadError(error: unknown): Promise<never> {
   throw new CommandFailure(exitCode.usage, error.message, { cause: error });
 }
 
-/** A value as lines to compare; a binary one as a single line in base64. */
+/** Converts a value to text for diffing. A binary value becomes a single line of base64. */
 function textOf(value: Uint8Array | undefined): string {
   if (value === undefined || value.byteLength === 0) return "";
   const shown = valueOnScreen(value);

@@ -12,7 +12,7 @@ import { printChanges, RECURSIVE_HINT } from "./change-log.js";
 import { deletedBelow } from "./deleted-below.js";
 import type { RevisionRange } from "./subtree-history.js";
 
-/** `quorate history PATH`: the versions of a key, oldest first, one per line. */
+/** `quorate history PATH`: prints the versions of a key, oldest first, one per line. */
 export const history = defineCommand({
   name: "history",
   summary: "Print the retained versions of a key or subtree, oldest first; exits 1 when there are none",

@@ -1,14 +1,11 @@
 import { createTwoFilesPatch, formatPatch, structuredPatch } from "diff";
 
-/**
- * The most added and removed lines in a minimal diff: the time to find one grows with the square of their
- * number.
- */
+/** The maximum number of changed lines for which a minimal diff is computed, since the cost is quadratic. */
 const EDITS_MAX = 2_000;
 
 /**
- * A unified diff of two texts: a minimal one or, if finding that would take too long, one that removes all
- * old lines and adds all new ones.
+ * Returns a minimal unified diff of two texts. If that would take too long, returns a diff that replaces
+ * every line.
  */
 export function patchBetween(names: readonly [old: string, now: string], old: string, now: string): string {
   const options = { context: 3, maxEditLength: EDITS_MAX };
@@ -29,7 +26,7 @@ export function patchBetween(names: readonly [old: string, now: string], old: st
   );
 }
 
-/** The patch without the header that the library puts above the names. */
+/** Strips the header that the diff library adds above the file names. */
 function withoutTitle(patch: string): string {
   return patch.slice(patch.indexOf("--- "));
 }

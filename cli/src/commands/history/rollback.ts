@@ -9,7 +9,7 @@ import { historyJson } from "../../output/json.js";
 import { keptLease } from "../keys/kept-lease.js";
 import { deletedBelow } from "./deleted-below.js";
 
-/** `quorate rollback KEY`: restores an earlier value of a key, unless somebody changes it meanwhile. */
+/** `quorate rollback KEY`: restores an earlier value of a key, unless the key is modified concurrently. */
 export const rollback = defineCommand({
   name: "rollback",
   summary: "Restore a key's previous value, or its value at a revision",

@@ -6,7 +6,7 @@ export interface RevisionRange {
   readonly toRevision: number | undefined;
 }
 
-/** The past changes of a key or subtree, oldest first, each with the entry that it replaced. */
+/** Yields the past changes of a key or subtree, oldest first, each with the previous entry. */
 export async function* pastChanges(
   client: Quorate,
   path: string,

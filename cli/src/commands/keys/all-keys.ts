@@ -47,7 +47,10 @@ export async function allKeys(
   }
 }
 
-/** The keys without a leading slash; none for a user who is not an administrator, or on an old server. */
+/**
+ * Yields the keys without a leading slash. Yields nothing if the user is not an administrator or the server
+ * is too old.
+ */
 export async function* keysWithoutSlash(client: Quorate, options: ListOptions): AsyncGenerator<Entry> {
   const list = (after: string) =>
     client.list(wholeStore, {

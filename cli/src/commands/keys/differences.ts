@@ -2,7 +2,7 @@ import type { Entry, Quorate } from "@quorate/sdk";
 import { valueLine } from "../../output/entry.js";
 import type { ExportedKey } from "./exported-key.js";
 
-/** A key of an export that differs in the cluster, or is missing there. */
+/** An exported key that is missing from the cluster or has a different value in it. */
 export interface Difference extends ExportedKey {
   /** Its entry in the cluster. */
   readonly present: Entry | undefined;

@@ -82,7 +82,7 @@ export const edit = defineCommand({
   },
 });
 
-/** The edited value, without the final newline that editors add if the original had none. */
+/** Strips the trailing newline that editors add, if the original value had none. */
 function withoutAddedNewline(before: Uint8Array, after: Buffer): Uint8Array {
   const isAdded = after.at(-1) === LINE_FEED && before.at(-1) !== LINE_FEED;
   // A new multi-line text keeps its final newline.
@@ -90,7 +90,7 @@ function withoutAddedNewline(before: Uint8Array, after: Buffer): Uint8Array {
   return isAdded && !isNewText ? after.subarray(0, -1) : after;
 }
 
-/** `editor` may contain arguments, so a shell parses it, as for other programs. */
+/** Runs the editor through a shell, because `editor` may include arguments. */
 async function openEditor(editor: string, file: string): Promise<void> {
   // Leave Ctrl-C to the editor: exiting here would orphan it on the terminal.
   const ignored = (): void => {};

@@ -7,7 +7,7 @@ import { entryJson, valueJson } from "../../output/entry.js";
 import { allKeys } from "./all-keys.js";
 import { patternHint } from "./not-found.js";
 
-/** `quorate export [PATH]`: a subtree with its values, however large it is, all as of one revision. */
+/** `quorate export [PATH]`: prints the keys and values of a subtree of any size, at a single revision. */
 export const exportCommand = defineCommand({
   name: "export",
   summary: "Print a key and everything below it, with values, as of one revision",

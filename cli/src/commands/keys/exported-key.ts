@@ -36,7 +36,7 @@ export function exportedRecord(record: unknown, number: number): ExportedKey {
   return { key, value: Buffer.from(value, encoding), leased };
 }
 
-/** The failure for a line that does not belong in an export. */
+/** Builds the error for an invalid line in an export. */
 export function refused(line: number, why: string, cause?: unknown): CommandFailure {
   const message = `import: line ${line} ${why}; \`quorate export\` prints the expected format`;
   return new CommandFailure(exitCode.usage, message, { cause });

@@ -4,7 +4,7 @@ import { INPUT_BYTES_MAX, tooLong } from "../../files/whole-input.js";
 import { type ExportedKey, exportedRecord, parsedLine, refused } from "./exported-key.js";
 import { normalizedRecords } from "./foreign-records.js";
 
-/** A key of an export, and the line where it, or its document, starts. */
+/** An exported key, with the line number at which the key or its enclosing document starts. */
 export interface PlacedKey {
   readonly exported: ExportedKey;
   readonly line: number;

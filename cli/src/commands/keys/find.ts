@@ -10,7 +10,7 @@ import { wholeStore } from "./foreign-names.js";
 import { listBelow, listingOptions } from "./ls.js";
 import { notFound } from "./not-found.js";
 
-/** `quorate find [PATH]`: the keys of a subtree that match a name pattern and contain a text. */
+/** `quorate find [PATH]`: searches a subtree for keys by name pattern and content. */
 export const find = defineCommand({
   name: "find",
   summary: "Find keys by name or by text in the value; exits 1 if there are none",

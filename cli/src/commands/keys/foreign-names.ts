@@ -6,15 +6,15 @@ export { wholeStore };
 const byteKeys = wholeStore;
 
 /**
- * What every server takes as a path: up to 64 parts, none of them empty, "." or "..", without control
+ * Matches paths that all servers accept: up to 64 segments, none empty, "." or "..", and no control
  * characters.
  */
 const path = /^(?:\/(?!\.{1,2}(?:\/|$))[^/\p{Cc}]+){1,64}$/u;
 const PATH_BYTES_MAX = 1_024;
 
 /**
- * The Quorate name of a non-empty byte key: a path, or "etcd:" followed by the bytes, with those outside
- * printable ASCII as %XX. Different keys have different names.
+ * Converts a non-empty byte key to its unique Quorate name: either a path, or "etcd:" followed by the key
+ * with bytes outside printable ASCII percent-encoded.
  */
 export function nameOfBytes(bytes: Buffer): string {
   const text = bytes.toString("utf8");
@@ -22,7 +22,7 @@ export function nameOfBytes(bytes: Buffer): string {
   return byteKeys + escapedBytes(bytes);
 }
 
-/** Bytes as text, with "%" and all but printable ASCII as %XX. */
+/** Percent-encodes "%" and every byte outside printable ASCII. */
 export function escapedBytes(bytes: Buffer): string {
   return bytes
     .toString("latin1")
@@ -35,14 +35,16 @@ export function isKeyName(name: string): boolean {
   return name !== wholeStore && !/[^ -~]|%(?![0-9a-f]{2})/i.test(name);
 }
 
-/** The key with a leading "/" added; undefined if it already has one, or the result is not a valid path. */
+/**
+ * Prepends "/" to a key. Returns undefined if it already starts with one, or the result is not a valid path.
+ */
 export function pathWithSlash(name: string): string | undefined {
   if (!name.startsWith(byteKeys) || name.startsWith(`${byteKeys}/`)) return undefined;
   const slashed = nameOfBytes(Buffer.concat([Buffer.from("/"), bytesOfName(name)]));
   return slashed.startsWith("/") ? slashed : undefined;
 }
 
-/** The bytes of the key that has this name. */
+/** Converts a Quorate key name back to the raw key bytes. */
 export function bytesOfName(name: string): Buffer {
   if (!name.startsWith(byteKeys)) return Buffer.from(name);
   const latin = name

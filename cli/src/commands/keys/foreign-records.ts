@@ -34,7 +34,7 @@ function record(key: Buffer, value: unknown, lease: unknown = 0): object {
   return { key: nameOfBytes(key), value: value ?? "", encoding: "base64", lease };
 }
 
-/** Consul's HTTP interface begins the names of fields with a capital letter, its command line does not. */
+/** Normalizes field names, which are capitalized by Consul's HTTP API but not by its CLI. */
 function lowerCase(fields: object): Readonly<Record<string, unknown>> {
   return Object.fromEntries(Object.entries(fields).map(([name, value]) => [name.toLowerCase(), value]));
 }

@@ -98,7 +98,7 @@ function printValue({ path, value }: Entry, { terminal, output }: Parameters<typ
   } else terminal.out(shown);
 }
 
-/** A path without a value may still be a directory: then the advice is to list it. */
+/** Builds the error for a missing key. If the path is a directory, suggests listing it. */
 async function noSuchKey(client: Quorate, key: string): Promise<CommandFailure> {
   const directory = await hasKeysBelow(client, key);
   return new CommandFailure(

@@ -15,7 +15,7 @@ import { exportedKeys, type PlacedKey } from "./exported-keys.js";
 import { pathWithSlash } from "./foreign-names.js";
 import { withSlashes } from "./slashes.js";
 
-/** `quorate import`: writes what `quorate export` printed. */
+/** `quorate import`: imports the output of `quorate export`. */
 export const importCommand = defineCommand({
   name: "import",
   summary: "Import keys from the output of `quorate export`",
@@ -137,7 +137,7 @@ async function importKeys(
   return counted;
 }
 
-/** The first bytes of a file in gzip. */
+/** The gzip magic number. */
 const GZIP_MARK = [0x1f, 0x8b];
 
 /** Passes the input through. @throws CommandFailure (usage) when it is gzip-compressed, like a backup. */

@@ -10,7 +10,7 @@ const ATTEMPTS_MAX = 24;
 /** Writes keys with the revisions that they had in another cluster. */
 export class Importer {
   readonly #client: Quorate;
-  /** The cluster's revision, as far as it is known. */
+  /** The last known revision of the cluster. */
   #revision = 0;
 
   constructor(client: Quorate) {
@@ -26,7 +26,8 @@ export class Importer {
         this.#revision = await this.#client.importBatch({ ...batch, revision });
         return;
       } catch (error) {
-        // The cluster has written keys of its own, or has applied an attempt whose response was lost.
+        // Either another write has advanced the cluster's revision, or an earlier attempt was applied but its
+        // response was lost.
         const isRetried = hasCode(error, "COMPACTED") || hasCode(error, "OUTCOME_UNKNOWN");
         if (!isRetried || attempt === ATTEMPTS_MAX) throw error;
         this.#revision = (await this.#client.list("/", { limit: 1, keysOnly: true })).revision;

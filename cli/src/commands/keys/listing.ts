@@ -5,18 +5,18 @@ import { bytesOfName, nameOfBytes, wholeStore } from "./foreign-names.js";
 /** The maximum number of nodes per request, small enough for their values to fit in one message. */
 const PAGE_NODES_MAX = 1_000;
 
-/** A listing of all pages, as of one revision. */
+/** The combined pages of a listing, all read at the same revision. */
 export interface WholeListing {
   /** The revision at which the listing was read. */
   readonly revision: number;
   /** The nodes, in path order. */
   readonly nodes: Listing["nodes"];
-  /** Whether `nodesMax` truncated it. */
+  /** Whether the listing was truncated at `nodesMax`. */
   readonly more: boolean;
 }
 
 /**
- * Lists page by page, every page as of one revision: the one asked for, or that of the first page.
+ * Reads all pages of a listing at one revision: the requested revision, or else that of the first page.
  *
  * Stops after `nodesMax` nodes.
  */
@@ -28,7 +28,7 @@ export async function listAll(
 ): Promise<WholeListing> {
   const first = await client.list(path, { ...options, limit: Math.min(PAGE_NODES_MAX, nodesMax) });
   const revision = options.revision ?? first.revision;
-  // A serializable read may go to another node, which may still have to reach this revision.
+  // A serializable read may be served by another node that has not reached this revision yet.
   const asOf = options.consistency === "serializable" ? { revision, minRevision: revision } : { revision };
   const nodes = [...first.nodes];
   let page = first;
@@ -45,13 +45,13 @@ export async function listAll(
   return { revision, nodes, more: page.more };
 }
 
-/** Whether a path has keys below it, for a hint. False if that cannot be read. */
+/** Checks whether any keys exist under a path. Used only for hints, so returns false if the read fails. */
 export async function hasKeysBelow(client: Quorate, path: string): Promise<boolean> {
   const below = await client.list(path, { keysOnly: true, limit: 1 }).catch(() => undefined);
   return (below?.nodes.length ?? 0) > 0;
 }
 
-/** Warns that the subtree of a key such as `etcd:/app/` is not what etcd calls the prefix `/app/`. */
+/** Warns that the subtree of a key such as `etcd:/app/` differs from etcd's prefix range `/app/`. */
 export function warnOfEtcdPrefix(name: string, terminal: Terminal): void {
   if (!name.startsWith(wholeStore) || !name.endsWith("/")) return;
   const parent = nameOfBytes(bytesOfName(name).subarray(0, -1));

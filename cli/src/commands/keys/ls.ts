@@ -32,9 +32,7 @@ export const listingOptions = {
   limit: { type: "string", short: "n", value: "COUNT", describe: "Maximum number of keys" },
 } as const satisfies Options;
 
-/**
- * `quorate ls [PATH]`: the children of a directory, one name per line; a directory's name ends in a slash.
- */
+/** `quorate ls [PATH]`: lists the children of a directory, one per line. Directory names end in a slash. */
 export const ls = defineCommand({
   name: "ls",
   summary: "List the children of a path; exits 1 if there are none",
@@ -123,10 +121,7 @@ interface BelowFormat {
   readonly isAll?: boolean;
 }
 
-/**
- * Prints every key at and below the path as it is read, with no more than a page in memory. Returns their
- * number.
- */
+/** Prints all keys in the subtree, holding at most one page in memory. Returns the number printed. */
 export async function listBelow(
   path: string,
   read: WalkOptions,

@@ -7,7 +7,7 @@ export function notFound(path: string, problem: string): CommandFailure {
   return new CommandFailure(exitCode.failed, `${path}: ${problem}${patternHint(path)}`);
 }
 
-/** Advice to append to a message; empty unless the path contains `*`. */
+/** Returns a hint to append to an error message if the path contains `*`, otherwise "". */
 export function patternHint(path: string): string {
   const star = path.indexOf("*");
   if (star < 0) return "";

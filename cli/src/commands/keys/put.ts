@@ -11,7 +11,7 @@ import { entryJson } from "../../output/entry.js";
 import { historyJson } from "../../output/json.js";
 import { leaseId } from "../lease/lease-id.js";
 
-/** `quorate put KEY VALUE`: writes a key, with `-` from stdin. */
+/** `quorate put KEY VALUE`: writes a key. If VALUE is `-`, reads it from stdin. */
 export const put = defineCommand({
   name: "put",
   summary: "Write a key, from the command line, a file or stdin",

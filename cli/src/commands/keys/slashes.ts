@@ -7,7 +7,7 @@ import { pathWithSlash } from "./foreign-names.js";
 const COMPARED_KEYS_MAX = 1_000_000;
 
 /**
- * Adds a leading "/" to keys that become paths with it.
+ * Prepends "/" to each key for which the result is a valid path.
  *
  * @throws CommandFailure (usage) when two keys collide, before the second is yielded.
  */

@@ -4,7 +4,7 @@ import { defineCommand } from "../../command.js";
 import { fieldLines } from "../../output/table.js";
 import { patternHint } from "./not-found.js";
 
-/** `quorate stat [PATH]`: how much a subtree holds. */
+/** `quorate stat [PATH]`: shows the size of a subtree. */
 export const stat = defineCommand({
   name: "stat",
   summary: "Show the number and total size of the keys at and below a path",

@@ -12,7 +12,7 @@ interface TransferWords {
   readonly move: boolean;
 }
 
-/** A command that copies or moves a key and everything below it, in one transaction. */
+/** Defines a command that copies or moves a subtree in one transaction. */
 export function transferCommand({ name, verb, done, move }: TransferWords) {
   return defineCommand({
     name,

@@ -61,7 +61,10 @@ export async function transfer(
   );
 }
 
-/** The common prefix of all keys below this one. It is in bytes, because non-path keys have escaped names. */
+/**
+ * Returns the prefix shared by all descendants of a key. Uses bytes, because the names of non-path keys are
+ * escaped.
+ */
 function below(path: string): Buffer {
   return bytesOfName(path === "/" ? path : `${path}/`);
 }

@@ -45,7 +45,7 @@ export const leaseKeepAlive = defineCommand({
         }
       }),
     );
-    // Ctrl-C is the normal end, but only after at least one renewal.
+    // Ctrl-C counts as success only if the lease was renewed at least once.
     if (interruptedBy !== undefined && !keptAlive) {
       throw interruptedBefore("the lease was kept alive", interruptedBy);
     }

@@ -30,7 +30,7 @@ export function isLeaseId(value: unknown): value is LeaseId {
   return BigInt.asIntN(64, id) === id && (id < 0n || !Number.isSafeInteger(Number(id)));
 }
 
-/** The failure for a lease that does not exist. */
+/** Builds the error for a lease that does not exist. */
 export function noSuchLease(id: LeaseId): CommandFailure {
   return new CommandFailure(exitCode.failed, `lease ${id}: no such lease`);
 }

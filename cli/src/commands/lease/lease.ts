@@ -103,7 +103,7 @@ const leaseGrant = defineCommand({
   async run(argv, context) {
     const fenced = readFence(argv.fenceKey, argv.fenceToken);
     const ttlMs = parseDurationMs("TTL", argv.ttl);
-    // With a session it is granted exactly once, even if the request is retried.
+    // Use a session so that a retried request does not grant a second lease.
     const lease = await withClient(context, { session: "brief" }, (client) =>
       client.grantLease(ttlMs, fenced),
     );
@@ -138,7 +138,7 @@ const leaseRevoke = defineCommand({
   },
 });
 
-/** `quorate lease …`: leases, with which attached keys expire together. */
+/** `quorate lease …`: manages leases, whose attached keys expire together. */
 export const lease: CommandGroup = {
   name: "lease",
   summary: "Show, grant, keep alive and revoke leases",

@@ -6,7 +6,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { interruptedBefore, listenForInterruption } from "../../signals/interruption.js";
 
-/** `quorate barrier KEY --parties N`: waits until N parties have called it; then all go on together. */
+/** `quorate barrier KEY --parties N`: blocks until N parties have reached the barrier. */
 export const barrier = defineCommand({
   name: "barrier",
   summary: "Wait until a given number of parties have arrived, then continue together",
@@ -32,7 +32,7 @@ export const barrier = defineCommand({
   async run(argv, context) {
     const parties = wholeNumber("parties", argv.parties, 1) ?? 1;
     const timeoutMs = argv.wait === undefined ? undefined : parseDurationMs("wait", argv.wait);
-    // An interrupted party must not count: it leaves the barrier before it exits.
+    // If interrupted, leave the barrier before exiting so that this party is not counted.
     const interruption = listenForInterruption();
     try {
       const { signal } = interruption;

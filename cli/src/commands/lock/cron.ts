@@ -8,8 +8,8 @@ import { untilInterrupted } from "../../signals/interruption.js";
 import { readRequiredCommand } from "./hold-options.js";
 
 /**
- * `quorate cron KEY PATTERN -- command`: runs a command on a schedule, each time on only one of the machines
- * that run this.
+ * `quorate cron KEY PATTERN -- command`: runs a command on a schedule. Each run happens on only one of the
+ * participating machines.
  */
 export const cron = defineCommand({
   name: "cron",

@@ -7,7 +7,10 @@ import { holdWhileRunning } from "./hold.js";
 import { type HoldTimes, holdOptions, readHeldCommand, readHoldTimes } from "./hold-options.js";
 import { lockKeyOf } from "./lock-name.js";
 
-/** `quorate elect KEY NAME -- command`: runs a command while leading, or shows or follows the leader. */
+/**
+ * `quorate elect KEY NAME -- command`: runs a command while holding the leadership. Can also show or watch
+ * the current leader.
+ */
 export const elect = defineCommand({
   name: "elect",
   summary: "Run a command only while this process is the leader, or show the leader",

@@ -24,7 +24,7 @@ function sendToParent(message: GuardianMessage): Promise<void> {
   });
 }
 
-// Registered before the command starts, so that it never runs unwatched.
+// Register the handlers before starting the command, so that it never runs unsupervised.
 let onOrphaned = (): void => process.exit(0);
 process.once("disconnect", () => onOrphaned());
 if (!process.connected) process.exit(0);
@@ -54,7 +54,8 @@ child.once("error", (error: NodeJS.ErrnoException) => {
 if (child.pid !== undefined) void sendToParent({ kind: "started", pid: child.pid });
 child.once("exit", (code, signal) => {
   void sendToParent({ kind: "ended", code, signal }).then(() => {
-    // An orphaned command may have left processes in its group, which must not go on without the lock either.
+    // If the parent has exited, kill any processes left in the command's group: they must not run without the
+    // lock.
     if (!process.connected) signalCommand("SIGKILL");
     process.exit(0);
   });

@@ -27,7 +27,7 @@ export type HeldOutcome =
   | { readonly kind: "lost" };
 
 const guardianUrl = new URL("./guardian.js", import.meta.url);
-/** Signals that a terminal sends to its whole foreground group: Ctrl-C, Ctrl-\\, a new size. */
+/** Signals that a terminal sends to its whole foreground process group on Ctrl-C, Ctrl-\\ and resize. */
 const terminalSignals: ReadonlySet<NodeJS.Signals> = new Set(["SIGINT", "SIGQUIT", "SIGWINCH"]);
 
 /**
@@ -62,7 +62,7 @@ export async function runHeldCommand(held: HeldCommand, guardian = guardianUrl):
     held.ownership.removeEventListener("abort", onLost);
     clearTimeout(killTimer);
     for (const signal of forwardedSignals) process.off(signal, forward);
-    // Processes that the command left in its group must not go on without the lock.
+    // Kill any processes left in the command's group: they must not run without the lock.
     if (killTimer !== undefined) guarded.signal("SIGKILL");
   }
 }
@@ -75,7 +75,7 @@ class GuardedCommand {
   readonly #onTerminal: boolean;
   #commandPid: number | undefined;
   #ended = false;
-  /** Signals received before the command started, to be forwarded then. */
+  /** Signals received before the command started. They are forwarded once it starts. */
   #waiting: NodeJS.Signals[] = [];
 
   constructor({ command, env, killGraceMs, onTerminal }: HeldCommand, guardian: URL) {

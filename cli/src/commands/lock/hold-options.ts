@@ -69,9 +69,9 @@ export function readHeldCommand(
 }
 
 /**
- * The command after `--`, where one is required; `usage` is the usage line to show.
+ * Returns the required command after `--`.
  *
- * @throws CommandFailure (usage) when there is none.
+ * @throws CommandFailure (usage) that includes `usage`, if the command is missing.
  */
 export function readRequiredCommand(
   afterDashes: readonly string[] | undefined,

@@ -14,7 +14,7 @@ import type { Terminal } from "../../terminal.js";
 import { type HeldCommand, runHeldCommand } from "./held-command.js";
 import type { HoldTimes } from "./hold-options.js";
 
-/** A lock, permit or leadership that is held for a while. */
+/** An acquired lock, permit or leadership. */
 export interface Held extends Ownership {
   /** Aborted when ownership may have been lost. */
   readonly signal: AbortSignal;
@@ -45,7 +45,7 @@ export interface HoldRequest {
   acquire(client: Quorate, queueing: Queueing): Promise<Held>;
   /** The command to run while holding; undefined to hold until Ctrl-C. */
   readonly command: HeldCommand["command"] | undefined;
-  /** Whether somebody else has already done the work, so that there is nothing to run. */
+  /** Checks whether another process has already done the work, in which case the command is skipped. */
   isDone?(client: Quorate): Promise<boolean>;
   /** Called after the command exits with 0, before ownership is released. */
   succeeded?(client: Quorate, held: Ownership): Promise<void>;
@@ -187,8 +187,8 @@ async function whileHeld(
 }
 
 /**
- * Waits for Ctrl-C, the normal end without a command. Also ends when stdout is closed: holding is useless if
- * nobody gets the token.
+ * Waits for Ctrl-C when no command was given. Also stops waiting if stdout is closed, since the fencing token
+ * can then no longer be read.
  */
 async function untilReleased(
   ownership: AbortSignal,

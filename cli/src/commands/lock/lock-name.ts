@@ -9,10 +9,10 @@ import { nameOfBytes } from "../keys/foreign-names.js";
 import { listAll } from "../keys/listing.js";
 
 /**
- * The key of the lock or election that a user named. A trailing slash is dropped, with a warning: to etcd
- * clients, `/a/` and `/a` are different locks.
+ * Converts a lock or election name to its key. Drops a trailing slash with a warning, because etcd clients
+ * treat `/a/` and `/a` as different locks.
  *
- * @throws CommandFailure while etcd clients hold or wait for the name with the slash.
+ * @throws CommandFailure if etcd clients currently hold or wait for the lock with the trailing slash.
  */
 export async function lockKeyOf(
   name: string,

@@ -47,7 +47,7 @@ export function contendersOf(key: string, entries: Iterable<Entry>): Contender[]
   }));
 }
 
-/** `quorate who [KEY]`: the holders and waiters of one lock, or of all. */
+/** `quorate who [KEY]`: lists the holders and waiters of one lock or of all locks. */
 export const who = defineCommand({
   name: "who",
   summary: "Show the holders and waiters of locks, semaphores and elections; exits 1 if there are none",
@@ -121,14 +121,14 @@ export const who = defineCommand({
   },
 });
 
-/** The entries of a lock's queues. Other keys below it may be data, and are not read. */
+/** Reads a lock's queue entries, skipping other keys under the lock, which may be application data. */
 async function queueOf(client: Quorate, key: string, options: ListOptions): Promise<Entry[]> {
   const queues = [key, ...innerQueues.map((queue) => `${key}/${queue}`)];
   const listings = await Promise.all(queues.map((queue) => listAll(client, queue, options)));
   return listings.flatMap(({ nodes }) => nodes.flatMap(({ entry }) => entry ?? []));
 }
 
-/** The locks that have a holder or waiter, found from the names of the keys. */
+/** Finds the locks that have a holder or waiter by scanning key names. */
 async function locksBelow(client: Quorate, root: string, options: ListOptions): Promise<string[]> {
   const locks = new Set<string>();
   for await (const entry of client.walk(root, { ...options, keysOnly: true })) {

@@ -9,7 +9,7 @@ import { tableLines } from "../../output/table.js";
 
 const levels = ["trace", "debug", "info", "warn", "error", "fatal", "silent"] as const;
 
-/** `quorate log level`: the minimum severity that each node logs. */
+/** `quorate log level`: shows or sets the log level of each node. */
 export const logLevel = defineCommand({
   name: "log level",
   summary: "Show or change the log level of the nodes",

@@ -1,7 +1,7 @@
 import type { CommandGroup } from "../../command.js";
 import { logLevel } from "./level.js";
 
-/** `quorate log …`: what the nodes log. */
+/** `quorate log …`: controls logging on the nodes. */
 export const log: CommandGroup = {
   name: "log",
   summary: "Show and change the log level of the nodes",

@@ -63,8 +63,8 @@ export function joinEndpoints(members: readonly Member[], peerAddress: string): 
 }
 
 /**
- * The node's other addresses, by the convention of the default ports: clients one below the peer port, HTTP
- * one above.
+ * Derives a node's other addresses using the default port layout: the client port is the peer port minus one,
+ * and the HTTP port is the peer port plus one.
  */
 function neighbours(peerAddress: string): { readonly client: string; readonly http: string } {
   const port = Number(/:(\d+)$/.exec(peerAddress)?.[1]);
@@ -72,7 +72,7 @@ function neighbours(peerAddress: string): { readonly client: string; readonly ht
   return { client: `${host}:${port - 1}`, http: `${host}:${port + 1}` };
 }
 
-/** The command that starts the node of a new member. */
+/** Builds the command line that starts a new member's node. */
 export function startCommand(name: string, peerAddress: string, join: readonly string[]): string {
   const { client, http } = neighbours(peerAddress);
   return [

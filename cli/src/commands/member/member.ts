@@ -150,7 +150,7 @@ const memberLead = defineCommand({
   },
 });
 
-/** `quorate member …`: who belongs to the cluster, and who leads it. */
+/** `quorate member …`: manages cluster membership and leadership. */
 export const member: CommandGroup = {
   name: "member",
   summary: "Manage cluster membership and leadership",

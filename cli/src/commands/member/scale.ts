@@ -48,7 +48,10 @@ export const memberScale = defineCommand({
   },
 });
 
-/** The members to add and to remove, in order. @throws CommandFailure (usage) if no member has that name. */
+/**
+ * Computes the members to add and remove, in order. @throws CommandFailure (usage) if no member name matches
+ * the StatefulSet's.
+ */
 export function scalingPlan(
   members: readonly Pick<Member, "name">[],
   prefix: string,

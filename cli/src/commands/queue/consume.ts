@@ -68,7 +68,7 @@ export const queueConsume = defineCommand({
         unusable.signal.throwIfAborted();
       }),
     );
-    // Ctrl-C is the normal end without `--count`.
+    // Ctrl-C counts as success unless `--count` was given.
     if (interruptedBy !== undefined && countMax !== undefined && count < countMax) {
       throw interruptedBefore(`message ${count + 1} of ${countMax}`, interruptedBy);
     }

@@ -76,7 +76,7 @@ const queueRedrive = defineCommand({
   },
 });
 
-/** `quorate queue …`: message queues, which redeliver each message until it is done. */
+/** `quorate queue …`: manages message queues, which redeliver each message until it is acknowledged. */
 export const queue: CommandGroup = {
   name: "queue",
   summary: "Send and process queue messages",

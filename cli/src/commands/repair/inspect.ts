@@ -4,7 +4,7 @@ import { loadRepair } from "../../server-main.js";
 import { inspectionText } from "./inspection-text.js";
 import { translateErrors } from "./server-errors.js";
 
-/** `quorate inspect DATA-DIR`: the contents of a node's files, and whether it could start on them. */
+/** `quorate inspect DATA-DIR`: describes a data directory and checks whether a node could start from it. */
 export const inspect = defineCommand({
   name: "inspect",
   summary: "Show what a node's data directory holds, and whether the node could start on it",

@@ -20,7 +20,7 @@ export const newClusterOptions = {
   },
 } as const;
 
-/** The usage error that names the flags without a value. */
+/** Builds a usage error that lists the missing flags. */
 export function missingFlags(
   command: string,
   given: Readonly<Record<string, string | undefined>>,
@@ -29,7 +29,7 @@ export function missingFlags(
   return new CommandFailure(exitCode.usage, `${command}: give --${missing.join(", --")}`);
 }
 
-/** What was created, and the next steps. */
+/** Formats a summary of the new cluster and the next steps. */
 export function newClusterText(
   { directory: to, name, keys, leases, revision, history }: Recovered,
   peerAddress: string,

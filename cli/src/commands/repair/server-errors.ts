@@ -10,7 +10,10 @@ const exitCodesByName = new Map([
   ["UnknownFormat", exitCode.failed],
 ]);
 
-/** Runs the server's code, and translates its errors, whose classes the command line does not know. */
+/**
+ * Runs server code and converts its errors to CLI failures. Errors are matched by name, because the CLI does
+ * not import their classes.
+ */
 export async function translateErrors<Result>(work: () => Promise<Result>): Promise<Result> {
   try {
     return await work();

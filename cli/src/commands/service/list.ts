@@ -8,7 +8,7 @@ import { defineCommand } from "../../command.js";
 import { instanceCells, instanceTable, type ListedInstance } from "../../output/instance-table.js";
 import { listAll } from "../keys/listing.js";
 
-/** `quorate service ls [SERVICE]`: the registered instances of one service, or of all. */
+/** `quorate service ls [SERVICE]`: lists the registered instances of one service or of all services. */
 export const serviceList = defineCommand({
   name: "service ls",
   summary: "Show the instances of a service, or of all services",
@@ -63,7 +63,7 @@ export const serviceList = defineCommand({
   },
 });
 
-/** Walks the names of the keys, and reads only the values that may be instances. */
+/** Scans key names, and reads values only for keys that may be service instances. */
 async function servicesBelow(client: Quorate, root: string): Promise<string[]> {
   const services = new Set<string>();
   for await (const { path, lease } of client.walk(root, { keysOnly: true })) {

@@ -3,7 +3,7 @@ import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 
-/** `quorate service pick SERVICE`: the address of one instance that accepts work. */
+/** `quorate service pick SERVICE`: prints the address of one available instance. */
 export const servicePick = defineCommand({
   name: "service pick",
   summary: "Print the address of an instance that is up",

@@ -83,7 +83,7 @@ export const serviceRegister = defineCommand({
         context.output.document({ key: path, id }, () => `${path}\n`);
         await untilAborted(signal, registration.signal, context.terminal.closed);
         if (!signal.aborted) registration.signal.throwIfAborted();
-        // The next signal has its default effect.
+        // Restore default signal handling, so that a second signal terminates the process.
         interruption.stop();
         await registration.leave();
       });

@@ -4,7 +4,7 @@ import { servicePick } from "./pick.js";
 import { serviceRegister } from "./register.js";
 import { serviceWatch } from "./watch.js";
 
-/** `quorate service …`: the running instances of a service, and their addresses. */
+/** `quorate service …`: registers and discovers service instances. */
 export const service: CommandGroup = {
   name: "service",
   summary: "Register instances of a service, and find them",

@@ -5,7 +5,9 @@ import { forEachState, runForState } from "../../programs/each-state.js";
 import { untilInterrupted } from "../../signals/interruption.js";
 import { readHeldCommand } from "../lock/hold-options.js";
 
-/** `quorate service watch SERVICE`: instances that come, go or change, until Ctrl-C. */
+/**
+ * `quorate service watch SERVICE`: prints instances as they are added, changed or removed, until interrupted.
+ */
 export const serviceWatch = defineCommand({
   name: "service watch",
   summary: "Follow the instances of a service, until Ctrl-C",

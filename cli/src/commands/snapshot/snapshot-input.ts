@@ -34,7 +34,9 @@ export async function* piecesOf(file: string, terminal: Terminal): AsyncGenerato
   }
 }
 
-/** Runs work that reads a snapshot, and names the source if the snapshot is invalid. */
+/**
+ * Runs a function that reads a snapshot, and adds `source` to the error message if the snapshot is invalid.
+ */
 export async function checking<Result>(source: string, work: () => Promise<Result>): Promise<Result> {
   try {
     return await work();

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { loadRepair } from "../../server-main.js";
 import { temporaryPath } from "../../signals/temporary-path.js";
 
-/** The member of the restored directory, which is never started. */
+/** A placeholder member for the trial restore. It is never started. */
 const MEMBER = { name: "verify", peerAddress: "127.0.0.1:7401", raisedBy: undefined };
 
 /**

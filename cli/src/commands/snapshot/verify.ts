@@ -5,7 +5,7 @@ import { translateErrors } from "../repair/server-errors.js";
 import { checking, piecesOf } from "./snapshot-input.js";
 import { tryRestore } from "./trial-restore.js";
 
-/** `quorate snapshot verify FILE`: whether a snapshot is complete and undamaged. */
+/** `quorate snapshot verify FILE`: checks that a snapshot is complete and not corrupted. */
 export const snapshotVerify = defineCommand({
   name: "snapshot verify",
   summary: "Check the integrity of a snapshot, and show its origin",

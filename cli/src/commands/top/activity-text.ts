@@ -30,7 +30,7 @@ const SUBTREES_SHOWN = 5;
 const LEADERSHIPS_SHOWN = 4;
 
 /**
- * A cluster's activity, as lines that fit the width: nodes, operations, busiest subtrees, and recent leaders.
+ * Formats cluster activity for the terminal's width: nodes, operations, busiest subtrees and recent leaders.
  */
 export function activityLines(activity: Activity, columns: number, colors: Colors): string[] {
   const { nodes, operations, subtrees, leaderships } = activity;
@@ -130,7 +130,7 @@ function milliseconds(ms: number | null): string {
   return ms >= 1_000 ? `${(ms / 1_000).toFixed(1)}s` : `${ms >= 10 ? Math.round(ms) : ms.toFixed(1)}ms`;
 }
 
-/** Cuts a line that would wrap. */
+/** Truncates a line to `columns` so that it does not wrap. */
 function cut(line: string, columns: number): string {
   return line.length <= columns ? line : `${line.slice(0, Math.max(0, columns - 1))}…`;
 }

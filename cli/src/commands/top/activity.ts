@@ -10,7 +10,7 @@ export interface NodeActivity {
   readonly role: NodeRole;
   readonly operationsPerSecond: number | null;
   readonly failuresPerSecond: number | null;
-  /** Median and 99th percentile of its operations' durations, in milliseconds. */
+  /** Median and 99th percentile operation latency, in milliseconds. */
   readonly p50Ms: number | null;
   readonly p99Ms: number | null;
   /** The 99th percentile of log write latency, in milliseconds. */
@@ -19,7 +19,7 @@ export interface NodeActivity {
   readonly lag: number | null;
   readonly sessions: number | null;
   readonly watches: number | null;
-  /** CPU use, in processors: 0.5 is half of one. */
+  /** CPU usage in cores: 0.5 means half a core. */
   readonly processors: number | null;
   readonly memoryBytes: number | null;
 }
@@ -56,7 +56,7 @@ export interface Activity {
   }[];
 }
 
-/** What happened between two surveys of a cluster. */
+/** Computes the cluster's activity between two surveys. */
 export function activityBetween(before: Survey, now: Survey): Activity {
   const seconds = Math.max(0.001, (now.atMs - before.atMs) / 1_000);
   const earlier = (node: SurveyedNode): SurveyedNode | undefined =>
@@ -100,7 +100,7 @@ function nodeActivity(
 ): NodeActivity {
   const rate = (of: (report: NodeReport) => number): number | null => {
     if (report === undefined) return null;
-    // Counters restart with the node.
+    // Counters reset when the node restarts.
     const since = before !== undefined && before.uptimeMs <= report.uptimeMs ? of(before) : 0;
     return perSecond(of(report) - since, seconds);
   };
@@ -123,7 +123,7 @@ function nodeActivity(
   };
 }
 
-/** The durations of operations since `before`, by name. */
+/** Returns the latencies recorded since `before`, by operation name. */
 function timed(report: NodeReport, before: NodeReport | undefined): [string, DurationCounts][] {
   return report.operations.map(({ name, durations }) => [
     name,

@@ -14,7 +14,7 @@ const INTERVAL_MS_USUAL = 2_000;
 /** The delay before the first display, in milliseconds. Computing rates takes two polls. */
 const FIRST_MS = 500;
 
-/** `quorate top`: what the nodes are doing, refreshed until Ctrl-C or `q`. */
+/** `quorate top`: shows live node activity until the user presses Ctrl-C or `q`. */
 export const top = defineCommand({
   name: "top",
   summary: "Show current rates, latency, lag and busiest subtrees",

@@ -10,9 +10,9 @@ export interface Clauses {
 }
 
 /**
- * The clauses of a file: each line starts with `if`, `then` or `else`; `#` starts a comment line.
+ * Parses a transaction file. Each line starts with `if`, `then`, `else`, or `#` for a comment.
  *
- * @throws CommandFailure (usage) that names the line.
+ * @throws CommandFailure (usage) that names the invalid line.
  */
 export function clausesOf(text: string): Clauses {
   const clauses = { if: [] as string[], then: [] as string[], else: [] as string[] };
@@ -80,8 +80,8 @@ export function operationOf(clause: string, { op }: Sdk): TxnOp {
 }
 
 /**
- * A value: the rest of the line, or a JSON string if it begins with a quote, for values that do not fit on a
- * line.
+ * Parses the rest of a line as a value. If it starts with a quote, it is parsed as a JSON string, which
+ * allows multi-line values.
  */
 function textOf(text: string, clause: string): string {
   if (!text.startsWith('"')) return text;

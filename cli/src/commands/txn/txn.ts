@@ -11,7 +11,7 @@ import { historyJson } from "../../output/json.js";
 import { count } from "../../output/quantity.js";
 import { type Clauses, clausesOf, compareOf, operationOf } from "./clause.js";
 
-/** `quorate txn`: a transaction of compares and operations, from a file, stdin or options. */
+/** `quorate txn`: runs a transaction read from a file, stdin or options. */
 export const txn = defineCommand({
   name: "txn",
   summary: "Run a conditional transaction at one revision; exits 1 if a condition is false",

@@ -119,7 +119,7 @@ export const watch = defineCommand({
         }
       }),
     );
-    // Ctrl-C is the normal end of a watch without `--count`.
+    // Ctrl-C counts as success unless `--count` was given.
     if (interruptedBy !== undefined && countMax !== undefined && count < countMax) {
       throw interruptedBefore(`event ${count + 1} of ${countMax}`, interruptedBy);
     }
