@@ -1,7 +1,7 @@
 /**
- * Every feature that a cluster may use only when all its members support it. A member announces the newest
- * level that it supports, and a batch in the log carries the highest level that it uses, as its format. The
- * levels of released versions never change.
+ * The features that a cluster may use only once all members support them. Each member announces the highest
+ * level that it supports, and the format number of a log batch is the highest level that the batch uses.
+ * Released levels never change.
  */
 const features = {
   quotas: { level: 2, enables: "quotas" },
@@ -46,7 +46,7 @@ const features = {
 /** A feature that requires a feature level. */
 export type Feature = keyof typeof features;
 
-/** The feature level from which a cluster has a feature. */
+/** Returns the minimum feature level that provides `feature`. */
 export function levelOf(feature: Feature): number {
   return features[feature].level;
 }

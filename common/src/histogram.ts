@@ -7,8 +7,8 @@ export interface Histogram {
 }
 
 /**
- * A quantile of the counted durations, in milliseconds, interpolated linearly within its bucket. Undefined if
- * nothing was counted; the highest bound if it lies beyond all of them.
+ * Estimates a quantile in milliseconds by linear interpolation within its bucket. Returns undefined for an
+ * empty histogram, and the highest bound if the quantile falls in the overflow bucket.
  */
 export function quantileMs({ boundsMs, counts }: Histogram, share: number): number | undefined {
   const total = counts.reduce((sum, count) => sum + count, 0);
@@ -26,7 +26,7 @@ export function quantileMs({ boundsMs, counts }: Histogram, share: number): numb
   return boundsMs.at(-1);
 }
 
-/** The observations since an earlier reading; all of them after a restart. */
+/** Subtracts an earlier reading from a histogram. Returns `now` if a restart has reset the counts. */
 export function countedSince(now: Histogram, before: Histogram | undefined): Histogram {
   const earlier = before?.counts ?? [];
   const isAnother = now.counts.some((count, at) => count < (earlier[at] ?? 0));

@@ -1,4 +1,4 @@
-/** The prefix of the names of keys that are not paths. As the root of a subtree, it stands for all keys. */
+/** The name prefix of non-path keys. When used as the root of a subtree, it selects all keys. */
 export const wholeStore = "etcd:";
 
 /** Sorts after every path, because UTF-8 never contains the byte 0xff. */
@@ -9,7 +9,10 @@ type ListStore<Node> = (
   after: string,
 ) => Promise<{ readonly nodes: readonly Node[]; readonly more: boolean }>;
 
-/** The keys without a leading slash, in order, after the given name. The paths between them are skipped. */
+/**
+ * Yields the keys without a leading slash in order, starting after the given name and skipping the range of
+ * path keys.
+ */
 export async function* pathlessKeys<Node extends { readonly path: string }>(
   list: ListStore<Node>,
   start = "",

@@ -1,4 +1,4 @@
-// The one reader of TLS files, for the server and the command line.
+// TLS file parsing, shared by the server and the CLI.
 import { decodeTextFile } from "./text-encoding.js";
 
 /** The supported kinds of TLS file, and their PEM labels. */
@@ -70,7 +70,7 @@ function decoded(bytes: Buffer): string {
   }
 }
 
-/** Converts DER items that follow each other. Returns "" if the file holds anything else. */
+/** Converts concatenated DER items to PEM. Returns "" if the file contains anything else. */
 function fromDer(bytes: Buffer, kind: PemKind): string {
   if (kind === "private key") return "";
   // Loaded lazily, because a static import would slow the startup of every command.
@@ -92,7 +92,10 @@ function fromDer(bytes: Buffer, kind: PemKind): string {
   return text;
 }
 
-/** The offset after the DER item at `at`. Its length is one byte below 128, or 128 plus a count of bytes. */
+/**
+ * Returns the end offset of the DER item at `at`. A length byte below 128 is the length itself; otherwise its
+ * low seven bits give the number of length bytes that follow.
+ */
 function derEnd(bytes: Buffer, at: number): number {
   const first = bytes.readUInt8(at + 1);
   if (first < 0x80) return at + 2 + first;

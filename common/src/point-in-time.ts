@@ -4,8 +4,8 @@ import { parseDuration } from "./units.js";
 export const timeExamples = "14:00, 2030-01-31 14:00, 2030-01-31T13:00:00Z, or 15m for 15 minutes ago";
 
 /**
- * Parses a point in time to milliseconds since 1970; undefined if the text is none. A time without a zone is
- * local, and a time without a date is its most recent occurrence.
+ * Parses a date or time into Unix milliseconds, or returns undefined if it is invalid. A time without a zone
+ * is local, and a time without a date means its most recent occurrence.
  */
 export function parseTime(given: string, nowMs: number): number | undefined {
   const text = given.trim();

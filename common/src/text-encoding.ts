@@ -1,4 +1,4 @@
-/** The encoding that a byte-order mark announces: UTF-16, which PowerShell writes, or else UTF-8. */
+/** Detects the encoding from the byte-order mark: UTF-16 (as written by PowerShell), or UTF-8 by default. */
 export function encodingOf([first, second]: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" {
   if (first === 0xff && second === 0xfe) return "utf-16le";
   return first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";

@@ -7,7 +7,9 @@ export interface TimelineMark {
   readonly afterGap: boolean;
 }
 
-/** The time by which a revision was applied, in milliseconds since 1970; undefined if it is unknown. */
+/**
+ * Returns the Unix time in milliseconds by which a revision had been applied, or undefined if it is unknown.
+ */
 export function timeOfRevision(marks: readonly TimelineMark[], revision: number): number | undefined {
   const mark = marks[firstIndex(marks, (each) => each.revision >= revision)];
   return mark === undefined || mark.afterGap ? undefined : mark.timeMs;

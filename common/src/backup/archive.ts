@@ -36,7 +36,7 @@ export interface BackupLease {
   readonly id: number | `${bigint}`;
   readonly ttlMs: number;
   readonly remainingMs: number;
-  /** Its owner; "" for none. */
+  /** The user who owns the lease, or "" if it has no owner. */
   readonly user: string;
 }
 

@@ -4,7 +4,7 @@
 const kinds = ["role", "user", "password", "token"] as const;
 const rights = ["list", "read", "watch", "write", "delete", "quota"] as const;
 
-/** The fields of each kind, which `server/src/state-machine/auth/auth-records.ts` describes. */
+/** The fields of each record kind. See `server/src/state-machine/auth/auth-records.ts`. */
 interface Records {
   readonly role: {
     readonly administrator: boolean;
@@ -95,7 +95,7 @@ const whole: Check = (given) => Number.isSafeInteger(given) && Number(given) >= 
 const hexadecimal = matching(/^(?:[0-9a-f]{2})+$/);
 const bytes = matching(/^[\0-\xff]*$/);
 
-/** The valid fields of each kind: an invalid record would stop every node that reads it. */
+/** Field validators for each record kind. An invalid record would crash every node that reads it. */
 const shapes: {
   readonly [Kind in keyof Records]: { readonly [Field in keyof Required<Records[Kind]>]: Check };
 } = {

@@ -12,7 +12,7 @@ export interface ExportedMetadata {
   readonly createRevision: number;
   readonly modRevision: number;
   readonly version: number;
-  /** The ID of its lease; 0 for none. As decimal text if it is negative or above 2^53 - 1. */
+  /** The lease ID, or 0 if the key has no lease. A decimal string if it is negative or above 2^53 - 1. */
   readonly lease: number | `${bigint}`;
   /** The user who wrote this version; absent if unknown. */
   readonly user?: string;
@@ -20,7 +20,7 @@ export interface ExportedMetadata {
   readonly queued?: true;
 }
 
-/** The fields of a line. */
+/** One line of an export. */
 export interface ExportRecord extends ExportedValue, ExportedMetadata {
   readonly key: string;
 }
@@ -46,7 +46,7 @@ export function exportMetadata(
   };
 }
 
-/** Builds the record of a key, with its fields in the order of the format. */
+/** Builds a key's export record, with the fields in the standard order. */
 export function exportRecord(key: string, value: ExportedValue, metadata: ExportedMetadata): ExportRecord {
   return { key, ...value, ...exportMetadata(metadata) };
 }
@@ -58,7 +58,7 @@ export interface ImportRecord extends ExportedValue {
   readonly leased: boolean;
 }
 
-/** Validates a parsed line. A `problem` continues the sentence "line 3 …". */
+/** Validates a parsed line. A returned `problem` is worded to follow a prefix such as "line 3". */
 export function parseExportRecord(record: unknown): ImportRecord | { readonly problem: string } {
   if (typeof record !== "object" || record === null) return { problem: "is not an object" };
   const { key, value, encoding, lease = 0 }: Readonly<Record<string, unknown>> = { ...record };

@@ -9,29 +9,31 @@ const FORMAT_VERSION = 1;
 const HEADER_BYTES = 4_096;
 const CHECKSUM_BYTES = 32;
 
-/** What a snapshot file says about its state. */
+/** The metadata at the start of a snapshot file. */
 export interface SnapshotHeader {
   /** The creation time, in ISO 8601. */
   readonly created: string;
   readonly revision: number;
   readonly history: string | null;
-  /** The name and the version of the node that made it. */
+  /** The name and version of the node that created the snapshot. */
   readonly member: string;
   readonly serverVersion: string;
   readonly stateBytes: number;
 }
 
-/** A file is not a complete and intact snapshot. The message gives the reason, without the file's name. */
+/**
+ * Thrown if a file is not a complete, intact snapshot. The message gives the reason but not the file name.
+ */
 export class InvalidSnapshot extends Error {
   override readonly name = "InvalidSnapshot";
 }
 
-/** Whether these first bytes of a file are those of a snapshot. */
+/** Whether the bytes start with the snapshot signature. */
 export function isSnapshotStart(bytes: Uint8Array): boolean {
   return SIGNATURE.equals(bytes.subarray(0, SIGNATURE.length));
 }
 
-/** The size of the whole file. */
+/** Returns the total size of the snapshot file, in bytes. */
 export function snapshotBytes({ stateBytes }: SnapshotHeader): number {
   return HEADER_BYTES + stateBytes + CHECKSUM_BYTES;
 }
@@ -52,7 +54,7 @@ export async function* snapshotPieces(
   yield hash.digest();
 }
 
-/** Checks a snapshot file in one pass, in pieces of any size. Its methods throw InvalidSnapshot. */
+/** Validates a snapshot file incrementally, in chunks of any size. Its methods throw InvalidSnapshot. */
 export class SnapshotReader {
   readonly #hash = createHash("sha256");
   #head = Buffer.alloc(0);
@@ -65,7 +67,7 @@ export class SnapshotReader {
     return this.#header;
   }
 
-  /** Takes the next piece of the file, and returns the part of it that belongs to the state. */
+  /** Consumes the next chunk of the file, and returns the bytes of `state.db` that it contains. */
   add(piece: Uint8Array): Uint8Array {
     const headBytes = HEADER_BYTES - this.#head.length;
     const rest = piece.subarray(headBytes);

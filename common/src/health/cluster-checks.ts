@@ -10,9 +10,7 @@ import {
   type ReportInfo,
 } from "./survey.js";
 
-/**
- * How far clocks may differ, in milliseconds: people compare log timestamps, and tokens expire by the clock.
- */
+/** The maximum acceptable clock skew, in milliseconds. Skew affects log timestamps and token expiry. */
 const CLOCKS_APART_MS = 1_000;
 /** The maximum acceptable lag in log entries: about one second of writes on a busy cluster. */
 const LAG_ENTRIES = 10_000;
@@ -206,7 +204,7 @@ function wildcardAddress({ name, clientEndpoint }: MemberInfo): Finding {
   };
 }
 
-/** How many more voters may fail before the cluster loses its quorum. */
+/** Checks how many more voters can fail before the cluster loses its quorum. */
 function margin(working: readonly NodeSurvey[], members: readonly MemberInfo[], isLed: boolean): Finding[] {
   if (!isLed) return [];
   const voters = members.filter(({ learner }) => !learner);

@@ -1,9 +1,10 @@
 /**
- * `wrong`: something does not work. `risky`: it may soon not. `note`: worth knowing, but perhaps intended.
+ * `wrong`: something is broken. `risky`: something may break soon. `note`: informational, and possibly
+ * intended.
  */
 export type Severity = "wrong" | "risky" | "note";
 
-/** How the console and `quorate doctor` display a severity. JSON has the severity itself. */
+/** Display labels for the console and `quorate doctor`. JSON output uses the raw severity. */
 export const severityLabels = { wrong: "error", risky: "warning", note: "note" } as const;
 
 /** The result of a health check that did not pass. */
@@ -15,7 +16,7 @@ export interface Finding {
   readonly node: string | null;
   /** A one-sentence description of the problem. */
   readonly problem: string;
-  /** What to do about it. */
+  /** The recommended action. */
   readonly advice: string;
 }
 
@@ -24,7 +25,7 @@ export type NodeFinding = Omit<Finding, "node">;
 
 const order: readonly Severity[] = ["wrong", "risky", "note"];
 
-/** The findings, the worst first. */
+/** Sorts findings by severity, most severe first. */
 export function worstFirst(findings: readonly Finding[]): Finding[] {
   return [...findings].sort((a, b) => order.indexOf(a.severity) - order.indexOf(b.severity));
 }

@@ -1,7 +1,7 @@
 import type { Finding } from "./finding.js";
 import { type ClusterSurvey, nameOf } from "./survey.js";
 
-/** Reports each connection between two members that is down, as the node that dials it sees it. */
+/** Reports each broken peer connection, from the point of view of the dialling node. */
 export function linkFindings({ nodes }: ClusterSurvey): Finding[] {
   return nodes.flatMap((node) =>
     (node.report?.linkProblems ?? []).map(({ peer, address, problem }): Finding => {

@@ -6,8 +6,8 @@ export function majorityOf(voters: number): number {
 }
 
 /**
- * The members that determine the cluster's feature level. A learner that never joined does not: it gets no
- * vote until it can read the log.
+ * Returns the members that determine the cluster's feature level. Learners that never joined are excluded,
+ * since they cannot become voters until they can read the log.
  */
 export function featureLevelMembers(members: readonly MemberInfo[]): MemberInfo[] {
   return members.filter(({ learner, format }) => !learner || format > 0);
@@ -20,8 +20,8 @@ export function outdatedMembers(members: readonly MemberInfo[]): MemberInfo[] {
 }
 
 /**
- * Describes in a sentence a zone whose loss would leave no majority of the voters. Undefined if there is
- * none, and with fewer than three voters, which tolerate no failure anyway.
+ * Returns a warning if losing a single zone would cost the cluster its quorum. Returns undefined otherwise,
+ * or if there are fewer than three voters, since such a cluster tolerates no failure anyway.
  */
 export function decisiveZone(members: readonly MemberInfo[]): string | undefined {
   const voters = members.filter(({ learner }) => !learner);

@@ -25,7 +25,10 @@ const STALLED_WRITE_MS = 3_000;
  * twice a second.
  */
 const LATE_CHECKPOINT_MS = 60_000;
-/** The CPU time of one event-loop iteration, in milliseconds, beyond which clients try another node. */
+/**
+ * The maximum acceptable CPU time of one event-loop iteration, in milliseconds. Longer delays make clients
+ * try another node.
+ */
 const BLOCKED_MS = 250;
 
 /** Advice on a blocked event loop, by cause. */

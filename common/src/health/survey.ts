@@ -69,7 +69,7 @@ export interface ReportInfo {
   }[];
 }
 
-/** How far a node's clock is ahead of a reference that all nodes share, and the measurement error. */
+/** A node's clock offset from a common reference clock (positive if ahead), and the measurement error. */
 export interface ClockOffset {
   readonly aheadMs: number;
   readonly errorMs: number;
@@ -103,14 +103,14 @@ export interface ClusterSurvey {
 }
 
 /**
- * The leader according to the nodes that responded, which may reach a leader that the caller cannot. A
- * cluster has not begun until all of its initial members have met.
+ * The leader as reported by the reachable nodes, even if the caller cannot reach it. A cluster counts as
+ * begun only once all its initial members have connected to each other.
  */
 export type Leadership =
   | { readonly state: "led"; readonly leader: string; readonly isReachable: boolean }
   | { readonly state: "leaderless" | "not-begun" };
 
-/** Determines the leader, by name, or by ID if its name is unknown. */
+/** Determines the leader. Identifies it by name, or by ID if the name is unknown. */
 export function leadershipOf(members: readonly MemberInfo[], statuses: readonly StatusInfo[]): Leadership {
   const reached = statuses.find(({ role }) => role === "leader");
   if (reached !== undefined) return { state: "led", leader: reached.name, isReachable: true };

@@ -5,14 +5,14 @@ import { type ConfigPaths, configBounds } from "./configurations.js";
 export interface ConfigTransaction {
   /** The mod revision that each of these keys must have; 0 if it must not exist. */
   readonly expected: readonly (readonly [path: string, modRevision: number])[];
-  /** The keys to write; a key without a text is deleted. */
+  /** The keys to write. A key whose text is undefined is deleted. */
   readonly writes: readonly (readonly [path: string, text: string | undefined])[];
 }
 
-/** Documents by name, as JSON values; undefined for those to delete. */
+/** Maps document names to new JSON values. An undefined value deletes the document. */
 export type Change = ReadonlyMap<string, unknown>;
 
-/** The documents after a change, without those that are not valid JSON. */
+/** Returns the documents that result from applying a change, omitting any that are not valid JSON. */
 export function changed(stored: StoredState, change: Change = new Map()): Map<string, unknown> {
   const values = new Map([...stored.documents].map(([name, { value }]) => [name, value]));
   for (const [name, value] of change) values.set(name, value);
@@ -102,7 +102,7 @@ function tooLarge(what: string, max: number): { readonly tooLarge: string } {
   };
 }
 
-/** The change that restores the documents of an earlier version, and deletes all others. */
+/** Builds a change that restores the documents of an earlier version and deletes all others. */
 export function rollbackChange(stored: StoredState, documents: Readonly<Record<string, unknown>>): Change {
   const deleted = [...stored.documents.keys()].map((name) => [name, undefined] as const);
   return new Map<string, unknown>([...deleted, ...Object.entries(documents)]);

@@ -82,7 +82,7 @@ function jsonOf(document: string, entry: ConfigEntry, issues: SchemaIssue[]): un
   }
 }
 
-/** A version as it is stored; undefined for any other entry. */
+/** Parses a stored version. Returns undefined if the entry is not a version. */
 function versionOf(entry: ConfigEntry, revision: number | undefined): ConfigVersion | undefined {
   if (revision === undefined) return undefined;
   try {

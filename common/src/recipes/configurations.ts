@@ -41,7 +41,7 @@ export class ConfigPaths {
     return `${this.#prefix}${name}`;
   }
 
-  /** The name of the document at a path of the subtree; undefined for any other key. */
+  /** Returns the name of the document stored at `path`, or undefined if the key is not a document. */
   documentAt(path: string): string | undefined {
     const name = path.slice(this.#prefix.length);
     return name === "" || name.includes("/") ? undefined : name;
@@ -91,7 +91,10 @@ export class ConfigPaths {
   }
 }
 
-/** The configuration that a key would belong to, as a document or as its schema; undefined for a non-path. */
+/**
+ * Returns the configuration directory for a key, assuming that the key is a document or a schema. Returns
+ * undefined for a non-path key.
+ */
 export function configDirectoryOf(path: string): string | undefined {
   if (!path.startsWith("/")) return undefined;
   const schemaSuffix = new ConfigPaths("/").schema;

@@ -4,7 +4,7 @@
 export interface QueuedEntry {
   readonly path: string;
   readonly createRevision: number;
-  /** The id of its lease, 0 for none; as decimal text if a number cannot hold it. */
+  /** The lease ID, or 0 if the entry has no lease. A decimal string if it does not fit in a number. */
   readonly lease: number | string;
   /** In SDK entries, the lease ID as decimal text if a number cannot hold it. */
   readonly exactLease?: string;
@@ -21,13 +21,13 @@ export interface QueuedEntry {
  */
 export type QueueKind = "exclusive" | "etcd" | "read" | "write" | "turn" | "held";
 
-/** The lock, election or semaphore that an entry queues for. */
+/** Identifies the lock, election or semaphore that a queue entry belongs to. */
 export interface QueuePosition {
   readonly key: string;
   readonly kind: QueueKind;
 }
 
-/** The queues that have a directory of their own below the key. */
+/** The queues that are stored in subdirectories of the lock's key. */
 export const innerQueues = ["read", "write", "turn", "held"] as const;
 
 /** The queues of a read-write lock. */
@@ -37,17 +37,23 @@ export const writersOf = (key: string): string => `${key}/write`;
 export const waitersOf = (key: string): string => `${key}/turn`;
 export const holdersOf = (key: string): string => `${key}/held`;
 
-/** The path of a release request: below the holder's entry, so that both are deleted together. */
+/**
+ * Returns the path of a release request. It is a child of the holder's entry, so that both are deleted
+ * together.
+ */
 export function releaseRequestPath(entryPath: string): string {
   return `${entryPath}/release`;
 }
 
-/** The entry that a release request is addressed to; undefined for any other path. */
+/**
+ * Returns the path of the lock entry targeted by a release request, or undefined if `path` is not a release
+ * request.
+ */
 export function releaseRequestTarget(path: string): string | undefined {
   return /^(.+\/\d{16})\/release$/s.exec(path)?.[1];
 }
 
-/** Splits the path that a sequential put created; undefined for any other path. */
+/** Parses a path created by a sequential put. Returns undefined for any other path. */
 export function parseSequentialPath(
   path: string,
 ): { readonly directory: string; readonly revision: number } | undefined {
@@ -55,7 +61,7 @@ export function parseSequentialPath(
   return directory === undefined ? undefined : { directory, revision: Number(revision) };
 }
 
-/** The lock and the kind of contender for a directory of sequential entries. */
+/** Determines which lock a queue directory belongs to, and which kind of contender it holds. */
 export function queueAt(directory: string): QueuePosition {
   const inner = innerQueues.find((name) => directory.endsWith(`/${name}`) && directory !== `/${name}`);
   if (inner === undefined) return { key: directory, kind: "exclusive" };
@@ -73,8 +79,8 @@ export function isEtcdContender(key: string, entry: Omit<QueuedEntry, "createRev
 }
 
 /**
- * Whether a sequential put for `key` created this entry. One that was written by hand, or deleted and put
- * again, has another create revision than the one in its name.
+ * Whether a sequential put for `key` created this entry. If the entry was written manually or recreated, its
+ * create revision differs from the revision in its name.
  */
 export function isSequentialEntry(key: string, { path, createRevision }: QueuedEntry): boolean {
   const parsed = parseSequentialPath(path);
@@ -88,19 +94,22 @@ export function isInQueue(key: string, entry: QueuedEntry): boolean {
   return isSequentialEntry(key, entry) || isEtcdContender(key, entry);
 }
 
-/** Every entry in the queue for `key` sorts after this path. Negative lease ids come first. */
+/**
+ * Returns a path that sorts before every queue entry of `key`, including those with negative lease IDs, which
+ * come first.
+ */
 export function queueStart(key: string): string {
   return `${key}/-`;
 }
 
-/** Whether a path ends like the entry of an etcd client. */
+/** Whether the last path segment looks like the name of an etcd client's lock entry. */
 export function mayBeEtcdContender(path: string): boolean {
   return /.\/-?[1-9a-f][0-9a-f]{0,15}$/s.test(path);
 }
 
 /**
- * The entries with positive lease ids sort after this path, and before `etcdEnd`: a lease id in hexadecimal
- * has no leading zero.
+ * Returns the lower bound for entries with positive lease IDs; `etcdEnd` returns the upper bound. Relies on
+ * hexadecimal lease IDs having no leading zero.
  */
 export function etcdStart(key: string): string {
   return `${key}/0~`;
@@ -120,7 +129,7 @@ export function queuePositionOf(entry: QueuedEntry): QueuePosition | undefined {
   return Number(entry.lease) !== 0 && isSequentialEntry(directory, entry) ? queueAt(directory) : undefined;
 }
 
-/** For each kind of contender, the kinds that it waits for. */
+/** Maps each kind of contender to the kinds that block it. */
 const waitsFor: Readonly<Record<Exclude<QueueKind, "turn">, readonly QueueKind[]>> = {
   exclusive: ["exclusive", "etcd"],
   etcd: ["exclusive", "etcd", ...innerQueues],

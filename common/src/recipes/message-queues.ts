@@ -68,7 +68,7 @@ export class QueuePaths {
     return `${this.messages}/later-${String(Math.ceil(dueMs)).padStart(16, "0")}-${priority}-${deliveries}`;
   }
 
-  /** Path of the dead letter that a message becomes. */
+  /** Returns the dead-letter path for a message. */
   deadLetter(path: string): string {
     return `${this.dead}/${path.slice(this.messages.length + 1).replace("/", "-")}`;
   }
@@ -78,7 +78,7 @@ export class QueuePaths {
     return path.startsWith(`${this.dead}/`) && !path.includes("/", this.dead.length + 1);
   }
 
-  /** The priority that a dead letter had as a message; 0 if its name does not say. */
+  /** Extracts the original priority from a dead letter's name. Defaults to 0. */
   priorityOfDead(path: string): number {
     const name = path.slice(this.dead.length + 1).replace(/-(?=[0-9]{16}$)/, "/");
     return this.place(`${this.messages}/${name}`)?.priority ?? 0;
@@ -105,7 +105,10 @@ export function isClaim(lock: string): boolean {
   return parseLane(/.\/messages\/([^/]+)\/\d{16}\/claim$/.exec(lock)?.[1] ?? "") !== undefined;
 }
 
-/** The key whose version counts the deliveries of a message from its current lane. */
+/**
+ * Returns the path of a message's delivery counter. That key's version is the number of deliveries from the
+ * message's current lane.
+ */
 export function deliveriesOf(message: string): string {
   return `${message}/deliveries`;
 }

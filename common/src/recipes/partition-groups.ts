@@ -33,12 +33,12 @@ export class GroupPaths {
   }
 }
 
-/** The key of the group that a worker's key belongs to; undefined for any other path. */
+/** Returns the group key for a worker key, or undefined if `path` is not a worker key. */
 export function groupOfWorker(path: string): string | undefined {
   return /^(.+)\/workers\/[^/]+$/.exec(path)?.[1];
 }
 
-/** The partition that a lock protects; undefined for any other path. */
+/** Parses the path of a partition lock. Returns undefined for any other path. */
 export function parsePartitionLock(
   path: string,
 ): { readonly group: string; readonly id: number } | undefined {
@@ -49,7 +49,7 @@ export function parsePartitionLock(
 /** The value of a worker's key. */
 export interface WorkerDetails {
   readonly weight: number;
-  /** How many partitions the worker wants the group to have. */
+  /** The total partition count that this worker is configured with. */
   readonly partitions: number;
 }
 
@@ -68,7 +68,7 @@ export interface StoredAssignment {
   readonly workers: ReadonlyMap<string, readonly number[]>;
 }
 
-/** Parses an assignment. An invalid value counts as an empty assignment, which the next one replaces. */
+/** Parses an assignment. An invalid value is treated as empty, and is overwritten by the next assignment. */
 export function parseAssignment(text: string): StoredAssignment {
   const { partitions, workers } = parseObject(text);
   if (typeof workers !== "object" || workers === null) return { partitions: 0, workers: new Map() };

@@ -13,14 +13,14 @@ export interface InstanceDetails {
   readonly metadata: Readonly<Record<string, string>>;
   /** Its weight relative to the other instances. */
   readonly weight: number;
-  /** How busy it is, in a unit that all instances of the service share. */
+  /** The instance's current load. All instances of a service must use the same unit. */
   readonly load: number;
   readonly status: InstanceStatus;
   /** Why its health check failed; present only while it is `unhealthy`. */
   readonly reason?: string;
 }
 
-/** The value of an instance's key. */
+/** Serializes an instance's details for storage in its key. */
 export function instanceValue({ address, metadata, weight, load, status, reason }: InstanceDetails): string {
   return JSON.stringify({ address, metadata, weight, load, status, reason });
 }
@@ -46,8 +46,8 @@ export function parseInstance(text: string): InstanceDetails | undefined {
 export const servicesRoot = "/services";
 
 /**
- * Whether a key shows that its directory is a service. Any directory can be used as one, so a list of all
- * services must guess: from a key below `/services`, or from a leased key whose value looks like an address.
+ * Guesses whether a key is a service instance. Any directory can be a service, so listing all services relies
+ * on a heuristic: the key is under `/services`, or it has a lease and its value looks like an address.
  */
 export function indicatesService(path: string, isLeased: boolean, text: string): boolean {
   if (path.lastIndexOf("/") < 1 || parseSequentialPath(path) !== undefined) return false;
