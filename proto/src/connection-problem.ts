@@ -1,7 +1,7 @@
-/** The error of a connection without TLS that the other side closed before it sent anything. */
+/** The error text for a plaintext connection that the peer closed without sending any data. */
 export const unansweredWithoutTls = "closed unanswered without TLS";
 
-/** Patterns in the connection errors of grpc-js, and what they mean; the first match counts. */
+/** Maps patterns in grpc-js connection errors to explanations. The first match wins. */
 const meanings: readonly (readonly [found: RegExp, meaning: string])[] = [
   [/ECONNREFUSED/, "connection refused: nothing is listening on that port"],
   [/Name resolution failed|ENOTFOUND|EAI_AGAIN/, "unknown host"],
@@ -25,8 +25,8 @@ const meanings: readonly (readonly [found: RegExp, meaning: string])[] = [
 ];
 
 /**
- * Explains why a connection failed, from the details of a gRPC status. Other details are returned without the
- * time and the notes that grpc-js adds.
+ * Explains a connection failure, given the details of a gRPC status. Unrecognized details are returned with
+ * the timestamp and notes that grpc-js adds removed.
  */
 export function connectionProblem(details: string): string {
   if (/^No connection established|^Name resolution failed/.test(details)) {

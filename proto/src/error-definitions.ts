@@ -47,11 +47,11 @@ export interface ErrorDefinition {
     | "UNAVAILABLE"
     | "UNKNOWN"
     | undefined;
-  /** The exit code of `quorate`. Its help says what each stands for. */
+  /** The exit code of the `quorate` CLI, as documented in its help. */
   readonly exitCode: 1 | 2 | 3 | 4 | 5 | 7 | 8;
   /** A short description of the error. */
   readonly meaning: string;
-  /** What to do about it, in a clause; undefined if the error messages themselves say so. */
+  /** The recommended action, as a sentence fragment. Undefined if the error messages already include it. */
   readonly remedy: string | undefined;
 }
 
@@ -297,12 +297,15 @@ export const errorDefinitions = {
   },
 } as const satisfies Readonly<Record<WireErrorCode | ClientErrorCode, ErrorDefinition>>;
 
-/** Whether this version knows a server error code of that name. */
+/** Whether `name` is a server error code known to this version. */
 export function isWireErrorCode(name: string | undefined): name is WireErrorCode {
   return name !== undefined && Object.hasOwn(ErrorCode, name) && Object.hasOwn(errorDefinitions, name);
 }
 
-/** The code with this number on the wire; undefined for UNSPECIFIED and for codes of newer versions. */
+/**
+ * Converts a numeric wire code to its name. Returns undefined for UNSPECIFIED and for codes added in newer
+ * versions.
+ */
 export function wireErrorCode(number: ErrorCode): WireErrorCode | undefined {
   const name = ErrorCode[number];
   return isWireErrorCode(name) ? name : undefined;

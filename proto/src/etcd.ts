@@ -18,14 +18,14 @@ export * from "./gen/etcd/types_pb.js";
 export * from "./gen/etcd/watch_pb.js";
 export type { GrpcMethod } from "./grpc.js";
 
-/** Describes a service of etcd's API to grpc-js. */
+/** Builds the grpc-js definition of an etcd API service. */
 export function etcdServiceDefinition<Service extends DescService>(
   service: Service,
 ): GrpcServiceDefinition<Service> {
   return grpcServiceDefinition(service, etcdWireFunctions);
 }
 
-/** The codec of a message of etcd's API. */
+/** Returns the codec for an etcd API message type. */
 export function etcdCodecOf<Desc extends DescMessage>(desc: Desc): Codec<MessageShape<Desc>> {
   return codecOf(desc, etcdWireFunctions);
 }

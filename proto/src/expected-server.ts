@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import { checkServerIdentity, type PeerCertificate } from "node:tls";
 
-/** How a TLS connection verifies which server it has reached. */
+/** Settings for verifying the server's identity on a TLS connection. */
 export interface ExpectedServer {
   readonly verify: {
     readonly checkServerIdentity: (host: string, certificate: PeerCertificate) => Error | undefined;
@@ -10,17 +10,17 @@ export interface ExpectedServer {
   readonly options: Readonly<Record<string, string>>;
 }
 
-/** The server name that is sent if only an IP address is known: RFC 6066 does not allow an address there. */
+/** The SNI name used when connecting to an IP address, since RFC 6066 does not allow IP addresses in SNI. */
 const unnamed = "quorate";
 
-/** The host of `host:port`: a name, or an IP address without brackets. */
+/** Extracts the host from `host:port`, removing the brackets around an IPv6 address. */
 export function hostOf(address: string): string {
   return address.replace(/:\d+$/, "").replace(/^\[(.*)\]$/, "$1");
 }
 
 /**
- * The server's certificate must be for `name`, by default the host of the address that is dialled: a name or
- * an IP address.
+ * Returns TLS settings that require the server's certificate to match `name`, a host name or IP address that
+ * defaults to the host of `address`.
  */
 export function expectedServer(address: string, name?: string): ExpectedServer {
   const expected = name ?? hostOf(address);

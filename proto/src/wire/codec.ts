@@ -5,7 +5,7 @@ import { WireReader } from "./reader.js";
 import { WireWriter } from "./writer.js";
 import type { Written } from "./written.js";
 
-/** Turns messages of one type into bytes and back. */
+/** Encodes and decodes messages of one type. */
 export interface Codec<Shape extends Message> {
   /** Throws the protobuf library's error if the message cannot be encoded. */
   readonly encode: (message: Written<Shape>) => Buffer;
@@ -44,7 +44,7 @@ export function codecOf<Desc extends DescMessage>(
       write(writer, message as never);
       return writer.written();
     } catch {
-      // The library either encodes the message or reports what is wrong.
+      // Fall back to the protobuf library, which either encodes the message or throws a descriptive error.
       return encodeAny(message);
     }
   };

@@ -1,8 +1,8 @@
 import { Unusual } from "./unusual.js";
 
-/** What invalid UTF-8 is decoded to. */
+/** The replacement character that decoding substitutes for invalid UTF-8. */
 const REPLACEMENT = "\uFFFD";
-/** Up to this many bytes, it pays to check whether a string is all ASCII, which decodes faster. */
+/** The maximum string length, in bytes, for which the ASCII fast path is worthwhile. */
 const SHORT_TEXT = 32;
 
 /** Reads protobuf's wire format. Bytes fields are views of the input. */
@@ -21,12 +21,15 @@ export class WireReader {
     throw new Unusual();
   }
 
-  /** The number and wire type of the field that comes next. */
+  /** Reads the next field's tag (field number and wire type). */
   tag(): number {
     return this.varint();
   }
 
-  /** Reads a value's length and returns where the value ends. The message around it ends at `end`. */
+  /**
+   * Reads a length prefix and returns the value's end offset. `end` is the end offset of the enclosing
+   * message.
+   */
   end(end: number): number {
     const length = this.varint();
     const last = this.at + length;
@@ -34,12 +37,12 @@ export class WireReader {
     return last;
   }
 
-  /** Checks that a message ends where its length says. */
+  /** Checks that the reader is exactly at `end`, the declared end of the message. */
   expect(end: number): void {
     if (this.at !== end) this.leave();
   }
 
-  /** An integer below 2^53. */
+  /** Reads a varint, which must be below 2^53. */
   varint(): number {
     const { buffer } = this;
     let byte = buffer[this.at++] ?? this.leave();
@@ -102,7 +105,7 @@ export class WireReader {
       if (from === last) return buffer.toString("latin1", at, last);
     }
     const text = buffer.toString("utf8", at, last);
-    // The library rejects invalid UTF-8.
+    // The input may be invalid UTF-8, so fall back to the protobuf library, which validates it.
     return text.includes(REPLACEMENT) ? this.leave() : text;
   }
 }

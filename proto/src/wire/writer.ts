@@ -40,7 +40,7 @@ export class WireWriter {
     this.#at = this.#bytes.length;
   }
 
-  /** The written bytes, as a view that the next message overwrites. */
+  /** Returns a view of the written bytes, valid until the next message is written. */
   written(): Buffer {
     return this.#bytes.subarray(this.#at);
   }
