@@ -8,7 +8,7 @@ const exported = new Map([...Object.entries(etcd), ...Object.entries(proto)]);
 const filesOf = (module) =>
   Object.entries(module).flatMap(([name, { kind }]) => (kind === "file" ? [name] : []));
 
-/** The file with the protobuf library and all descriptors, next to the one that loads it. */
+/** The relative path of the chunk that contains the protobuf library and all descriptors. */
 const library = "./protobuf.js";
 
 /**

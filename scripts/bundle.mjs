@@ -28,7 +28,7 @@ const cli = {
   of: ["proto", "common", "sdk", "cli"],
   input: {
     main: "main.js",
-    // Started as separate processes, from the folder of the file that starts them.
+    // Entry points that run as child processes. They must be in the same folder as the file that spawns them.
     guardian: "commands/lock/guardian.js",
     "follow-parent": "commands/dev/follow-parent.js",
     // For the rare messages that need descriptors.
@@ -37,7 +37,7 @@ const cli = {
   external: [],
   plugins: [descriptorsApart, descriptors, colonFirst, leanYargs],
   inject: { performance: [join(root, "cli/dist/clock.js"), "performance"] },
-  // CommonJS loads synchronously, ES modules over several turns of the event loop.
+  // Use CommonJS, which loads synchronously. ES modules take several event-loop iterations to load.
   output: { format: "cjs", minify: true },
 };
 
@@ -48,7 +48,7 @@ const server = {
   input: {
     main: "main.js",
     repair: "repair/index.js",
-    // Started as threads, from the folder of the file that starts them.
+    // Entry points that run as worker threads. They must be in the same folder as the file that starts them.
     "config-check-worker": "api/console/config-check-worker.js",
     "state-worker": "storage/state/state-worker.js",
   },
@@ -61,7 +61,10 @@ const server = {
   output: { format: "esm", comments: false },
 };
 
-/** The same server without native code, for `quorate dev --memory`: one file beside those of `server`. */
+/**
+ * A build of the server without native code, for `quorate dev --memory`. It is a single file in the `server`
+ * bundle's folder.
+ */
 const memory = {
   ...server,
   input: { memory: "memory-main.js" },
@@ -167,7 +170,7 @@ async function write(program, main) {
   chmodSync(main, 0o755);
 }
 
-/** When the newest of the sources changed, in milliseconds since 1970. */
+/** Returns the latest modification time of the source files, in Unix milliseconds. */
 function newestSource({ of, copied = [], joined }) {
   const files = of.flatMap((workspace) =>
     readdirSync(join(root, workspace, "dist"), { withFileTypes: true, recursive: true }),

@@ -5,14 +5,17 @@ import { dirname, join } from "node:path";
 const HEADING = "This program contains the following packages.\n\n";
 const SEPARATOR = `\n${"-".repeat(80)}\n\n`;
 
-/** The notices of all packages that these modules belong to, except the workspaces of this repository. */
+/**
+ * Builds the licence notices for the packages that contain these modules, excluding this repository's
+ * workspaces.
+ */
 export function noticesOf(moduleIds) {
   const folders = new Set(moduleIds.filter((id) => id.includes("node_modules")).map(packageFolder));
   const notices = [...new Set([...folders].map(noticeOf))].sort();
   return `${HEADING}${notices.join(SEPARATOR)}`;
 }
 
-/** The packages in a result of `noticesOf`, as name@version. */
+/** Lists the packages in the output of `noticesOf`, as name@version. */
 export function packagesIn(notices) {
   return notices
     .slice(HEADING.length)

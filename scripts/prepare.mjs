@@ -16,7 +16,7 @@ import { fileURLToPath } from "node:url";
 import { linkParts } from "./parts.mjs";
 import { ensureSqlite } from "./sqlite.mjs";
 
-/** The oldest Node with everything used here; the same as "engines" in package.json. */
+/** The minimum supported Node.js version. Must match "engines" in package.json. */
 const nodeMinimum = [20, 19];
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "..");
@@ -105,7 +105,7 @@ function linkCommands() {
   }
 }
 
-/** Advice when the tools that compile better-sqlite3 are missing; empty when they are all there. */
+/** Returns a hint if the tools needed to compile better-sqlite3 are missing, otherwise "". */
 function toolchainHint() {
   const groups = [
     { name: "a C++ compiler", commands: ["c++", "g++", "clang++"] },

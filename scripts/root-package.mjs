@@ -34,7 +34,7 @@ function build() {
   }
 }
 
-/** Copies the folders that a package consists of when it is published by itself. */
+/** Copies the folders that are included when a package is published separately. */
 function copy(from, to) {
   const { version, type, imports, files } = JSON.parse(readFileSync(join(from, "package.json"), "utf8"));
   const folders = files.filter((name) => !name.startsWith("!") && !name.endsWith(".md"));
@@ -68,7 +68,7 @@ function linkImports(folder) {
   }
 }
 
-/** The file, within a package, that one of its entry points stands for. */
+/** Resolves a package's entry point to a file path within the package. */
 function fileOf(name, entry) {
   if (!Object.hasOwn(parts, name))
     fail(`@quorate/${name} is imported, but is no part of the package quorate`);

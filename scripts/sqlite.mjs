@@ -6,10 +6,7 @@ import { dirname, join } from "node:path";
 
 const require = createRequire(import.meta.url);
 
-/**
- * Whether SQLite can be used with this version of Node.js, once it has been downloaded or compiled if need
- * be.
- */
+/** Downloads or compiles SQLite if necessary, and returns whether it works with this version of Node.js. */
 export function ensureSqlite(say) {
   if (loads()) return true;
   say(

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** The root package and every workspace, each with its folder relative to `root` and its manifest. */
+/** Returns the manifest and the folder (relative to `root`) of the root package and of every workspace. */
 export function readPackages(root) {
   const read = (folder) => ({
     folder,
