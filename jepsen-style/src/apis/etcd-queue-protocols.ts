@@ -27,7 +27,7 @@ export interface Granted {
   readonly release: (limits: Limits) => Promise<unknown>;
 }
 
-/** One way in which clients of etcd wait for a lock or a leadership. */
+/** A protocol that etcd clients use to acquire a lock or leadership. */
 export interface QueueProtocol {
   /** The protocol's name, as recorded in histories. */
   readonly name: string;

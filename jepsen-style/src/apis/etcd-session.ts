@@ -22,7 +22,10 @@ export class EtcdSession {
     this.#ttlMs = ttlMs;
   }
 
-  /** The session's lease. Grants one at first, and after the last one has expired or was abandoned. */
+  /**
+   * Returns the session's lease. Grants a new one on first use, and whenever the previous one has expired or
+   * was abandoned.
+   */
   async lease(limits: Limits): Promise<bigint> {
     if (this.#current !== undefined) return this.#current.lease;
     const lease = await this.store.grantLease(this.#ttlMs, limits);

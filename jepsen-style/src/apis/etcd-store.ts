@@ -62,7 +62,7 @@ export function rangeBelow(path: string): { readonly key: Uint8Array; readonly r
   return { key: Buffer.from(`${path}/`), rangeEnd: Buffer.from(`${path}0`) };
 }
 
-/** Decodes a key of a response. */
+/** Decodes a key-value pair from a response. */
 export function storedOf({ key, value, createRevision, modRevision }: KeyValue): Stored {
   return {
     path: Buffer.from(key).toString(),

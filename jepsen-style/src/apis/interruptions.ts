@@ -5,7 +5,7 @@ import type { Store } from "./store.js";
 
 /** How often and how soon calls of one kind are interrupted. */
 export interface Odds {
-  /** The share of calls that get a short deadline or are cancelled. */
+  /** The fraction of calls that get a short deadline or are cancelled. */
   readonly share: number;
   /** Upper bounds of the delay before an interruption, in milliseconds. Each interruption picks one. */
   readonly withinMs: readonly number[];
@@ -26,7 +26,10 @@ export class Interruptions {
     this.#random = random;
   }
 
-  /** The limits with which to interrupt the next call; undefined if it is to be left alone. */
+  /**
+   * Randomly decides whether to interrupt the next call. Returns the deadline or signal that interrupts it,
+   * or undefined.
+   */
   draw({ share, withinMs }: Odds, { timeoutMs }: Limits): Limits | undefined {
     const random = this.#random;
     if (random === undefined || !random.chance(share)) return undefined;
@@ -43,9 +46,9 @@ export class Interruptions {
 }
 
 /**
- * A store whose calls are sometimes interrupted. Reads, lease calls and conditional transactions are then
- * retried, so the writes of such a transaction must falsify its conditions for good. Unconditional writes are
- * not retried, since they could be applied twice.
+ * Wraps a store so that some calls are interrupted. Interrupted reads, lease calls and conditional
+ * transactions are retried, so a conditional transaction's writes must make its conditions permanently false.
+ * Unconditional writes are not retried, since they could be applied twice.
  */
 export function interrupted(store: Store, interruptions: Interruptions): Store {
   const draw = (limits: Limits): Limits | undefined => interruptions.draw(STORE_ODDS, limits);

@@ -8,7 +8,7 @@ export interface Stored {
   readonly modRevision: number;
 }
 
-/** A condition of a transaction. A missing key has the text null and the revisions 0. */
+/** A transaction condition. For a missing key, the text is null and the revisions are 0. */
 export type Condition = { readonly path: string } & (
   | { readonly kind: "text"; readonly text: string | null }
   | { readonly kind: "createRevision" | "modRevision"; readonly revision: number }
@@ -35,7 +35,10 @@ export interface Watched {
   readonly fromRevision: number;
 }
 
-/** The calls that both APIs have, so that a workload is written once. Reads are linearizable. */
+/**
+ * The operations common to both APIs, so that each workload needs only one implementation. Reads are
+ * linearizable.
+ */
 export interface Store {
   /** Reads a key, by default at the current revision. */
   get(path: string, limits: Limits, revision?: number): Promise<Stored | undefined>;
@@ -48,6 +51,6 @@ export interface Store {
   grantLease(ttlMs: number, limits: Limits): Promise<bigint>;
   /** Renews a lease once. Rejects if it has expired. */
   renewLease(lease: bigint, limits: Limits): Promise<void>;
-  /** Yields changes until the caller stops. Throws when a limit is reached. */
+  /** Yields changes until the caller stops iterating. Throws on timeout or cancellation. */
   watch(watched: Watched, limits: Limits): AsyncIterable<Change>;
 }

@@ -7,13 +7,13 @@ const HEADER_WORDS = 4;
 
 /** A set of linearized operations with the state they led to. */
 export interface Configuration {
-  /** The state. */
+  /** The model state after the linearized operations. */
   readonly state: number;
   /** A hash of the two sets, kept incrementally by the caller. */
   readonly hash: number;
   /** Bit set of the definite operations; all bits below the window are set, all above are clear. */
   readonly definite: Uint32Array;
-  /** The window within `definite`, in words: first, and one past the last. */
+  /** The window within `definite`, as a half-open range of word indexes. */
   readonly firstWord: number;
   readonly endWord: number;
   /** Bit set of the indeterminate operations. */
@@ -21,9 +21,9 @@ export interface Configuration {
 }
 
 /**
- * The configurations a search has seen. Sets are compared in full, never by hash alone: taking one set for
- * another would call a legal history illegal. Records lie end to end in one array; an open-addressed table
- * points into it.
+ * The set of configurations that a search has visited. Configurations are compared in full, because a hash
+ * collision could make a legal history appear illegal. They are stored contiguously in one array, indexed by
+ * an open-addressing hash table.
  */
 export class ConfigurationCache {
   #arena = new Uint32Array(ARENA_WORDS_MIN);
@@ -36,7 +36,7 @@ export class ConfigurationCache {
     return this.#used + this.#table.length;
   }
 
-  /** Adds the configuration; false when it was there already. */
+  /** Adds a configuration. Returns false if it was already present. */
   add(configuration: Configuration): boolean {
     const hash = mix(configuration.hash, configuration.state);
     const mask = this.#table.length - 1;
@@ -108,7 +108,7 @@ function mix(hash: number, state: number): number {
   return (h ^ (h >>> 16)) >>> 0;
 }
 
-/** A hash of one operation; the exclusive or over a set's operations is the set's hash. */
+/** Hashes one operation. The hash of a set is the XOR of the hashes of its operations. */
 export function operationHash(op: number): number {
   return mix(0x51ed270b, op);
 }

@@ -17,12 +17,12 @@ export class EventList {
   readonly definite: number;
   /** The number of operations with an unknown outcome. */
   readonly indeterminate: number;
-  /** The event that closes the list of definite operations. */
+  /** The sentinel event that terminates the list of definite operations. */
   readonly end: number;
   /** Map the numbers of definite and indeterminate operations to their indexes in the caller's list. */
   readonly definiteOps: Int32Array;
   readonly indeterminateOps: Int32Array;
-  /** The next event of each event; the entry of `end` is the first event. */
+  /** The successor of each event. `next[end]` is the first event. */
   readonly next: Int32Array;
   /** Element `n` is the number of definite operations invoked before operation `n` completed. */
   readonly invokedBefore: Int32Array;

@@ -4,13 +4,13 @@ import type { Refutation, Verdict } from "./linearizability.js";
 /** Maximum number of operations shown from the end of the longest valid order. */
 const SHOWN_OPERATIONS_MAX = 6;
 
-/** How many undecided partitions an explanation names: the JSON report has them all. */
+/** The maximum number of undecided partitions listed in an explanation. The JSON report lists all of them. */
 const SHOWN_PARTITIONS_MAX = 20;
 
 /** Returns a display name for an operation, such as its process and lines. */
 export type Locate<Call> = (operation: Operation<Call>) => string;
 
-/** The verdict in a line or a short paragraph. */
+/** Formats a verdict as a line or a short paragraph. */
 export function explain<Call>(
   model: Model<Call>,
   verdict: Verdict<Call>,

@@ -4,10 +4,13 @@ import { Search } from "./search.js";
 /** Candidates to try per partition in the first round: few, but enough to refute an easy partition. */
 export const ROUND_STEPS_MIN = 1_024;
 
-/** The most candidates per round, so that a time limit is noticed within milliseconds. */
+/** The maximum number of candidates per round, so that a timeout is detected within milliseconds. */
 export const ROUND_STEPS_MAX = 65_536;
 
-/** Memory for all searches together, in 32-bit words (512 MiB): beyond it a history counts as too hard. */
+/**
+ * The total memory limit for all searches, in 32-bit words (512 MiB). If it is exceeded, the verdict is
+ * unknown.
+ */
 export const CACHE_WORDS_MAX = 2 ** 27;
 
 /**
@@ -21,11 +24,11 @@ const TURN_WORDS_MAX = 2 ** 23;
  */
 const EXPLANATION_STEPS_MAX = 2_000_000;
 
-/** Bounds of a check. */
+/** Resource limits for a check. */
 export interface CheckOptions {
   /** Candidates to try per partition in total; unlimited by default. */
   readonly partitionStepsMax?: number;
-  /** Called before each turn; once it returns true the check ends with what it knows. */
+  /** Polled between search steps. If it returns true, the check stops and reports its partial result. */
   readonly shouldStop?: () => boolean;
   /** Memory for all searches together, in 32-bit words; default {@link CACHE_WORDS_MAX}. */
   readonly cacheWordsMax?: number;
@@ -46,9 +49,9 @@ export interface Refutation<Call> {
   readonly operations: readonly Operation<Call>[];
   /** The number of operations in the partition whose outcome is known. */
   readonly definiteOperations: number;
-  /** The longest order the search found, in order of effect, including indeterminate operations. */
+  /** The longest partial linearization found, including indeterminate operations. */
   readonly longestPrefix: readonly Operation<Call>[];
-  /** How many operations in the longest order have a known outcome. */
+  /** The number of operations in `longestPrefix` that have a known outcome. */
   readonly definitePrefix: number;
   /** A description of the state after the longest order. */
   readonly state: string;
@@ -56,7 +59,7 @@ export interface Refutation<Call> {
   readonly blocked: Operation<Call> | undefined;
 }
 
-/** What a check found. */
+/** The result of a linearizability check. */
 export type Verdict<Call> =
   | { readonly kind: "ok"; readonly partitions: number }
   | { readonly kind: "illegal"; readonly refutation: Refutation<Call> }

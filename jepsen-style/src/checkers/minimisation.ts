@@ -8,7 +8,7 @@ import { checkLinearizability } from "./linearizability.js";
 const CHECK_STEPS_MIN = 50_000;
 const OPERATION_STEPS_MAX = 200;
 
-/** Bounds of a minimisation. */
+/** Limits for shrinking a counterexample. */
 export interface MinimisationOptions {
   /** Called between checks; once it returns true the smallest history so far is the result. */
   readonly shouldStop?: () => boolean;
@@ -99,7 +99,7 @@ function withFewParts<Call>(
   return smallest;
 }
 
-/** The history up to the first completion that makes it illegal. */
+/** Truncates the history at the first completion that makes it illegal. */
 function earliestEnd<Call>(
   operations: readonly Operation<Call>[],
   isIllegal: (candidate: readonly Operation<Call>[]) => boolean,

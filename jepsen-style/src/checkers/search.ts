@@ -5,9 +5,9 @@ import { EventList, type Span } from "./event-list.js";
 /** The status of a search; `open` means that it needs more steps. */
 export type SearchStatus = "open" | "linearizable" | "illegal";
 
-/** The longest order a search found before it got stuck. */
+/** The longest partial linearization that a search found. */
 export interface LongestPrefix {
-  /** The operations in the order of their effect. */
+  /** The operations in linearization order. */
   readonly order: readonly number[];
   /** The number of operations in `order` whose outcome is known. */
   readonly definite: number;
@@ -92,7 +92,7 @@ export class Search {
     if (this.#definiteDone === definite) this.#status = "linearizable";
   }
 
-  /** Where the search stands. */
+  /** The current status of the search. */
   get status(): SearchStatus {
     return this.#status;
   }
@@ -102,7 +102,7 @@ export class Search {
     return this.#cache.words + this.#machine.memoryWords();
   }
 
-  /** The longest order found so far; undefined before the first dead end. */
+  /** The longest partial linearization so far. Undefined until the search first backtracks. */
   get longest(): LongestPrefix | undefined {
     return this.#longest;
   }
@@ -167,8 +167,8 @@ export class Search {
   }
 
   /**
-   * Linearizes a candidate and whatever follows by rule 1, and goes on from there unless that configuration
-   * was seen before.
+   * Linearizes a candidate, followed by any read-only operations that rule 1 forces. Continues from the
+   * resulting configuration unless it was already visited.
    */
   #take(candidate: number, after: number): void {
     this.#push(candidate, after);
@@ -214,7 +214,7 @@ export class Search {
         this.#cursor = end + 2 + (candidate - definite);
         return;
       }
-      // Rule 1 leaves no alternative to a read-only operation.
+      // Rule 1 forces read-only operations, so there is no alternative to try when backtracking over one.
       if (!this.#machine.readOnly(this.#opOf(candidate))) {
         this.#cursor = next[candidate] ?? end;
         return;

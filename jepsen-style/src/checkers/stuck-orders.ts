@@ -16,7 +16,7 @@ const STEPS_MAX = 5_000_000;
 /** Maximum number of orders to return. */
 const ORDERS_REPORTED_MAX = 6;
 
-/** An order of some operations that no remaining operation can follow. */
+/** A partial linearization that no remaining operation can extend. */
 export interface StuckOrder<Call> {
   /** The operations, in the order in which they took effect. */
   readonly order: readonly Operation<Call>[];

@@ -21,7 +21,7 @@ const THREAD_MIB_MIN = 64;
 
 const WORDS_PER_MIB = 2 ** 18;
 
-/** Bounds of a check of a file. */
+/** Resource limits for checking a history file. */
 export interface FileCheckOptions {
   /** After this time, in milliseconds, the verdict is unknown; unlimited by default. */
   readonly timeLimitMs?: number | undefined;
@@ -32,7 +32,7 @@ export interface FileCheckOptions {
   readonly memoryMib?: number | undefined;
   /** The number of threads, each of which checks a subset of the keys. Default: one per processor. */
   readonly threads?: number | undefined;
-  /** Called now and then with the progress of the slowest thread. */
+  /** Called periodically with the progress of the slowest thread. */
   readonly progress?: (progress: Progress) => void;
 }
 
@@ -47,7 +47,7 @@ export async function checkFile(request: CheckRequest, options: FileCheckOptions
   const startedAt = performance.now();
   const small = options.threads === undefined ? checkIfSmall(request) : undefined;
   if (small !== undefined) return mergeReports([small], Math.round(performance.now() - startedAt));
-  // Transactions connect all keys, so the work cannot be split.
+  // Transactions span keys, so the check cannot be partitioned by key.
   const isOneWhole =
     request.model.name === "list-append" || (options.threads === undefined && seemsToHaveOneKey(request));
   const mayHave = Math.floor((options.memoryMib ?? MEMORY_MIB.standard) / THREAD_MIB_MIN);
@@ -123,12 +123,15 @@ function slowest(progress: readonly Progress[]): Progress {
   return progress.reduce((a, b) => (share(b) < share(a) ? b : a));
 }
 
-/** The progress of a thread: below 1 while it reads, then 1 plus the share of partitions decided. */
+/**
+ * Converts a thread's progress to a number: below 1 while reading, then 1 plus the fraction of partitions
+ * decided.
+ */
 function share({ lines, decided, partitions }: Progress): number {
   return partitions === 0 ? 1 - 1 / (1 + lines) : 1 + decided / partitions;
 }
 
-/** The report for a thread that had to be stopped. */
+/** Builds the report for a thread that had to be terminated. */
 function givenUp(request: CheckRequest, reason: string, progress: Progress | undefined): CheckReport {
   const { lines = 0, decided = 0, partitions = 0 } = progress ?? {};
   const reached =

@@ -14,7 +14,7 @@ const PROGRESS_INTERVAL_MS = 200;
  */
 const HEAP_SHARE_MAX = 0.6;
 
-/** What a worker is started with. */
+/** The data passed to a worker thread at startup. */
 export interface WorkerTask {
   readonly request: CheckRequest;
   readonly share: Share;

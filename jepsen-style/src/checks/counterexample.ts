@@ -24,7 +24,7 @@ export interface ReportedOperation {
 export interface Counterexample {
   /** Whether calls are shown without irrelevant parts, such as other elements of a set. */
   readonly abridged?: true;
-  /** In the order of their invocations. */
+  /** The operations, in invocation order. */
   readonly operations: readonly (ReportedOperation & {
     /** The position of the operation's start among all starts and ends in the counterexample, from 0. */
     readonly begins: number;
@@ -126,7 +126,10 @@ export function numbersOf(places: readonly number[]): string {
 /** The note shown in text and HTML reports when calls are abridged. */
 export const ABRIDGED = "irrelevant details of the calls are omitted";
 
-/** Draws a counterexample as lines of text: when each operation ran, and where every order gets stuck. */
+/**
+ * Renders a counterexample as text, showing when each operation ran and where each attempted linearization
+ * fails.
+ */
 export function drawCounterexample({ abridged, operations, orders }: Counterexample, of: number): string[] {
   const drawn = operations.slice(-OPERATIONS_DRAWN_MAX);
   const hidden = operations.length - drawn.length;

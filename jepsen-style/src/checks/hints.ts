@@ -4,7 +4,7 @@ import type { CheckSettings } from "./reading.js";
 
 const WITH_DEFAULT_INITIAL = ["register", "cas-register", "multi-register", "counter"];
 
-/** Likely causes of an `illegal` verdict other than a bug in the system, as lines of its explanation. */
+/** Returns hints about likely causes of an `illegal` verdict other than a bug in the system under test. */
 export function hintsFor(
   { model, independent }: CheckSettings,
   { looksIndependent, notes }: Pick<History<unknown>, "looksIndependent" | "notes">,

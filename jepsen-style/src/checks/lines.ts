@@ -2,7 +2,7 @@ import { closeSync, openSync, readSync } from "node:fs";
 import { StringDecoder } from "node:string_decoder";
 import { HistoryError, NOT_TEXT } from "../history/history-error.js";
 
-/** Bytes read at a time: far more than a line, far less than a history. */
+/** The read buffer size, in bytes. */
 const CHUNK_BYTES = 2 ** 20;
 
 /** Maximum line length. V8 limits strings to just under 2^29 characters, and no event is nearly this long. */
@@ -16,8 +16,8 @@ const REPLACEMENT = "\ufffd";
 const REPLACEMENT_BYTES = Buffer.from(REPLACEMENT);
 
 /**
- * The lines of a file, without line ends. Holds no more than a chunk and a line in memory. Throws what
- * `openSync` throws.
+ * Yields the lines of a file without line terminators, holding at most one chunk and one line in memory.
+ * Propagates errors from `openSync`.
  */
 export function* readLines(path: string): Iterable<string> {
   const file = openSync(path, "r");

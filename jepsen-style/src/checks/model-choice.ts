@@ -62,7 +62,7 @@ export function isModelName(name: string): name is ModelName {
 /** The user's choice of model, with its options. */
 export interface ModelChoice {
   readonly name: ModelName;
-  /** The initial value of every object, as JSON; by default as {@link MODELS} says. */
+  /** The initial value of every object, as JSON. The defaults are listed in {@link MODELS}. */
   readonly initial?: unknown;
   /** For transactions: whether one that ended before another began must come first; default true. */
   readonly realtime?: boolean;

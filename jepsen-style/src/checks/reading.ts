@@ -18,10 +18,10 @@ export interface CheckRequest {
   readonly independent?: boolean | undefined;
 }
 
-/** How to check a history, wherever it comes from. */
+/** The check settings that do not depend on the source of the history. */
 export type CheckSettings = Omit<CheckRequest, "file" | "moreFiles">;
 
-/** The files of a request, which are opened when they are read. */
+/** Returns the history files of a request. They are opened lazily. */
 export function textsOf({ file, moreFiles = [] }: Pick<CheckRequest, "file" | "moreFiles">): HistoryText[] {
   return [file, ...moreFiles].map((path) => ({
     name: moreFiles.length > 0 ? path : undefined,
@@ -39,11 +39,11 @@ export interface Progress {
   readonly partitions: number;
 }
 
-/** Callbacks to follow a check, and to end it. */
+/** Callbacks for monitoring and cancelling a check. */
 export interface ReadingOptions {
-  /** Called now and then; once it returns true the check ends with what it knows. */
+  /** Polled periodically. If it returns true, the check stops and reports its partial result. */
   readonly shouldStop?: () => boolean;
-  /** Called now and then with the progress. */
+  /** Called periodically to report progress. */
   readonly progress?: (progress: Progress) => void;
 }
 

@@ -29,7 +29,7 @@ export interface CheckReport {
   readonly partitions: number;
   /** How long reading and checking took. */
   readonly durationMs: number;
-  /** For an illegal history: the proof. */
+  /** The evidence of the violation, if the history is illegal. */
   readonly illegal?: IllegalPartition;
   /** For illegal transactions: the anomalies, which no serial order explains. */
   readonly anomalies?: readonly ReportedAnomaly[];

@@ -15,7 +15,7 @@ import { checkTransactions } from "./transaction-check.js";
 
 /** The subset of the keys that one thread checks. */
 export interface Share {
-  /** Its index, from 0. */
+  /** The zero-based index of this share of the keys. */
   readonly index: number;
   /** The number of shares. */
   readonly of: number;
@@ -59,7 +59,7 @@ export function checkTexts(
 ): CheckReport {
   const { dialect, independent } = request;
   const { name, initial } = request.model;
-  // Transactions connect all keys, so there is only one share.
+  // Transactions span keys, so the check cannot be partitioned by key.
   if (name === "list-append") {
     if (initial !== undefined) throw new InputError("--initial: lists always start empty");
     return checkTransactions(texts, request, options);
@@ -85,7 +85,7 @@ export function checkTexts(
   });
 }
 
-/** Spreads keys over shares; equal keys always get the same share. */
+/** Hashes a key to assign it deterministically to a share of the work. */
 function hash(key: number | string | undefined): number {
   let value = 0;
   for (const character of String(key)) value = (Math.imul(value, 31) + (character.codePointAt(0) ?? 0)) >>> 0;

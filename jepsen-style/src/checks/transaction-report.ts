@@ -8,7 +8,7 @@ import type { ReportedOperation } from "./counterexample.js";
 export interface ReportedAnomaly {
   /** The anomaly's standard name, with the suffix `-realtime` if it involves a real-time dependency. */
   readonly name: string;
-  /** What the name means. */
+  /** A description of this type of anomaly. */
   readonly meaning: string;
   /** The transactions of a cycle in order, or the single transaction that shows the anomaly. */
   readonly transactions: readonly (ReportedOperation & {

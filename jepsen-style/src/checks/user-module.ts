@@ -8,7 +8,7 @@ export function isModulePath(name: string): boolean {
   return /[\\/]|\.[cm]?[jt]s$/.test(name);
 }
 
-/** The default export of a user's module or, without one, its named exports. */
+/** Imports a user's module. Returns its default export or, if it has none, its named exports. */
 export async function importUserModule(option: string, path: string): Promise<object> {
   if (!existsSync(path)) throw new InputError(`${option}: ${path} does not exist`);
   try {

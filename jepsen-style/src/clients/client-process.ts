@@ -23,7 +23,7 @@ export class ClientProcess {
    */
   #mayEnd = false;
 
-  /** `main` is the program of the process. */
+  /** `main` is the path of the script that the child process runs. */
   constructor(main = MAIN) {
     this.#child = fork(main, { stdio: ["ignore", "inherit", "inherit", "ipc"] });
     takeAlong(this.#child);
@@ -69,13 +69,13 @@ export class ClientProcess {
     };
   }
 
-  /** Ends the process at once, as a crash would. */
+  /** Kills the process to simulate a crash. */
   kill(): void {
     this.#mayEnd = true;
     this.#child.kill("SIGKILL");
   }
 
-  /** Pauses the process, without it noticing. */
+  /** Suspends the process without notifying it. */
   pause(): void {
     this.#child.kill("SIGSTOP");
   }
@@ -93,7 +93,8 @@ export class ClientProcess {
   }
 
   /**
-   * Resolves with the answer, or with undefined once the process was killed. Rejects when it ended by itself.
+   * Sends a request to the child process and resolves with its response, or with undefined if the process was
+   * killed. Rejects if it exited unexpectedly.
    */
   async #ask(order: Order): Promise<Answer | undefined> {
     const answer = this.#hasEnded

@@ -5,7 +5,7 @@ import { ClientProcess } from "./client-process.js";
 /** Maximum number of clients per process. They are killed and paused together. */
 const CLIENTS_MAX = 4;
 
-/** The processes of a run's clients, if a nemesis attacks clients. */
+/** The child processes that host a run's clients when a nemesis targets clients. */
 export class ClientProcesses {
   /** The processes by number. A process that has exited is replaced when one of its clients is reopened. */
   readonly #processes = new Map<number, ClientProcess>();

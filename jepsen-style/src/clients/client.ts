@@ -12,14 +12,14 @@ export interface Client {
   readonly isOver: boolean;
   /** Performs one operation. Never rejects. */
   perform(invoke: Invoke): Promise<Completion>;
-  /** Ends its session. */
+  /** Closes the client's session. */
   close(): Promise<void>;
 }
 
 /** Connection settings and behaviour of a client. */
 export interface ClientOptions {
   readonly api: Api;
-  /** The endpoints of that API. */
+  /** The endpoints for the selected API. */
   readonly endpoints: readonly string[];
   readonly connect: Pick<ConnectOptions, "tls" | "token" | "connectTimeoutMs" | "followLeader"> & {
     readonly sessionTtlMs: number;
@@ -33,8 +33,8 @@ export interface ClientOptions {
 }
 
 /**
- * Opens a client in this process. A native one rejects with the SDK's error when it gets no session in time,
- * or with the signal's reason.
+ * Opens a client in this process. For the native API, rejects with the SDK's error if no session is
+ * established in time, or with the signal's reason if aborted.
  */
 export async function openLocalClient(
   workload: Workload,

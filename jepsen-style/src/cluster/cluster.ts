@@ -20,7 +20,7 @@ export interface ClusterOptions {
   readonly directory: string;
   /** The source of randomness for ports. */
   readonly random: Random;
-  /** A deliberate defect in the servers, by its name in QUORATE_UNSAFE_TEST. */
+  /** The name of a bug to inject into the servers through QUORATE_UNSAFE_TEST. */
   readonly unsafeTest?: string;
   /** Path of the server program, such as another version; by default the installed one. */
   readonly program?: string;
@@ -34,7 +34,7 @@ export interface ClusterOptions {
   readonly servesEtcd?: boolean;
 }
 
-/** What a cluster is made of. */
+/** The components of a cluster. */
 interface ClusterParts extends StartedParts {
   readonly network: Network;
   readonly factory: ServerFactory;
@@ -137,7 +137,7 @@ export class Cluster extends StartedCluster {
     return { server, peerAddress: `127.0.0.1:${ports.peer}` };
   }
 
-  /** Where clients dial the node, through its proxy. */
+  /** Returns the node's client endpoint, which goes through its proxy. */
   endpointOf(name: string, api: Api): string {
     return this.network.clientAddress(name, api);
   }

@@ -12,11 +12,11 @@ export interface ContainerClusterOptions {
   /** How many nodes: 3 or 5. */
   readonly nodes: number;
   readonly containers: ContainerOptions;
-  /** Directory for logs, and finally for data. */
+  /** The directory for logs. The nodes' data is copied there when the cluster is closed. */
   readonly directory: string;
   /** The source of randomness for ports. */
   readonly random: Random;
-  /** A deliberate defect in the servers, by its name in QUORATE_UNSAFE_TEST. */
+  /** The name of a bug to inject into the servers through QUORATE_UNSAFE_TEST. */
   readonly unsafeTest?: string;
 }
 
@@ -60,8 +60,8 @@ export class ContainerCluster extends StartedCluster {
   }
 
   /**
-   * Cuts these nodes off from all others and from each other, but not from clients. The returned function
-   * heals that.
+   * Isolates each of these nodes from all other nodes, but not from clients. Returns a function that heals
+   * the partition.
    */
   async isolate(names: readonly string[]): Promise<() => Promise<void>> {
     const containers = names.map((name) => this.#factory.container(name));

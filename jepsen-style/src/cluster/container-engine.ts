@@ -22,7 +22,7 @@ export function wordsOf(text: string): string[] {
   return text.split(/\s+/).filter((word) => word !== "");
 }
 
-/** The docker or podman of this machine. */
+/** A wrapper around the local docker or podman command. */
 export class ContainerEngine {
   readonly #program: string;
   /** Global options, inserted before each subcommand. */

@@ -11,8 +11,8 @@ import { ServerProcess } from "./server-process.js";
 const LABEL = "quorate-jepsen";
 
 /**
- * The number of /20 subnets in 198.18.0.0/15, which is reserved for network tests, so that no real host is
- * there.
+ * The number of /20 subnets in 198.18.0.0/15. That range is reserved for network tests, so it contains no
+ * real hosts.
  */
 const SUBNETS = 32;
 /** The host number of the first node in a subnet. The engine uses some of the lower addresses. */
@@ -38,15 +38,15 @@ export interface ContainerOptions {
   readonly createOptions: readonly string[];
 }
 
-/** What all containers of a cluster have in common. */
+/** Settings shared by all containers of a cluster. */
 export interface ContainerFactoryOptions extends ContainerOptions {
   /** Directory for data and logs. */
   readonly directory: string;
-  /** A deliberate defect, by its name in QUORATE_UNSAFE_TEST. */
+  /** The name of a bug to inject into the servers through QUORATE_UNSAFE_TEST. */
   readonly unsafeTest: string | undefined;
 }
 
-/** Makes the containers of a cluster, with their volumes and their network, and removes all of them. */
+/** Creates and removes a cluster's containers, volumes and network. */
 export class ContainerFactory {
   readonly #options: ContainerFactoryOptions;
   /** The network's name, the prefix of container names, and the label's value. */
@@ -75,7 +75,10 @@ export class ContainerFactory {
     return factory;
   }
 
-  /** Rejects if nodes could not start: wrong image, or options that the engine or the system refuses. */
+  /**
+   * Checks that a container can start. Rejects if the image is wrong, or if the engine or the OS rejects the
+   * options.
+   */
   async #tryImage(): Promise<void> {
     const { engine, image, createOptions } = this.#options;
     const flags = ["--rm", "--label", `${LABEL}=${this.#id}`, ...createOptions];
@@ -99,8 +102,8 @@ export class ContainerFactory {
   }
 
   /**
-   * The node's address for its peers, which survives restarts. Not a name, since DNS may be slow to notice
-   * changes.
+   * Returns the node's peer IP address, which is stable across restarts. Host names are avoided because DNS
+   * may be slow to update.
    */
   addressOf(name: string): string {
     const known = this.#addresses.get(name);
@@ -142,7 +145,7 @@ export class ContainerFactory {
     });
   }
 
-  /** The container of that node. */
+  /** Returns the container of the named node. */
   container(name: string): Container {
     const container = this.#containers.get(name);
     if (container === undefined) throw new Error(`no node ${name}`);

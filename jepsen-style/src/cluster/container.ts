@@ -2,7 +2,7 @@ import type { ChildProcess } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ContainerEngine } from "./container-engine.js";
 
-/** How long to retry a command, in milliseconds: a container that is starting accepts none. */
+/** How long to retry a command, in milliseconds. Commands fail while a container is starting. */
 const WAIT_TIMEOUT_MS = 20_000;
 
 /** Pause between two tries, in milliseconds. */
@@ -107,7 +107,7 @@ export class Container {
 
   #inTurn(action: () => Promise<void>): Promise<void> {
     const turn = this.#lastTurn.then(action);
-    // The caller gets the error; the next action runs all the same.
+    // The error goes to the caller, and must not block the next queued action.
     this.#lastTurn = turn.catch(() => undefined);
     return turn;
   }

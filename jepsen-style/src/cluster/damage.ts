@@ -30,7 +30,7 @@ function writeAt(path: string, from: number, bytes: Buffer): void {
   }
 }
 
-/** The length of a file's written part: logs are preallocated with zeros. */
+/** Returns a file's length excluding trailing zeros, since log files are preallocated. */
 function writtenBytes(path: string): number {
   const bytes = bytesAt(path, 0, statSync(path).size);
   let end = bytes.length;

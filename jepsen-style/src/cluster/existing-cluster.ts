@@ -18,7 +18,7 @@ const READY_POLL_MS = 500;
 /** The endpoints of each API, in the same order of nodes; empty for an API that the run does not use. */
 export type Endpoints = Readonly<Record<Api, readonly string[]>>;
 
-/** A cluster that runs already. The suite is only its client, and starts and stops nothing. */
+/** An existing cluster. The suite only connects to it, and does not start or stop its nodes. */
 export class ExistingCluster implements Subject {
   /** The endpoints, used as node names because nothing else is known about the nodes. */
   readonly names: readonly string[];

@@ -15,7 +15,7 @@ export interface Link {
  */
 export class Network {
   readonly #names: readonly string[];
-  /** By "from to": the proxy through which `from` dials `to`. */
+  /** The proxy through which node `from` connects to node `to`, keyed by "from to". */
   readonly #peers: ReadonlyMap<string, TcpProxy>;
   /** The proxies for client connections, by node and API. */
   readonly #clients: ReadonlyMap<string, ReadonlyMap<Api, TcpProxy>>;
@@ -60,7 +60,7 @@ export class Network {
     return this.#peer(from, to).address;
   }
 
-  /** Where clients dial the node. */
+  /** Returns the address that clients use to connect to the node. */
   clientAddress(name: string, api: Api = "native"): string {
     const proxy = this.#clients.get(name)?.get(api);
     if (proxy === undefined) throw new Error(`no node ${name} with the ${api} API`);
@@ -68,8 +68,7 @@ export class Network {
   }
 
   /**
-   * Nothing that `from` sends reaches `to` until `unblock`: neither on connections that `from` dialed, nor
-   * back on those that `to` dialed.
+   * Blocks all traffic from `from` to `to` until `unblock`, regardless of which side opened the connection.
    */
   block({ from, to }: Link): void {
     this.#peer(from, to).hold("outbound");
@@ -101,8 +100,8 @@ export class Network {
   }
 
   /**
-   * Disturbs the traffic between these nodes and all others, and with `withClients` also their clients'. The
-   * returned function ends that.
+   * Applies a network fault to these nodes' peer links and, if `withClients` is set, to their client links.
+   * Returns a function that removes it.
    */
   disturb(names: readonly string[], disturbance: Disturbance, withClients: boolean): () => void {
     const links = this.links.filter(({ from, to }) => names.includes(from) || names.includes(to));

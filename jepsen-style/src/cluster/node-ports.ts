@@ -10,12 +10,12 @@ export interface Ports {
   readonly etcd: number;
 }
 
-/** Where clients on this machine reach that node. */
+/** Returns the local client endpoint for a node with these ports. */
 export function endpointAt({ client }: Ports): string {
   return `127.0.0.1:${client}`;
 }
 
-/** Draws free ports for each of these nodes. */
+/** Picks random free ports for each node. */
 export async function drawPorts(names: readonly string[], random: Random): Promise<Map<string, Ports>> {
   const free = await freePorts(4 * names.length, (min, max) => min + random.below(max - min));
   return new Map(

@@ -13,7 +13,10 @@ export type Credentials = Pick<ConnectOptions, "tls" | "token">;
 /** The user as which workload clients authenticate. */
 const USER = "workloads";
 
-/** The name in the certificate of all clients. It is not a user: their tokens identify them. */
+/**
+ * The name in the certificate that all clients share. It is not a user name: clients are identified by their
+ * tokens.
+ */
 const CLIENT = "suite";
 
 /** How long a request may take on a cluster that has just started, in milliseconds. */

@@ -5,11 +5,11 @@ import { ServerProcess } from "./server-process.js";
 import { UnsyncedWrites } from "./unsynced-writes.js";
 import { WallClocks } from "./wall-clocks.js";
 
-/** What all servers of a cluster have in common. */
+/** Settings shared by all servers of a cluster. */
 export interface ServerFactoryOptions {
   /** Directory for data and logs. */
   readonly directory: string;
-  /** A deliberate defect, by its name in QUORATE_UNSAFE_TEST. */
+  /** The name of a bug to inject into the servers through QUORATE_UNSAFE_TEST. */
   readonly unsafeTest: string | undefined;
   /** Path of the server program; undefined for the installed one. */
   readonly program: string | undefined;

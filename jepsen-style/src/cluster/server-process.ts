@@ -16,7 +16,7 @@ export interface ServerProcessOptions {
   readonly env: Readonly<Record<string, string>>;
   /** File that collects the server's output, across restarts. */
   readonly logPath: string;
-  /** Files that a killed process with that id leaves behind, to be removed. */
+  /** Returns the files to clean up after killing the process with this PID. */
   readonly leftoversOf: (pid: number) => readonly string[];
   /**
    * Sends a signal to the server. Needed when the child process is only a wrapper, such as `docker start`.
@@ -100,13 +100,13 @@ export class ServerProcess {
     });
   }
 
-  /** Until the returned function is called, the process is expected to exit by itself with this code. */
+  /** Treats an exit with this code as expected until the returned function is called. */
   excuse(code: number): () => void {
     this.#excused.push(code);
     return () => this.#excused.splice(this.#excused.indexOf(code), 1);
   }
 
-  /** Ends the process at once, as a crash would, and resolves when it is gone. */
+  /** Kills the process to simulate a crash, and resolves when it has exited. */
   kill(): Promise<void> {
     return this.#end("SIGKILL", STOP_TIMEOUT_MS);
   }
@@ -117,7 +117,7 @@ export class ServerProcess {
     while (this.alive);
   }
 
-  /** Pauses the process, without it noticing. */
+  /** Suspends the process without notifying it. */
   async pause(): Promise<void> {
     if (this.#child === undefined) return;
     this.#paused = true;

@@ -26,7 +26,7 @@ export interface Newcomer {
   readonly peerAddress: string;
 }
 
-/** The parts of every cluster, whatever its servers run in. */
+/** The components common to process-based and container-based clusters. */
 export interface StartedParts {
   /** The initial nodes, in name order. */
   readonly servers: readonly ServerProcess[];
@@ -62,7 +62,7 @@ export abstract class StartedCluster implements Subject {
     this.#random = random;
   }
 
-  /** Where clients dial the node. */
+  /** Returns the endpoint that clients use to connect to the node. */
   abstract endpointOf(name: string, api: Api): string;
 
   /** The node's endpoint that network faults do not affect. */
@@ -75,7 +75,7 @@ export abstract class StartedCluster implements Subject {
   /** Creates the server for a joining node, with these ports. */
   protected abstract makeNewcomer(name: string, ports: Ports): Promise<Newcomer>;
 
-  /** Creates a further server, on its own ports. */
+  /** Creates an additional server with its own ports. */
   async newcomer(): Promise<Newcomer> {
     const name = `n${this.servers.length + this.#newcomers.length + 1}`;
     const [[, own] = [name, { client: 0, peer: 0, http: 0, etcd: 0 }]] = await drawPorts(
@@ -97,7 +97,7 @@ export abstract class StartedCluster implements Subject {
     for (const server of this.servers) server.start();
   }
 
-  /** The server of that name. */
+  /** Returns the server with the given name. */
   server(name: string): ServerProcess {
     const server = this.servers.find((candidate) => candidate.name === name);
     if (server === undefined) throw new Error(`no node ${name}`);
@@ -109,7 +109,7 @@ export abstract class StartedCluster implements Subject {
     return [...[...this.servers, ...this.#newcomers].flatMap(({ crashes }) => crashes), ...this.#complaints];
   }
 
-  /** Records that the cluster failed to do something it must. The run continues, but is not ok. */
+  /** Records a violated requirement. The run continues, but its verdict cannot be `ok`. */
   complain(problem: string): void {
     this.#complaints.push(problem);
   }
@@ -135,13 +135,16 @@ export abstract class StartedCluster implements Subject {
     );
   }
 
-  /** The leader's name, that of the highest term if several claim to lead; undefined if none does. */
+  /**
+   * Returns the leader's name, or undefined if there is none. If several nodes claim leadership, the highest
+   * term wins.
+   */
   async leader(): Promise<string | undefined> {
     const leaders = (await this.statuses()).filter(({ role }) => role === "leader");
     return leaders.sort((a, b) => b.term - a.term)[0]?.name;
   }
 
-  /** Asks the leader to transfer leadership to the node; false if that failed, as without a majority. */
+  /** Transfers leadership to the node. Returns false on failure, for example if there is no quorum. */
   async transferLeadership(name: string): Promise<boolean> {
     try {
       await this.observer.transferLeadership(name, { timeoutMs: TRANSFER_TIMEOUT_MS });

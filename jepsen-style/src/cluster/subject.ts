@@ -3,7 +3,7 @@ import type { Api } from "../apis/api.js";
 import type { ClientProcesses } from "../clients/client-processes.js";
 import type { Credentials } from "./security.js";
 
-/** What a run needs from the cluster under test, whoever started it. */
+/** The interface of the cluster under test, whether or not the suite started it. */
 export interface Subject {
   /** The nodes' names. */
   readonly names: readonly string[];
@@ -13,7 +13,7 @@ export interface Subject {
   readonly administrator?: Credentials;
   /** The child processes in which clients run. */
   readonly clientProcesses: ClientProcesses;
-  /** Where clients dial the node, for that API. */
+  /** Returns the node's client endpoint for the given API. */
   endpointOf(name: string, api: Api): string;
   /** Starts the servers that are not running, if the suite manages them. */
   restart(): void;

@@ -26,8 +26,8 @@ export interface ReplacedBytes {
 }
 
 /**
- * The unsynced log writes of servers, each in a journal that its recorder keeps. When a process is killed,
- * the operating system keeps its writes; when a machine loses power, they are lost.
+ * Simulates power loss using per-server journals of unsynced log writes. Killing a process is not enough,
+ * because the operating system still flushes its writes.
  */
 export class UnsyncedWrites {
   readonly #directory: string;

@@ -30,7 +30,10 @@ export class WallClocks {
     return [`/dev/shm/faketime_shm_${pid}`, `/dev/shm/sem.faketime_sem_${pid}`];
   }
 
-  /** The environment variables a server needs for its clock to be set. Starts with the right time. */
+  /**
+   * Returns the environment variables that make a server's clock adjustable. The clock starts at the real
+   * time.
+   */
   environmentOf(name: string): Readonly<Record<string, string>> {
     const { library } = WallClocks;
     if (library === undefined) throw new Error("libfaketime is not installed");

@@ -103,7 +103,7 @@ async function check(args: CheckArguments, progress: (progress: Progress) => voi
     : withCopy(stream, options.timeLimitMs, checkAndReport);
 }
 
-/** Input that can be read only once: standard input, or a pipe, such as a shell creates for `<(command)`. */
+/** Returns a stream if the input can be read only once: standard input, or a pipe such as `<(command)`. */
 function streamOf(file: string): NodeJS.ReadableStream | undefined {
   if (file === STDIN) return process.stdin;
   const found = statSync(file, { throwIfNoEntry: false });

@@ -4,7 +4,7 @@ import { MODELS } from "../checks/model-choice.js";
 import { DIALECT_NAMES } from "../history/dialect.js";
 import { type CheckArguments, runCheck, STDIN } from "./check-run.js";
 
-/** `quorate-jepsen check`: the verdict on a history file. */
+/** `quorate-jepsen check`: checks a history file and prints the verdict. */
 export const checkCommand: CommandModule<object, CheckArguments> = {
   command: "check <file> [more..]",
   describe: "Check a history file from any system for linearizability",

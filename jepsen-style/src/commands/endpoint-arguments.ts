@@ -4,8 +4,8 @@ import type { Endpoints } from "../cluster/existing-cluster.js";
 import { partsOf } from "./run-arguments.js";
 
 /**
- * The endpoints of a running cluster, from `--endpoints` and `--etcd-endpoints`; undefined if the run starts
- * its own. Throws {@link InputError} if they do not fit the API.
+ * Parses `--endpoints` and `--etcd-endpoints`. Returns undefined if the run starts its own cluster. Throws
+ * {@link InputError} if the flags do not match the selected API.
  */
 export function endpointsOf(
   api: ApiChoice,

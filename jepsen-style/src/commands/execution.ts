@@ -9,9 +9,8 @@ import { EXIT_CODES } from "./exit-codes.js";
 const EXIT_INTERRUPTED = 130;
 
 /**
- * The directory for the files of a run: `--out`, or by default one named after the time. Throws {@link
- * InputError} if it is not empty: servers would start with the data of an earlier run, but be judged as if
- * they had none.
+ * Returns the run's output directory: `--out`, or a timestamped name by default. Throws {@link InputError} if
+ * it is not empty, because servers would load an earlier run's data while the checker assumes an empty store.
  */
 export function directoryOf(out: string | undefined): string {
   if (out === undefined) return resolve(join("jepsen-runs", new Date().toISOString().replaceAll(":", "-")));

@@ -4,12 +4,12 @@ export const EXIT_CODES = {
   ok: 0,
   /** Not linearizable. */
   illegal: 1,
-  /** Undecided, or a run that proves nothing. */
+  /** The check was undecided, or the run was inconclusive. */
   unknown: 2,
   /** The input cannot be used. */
   input: 3,
   /**
-   * The experiment or this program failed, say because the servers did not start: this says nothing about the
+   * The test harness failed, for example because the servers did not start. This is not a verdict on the
    * cluster.
    */
   harness: 4,

@@ -24,7 +24,7 @@ interface MatrixArguments extends LoadArguments {
   readonly once: boolean;
 }
 
-/** `quorate-jepsen matrix`: every workload under every nemesis, each alone. */
+/** `quorate-jepsen matrix`: runs each combination of workload and nemesis separately. */
 export const matrixCommand: CommandModule<object, MatrixArguments> = {
   command: "matrix",
   describe: "Run every workload under every nemesis, one after the other",
@@ -90,7 +90,7 @@ function faultTargetOf({ secure, with: kind }: MatrixArguments): FaultTarget {
   return { isOwn: true, secure, inContainers: kind === "containers" };
 }
 
-/** A workload with the nemesis of its cluster, if any. */
+/** A workload and the nemesis to run it under, if any. */
 type Pair = readonly [workload: Workload, nemesis: Nemesis | undefined];
 
 function allPairs(workloads: readonly Workload[], nemeses: readonly Nemesis[]): Pair[] {
@@ -99,8 +99,8 @@ function allPairs(workloads: readonly Workload[], nemeses: readonly Nemesis[]): 
 }
 
 /**
- * The fewest pairs that cover every workload and every nemesis. The seed decides the combinations, so that
- * other runs try others.
+ * Returns a minimal set of pairs that covers every workload and every nemesis. Different seeds give different
+ * pairings.
  */
 export function coveringPairs(
   workloads: readonly Workload[],

@@ -4,7 +4,7 @@ import { parseArgs } from "node:util";
 import { MEMORY_MIB } from "../checks/check-file.js";
 import { type CheckArguments, runCheck } from "./check-run.js";
 
-/** Runs `check` with these arguments; false if yargs has to parse them. */
+/** Runs `check` without yargs if possible. Returns false if the arguments need the full parser. */
 export async function tryCheck(args: string[]): Promise<boolean> {
   const parsed = plainArguments(args);
   if (parsed !== undefined) await runCheck(parsed);

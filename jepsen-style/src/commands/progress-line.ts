@@ -1,12 +1,9 @@
 import type { WriteStream } from "node:tty";
 
-/** Interval between lines without a terminal, in milliseconds, so as not to flood a log. */
+/** The interval between progress lines when the output is not a terminal, in milliseconds. */
 const LOG_INTERVAL_MS = 10_000;
 
-/**
- * Shows the progress of long work: on a terminal in one line that is updated, elsewhere with a line now and
- * then.
- */
+/** Reports progress by updating a single line on a terminal, or by printing a line periodically otherwise. */
 export class ProgressLine {
   readonly #stream: Pick<WriteStream, "write"> & { readonly isTTY?: boolean };
   #shownAt = performance.now();

@@ -112,8 +112,8 @@ function requireWithin(
 }
 
 /**
- * The cluster that a run starts. Throws {@link InputError} if its containers are not available, or flags
- * contradict each other.
+ * Builds the settings of the cluster to start. Throws {@link InputError} if containers are requested but
+ * unavailable, or if flags conflict.
  */
 export function ownClusterOf(args: LoadArguments): OwnCluster {
   const { nodes, secure, image = IMAGE_STANDARD, engine, "create-options": createOptions = "" } = args;
@@ -137,7 +137,7 @@ export function clientsOf({ concurrency }: LoadArguments, workloads: number): nu
   return Math.max(concurrency, workloads * CLIENTS_PER_WORKLOAD);
 }
 
-/** The parts of a list such as `kill,pause`. */
+/** Splits a comma-separated list such as `kill,pause`. */
 export function partsOf(value: string): string[] {
   return value.split(",").flatMap((part) => part.trim() || []);
 }
@@ -175,7 +175,7 @@ export function parseWorkloads(
   return [first, ...others];
 }
 
-/** Loads the workloads in a list that are paths of modules, for `parseWorkloads`. */
+/** Imports the entries of a workload list that are module paths, for use by `parseWorkloads`. */
 export function importWorkloads(value: string): Promise<Workload[]> {
   return Promise.all(partsOf(value).filter(isModulePath).map(importWorkload));
 }

@@ -43,7 +43,7 @@ interface RunArguments extends LoadArguments {
 /** The default nemeses for a cluster that the run starts. */
 const NEMESIS_STANDARD = "kill,pause,partition";
 
-/** `quorate-jepsen run`: one experiment on real servers. */
+/** `quorate-jepsen run`: runs one test against real servers. */
 export const runCommand: CommandModule<object, RunArguments> = {
   command: "run",
   describe: "Run real servers under faults and check the clients' history",

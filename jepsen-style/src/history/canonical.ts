@@ -7,7 +7,7 @@ export class InexactNumber extends Error {
 }
 
 /**
- * The canonical text of a JSON value: equal values have equal texts, regardless of the order of fields.
+ * Serializes a JSON value canonically, so that equal values give equal strings regardless of field order.
  * Throws {@link InexactNumber}.
  */
 export function canonical(value: unknown): string {

@@ -3,7 +3,7 @@ import { HistoryError } from "./history-error.js";
 /** Maximum length of one EDN map, in characters. No real history has a longer one. */
 const FORM_CHARACTERS_MAX = 64 * 2 ** 20;
 
-/** What may occur between the maps of a history: brackets around all of them, and tags before them. */
+/** Matches the text allowed between the maps of a history: enclosing brackets and tags. */
 const BETWEEN = /^[\s,[\]()]*(?:#[\w./-]+\s*)?$/;
 
 /** Marks the following map as discarded. */

@@ -1,6 +1,6 @@
 import { textOf } from "./canonical.js";
 
-/** Invalid EDN: the position, and what was expected. */
+/** An EDN syntax error, with its position and what was expected. */
 export class EdnError extends Error {
   override readonly name = "EdnError";
 }

@@ -16,7 +16,7 @@ export interface HistoryText {
 /** Receives a history in order. */
 export interface EventSink {
   event(located: LocatedEvent): void;
-  /** An event of a nemesis. */
+  /** Receives a nemesis event. */
   fault?(fields: Fields): void;
 }
 
@@ -49,7 +49,7 @@ export class EventReader {
     this.#dialect = dialect;
   }
 
-  /** Returns false if `shouldStop`, which is called now and then, ended the reading. */
+  /** Reads all files. Polls `shouldStop` periodically, and returns false if it stopped the read. */
   read(texts: readonly HistoryText[], shouldStop = (): boolean => false): boolean {
     try {
       for (const { name, lines } of texts) {

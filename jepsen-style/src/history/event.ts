@@ -15,7 +15,7 @@ export interface HistoryEvent {
   readonly type: EventType;
   /** The function called. */
   readonly f: string;
-  /** The object called; absent when there is only one. */
+  /** The key of the target object. Absent if the history has only one object. */
   readonly key?: number | string | undefined;
   /** The argument, and for an ok read the value read. */
   readonly value?: unknown;
@@ -26,7 +26,7 @@ export interface HistoryEvent {
   readonly output?: unknown;
   /** For an ok compare-and-swap: whether it swapped; absent means that it did. */
   readonly result?: boolean | undefined;
-  /** For a failed operation or an unknown outcome: why. Checkers ignore it. */
+  /** The error behind a failure or an unknown outcome. Ignored by checkers. */
   readonly error?: unknown;
   /** A human-readable note on how the operation was performed. Checkers ignore it. */
   readonly note?: string;
@@ -36,7 +36,7 @@ export interface HistoryEvent {
   readonly time?: number | undefined;
 }
 
-/** An event with its line in the file, from 1. */
+/** An event and its one-based line number. */
 export interface LocatedEvent {
   readonly line: number;
   readonly event: HistoryEvent;

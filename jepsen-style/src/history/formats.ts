@@ -17,7 +17,7 @@ export type OnFields = (fields: Fields, line: number, independent?: boolean) => 
 /** Jepsen's EDN tag for a pair of a key and a value. */
 export const INDEPENDENT = "#jepsen.independent/tuple";
 
-/** One JSON object on each line. */
+/** Returns a parser for JSON Lines, with one object per line. */
 export function jsonLines(onFields: OnFields): Dialect {
   return { read: (text, line) => onFields(parseObject(text, line), line) };
 }
@@ -38,7 +38,7 @@ export function forms(onFields: OnFields): Dialect {
   });
 }
 
-/** The name of a keyword, or the value itself. */
+/** Returns the name of an EDN keyword. Other values are returned unchanged. */
 export function nameOf(value: unknown): unknown {
   return typeof value === "string" && value.startsWith(":") ? value.slice(1) : value;
 }

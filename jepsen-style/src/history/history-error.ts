@@ -1,7 +1,7 @@
-/** A history that cannot be read: the line, what was found and what was expected. */
+/** Thrown for a malformed history. Reports the line, what was found and what was expected. */
 export class HistoryError extends Error {
   override readonly name = "HistoryError";
-  /** The line in the file, from 1. */
+  /** The one-based line number. */
   readonly line: number;
 
   constructor(line: number, message: string) {
@@ -10,7 +10,7 @@ export class HistoryError extends Error {
   }
 }
 
-/** Stands for bytes of a file that are not UTF-8. It is not a character, so no text contains it. */
+/** The placeholder for invalid UTF-8. It is a Unicode noncharacter, so ordinary text does not contain it. */
 export const NOT_TEXT = "\ufffe";
 
 /** Throws if the line contained invalid UTF-8, because different values could then compare as equal. */

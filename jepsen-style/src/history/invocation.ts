@@ -9,7 +9,7 @@ export interface Invocation {
   readonly position: number;
   /** The invocation. */
   readonly invoke: HistoryEvent;
-  /** The completion with its line; undefined when there is none, which means the same as info. */
+  /** The completion event and its line. A missing completion is treated as `info` (unknown outcome). */
   readonly completion: LocatedEvent | undefined;
 }
 

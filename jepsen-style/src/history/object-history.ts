@@ -138,10 +138,7 @@ export function decodeSemaphoreCall(invocation: Invocation): SemaphoreCall {
   return { f, key: partitionOf(invocation), permits };
 }
 
-/**
- * Balances by account, from a map. Throws a HistoryError for a balance that is not a whole number of at least
- * 0.
- */
+/** Parses a map of account balances. Throws a HistoryError unless every balance is a non-negative integer. */
 export function balancesOf(value: unknown, line: number): Balances {
   return [...map(value, line)].map(([account, balance]) => [account, wholeNumber(balance, line)] as const);
 }
@@ -184,8 +181,8 @@ export function decodeBankCall(invocation: Invocation, outcome: Outcome): BankCa
 }
 
 /**
- * Decodes `txn` of `[["r", register, value], ["w", register, value]]`; reads and writes alone are
- * transactions too.
+ * Decodes a `txn` such as `[["r", register, value], ["w", register, value]]`. A standalone read or write is
+ * also treated as a transaction.
  */
 export function decodeMultiRegisterCall(invocation: Invocation, outcome: Outcome): MultiRegisterCall {
   const { invoke, line, completion } = invocation;

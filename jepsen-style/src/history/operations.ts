@@ -16,7 +16,7 @@ export type Outcome = "ok" | "unknown";
  */
 export type DecodeCall<Call> = (invocation: Invocation, outcome: Outcome) => Call;
 
-/** The place of an operation in a file. */
+/** The location of an operation in a history file. */
 export interface Origin {
   /** The calling process. */
   readonly process: number | string;
@@ -30,7 +30,7 @@ export interface Origin {
 export interface History<Call> {
   /** The operations that happened or may have; their times are positions among the events. */
   readonly operations: readonly Operation<Call>[];
-  /** The place of an operation in the file. */
+  /** Returns the location of an operation in the history file. */
   originOf(operation: Operation<Call>): Origin;
   /**
    * The number of operations that did or may have taken effect, including those on keys that `wants`
@@ -54,7 +54,8 @@ export interface ReadOptions {
    */
   readonly independent?: boolean | undefined;
   /**
-   * Whether operations on the key are wanted; by default all are. The others are still read and validated.
+   * Selects the keys whose operations are kept; by default all. Other operations are still parsed and
+   * validated.
    */
   readonly wants?: (key: number | string | undefined) => boolean;
   /** Returns how `result: false` is interpreted for a function. By default the decoder handles it. */

@@ -2,7 +2,7 @@ import { textOf } from "./canonical.js";
 import { eventOf, type Fields, type LocatedEvent } from "./event.js";
 import { HistoryError } from "./history-error.js";
 
-/** An event of a record, with what is needed to merge files. */
+/** An event derived from an operation record, with the fields needed to merge several files. */
 export interface TimedEvent extends LocatedEvent {
   readonly at: number;
   readonly file: string | undefined;
@@ -46,7 +46,10 @@ export class TimedRecords {
     return this.#events.length === 0;
   }
 
-  /** At equal times calls come first, so that a coarse clock cannot make a legal history illegal. */
+  /**
+   * Sorts events by time. On a tie, invocations precede completions, so that a coarse clock cannot make a
+   * legal history illegal.
+   */
   sorted(): readonly TimedEvent[] {
     const rank = ({ event }: TimedEvent): number => Number(event.type !== "invoke");
     return this.#events.sort((a, b) => a.at - b.at || rank(a) - rank(b));

@@ -4,9 +4,8 @@ import type { Invocation } from "./invocation.js";
 import type { Outcome } from "./operations.js";
 
 /**
- * The argument of an operation that returns nothing. Throws a HistoryError when its completion has a
- * different one, unless the operation failed or its outcome is unknown: there, Jepsen may write the reason
- * instead.
+ * Returns the argument of an operation that has no result. Throws a HistoryError if an `ok` completion has a
+ * different value. Other completions are exempt, because Jepsen may store the error in their value.
  */
 export function argumentOf({ invoke, line, completion }: Invocation): unknown {
   const repeated =
@@ -26,8 +25,8 @@ export function argumentOf({ invoke, line, completion }: Invocation): unknown {
 }
 
 /**
- * What an operation returned; undefined when its outcome is unknown. Throws a HistoryError when it returned
- * nothing.
+ * Returns an operation's result, or undefined if its outcome is unknown. Throws a HistoryError if the result
+ * is missing.
  */
 export function returnedBy({ invoke, line, completion }: Invocation, outcome: Outcome): unknown {
   if (outcome === "unknown") return undefined;
@@ -36,7 +35,9 @@ export function returnedBy({ invoke, line, completion }: Invocation, outcome: Ou
   throw new HistoryError(completion?.line ?? line, `expected the result of ${invoke.f} in "value"`);
 }
 
-/** Whether a conditional operation succeeded: by its `result` or its `output`, and by default it did. */
+/**
+ * Whether a conditional operation succeeded, according to its `result` or `output` field. Defaults to true.
+ */
 export function succeededOf({ invoke, completion }: Invocation): boolean {
   const result = completion?.event.result ?? completion?.event.output ?? true;
   if (typeof result === "boolean") return result;
@@ -46,20 +47,23 @@ export function succeededOf({ invoke, completion }: Invocation): boolean {
   );
 }
 
-/** The value as a whole number of at least `min`; throws a HistoryError otherwise. */
+/** Validates that the value is an integer of at least `min`. Throws a HistoryError otherwise. */
 export function wholeNumber(value: unknown, line: number, min = Number.MIN_SAFE_INTEGER): number {
   if (typeof value === "number" && Number.isSafeInteger(value) && value >= min) return value;
   const from = min === Number.MIN_SAFE_INTEGER ? "" : ` from ${min}`;
   throw new HistoryError(line, `expected a whole number${from}, found ${canonical(value)}`);
 }
 
-/** The value as a list; throws a HistoryError otherwise. */
+/** Validates that the value is a list. Throws a HistoryError otherwise. */
 export function list(value: unknown, line: number): readonly unknown[] {
   if (Array.isArray(value)) return value;
   throw new HistoryError(line, `expected a list, found ${canonical(value)}`);
 }
 
-/** The fields of a map by name, keywords without their colon; throws a HistoryError otherwise. */
+/**
+ * Returns the fields of a map, with the colon stripped from keyword keys. Throws a HistoryError if the value
+ * is not a map.
+ */
 export function map(value: unknown, line: number): ReadonlyMap<string, unknown> {
   if (typeof value === "object" && value !== null && !Array.isArray(value)) {
     return new Map(Object.entries(value).map(([name, field]) => [name.replace(/^:/, ""), field]));
@@ -67,7 +71,7 @@ export function map(value: unknown, line: number): ReadonlyMap<string, unknown> 
   throw new HistoryError(line, `expected a map, found ${canonical(value)}`);
 }
 
-/** The error for a function that the model does not have. */
+/** Builds the error for a function that the model does not support. */
 export function unknownFunction({ invoke, line }: Invocation, expected: string): HistoryError {
   return new HistoryError(line, `expected "f" as ${expected}, found ${JSON.stringify(invoke.f)}`);
 }
@@ -78,7 +82,7 @@ const partitions = new Map<number | string, string>();
 /** Maximum number of cached partition names. */
 const PARTITIONS_MAX = 100_000;
 
-/** The partition of an invocation's key; a history without keys is about one object. */
+/** Returns the partition for an invocation's key. A history without keys has a single partition. */
 export function partitionOf({ invoke: { key } }: Invocation): string {
   if (key === undefined) return "the only key";
   let name = partitions.get(key);

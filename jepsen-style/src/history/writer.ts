@@ -22,7 +22,7 @@ export class HistoryWriter {
     return Number(process.hrtime.bigint() - this.#startedAt);
   }
 
-  /** Adds an event that happens now. */
+  /** Appends an event with the current timestamp. */
   append(event: Omit<HistoryEvent, "time">): void {
     this.#stream.write(`${JSON.stringify({ ...event, time: this.elapsedNs })}\n`);
   }

@@ -39,7 +39,7 @@ export function check<State, Input>(
   }
 }
 
-/** A self-contained HTML page about a history and the result of its check. */
+/** Renders a history and its check result as a self-contained HTML page. */
 export function report(history: RecordedHistory, result: CheckReport, title = "history"): string {
   if (result?.verdict === undefined)
     throw invalidArgument("report", "the result of check after the history", result);

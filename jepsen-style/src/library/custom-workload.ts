@@ -4,11 +4,14 @@ import type { CustomModel } from "../models/custom.js";
 import type { Random } from "../random/seeded-random.js";
 import type { AttemptOptions, Invocation } from "./attempt.js";
 
-/** What the module of `quorate-jepsen run --workload ./mine.mjs` exports. */
+/** The exports of a custom workload module, as in `quorate-jepsen run --workload ./mine.mjs`. */
 export interface CustomWorkload extends AttemptOptions {
   /** The model against which the history is checked. */
   readonly model: ModelName | ModelChoice | CustomModel;
-  /** Chooses a client's next operation. `random` follows the run's seed, and `keys` has `--keys` names. */
+  /**
+   * Chooses a client's next operation. `random` is derived from the run's seed, and `--keys` sets the length
+   * of `keys`.
+   */
   next(context: {
     readonly random: Random;
     readonly keys: readonly string[];

@@ -11,7 +11,10 @@ const TRANSITION_WORDS = 8;
 
 const UNOBSERVED = 0;
 
-/** How much of a string an explanation shows, in characters from its end: enough to see the last appends. */
+/**
+ * The maximum number of trailing characters of a string shown in an explanation, enough to include the latest
+ * appends.
+ */
 const SHOWN_CHARACTERS_MAX = 80;
 
 function observedOutputs(operations: readonly Operation<AppendCall>[]): string[] {
@@ -174,7 +177,7 @@ function describeStateAfter(calls: readonly AppendCall[]): string {
   return quote(value);
 }
 
-/** Strings, one per key: get, put and append, starting empty. */
+/** Models one string per key, initially empty, with get, put and append. */
 export const appendModel: Model<AppendCall> = {
   name: "append",
   partition: (call) => call.key,

@@ -34,8 +34,8 @@ function show(balances: Balances): string {
 }
 
 /**
- * Banks, one per key, with these initial balances. No account can be overdrawn, and a read returns all
- * balances.
+ * Models one bank per key, with the given initial balances. No account can be overdrawn, and a read returns
+ * all balances.
  */
 export function bankModel(initial: Balances): Model<BankCall> {
   return modelOf<BankCall>({

@@ -7,7 +7,7 @@ export type CounterCall =
   /** Adds, or subtracts if negative. */
   | { readonly f: "add"; readonly key: string; readonly value: number };
 
-/** Counters, one per key: add and read. */
+/** Models one counter per key, with add and read. */
 export function counterModel(initial = 0): Model<CounterCall> {
   return modelOf<CounterCall>({
     name: "counter",

@@ -9,7 +9,7 @@ export interface ModelOperation<Input = unknown> {
   readonly f: string;
   /** Its argument; null for none. */
   readonly input: Input;
-  /** What it returned, null for nothing; undefined if its outcome is unknown. */
+  /** The result: null if the operation returned nothing, or undefined if its outcome is unknown. */
   readonly output: unknown;
 }
 

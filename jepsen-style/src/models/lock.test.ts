@@ -4,7 +4,7 @@ import { decodeLockCall } from "../history/object-history.js";
 import { readHistory } from "../history/operations.js";
 import { lockModel } from "./lock.js";
 
-/** The verdict on operations that complete one after the other. */
+/** Returns the verdict for a sequential history of these calls. */
 function verdictOf(...calls: readonly [f: string, token: number, result?: boolean][]): string {
   const events = calls.flatMap(([f, value, result]) => [
     { process: 0, type: "invoke", f, value },

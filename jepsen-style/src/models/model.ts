@@ -26,13 +26,13 @@ export interface Machine {
   /** The state before any operation. */
   readonly initial: number;
   /**
-   * The state that represents all values that no operation of the partition can tell apart, because none of
-   * them was ever observed; {@link ILLEGAL} if there is no such state.
+   * A single state that stands for all values that were never observed, since the partition's operations
+   * cannot distinguish them. {@link ILLEGAL} if the model has no such state.
    */
   readonly unobserved: number;
   /** The state after `op`, or {@link ILLEGAL}. */
   step(state: number, op: number): number;
-  /** Whether `op` leaves every state as it is. */
+  /** Whether `op` never changes the state. */
   readOnly(op: number): boolean;
   /**
    * Returns the operation's equivalence class. Two operations are in the same class if they have the same
@@ -50,13 +50,13 @@ export interface Machine {
  * keep a legal history legal.
  */
 export interface Parts<Call> {
-  /** The parts that a call names. */
+  /** Returns the parts of the object, such as set elements, that a call refers to. */
   of(call: Call): readonly string[];
-  /** The call without these parts; undefined if nothing is left. */
+  /** Removes the given parts from a call. Returns undefined if none remain. */
   without(call: Call, parts: ReadonlySet<string>): Call | undefined;
 }
 
-/** The behaviour of one kind of object, as a pure value. */
+/** The sequential specification of one type of object. It has no mutable state. */
 export interface Model<Call> {
   /** The name by which users select the model. */
   readonly name: string;

@@ -21,14 +21,14 @@ export interface MultiRegisterCall {
 const UNREAD = 0;
 
 /**
- * Registers that transactions read and write together, with their initial values by name, by default {@link
- * REGISTER_INITIAL}.
+ * Models a group of registers accessed by transactions. `first` gives initial values by name; the default is
+ * {@link REGISTER_INITIAL}.
  */
 export function multiRegisterModelFrom(first: ReadonlyMap<string, string>): Model<MultiRegisterCall> {
   const initialOf = (register: string): string => first.get(register) ?? REGISTER_INITIAL;
   return modelOf<MultiRegisterCall>({
     name: "multi-register",
-    // A state consists of one symbol per register, for its value.
+    // The state is a string with one symbol per register, encoding that register's value.
     behaviour: (calls) => {
       const registers = new Vocabulary();
       const nameOf = ({ register, value }: Access): string => `${registers.numberOf(register)} ${value}`;

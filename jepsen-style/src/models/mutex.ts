@@ -9,10 +9,13 @@ export interface MutexCall {
   readonly holder: string;
 }
 
-/** The state of a mutex that nobody holds; states of a held one begin differently. */
+/** The state of an unlocked mutex. Locked states use a different prefix, so they cannot collide with it. */
 const FREE = "free";
 
-/** Mutexes, one per key, free at first: acquire only when free, release only by the holder. */
+/**
+ * Models one mutex per key, initially unlocked. It can be acquired only when unlocked, and released only by
+ * its holder.
+ */
 export const mutexModel: Model<MutexCall> = modelOf<MutexCall>({
   name: "mutex",
   behaviour: () => ({

@@ -18,13 +18,13 @@ export interface ObjectKind<Call> {
    * their values.
    */
   behaviour(calls: readonly Call[]): Behaviour<Call>;
-  /** Whether the call leaves every state as it is. */
+  /** Whether the call never changes the state. */
   readsOnly(call: Call): boolean;
   /** Formats a call for display. */
   describe(call: Call): string;
   /** Describes the state after applying these calls in order. */
   describeStateAfter(calls: readonly Call[]): string;
-  /** Leaves out indeterminate mutations that cannot change the verdict; without it, all stay. */
+  /** Drops indeterminate mutations that cannot affect the verdict. If omitted, all are kept. */
   prune?(operations: readonly Operation<Call>[]): Operation<Call>[];
   readonly decide?: Model<Call>["decide"];
   readonly parts?: Parts<Call>;

@@ -2,10 +2,13 @@ import type { LockCall } from "./lock.js";
 import type { Model } from "./model.js";
 import { modelOf } from "./object.js";
 
-/** A semaphore with fencing: the last token issued, and the holders with accepted writes still to come. */
+/**
+ * The state of a fenced semaphore: the last token issued, and the holders whose accepted writes are not all
+ * linearized yet.
+ */
 interface State {
   readonly last: number;
-  /** The number of accepted writes still to come, by token. */
+  /** The number of accepted writes not yet linearized, by token. */
   readonly holders: ReadonlyMap<number, number>;
 }
 

@@ -82,8 +82,8 @@ function prune(operations: readonly Operation<RegisterCall>[]): Operation<Regist
 }
 
 function compile(operations: readonly Operation<RegisterCall>[], initial: string): Machine {
-  // All values that nobody observed are one state: a read or a successful comparison is illegal in each of
-  // them, a failed comparison legal in each, and a write leads to the same state from each.
+  // All unobserved values share one state, because they behave identically: reads and successful comparisons
+  // are illegal, failed comparisons are legal, and a write leads to the same state.
   const states = new Map<string, number>();
   for (const value of observedValues(operations)) states.set(value, UNOBSERVED + 1 + states.size);
   const stateOf = (value: string): number => states.get(value) ?? UNOBSERVED;

@@ -15,9 +15,8 @@ const BITS = 16;
 const SHOWN_ELEMENTS_MAX = 20;
 
 /**
- * An indeterminate add of an element that no read returned is left out: had it taken effect, every read up to
- * the element's removal would have returned it, so there is none, and adds and removals are legal with or
- * without it.
+ * Drops indeterminate adds of elements that no read returned. If such an add took effect, no read can have
+ * occurred before the element's removal, and other adds and removals are legal either way.
  */
 function prune(operations: readonly Operation<SetCall>[]): Operation<SetCall>[] {
   const seen = new Set(operations.flatMap(({ call }) => (call.f === "read" ? call.elements : [])));
@@ -32,7 +31,7 @@ function show(elements: readonly string[]): string {
   return `{${shown}${more > 0 ? ` and ${more} more` : ""}}`;
 }
 
-/** Sets, one per key, empty at first: add, remove and read all elements. */
+/** Models one set per key, initially empty, with add, remove, and a read of all elements. */
 export const setModel: Model<SetCall> = modelOf<SetCall>({
   name: "set",
   // A state has one bit per element, so that large sets with many states fit into memory.

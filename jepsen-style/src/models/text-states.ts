@@ -6,7 +6,7 @@ export interface TextStates {
   readonly initial: string;
   /** The state after operation `op`, or undefined if its result is impossible. */
   step(state: string, op: number): string | undefined;
-  /** Whether `op` leaves every state as it is. */
+  /** Whether `op` never changes the state. */
   readOnly(op: number): boolean;
   /**
    * Returns a string that is equal for two operations exactly if they have the same effect in every state.

@@ -3,23 +3,23 @@
  * can be a string of symbols.
  */
 export class Vocabulary {
-  /** Characters in a symbol: two of 16 bits suffice for more values than any history has. */
+  /** The length of a symbol. Two 16-bit characters can encode more values than any history contains. */
   static readonly SYMBOL_LENGTH = 2;
 
   readonly #numbers = new Map<string, number>();
   readonly #texts: string[] = [];
 
-  /** How many texts have a number. */
+  /** The number of interned strings. */
   get size(): number {
     return this.#texts.length;
   }
 
-  /** The symbol that stands for the text. */
+  /** Interns a string and returns its fixed-length symbol. */
   symbolOf(text: string): string {
     return symbol(this.numberOf(text));
   }
 
-  /** The text's number, from 0 in the order of their first mention. */
+  /** Interns a string and returns its ID. IDs are assigned from 0 in order of first use. */
   numberOf(text: string): number {
     let number = this.#numbers.get(text);
     if (number === undefined) {
@@ -30,24 +30,24 @@ export class Vocabulary {
     return number;
   }
 
-  /** The text of that number. */
+  /** Returns the string with the given ID. */
   textOf(number: number): string {
     return this.#texts[number] ?? "";
   }
 }
 
-/** The symbol for a number. */
+/** Encodes a number as a fixed-length symbol. */
 export function symbol(number: number): string {
   return String.fromCharCode(number & 0xffff, number >>> 16);
 }
 
-/** The number of the symbol at a position in a string of symbols. */
+/** Decodes the symbol at index `place` in a string of symbols. */
 export function numberAt(symbols: string, place: number): number {
   const at = place * Vocabulary.SYMBOL_LENGTH;
   return symbols.charCodeAt(at) + symbols.charCodeAt(at + 1) * 2 ** 16;
 }
 
-/** The string of symbols with the one at this position replaced. */
+/** Returns a copy of `symbols` with the symbol at index `place` replaced. */
 export function replaceAt(symbols: string, place: number, number: number): string {
   const at = place * Vocabulary.SYMBOL_LENGTH;
   return symbols.slice(0, at) + symbol(number) + symbols.slice(at + Vocabulary.SYMBOL_LENGTH);

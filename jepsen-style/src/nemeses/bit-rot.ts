@@ -6,9 +6,9 @@ import { minoritySize } from "./targets.js";
 const EXIT_DAMAGED = 1;
 
 /**
- * Kills a minority, flips a bit in each one's log or truncates it, and restarts them. They must refuse to
- * start rather than go on without data they acknowledged. Heals by undoing the damage, as if only a cable had
- * been loose, and restarting them.
+ * Kills a minority of nodes, corrupts each one's log by flipping a bit or truncating it, and restarts them.
+ * They must refuse to start rather than run without acknowledged data. Heals by undoing the corruption and
+ * restarting them again.
  */
 export const bitRot: Nemesis = {
   name: "bit-rot",

@@ -4,8 +4,8 @@ import type { Subject } from "../cluster/subject.js";
 import type { Nemesis } from "./nemesis.js";
 
 /**
- * A user's own command to attack their cluster: run by sh with the argument `strike`, and some seconds later
- * with `heal`. Rejects when it fails.
+ * Creates a nemesis from a user's shell command, which is run with the argument `strike` and, some seconds
+ * later, with `heal`. Rejects if the command fails.
  */
 export function commandNemesis(command: string): Nemesis<Subject> {
   return {

@@ -17,8 +17,7 @@ const END_MS = 1_000;
 /** A fault injected into system calls. */
 interface Injection {
   /**
-   * The system calls, as strace names them. Files are written at offsets, so none of these calls affects
-   * connections.
+   * The system calls to affect, in strace's syntax. Files use positional writes, so sockets are unaffected.
    */
   readonly calls: string;
   /** The effect, in the syntax of strace's `inject`. */
@@ -34,11 +33,12 @@ interface Injection {
 const traced = new Set<ServerProcess>();
 
 /**
- * Attaches strace to a process that is not its child, as for a server. Many machines allow that only to root.
+ * A probe that attaches strace to a non-child process, as the nemesis does. Many systems allow this only for
+ * root.
  */
 const ATTACH = "sleep 0.1 & strace -q -o /dev/null -p $!; exit $?";
 
-/** Why this machine cannot use strace; undefined if it can. */
+/** Returns the reason why strace cannot be used on this machine, or undefined if it can. */
 function missingStrace(): string | undefined {
   const isThere = spawnSync("strace", ["--version"], { stdio: "ignore" }).status === 0;
   if (!isThere) return "strace, which injects the disk faults, is not installed";
@@ -50,8 +50,8 @@ function missingStrace(): string | undefined {
 }
 
 /**
- * Injects faults into the file access of some servers, with strace. A server may exit because of it, as
- * designed; it is restarted afterwards, as by a supervisor.
+ * Uses strace to inject I/O faults into some servers. A server may exit in response, by design, and is
+ * restarted afterwards.
  */
 function diskNemesis(name: string, { calls, effect, describe }: Injection): Nemesis {
   return {

@@ -21,8 +21,8 @@ const END_TIMEOUT_MS = 5_000;
 const EXIT_REMOVED = 0;
 
 /**
- * Adds a voter, which may become leader, and removes it again: the cluster is as large as before, but was
- * reconfigured. A change that takes too long counts as a problem of the cluster, and the run continues.
+ * Adds a voter, which may become leader, and then removes it. If a membership change times out, it is
+ * recorded as a cluster problem and the run continues.
  */
 export const membership: Nemesis<StartedCluster> = {
   name: "membership",

@@ -2,7 +2,7 @@ import type { Cluster } from "../cluster/cluster.js";
 import type { Subject } from "../cluster/subject.js";
 import type { Random } from "../random/seeded-random.js";
 
-/** A fault in effect. */
+/** An active fault. */
 export interface Fault {
   /** A human-readable description of the fault. */
   readonly description: string;
@@ -11,7 +11,7 @@ export interface Fault {
 }
 
 /**
- * A way to attack a cluster; most need one that the suite started. Faults of different nemeses may overlap.
+ * A fault injector. Most require a cluster started by the suite. Faults from different nemeses may overlap.
  */
 export interface Nemesis<in Target extends Subject = Cluster> {
   /** The name by which users select the nemesis. */
@@ -22,6 +22,6 @@ export interface Nemesis<in Target extends Subject = Cluster> {
   readonly targetsClients?: boolean;
   /** Returns why the nemesis cannot run on this machine, or undefined if it can. */
   missing?(): string | undefined;
-  /** Causes a fault chosen by the random source; undefined if none was possible. */
+  /** Injects a random fault. Returns undefined if none could be injected. */
   strike(cluster: Target, random: Random): Promise<Fault | undefined>;
 }

@@ -21,7 +21,7 @@ function isolate(side: readonly string[]): Cut {
   };
 }
 
-/** The leader, or some node if there is none. */
+/** Returns the leader, or the first node if there is no leader. */
 async function leaderOf([first = ""]: readonly string[], cluster: Cluster): Promise<string> {
   return (await cluster.leader()) ?? first;
 }
@@ -49,10 +49,7 @@ const bridgeCut: ChooseCut = async ([middle = "", ...others]) => {
   };
 };
 
-/**
- * Each node hears only its predecessor in a ring, so that every node hears one other, but none has a
- * majority.
- */
+/** Each node receives messages only from its predecessor in a ring, so no node can reach a quorum. */
 const ringCut: ChooseCut = async (ring) => ({
   description: `formed a ring in which each node receives messages only from the previous one: ${ring.join(", ")}, ${ring[0]}`,
   loses: ({ from, to }) => ring[(ring.indexOf(from) + 1) % ring.length] !== to,
@@ -89,7 +86,7 @@ function partitionBy(name: string, choose: ChooseCut): Nemesis {
   };
 }
 
-/** All partitions: a random one, and each by name. */
+/** The partition nemeses: one per partition shape, and one that picks a shape at random. */
 export const partitions: readonly Nemesis[] = [
   partitionBy("partition", anyCut),
   partitionBy("partition-leader", leaderCut),

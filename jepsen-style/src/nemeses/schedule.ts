@@ -19,7 +19,7 @@ const READY_TIMEOUT_MS = 20_000;
 const FAULT_MIN_MS = 2_500;
 /** The maximum duration of a fault, in milliseconds: several faults of each kind fit into a minute. */
 const FAULT_MAX_MS = 6_000;
-/** Bounds of the pause between two strikes, in milliseconds. */
+/** The minimum and maximum delay between fault injections, in milliseconds. */
 const GAP_MIN_MS = 1_000;
 const GAP_MAX_MS = 4_000;
 /**

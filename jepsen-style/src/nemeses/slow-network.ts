@@ -2,7 +2,7 @@ import { seededRandom } from "../random/seeded-random.js";
 import type { Nemesis } from "./nemesis.js";
 import { chooseTargets } from "./targets.js";
 
-/** Bounds of a link's latency, in milliseconds one way: from the next town to the other side of the world. */
+/** The minimum and maximum one-way latency, in milliseconds, covering regional to intercontinental links. */
 const LATENCY_MIN_MS = 5;
 const LATENCY_MAX_MS = 200;
 
@@ -10,8 +10,8 @@ const LATENCY_MAX_MS = 200;
 const JITTER = 0.5;
 
 /**
- * Slows down all links of some nodes, half of the time also those to clients. Nothing is lost, but everything
- * is outdated on arrival: heartbeats, votes, and confirmations of reads.
+ * Adds latency to the peer links of some nodes and, half of the time, to their client links. No data is lost,
+ * but heartbeats, votes and read confirmations arrive late.
  */
 export const slowNetwork: Nemesis = {
   name: "slow-network",

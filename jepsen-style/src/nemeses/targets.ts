@@ -7,8 +7,8 @@ export function minoritySize(nodes: number): number {
 }
 
 /**
- * The nodes to attack: mostly the leader or a minority, which the cluster must tolerate, sometimes a majority
- * or all, from which it must recover.
+ * Chooses the nodes to target. Usually picks the leader or a minority, which the cluster must tolerate.
+ * Sometimes picks a majority or all nodes, from which it must recover.
  */
 export async function chooseTargets(cluster: StartedCluster, random: Random): Promise<string[]> {
   const names = random.shuffle(cluster.names);

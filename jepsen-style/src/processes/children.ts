@@ -12,7 +12,9 @@ export function takeAlong(child: ChildProcess): void {
   child.once("exit", () => children.delete(child));
 }
 
-/** The environment without Quorate's own variables: a person's settings must not change the experiment. */
+/**
+ * Returns the environment without Quorate's variables, so that the user's settings cannot affect the test.
+ */
 export function inheritedEnvironment(): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("QUORATE_")));
 }

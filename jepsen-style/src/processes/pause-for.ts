@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** Waits for the duration, or until the signal. */
+/** Sleeps for the duration, or until the signal is aborted. */
 export async function pauseFor(durationMs: number, signal: AbortSignal): Promise<void> {
   try {
     await sleep(durationMs, undefined, { signal });

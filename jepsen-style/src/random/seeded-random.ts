@@ -4,9 +4,9 @@ export interface Random {
   next(): number;
   /** A whole number from 0 (inclusive) to `bound` (exclusive). */
   below(bound: number): number;
-  /** True with this probability. */
+  /** Returns true with the given probability. */
   chance(probability: number): boolean;
-  /** One of the items; throws when there are none. */
+  /** Returns a random item. Throws if the list is empty. */
   pick<T>(items: readonly T[]): T;
   /** The items in random order. */
   shuffle<T>(items: readonly T[]): T[];

@@ -17,7 +17,7 @@ interface Bucket {
   readonly latencies: number[];
 }
 
-/** Throughput, latency and error rate over time, with the faults in effect behind them. */
+/** Draws throughput, latency and error rate over time, with fault periods in the background. */
 export function drawCharts({ operations, faults, duration, isTimed }: RunRecord): Markup {
   if (!isTimed || duration === 0)
     return html`${drawFaults(faults, duration || 1, false)}<p>The history has no timestamps, so there are no rates to draw.</p>`;
@@ -83,7 +83,7 @@ function drawFaults(faults: readonly RecordedFault[], duration: number, isTimed:
 
 interface Line {
   readonly name: string;
-  /** Undefined where there is nothing to draw: the line is interrupted. */
+  /** The data points. An undefined value leaves a gap in the line. */
   readonly values: readonly (number | undefined)[];
 }
 
@@ -112,7 +112,7 @@ function format(value: number): string {
   return value >= 10 ? Math.round(value).toLocaleString("en") : value.toFixed(1);
 }
 
-/** Tick marks on the time axis. */
+/** The number of tick marks on the time axis. */
 const MARKS = 6;
 
 function drawAxis(duration: number): Markup {
@@ -124,7 +124,7 @@ function drawAxis(duration: number): Markup {
   return html`<svg viewBox="0 0 ${WIDTH} 16" aria-hidden="true">${marks}</svg>`;
 }
 
-/** A table of the operations' outcomes by function. */
+/** Renders a table of operation outcomes by function. */
 export function tabulate(counts: RunRecord["counts"]): Markup {
   const rows = Object.entries(counts).map(
     ([f, { ok, fail, info }]) =>

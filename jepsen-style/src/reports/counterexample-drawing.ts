@@ -3,7 +3,7 @@ import { html, type Markup } from "./markup.js";
 
 const ROW_HEIGHT = 30;
 const WIDTH = 1_000;
-/** Space for the calls, left of the bars. */
+/** The width of the call labels to the left of the bars. */
 const LEFT = 330;
 /** Maximum number of operations to draw. The last ones are shown. */
 const ROWS_MAX = 40;

@@ -12,7 +12,10 @@ export function escapeHtml(text: string): string {
     .replaceAll('"', "&quot;");
 }
 
-/** HTML from a template. Inserted values are escaped, unless they are {@link Markup}; lists are joined. */
+/**
+ * A template tag for HTML. Interpolated values are escaped unless they are {@link Markup}, and arrays are
+ * concatenated.
+ */
 export function html(
   texts: TemplateStringsArray,
   ...values: readonly (string | number | Markup | readonly Markup[])[]

@@ -33,7 +33,7 @@ function asset(name: string): Markup {
   return { html: readFileSync(new URL(`../../assets/${name}`, import.meta.url), "utf8") };
 }
 
-/** The report on a history that does not come from a run. */
+/** Renders the report for a standalone history check. */
 export function renderCheck(
   title: string,
   texts: readonly HistoryText[],
@@ -55,7 +55,7 @@ export function renderCheck(
   });
 }
 
-/** The report as a self-contained HTML file. */
+/** Renders a report as a self-contained HTML page. */
 export function renderReport({ title, verdict, reasons, facts, check, record }: Report): string {
   const { illegal, anomalies } = check;
   const showing = [

@@ -27,7 +27,10 @@ export interface RecordedOperation {
   readonly value: string;
   /** How it ended; `info` if the outcome is unknown. */
   readonly type: Exclude<EventType, "invoke">;
-  /** In milliseconds since the first event, or in events if the history has no times. */
+  /**
+   * The start time in milliseconds since the first event, or as an event count if the history has no
+   * timestamps.
+   */
   readonly startedAt: number;
   /** In the same unit as `startedAt`; the end of the history if the operation never completed. */
   readonly endedAt: number;
@@ -35,7 +38,7 @@ export interface RecordedOperation {
   readonly line: number;
 }
 
-/** A fault in effect. */
+/** A period during which a fault was active. */
 export interface RecordedFault {
   readonly nemesis: string;
   readonly description: string;
@@ -155,7 +158,10 @@ function shortened(text: string): string {
   return text.length > VALUE_CHARACTERS_MAX ? `${text.slice(0, VALUE_CHARACTERS_MAX)}...` : text;
 }
 
-/** Extends each `start-NAME` to the `stop-NAME` that follows it, as Jepsen's nemeses name their events. */
+/**
+ * Pairs each `start-NAME` event with the next `stop-NAME` to form a fault period, following Jepsen's naming
+ * convention.
+ */
 function withPeriods(marks: readonly RecordedFault[]): RecordedFault[] {
   const periods = [...marks];
   const started = new Map<string, readonly [index: number, start: RecordedFault]>();

@@ -13,7 +13,8 @@ type Answer = {
 };
 
 /**
- * How an operation counts. One that the cluster refused, such as a write by a former owner, counts as failed.
+ * Classifies an operation's outcome. An operation that the cluster rejected, such as a write by a former
+ * owner, counts as failed.
  */
 export function outcomeOf({ type, result }: Answer): keyof OutcomeCounts {
   return type === "ok" && result === false ? "fail" : type;
@@ -33,12 +34,12 @@ export class Tally {
     counts[outcomeOf(answer)] += 1;
   }
 
-  /** How many calls of the function ended this way. */
+  /** Returns the number of calls to `f` with the given outcome. */
   of(f: string, type: keyof OutcomeCounts): number {
     return this.#counts.get(f)?.[type] ?? 0;
   }
 
-  /** How many calls of all functions ended this way. */
+  /** Returns the total number of calls with the given outcome. */
   total(type: keyof OutcomeCounts): number {
     return [...this.#counts.values()].reduce((sum, counts) => sum + counts[type], 0);
   }

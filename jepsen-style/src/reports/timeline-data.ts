@@ -1,6 +1,6 @@
 import type { RecordedOperation, RunRecord } from "./run-record.js";
 
-/** The operations for the page's script, as columns; texts are indexes into `texts`. */
+/** Compact operation data for the report's timeline script. Strings are stored as indexes into `texts`. */
 export interface TimelineData {
   readonly duration: number;
   readonly isTimed: boolean;
@@ -15,7 +15,7 @@ const TYPES: Readonly<Record<RecordedOperation["type"], number>> = { ok: 0, fail
 /** Decimal places of a time, down to microseconds. */
 const TIME_DIGITS = 3;
 
-/** Arranges operations in lanes. Each process has its own lane while it lives; then another may take it. */
+/** Assigns operations to timeline lanes, one per process. A lane can be reused after its process ends. */
 export function timelineOf({ operations, duration, isTimed }: RunRecord): TimelineData {
   const lifetimes = new Map<string, { start: number; end: number }>();
   for (const { process, startedAt, endedAt } of operations) {

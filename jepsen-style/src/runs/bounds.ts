@@ -1,4 +1,4 @@
-/** The bounds of a run. Options have a minimum and a maximum; the rest is fixed. */
+/** The limits of a run. Configurable options have a minimum and a maximum. */
 export const RUN_BOUNDS = {
   /** Seconds of load and faults. At most an hour: the history is held in memory. */
   timeLimitS: { min: 5, max: 3_600, standard: 60 },

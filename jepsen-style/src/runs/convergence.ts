@@ -14,7 +14,7 @@ export type Convergence =
   /** Not checked, since others may write to the cluster. */
   | { readonly kind: "unchecked" };
 
-/** Waits until every node has applied the same index, and compares the states' hashes there. */
+/** Waits until all nodes have the same applied index, and then compares their state hashes. */
 export async function awaitConvergence(cluster: Subject, signal: AbortSignal): Promise<Convergence> {
   const deadline = performance.now() + FINAL_TIMEOUT_MS;
   let latest = "no node responded";

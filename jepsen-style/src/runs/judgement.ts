@@ -20,7 +20,7 @@ export interface Activity {
   readonly workloads: readonly WorkloadActivity[];
   readonly faults: Readonly<Record<string, number>>;
   readonly nemeses: readonly string[];
-  /** The number of operations implied by rate and time. */
+  /** The expected number of operations, given the target rate and the duration. */
   readonly asked: number;
 }
 

@@ -16,7 +16,7 @@ export interface LoadOptions {
   readonly timeLimitS: number;
   /** Operations per second, of all workloads together. */
   readonly rate: number;
-  /** Clients, which the workloads share. */
+  /** The total number of clients across all workloads. */
   readonly concurrency: number;
   /** The APIs that clients use; default native. */
   readonly api?: ApiChoice;
@@ -26,14 +26,14 @@ export interface LoadOptions {
   readonly clientProcesses?: boolean;
 }
 
-/** The context of a run while it loads a cluster. */
+/** The context of a run during its load phase. */
 export interface Experiment {
   readonly random: Random;
   readonly recordings: readonly [Recording, ...Recording[]];
   /** The number of faults injected by each nemesis, updated during the run. */
   readonly faults: Record<string, number>;
   readonly keys: readonly string[];
-  /** Log file of the nemeses, with times on the clock of the first history. */
+  /** The path of the nemesis log. Its timestamps use the same origin as the first workload's history. */
   readonly nemesisLog: string;
   /** Injects faults until the signal is aborted. */
   readonly injectFaults: (
@@ -41,15 +41,15 @@ export interface Experiment {
     log: (event: NemesisEvent) => void,
     signal: AbortSignal,
   ) => Promise<void>;
-  /** Whether the activity so far is enough to prove anything. */
+  /** Whether the run has had enough activity for a conclusive verdict. */
   readonly isEnough: () => boolean;
   readonly report: (line: string) => void;
   readonly signal: AbortSignal;
 }
 
 /**
- * The endpoints of a worker: every other worker is pinned to one node, the rest may use all, in rotated
- * order. Workers of the same workload start at different nodes, and so do the first workers of each.
+ * Returns a worker's endpoints. Every second worker is pinned to one node; the rest get all nodes in rotated
+ * order. The starting node varies both within a workload and between workloads.
  */
 function endpointsOf(worker: number, workloads: number, endpoints: readonly string[]): string[] {
   const pair = worker >>> 1;
@@ -59,8 +59,8 @@ function endpointsOf(worker: number, workloads: number, endpoints: readonly stri
 }
 
 /**
- * The API of a worker. In a mixed run each pair has one client of each API, and the pairs of a workload
- * alternate in which of the two is pinned.
+ * Returns the API that a worker uses. In a mixed run, each pair of workers uses both APIs, and successive
+ * pairs alternate which API's client is pinned to one node.
  */
 function apiOf(worker: number, workloads: number, choice: ApiChoice): Api {
   if (choice !== "mixed") return choice;
@@ -103,7 +103,7 @@ export async function runLoadAndFaults(
     if (event.action === "strike") faults[event.nemesis] = (faults[event.nemesis] ?? 0) + 1;
     appendFileSync(nemesisLog, `${JSON.stringify({ time: clock.elapsedNs, ...event })}\n`);
   };
-  // Seeds are drawn up front: how fast workers go must not change what the nemesis does.
+  // Generate the seeds up front, so that worker timing cannot affect the nemesis's choices.
   const nemesisRandom = seededRandom(random.below(2 ** 32));
   const workers = Array.from({ length: concurrency }, (_, worker) => {
     // Workers share a workload in pairs, so that each workload has both pinned and other clients.

@@ -5,7 +5,7 @@ import { renderReport } from "../reports/page.js";
 import { readRecord } from "../reports/run-record.js";
 import type { RunResults } from "./results.js";
 
-/** Writes the page about one workload of a run, from what the run left in its directory. */
+/** Writes the HTML report for one workload from the files in the run's directory. */
 export function writeReport(results: RunResults, workload: string, check: CheckReport): void {
   const { verdict, reasons, directory, nodes, timeLimitS, seed, unsafeTest, recoveryMs } = results;
   const page = renderReport({

@@ -38,7 +38,7 @@ export interface OwnCluster {
   readonly containers?: ContainerOptions;
 }
 
-/** A cluster that runs already. */
+/** An existing cluster. */
 export interface RunningCluster {
   readonly endpoints: Endpoints;
   /** The credentials of clients. */
@@ -49,11 +49,11 @@ export interface RunningCluster {
 export interface RunOptions extends LoadOptions {
   /** The workloads, which all run at the same time. */
   readonly workloads: readonly [Workload, ...Workload[]];
-  /** The nemeses; for a cluster that runs already, they attack only clients. */
+  /** The nemeses. With an existing cluster, they can target only clients. */
   readonly nemeses: readonly Nemesis[];
-  /** The command that attacks a cluster that runs already, for `commandNemesis`. */
+  /** The command that injects faults into an existing cluster; see `commandNemesis`. */
   readonly nemesisCommand?: string;
-  /** The cluster: servers to start, or one that runs already. */
+  /** The cluster under test: either one to start, or an existing one. */
   readonly cluster: OwnCluster | RunningCluster;
   /** The number of objects of each workload. */
   readonly keys: number;
@@ -66,10 +66,10 @@ export interface RunOptions extends LoadOptions {
 }
 
 /**
- * One experiment: starts a cluster, loads and attacks it, heals it, reads everything at every node, and
- * judges the histories. Leaves a history and a report for each workload, nemesis.jsonl, results.json and the
- * logs in the directory, also the data if the verdict is not ok, and no running processes. Rejects with the
- * signal's reason when aborted, and when the experiment itself failed.
+ * Runs one test: starts a cluster, applies load and faults, heals it, performs final reads on every node, and
+ * checks the histories. Writes a history and a report per workload, nemesis.jsonl, results.json and the logs
+ * to the directory, and keeps the nodes' data unless the verdict is `ok`. Leaves no processes running.
+ * Rejects if the signal is aborted (with its reason) or if the harness fails.
  */
 export async function run(
   options: RunOptions,
@@ -137,7 +137,8 @@ export async function run(
       for (const recording of recordings) {
         const reads = apisOf(api).map((each) => finalReads(subject, each, recording, keys, signal));
         problems.push(...(await Promise.all(reads)).flat());
-        // If nodes do not answer, the final reads of every other workload would wait just as long.
+        // Stop early: if nodes are unresponsive, the final reads of the remaining workloads would time out
+        // too.
         if (problems.length > 0) break;
       }
       // Others may write to a cluster that the run did not start, so its nodes may never settle.
@@ -197,7 +198,7 @@ export async function run(
   return results;
 }
 
-/** Judges a history. An unreadable one, say because no client did anything, proves nothing. */
+/** Checks a history. An unreadable history, such as an empty one, is inconclusive. */
 async function checkHistory({ model }: Workload, file: string): Promise<CheckReport> {
   try {
     return await checkFile({ file, model }, { timeLimitMs: CHECK_TIMEOUT_MS });
@@ -208,7 +209,7 @@ async function checkHistory({ model }: Workload, file: string): Promise<CheckRep
   }
 }
 
-/** The cluster under test, and what attacks it. */
+/** Sets up the cluster under test and its fault injection. */
 async function subjectOf(
   options: RunOptions,
   own: readonly Nemesis<Subject>[],
@@ -253,7 +254,10 @@ async function subjectOf(
   };
 }
 
-/** The prefix of keys. A cluster that runs already may hold keys of earlier runs, but models start empty. */
+/**
+ * Returns the run's key prefix. It avoids keys left in an existing cluster by earlier runs, since models
+ * assume an empty store.
+ */
 function keyPrefix({ cluster }: RunOptions): string {
   return "endpoints" in cluster ? `${Date.now().toString(36)}-` : "r";
 }

@@ -11,7 +11,7 @@ import type { Recording } from "./recording.js";
 
 /** Options of a worker. */
 export interface WorkerOptions {
-  /** Its number, from 0. */
+  /** The zero-based worker index. */
   readonly worker: number;
   /** How many workers there are. */
   readonly concurrency: number;
@@ -24,7 +24,7 @@ export interface WorkerOptions {
   readonly endpoints: readonly string[];
   /** Its credentials. */
   readonly credentials: Credentials;
-  /** Opens its client, and a new one when that has ended. */
+  /** Opens a client for the worker. Called again if that client terminates. */
   readonly open: (workload: Workload, options: ClientOptions, signal: AbortSignal) => Promise<Client>;
   /** The worker's workload, with its history and outcome counts. */
   readonly recording: Recording;
@@ -74,13 +74,12 @@ export class Worker {
     this.#process = options.worker;
   }
 
-  /** Runs until the signal, and then until the current operation has ended. */
+  /** Runs until the signal is aborted and the current operation has finished. */
   async run(signal: AbortSignal): Promise<void> {
     const { rate, random } = this.#options;
     let dueAt = performance.now();
     while (!signal.aborted) {
-      // Intervals vary, so that workers interleave differently each time; delays by faults are not made up
-      // for.
+      // Randomize the interval to vary the interleaving of workers. Do not catch up on time lost to faults.
       dueAt = Math.max(dueAt, performance.now() - 1_000 / rate) + random.next() * 2 * (1_000 / rate);
       await pauseFor(Math.max(0, dueAt - performance.now()), signal);
       if (signal.aborted) break;

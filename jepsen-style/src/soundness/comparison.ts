@@ -13,7 +13,10 @@ export interface Comparison {
   describe(): string;
 }
 
-/** Generates a history from the seed, legal by construction or with wrong results, and judges it twice. */
+/**
+ * Generates a history from the seed, either legal by construction or with corrupted results, and evaluates it
+ * with both the checker and the brute-force reference.
+ */
 export function compareVerdicts<Call extends { readonly f: string }>(
   reference: Reference<Call>,
   seed: number,
@@ -41,11 +44,11 @@ function smallHistory<Call extends { readonly f: string }>(
   return random.chance(0.2) ? operations : confuse(random, operations);
 }
 
-/** The verdicts on the histories of many seeds. */
+/** The result of comparing the checker with the reference over many seeds. */
 export interface Soundness {
   readonly ok: number;
   readonly illegal: number;
-  /** The first seed whose two verdicts differ. */
+  /** The first seed for which the checker and the reference disagree. */
   readonly disagreement: { readonly seed: number; readonly comparison: Comparison } | undefined;
 }
 

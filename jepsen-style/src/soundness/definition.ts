@@ -2,8 +2,8 @@ import type { Operation } from "../models/model.js";
 import { type ObjectReference, stateAfter } from "./reference.js";
 
 /**
- * The definition of linearizability, by trying every order of every subset. The reference for the real
- * search, for histories on one object with at most about eight operations.
+ * Checks linearizability by brute force, trying every order of every subset. Serves as the reference for the
+ * real search, on single-object histories of up to about eight operations.
  */
 export function isLinearizableByDefinition<Call extends { readonly f: string }>(
   reference: ObjectReference<Call>,

@@ -3,15 +3,15 @@ import type { Model } from "../models/model.js";
 import type { Random } from "../random/seeded-random.js";
 
 /**
- * The behaviour of an object, implemented a second time, as simply as possible and without the model. It
- * makes histories that are linearizable by construction, and judges others by trying every order.
+ * A minimal reference implementation of an object, independent of its model. Used to generate histories that
+ * are linearizable by construction, and to check histories by brute force.
  */
 export interface ObjectReference<Call> {
   /** The state before any call. */
   readonly initial: string;
   /** Functions whose calls have no observable effect when their outcome is unknown. */
   readonly silent: readonly string[];
-  /** A random call, still without its result; `value` is the one to write, if it writes. */
+  /** Generates a random call without a result. If the call is a write, it writes `value`. */
   draw(random: Random, key: string, value: string): Call;
   /**
    * Applies the call, and returns it with its result and the next state. Returns undefined if the call would

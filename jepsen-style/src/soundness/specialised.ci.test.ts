@@ -8,7 +8,9 @@ import { queueReference, registerReference } from "./references.js";
 
 const HISTORIES = 100_000;
 
-/** Compares `decide` with the search, until `decide` has given that many verdicts. */
+/**
+ * Checks that `decide` agrees with the general search on the given number of histories that it can decide.
+ */
 function expectAgreement<Call extends { readonly f: string }>(reference: Reference<Call>): void {
   const { model } = reference;
   const seen = { legal: 0, illegal: 0, withUnknown: 0 };

@@ -49,7 +49,7 @@ const listsReference: ObjectReference<TransactionCall> = {
 /** A final transaction that reads every list, which reveals all appends and their order. */
 const readAll: TransactionCall = { f: "txn", steps: KEYS.map((key) => ["r", key, []]) };
 
-/** A strictly serializable history of transactions; by default, a final one reads all keys. */
+/** Generates a strictly serializable history. By default, the last transaction reads all keys. */
 export function generateTransactions(
   random: Random,
   shape: Shape,
@@ -59,7 +59,7 @@ export function generateTransactions(
   return generateHistory(reference, random, { ...shape, keys: 1, values: shape.operations });
 }
 
-/** The history with one read changed: it lacks an element, or returned what another transaction read. */
+/** Corrupts one read in the history, by dropping an element or substituting another transaction's result. */
 function confuseRead(
   random: Random,
   operations: readonly Operation<TransactionCall>[],
@@ -78,7 +78,7 @@ function confuseRead(
   });
 }
 
-/** The history in JSON Lines. */
+/** Formats the history as JSON Lines. */
 export function writeTransactions(operations: readonly Operation<TransactionCall>[]): string {
   const events = operations.flatMap(({ id, call, invokedAt, completedAt }) => {
     const invoked = {
@@ -105,7 +105,7 @@ export function anomaliesIn(history: string, isRealtime = true): string[] {
   return findAnomalies(operations, logs, isRealtime).map(({ name }) => name);
 }
 
-/** Judges one small history of transactions both by its dependencies and by trying every order. */
+/** Checks a small transaction history with both dependency analysis and brute force. */
 export function compareTransactions(seed: number): Comparison {
   const random = seededRandom(seed);
   const shape = {

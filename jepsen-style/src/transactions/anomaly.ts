@@ -6,7 +6,7 @@ export type Dependency = "ww" | "wr" | "rw" | "realtime";
 /** A step of a cycle. */
 export interface CycleStep {
   readonly transaction: Transaction;
-  /** The kind of dependency of the next transaction on this one; after the last comes the first. */
+  /** The type of dependency from this transaction to the next. The last step leads back to the first. */
   readonly dependency: Dependency;
   /** A human-readable reason, with the cycle's transactions named T1, T2 and so on. */
   readonly why: string;
@@ -15,7 +15,7 @@ export interface CycleStep {
 /** Names of cycles, after Adya, strongest first. */
 export type CycleName = "G0" | "G1c" | "G-single" | "G2";
 
-/** Something that no serial order of the transactions explains. */
+/** A result that is inconsistent with every serial order of the transactions. */
 export type Anomaly =
   | {
       readonly kind: "cycle";

@@ -1,6 +1,6 @@
 import type { FinishedGraph } from "./dependency-graph.js";
 
-/** An edge of a cycle: its node comes before the next one, the last before the first. */
+/** An edge from `node` to the next node in a cycle. The last edge leads back to the first node. */
 export interface CycleEdge {
   readonly node: number;
   /** The kind of dependency, as a bit. */
@@ -16,8 +16,8 @@ const EDGES_VISITED_MAX = 20_000_000;
 const NONE = -1;
 
 /**
- * Tarjan's strongly connected components of more than one node, over the dependencies of the given kinds.
- * Without recursion: a history can be one long chain.
+ * Finds the strongly connected components with more than one node, using Tarjan's algorithm on dependencies
+ * of the given kinds. It is iterative because a long history could overflow the stack.
  */
 export function components({ nodes, starts, targets, bits }: FinishedGraph, kinds: number): number[][] {
   const index = new Int32Array(nodes).fill(NONE);
@@ -85,10 +85,7 @@ export class CycleSearch {
     return shortest;
   }
 
-  /**
-   * Likewise, the shortest cycle with exactly one dependency of the kind `once`, and otherwise only those of
-   * `kinds`.
-   */
+  /** Finds the shortest cycle that has exactly one dependency of kind `once`, with all others in `kinds`. */
   shortestWithOne(once: number, kinds: number): CycleEdge[] | undefined {
     const { starts, targets, bits } = this.#graph;
     let shortest: CycleEdge[] | undefined;

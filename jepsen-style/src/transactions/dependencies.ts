@@ -4,13 +4,10 @@ import { DependencyGraph } from "./dependency-graph.js";
 import { type Element, isRead, type KeyLog, type Read, type Transaction } from "./transaction.js";
 import { UnreadAppends } from "./unread-appends.js";
 
-/**
- * Which transaction comes before which, and why. Nodes numbered from the number of transactions up are
- * auxiliary.
- */
+/** The dependency graph of a history. Nodes whose index is at least the transaction count are auxiliary. */
 export interface Dependencies {
   readonly graph: DependencyGraph;
-  /** The transaction's node. */
+  /** Returns the graph node of a transaction. */
   nodeOf(transaction: Transaction): number;
 }
 
@@ -59,8 +56,8 @@ export function dependenciesOf(
 }
 
 /**
- * The transaction that appended the element at this position of the key's order; undefined beyond its end, or
- * if it did not happen.
+ * Returns the transaction that appended the element at the given position in the key's list. Returns
+ * undefined if the position is out of range or the transaction did not commit.
  */
 export function writerAt({ order, appends }: KeyLog, place: number): Transaction | undefined {
   const element: Element | undefined = order[place];

@@ -3,10 +3,10 @@ import type { Dependency } from "./anomaly.js";
 /** Kinds of dependency as bits, so that a search can be limited to some of them. */
 export const DEPENDENCY_BITS: Readonly<Record<Dependency, number>> = { ww: 1, wr: 2, rw: 4, realtime: 8 };
 
-/** All kinds. */
+/** The bit mask of all dependency kinds. */
 export const ALL_DEPENDENCIES = 15;
 
-/** Nodes and their dependencies, in arrays of integers: histories have millions. */
+/** A dependency graph stored in integer arrays, because a history can have millions of edges. */
 export class DependencyGraph {
   readonly #from: number[] = [];
   readonly #to: number[] = [];
@@ -23,7 +23,7 @@ export class DependencyGraph {
     return this.#nodes - 1;
   }
 
-  /** Adds a dependency; those of a node on itself are ignored. */
+  /** Adds a dependency edge. Self-loops are ignored. */
   add(from: number, to: number, dependency: Dependency): void {
     if (from === to) return;
     this.#from.push(from);
@@ -31,7 +31,7 @@ export class DependencyGraph {
     this.#bits.push(DEPENDENCY_BITS[dependency]);
   }
 
-  /** The present graph, in a form for searches. */
+  /** Converts the graph to the adjacency format used for searches. */
   finish(): FinishedGraph {
     const starts = new Int32Array(this.#nodes + 1);
     for (const from of this.#from) starts[from + 1] = (starts[from + 1] ?? 0) + 1;
@@ -51,7 +51,10 @@ export class DependencyGraph {
   }
 }
 
-/** A graph by its nodes: the dependencies of node `n` are those from `starts[n]` up to `starts[n + 1]`. */
+/**
+ * A graph in compressed sparse row format: the edges of node `n` are at indexes `starts[n]` up to `starts[n +
+ * 1]`.
+ */
 export interface FinishedGraph {
   readonly nodes: number;
   readonly starts: Int32Array;

@@ -6,7 +6,7 @@ type Step = readonly ["append", string, number] | readonly ["r", string, readonl
 
 let process = 1_000_000;
 
-/** Transactions that all ran at the same time, so that only what they read orders them. */
+/** Builds a history of fully concurrent transactions, so that only their reads constrain their order. */
 function concurrent(...transactions: (readonly Step[])[]): string[] {
   const events = transactions.map((steps) => {
     const value = steps.map(([f, key, what]) => [f, key, f === "r" ? null : what]);

@@ -154,7 +154,7 @@ function reasonOf(first: Transaction, second: Transaction, dependency: Dependenc
   }
 }
 
-/** Whether the list of that length contains the element. */
+/** Whether the first `length` elements of the key's list include the element. */
 function has({ places }: KeyLog, length: number, element: Element): boolean {
   return (places.get(element) ?? length) < length;
 }

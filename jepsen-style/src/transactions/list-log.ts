@@ -27,11 +27,11 @@ interface OwnView {
 }
 
 /**
- * Collects what transactions show about lists. Every read list is compared with the longest one at once, and
- * stored as its length, so that only the transactions and one list per key stay in memory.
+ * Accumulates the reads and appends of list transactions. Each read is immediately compared with the longest
+ * list seen and stored only as a length, so memory holds just the transactions and one list per key.
  */
 export class ListLogs {
-  /** By the key of the object that contains the lists, if there are several, and by the list's own key. */
+  /** The lists, indexed by object key (if the history has several objects) and then by list key. */
   readonly #objects = new Map<number | string | undefined, Map<number | string, GrowingLog>>();
   readonly #anomalies: Anomaly[] = [];
 
@@ -156,7 +156,10 @@ export class ListLogs {
   }
 }
 
-/** The steps of a transaction: if it happened, from its completion, since only that contains what it read. */
+/**
+ * Returns a transaction's steps. For a successful transaction they come from the completion, which includes
+ * the values read.
+ */
 function stepsOf(invocation: Invocation): unknown {
   const { invoke, completion } = invocation;
   const isRead = (step: unknown): boolean => Array.isArray(step) && (step[0] === "r" || step[0] === ":r");

@@ -1,4 +1,6 @@
-/** A value that transactions append, at most once per key, so that reads tell who wrote what. */
+/**
+ * A list element. Each is appended at most once per key, so a read identifies the transaction that wrote it.
+ */
 export type Element = number | string;
 
 /** One key's list, as established by all reads together. */
@@ -33,11 +35,11 @@ export interface Read {
 
 /** A transaction on lists. */
 export interface Transaction {
-  /** Whether it happened, if known. */
+  /** Whether the transaction committed, failed, or has an unknown outcome. */
   readonly outcome: "ok" | "unknown" | "failed";
   /** The line of its invocation. */
   readonly line: number;
-  /** Its steps, in order; reads only if the outcome is ok. */
+  /** The transaction's steps, in order. Reads are included only if the outcome is `ok`. */
   readonly steps: readonly (Append | Read)[];
 }
 

@@ -27,7 +27,10 @@ export class UnreadAppends {
     this.#places = new Map([...nodes].map((node, place) => [node, place]));
   }
 
-  /** Adds the dependencies for a transaction that read the whole list, without these appends. */
+  /**
+   * Orders the unread appends after `reader`, a transaction that read the longest known list and did not see
+   * them.
+   */
   follow(reader: number): void {
     if (this.#places.size === 0) return;
     const own = this.#places.get(reader);

@@ -2,10 +2,10 @@ import { CompareFailed, type Quorate } from "@quorate/sdk";
 import type { Workload } from "./workload.js";
 import { clientOf, noSuchFunction } from "./workload-client.js";
 
-/** The path of the strings. */
+/** The key prefix for this workload. */
 const PREFIX = "/jepsen/append/";
 
-/** Share of reads. */
+/** The fraction of operations that are reads. */
 const READ_SHARE = 0.4;
 
 /**
@@ -29,15 +29,15 @@ async function append(quorate: Quorate, path: string, added: string, timeoutMs: 
       await quorate.put(path, (entry?.text() ?? "") + added, { ifModRevision, timeoutMs: leftMs });
       return;
     } catch (error) {
-      // Another client was faster.
+      // Retry if another client modified the key first.
       if (!(error instanceof CompareFailed) || performance.now() > deadline) throw error;
     }
   }
 }
 
 /**
- * Strings under `/jepsen/append` that only grow: each client reads one and writes it back longer if its
- * revision is unchanged.
+ * Tests append-only strings under `/jepsen/append`. A client reads a string and writes back an extended one
+ * if the key's revision is unchanged.
  */
 export const appendWorkload: Workload = {
   name: "append",

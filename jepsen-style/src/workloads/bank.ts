@@ -2,7 +2,7 @@ import { compare, op, type Quorate } from "@quorate/sdk";
 import type { Completion, Workload } from "./workload.js";
 import { clientOf, noSuchFunction } from "./workload-client.js";
 
-/** The path of the banks: each is a directory, and its children are the accounts. */
+/** The key prefix for this workload. Each bank is a directory whose children are the accounts. */
 const PREFIX = "/jepsen/bank/";
 
 /** The accounts of each bank. There are few, so that transfers conflict. */
@@ -14,7 +14,7 @@ const BALANCE_INITIAL = 100;
 /** The largest transfer: large enough that some are refused. */
 const AMOUNT_MAX = 60;
 
-/** Share of reads of all balances. */
+/** The fraction of operations that read all balances. */
 const READ_SHARE = 0.4;
 
 interface Account {

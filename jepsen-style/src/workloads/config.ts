@@ -2,10 +2,10 @@ import { CompareFailed, type Config, type Quorate, type Schemas } from "@quorate
 import type { Completion, Workload } from "./workload.js";
 import { clientOf, noSuchFunction } from "./workload-client.js";
 
-/** The path of the configurations. */
+/** The key prefix for this workload. */
 const PREFIX = "/jepsen/config/";
 
-/** Share of reads. */
+/** The fraction of operations that are reads. */
 const READ_SHARE = 0.6;
 
 /** The schema of a document that is either a string or missing. */
@@ -61,7 +61,7 @@ async function read(quorate: Quorate, key: string, timeoutMs: number): Promise<C
   return { type: "ok", value: left === right ? left : `${left} and ${right}` };
 }
 
-/** Configurations under `/jepsen/config` of two documents, which must change atomically. */
+/** Tests that the two documents of each configuration under `/jepsen/config` change atomically. */
 export const configWorkload: Workload = {
   name: "config",
   functions: ["write", "read"],

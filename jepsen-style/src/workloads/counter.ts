@@ -2,10 +2,10 @@ import { OutcomeUnknown, type Quorate } from "@quorate/sdk";
 import type { Completion, Workload } from "./workload.js";
 import { clientOf, noSuchFunction } from "./workload-client.js";
 
-/** The path of the counters. */
+/** The key prefix for this workload. */
 const PREFIX = "/jepsen/counter/";
 
-/** Share of reads. */
+/** The fraction of operations that are reads. */
 const READ_SHARE = 0.4;
 
 /**
@@ -27,9 +27,8 @@ async function add(quorate: Quorate, path: string, timeoutMs: number): Promise<C
 }
 
 /**
- * Counters under `/jepsen/counter`: a key's version is the number of its puts, so one that was applied twice,
- * say by a retry on another connection, is detected. The outcomes that the cluster reports on request are
- * checked as well.
+ * Tests exactly-once writes with counters under `/jepsen/counter`. A key's version counts its puts, which
+ * reveals any put applied twice, for example after a retry. The results of outcome queries are checked too.
  */
 export const counterWorkload: Workload = {
   name: "counter",

@@ -10,7 +10,7 @@ import { clientOf, noSuchFunction } from "./workload-client.js";
 /** Probability that a client chooses a new lock protocol before an acquisition. */
 const SWITCH_SHARE = 0.25;
 
-/** What a client believes it holds. */
+/** A lock or leadership that a client believes it holds. */
 interface Held extends Granted {
   readonly lease: bigint;
 }
@@ -49,7 +49,7 @@ async function abandoningOnFailure<T>(session: EtcdSession, call: () => Promise<
   }
 }
 
-/** The etcd client of an ownership workload. Each of its leases is used with one of the protocols. */
+/** Creates the etcd API client for an ownership workload. Each lease uses just one of the given protocols. */
 export function etcdOwnership(name: string, protocols: readonly QueueProtocol[]): EtcdPerform {
   const holdings = new WeakMap<EtcdSession, Held>();
   const chosen = new WeakMap<EtcdSession, QueueProtocol>();
@@ -74,8 +74,8 @@ export function etcdOwnership(name: string, protocols: readonly QueueProtocol[])
       return await abandoningOnFailure(session, async () => {
         const lease = await session.lease(limits);
         const { granted, isRetry } = await acquire(protocol, { session, name: paths.queue, lease }, context);
-        // A grant without an entry is legal only if the lease has expired. Otherwise the history gets the
-        // token 0, which cannot follow any other token.
+        // A lock may be granted without a queue entry only if the lease has expired. If the lease is still
+        // alive, token 0 is recorded, which the checker rejects after any other token.
         if (granted.token === 0) await confirm(lease);
         holdings.set(session, { ...granted, lease });
         const note = `${protocol.name}${isRetry ? ", retried" : ""}, entry ${granted.path}`;

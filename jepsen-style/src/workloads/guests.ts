@@ -12,7 +12,7 @@ import {
 import { forbiddenWorkload } from "./forbidden.js";
 import type { OpenAs, Workload } from "./workload.js";
 
-/** Pause between attempts at something that must soon be refused, in milliseconds. */
+/** The retry interval while waiting for a request to start being rejected, in milliseconds. */
 const RETRY_MS = 50;
 
 /** A sequence number higher than any that this workload's sessions reach. */
@@ -54,7 +54,7 @@ async function isRefused(attempt: () => Promise<unknown>): Promise<boolean> {
   }
 }
 
-/** The names of the attempts that were not refused. */
+/** Runs the attempts and returns the names of those that were not rejected. */
 async function letThrough(attempts: Readonly<Record<string, () => Promise<unknown>>>): Promise<string[]> {
   const through: string[] = [];
   for (const [name, attempt] of Object.entries(attempts)) if (!(await isRefused(attempt))) through.push(name);
@@ -102,7 +102,7 @@ const ATTEMPTS: Readonly<Record<string, Attempt>> = {
     await administrator.auth.deleteToken(guest.tokenId, { timeoutMs });
     return letThroughForLong(guest, timeoutMs);
   },
-  /** A new user with the same name is a different one. */
+  /** A recreated user must be treated as distinct from the deleted user of the same name. */
   user: async (guest, administrator, timeoutMs) => {
     await administrator.auth.deleteUser(guest.name, { timeoutMs });
     await administrator.auth.setUser(guest.name, [guest.name], { timeoutMs });
@@ -145,7 +145,7 @@ const ATTEMPTS: Readonly<Record<string, Attempt>> = {
   },
 };
 
-/** Creates a guest for an attempt, and removes it afterwards. */
+/** Creates a temporary user for one attempt, and deletes it afterwards. */
 async function withGuest(
   attempt: Attempt,
   administrator: Quorate,

@@ -2,7 +2,7 @@ import type { Store, Write } from "../apis/store.js";
 import type { Workload } from "./workload.js";
 import { noSuchFunction, storeClients } from "./workload-client.js";
 
-/** The path of the keys. */
+/** The key prefix for this workload. */
 const PREFIX = "/jepsen/lease/";
 
 /**

@@ -3,7 +3,7 @@ import type { Store } from "../apis/store.js";
 import type { Completion, Workload } from "./workload.js";
 import { noSuchFunction, storeClients } from "./workload-client.js";
 
-/** The path of the lists: each is a key with a JSON array. */
+/** The key prefix for this workload. Each list is stored in one key as a JSON array. */
 const PREFIX = "/jepsen/list/";
 
 /** Maximum number of reads and appends in a transaction. */
@@ -47,8 +47,8 @@ async function transact(store: Store, steps: readonly Step[], limits: Limits): P
 }
 
 /**
- * Lists under `/jepsen/list`: transactions that read some and append to others, judged by what they observed
- * of each other.
+ * Tests transactions that read and append to lists under `/jepsen/list`. The checker infers their
+ * dependencies from the values read.
  */
 export const listAppendWorkload: Workload = {
   name: "list-append",

@@ -7,7 +7,7 @@ const SMALL_BURST = 20;
 /** More writes than a node proposes at once, so that they queue. */
 const LARGE_BURST = 3_000;
 const LARGE_SHARE = 0.02;
-/** Share of the writes that time out almost at once. */
+/** The fraction of writes that are given a very short timeout. */
 const ABANDONED_SHARE = 0.05;
 
 let calls = 0;

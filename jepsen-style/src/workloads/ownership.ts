@@ -8,7 +8,9 @@ import { clientOf, noSuchFunction } from "./workload-client.js";
 /** How often an owner writes before releasing, on average. */
 const WRITES_PER_HOLD = 4;
 
-/** Share of an owner's operations, other than its release, that confirm its lease. */
+/**
+ * The fraction of an owner's operations, excluding the release, that check whether its lease is still alive.
+ */
 const CONFIRM_SHARE = 0.4;
 
 /**
@@ -17,7 +19,7 @@ const CONFIRM_SHARE = 0.4;
  */
 export const ACQUIRE_ODDS: Odds = { share: 0.6, withinMs: [50, 300, 1_000] };
 
-/** The keys of an object of an ownership workload, the same for both APIs. */
+/** Returns the key paths for one object of an ownership workload. Both APIs use the same paths. */
 export function ownershipPaths(name: string, key: string) {
   return {
     queue: `/jepsen/${name}/of/${key}`,
@@ -34,7 +36,7 @@ export interface Owned {
   readonly release: () => Promise<void>;
 }
 
-/** A recipe by which clients own keys. */
+/** An SDK recipe that grants ownership of a key, such as a lock or an election. */
 export interface Recipe {
   readonly name: string;
   /**
@@ -43,25 +45,24 @@ export interface Recipe {
    */
   readonly acquire: (quorate: Quorate, key: string, limits: Limits) => Promise<Owned>;
   /**
-   * The client for the etcd API. A recipe that has one is tested further, through both APIs: acquisitions are
-   * interrupted and retried, and owners confirm their leases.
+   * The etcd API client. If set, additional checks run through both APIs: acquisitions are interrupted and
+   * retried, and owners confirm their leases.
    */
   readonly etcdClient?: EtcdPerform;
   /** Builds the fence for the owner's writes from its token. By default the fence names the key itself. */
   readonly fenceOf?: (key: string, token: number) => Ownership;
-  /** The model to judge the history by; by default a lock. */
+  /** The model used to check the history. Defaults to the lock model. */
   readonly model?: ModelChoice;
 }
 
 /**
- * Owners of keys under `/jepsen/<name>/of`, and writes under their tokens. A client that may be paused can
- * never be sure to be the only owner, so only the cluster's promises are judged: tokens increase from owner
- * to owner, and a write with a token is accepted only while its owner owns the key. A client that lost the
- * key does not know it at once, and keeps writing for a while.
+ * Creates a workload in which clients acquire keys under `/jepsen/<name>/of` and make fenced writes. A client
+ * can be paused and keep writing after it has lost a key, so only the cluster's guarantees are checked:
+ * tokens increase with each new owner, and a fenced write is accepted only while its token's holder owns the
+ * key.
  *
- * A refused write proves nothing, since the lease may have expired. `confirm` is a write that is attached to
- * the owner's lease and has no fence: if it succeeds, the lease is alive, so the client must
- * still own the key.
+ * A rejected write proves nothing, since the lease may have expired. `confirm` is an unfenced write attached
+ * to the owner's lease: if it succeeds, the lease is alive, so the client must still own the key.
  */
 export function ownershipWorkload({
   name,
@@ -70,7 +71,7 @@ export function ownershipWorkload({
   fenceOf = (key, token) => ({ key, token }),
   model = { name: "lock" },
 }: Recipe): Workload {
-  /** What each client owns, by key; forgotten together with the client. */
+  /** Each client's current ownerships, by key. Entries are garbage-collected with the client. */
   const owned = new WeakMap<Quorate, Map<string, Owned>>();
   const confirms = etcdClient !== undefined;
   return {

@@ -10,7 +10,7 @@ import { type Owned, ownershipWorkload } from "./ownership.js";
  */
 const SETTLE_MS = 100;
 
-/** How long a worker may continue after being told to stop, in milliseconds: here it stops at once. */
+/** The drain timeout, in milliseconds. Workers in this workload stop immediately. */
 const DRAIN_MS = 1_000;
 
 /** Joins the workers of a group and waits for its partition. */

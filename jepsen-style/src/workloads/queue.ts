@@ -2,10 +2,10 @@ import { compare, op, type Quorate } from "@quorate/sdk";
 import type { Completion, Workload } from "./workload.js";
 import { clientOf, noSuchFunction } from "./workload-client.js";
 
-/** The path of the queues. */
+/** The key prefix for this workload. */
 const PREFIX = "/jepsen/queue/";
 
-/** Share of enqueues; the rest are dequeues, so that queues are often empty. */
+/** The fraction of operations that are enqueues. The rest are dequeues, so queues are often empty. */
 const ENQUEUE_SHARE = 0.5;
 
 /** Takes the oldest element; retries if another client deleted it first. */

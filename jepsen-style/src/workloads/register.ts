@@ -4,14 +4,14 @@ import type { Random } from "../random/seeded-random.js";
 import type { Completion, Generator, Invoke, Workload } from "./workload.js";
 import { noSuchFunction, storeClients } from "./workload-client.js";
 
-/** The path of the registers. */
+/** The key prefix for this workload. */
 const PREFIX = "/jepsen/register/";
 
-/** Shares of reads and of writes; the rest are compare-and-swaps. */
+/** The fractions of operations that are reads and writes. The rest are compare-and-swaps. */
 const READ_SHARE = 0.45;
 const WRITE_SHARE = 0.3;
 
-/** The argument of a `cas`. */
+/** Parses the `[from, to]` argument of a `cas`. */
 export function pairOf(value: unknown): [from: string | null, to: string] {
   if (Array.isArray(value)) {
     const [from, to]: unknown[] = value;
@@ -44,7 +44,8 @@ async function perform(store: Store, invoke: Invoke, limits: Limits): Promise<Co
 }
 
 function generator(worker: number, keys: readonly string[], random: Random): Generator {
-  // The value this worker last saw at each key: a compare-and-swap from that often succeeds.
+  // The last value that this worker saw for each key. Using it as the expected value lets many
+  // compare-and-swaps succeed.
   const seen = new Map<string, string | null>();
   let written = 0;
   const fresh = (): string => `${worker}.${++written}`;

@@ -2,7 +2,7 @@ import type { Quorate } from "@quorate/sdk";
 import type { Workload } from "./workload.js";
 import { clientOf, noSuchFunction } from "./workload-client.js";
 
-/** The path of the sets: each is a directory, and its children are the elements. */
+/** The key prefix for this workload. Each set is a directory whose children are the elements. */
 const PREFIX = "/jepsen/set/";
 
 /**
@@ -11,7 +11,7 @@ const PREFIX = "/jepsen/set/";
  */
 const READ_SHARE = 0.2;
 
-/** Elements per page: few, so that sets are read in several pages as of one revision. */
+/** The page size. It is small so that reads exercise pagination at a fixed revision. */
 const PAGE_NODES = 100;
 
 /**
@@ -24,7 +24,7 @@ const OPERATIONS_PER_SET = 500;
 async function readAll(quorate: Quorate, directory: string, timeoutMs: number): Promise<string[]> {
   const elements: string[] = [];
   let page = await quorate.list(directory, { keysOnly: true, limit: PAGE_NODES, timeoutMs });
-  // The revision of the first page: later pages report the store's revision at that time.
+  // Keep the first page's revision, because later pages report the store's current revision instead.
   const { revision } = page;
   for (;;) {
     elements.push(...page.nodes.map(({ path }) => path.slice(directory.length + 1)));

@@ -6,15 +6,17 @@ import { pairOf } from "./register.js";
 import type { Completion, Generator, Invoke, Workload } from "./workload.js";
 import { noSuchFunction, storeClients } from "./workload-client.js";
 
-/** The path of the subtrees. */
+/** The key prefix for this workload. */
 const PREFIX = "/jepsen/subtree/";
 
 /** Keys added by one transaction, which may have 128 operations. */
 const BATCH_KEYS = 120;
-/** Keys of a full subtree: the server applies their delete in three steps of at most 1,024 keys. */
+/**
+ * The number of keys in a full subtree. The server deletes this many in three steps of at most 1,024 keys.
+ */
 const FULL_KEYS = 20 * BATCH_KEYS;
 
-/** Shares of reads of a whole subtree and of watches. Both transfer thousands of keys. */
+/** The fractions of operations that are full subtree reads and watches. Both transfer thousands of keys. */
 const LIST_SHARE = 0.1;
 const WATCH_SHARE = 0.05;
 
@@ -28,7 +30,10 @@ function pathsOf(key: string) {
     tree: `${root}/tree`,
     /** A key that every subtree delete writes, so that a watch can start at that revision. */
     deleted: `${root}/deleted`,
-    /** `<unique name>:<number of keys>`. It is last in each transaction and in key order. */
+    /**
+     * The key that holds `<unique name>:<number of keys>`. It is written last in each transaction, and sorts
+     * last.
+     */
     version: `${root}/version`,
   };
 }
@@ -53,8 +58,8 @@ async function list(store: Store, key: string, limits: Limits): Promise<string |
 }
 
 /**
- * Replays the changes from the last delete to the present, and counts the keys after each transaction. If the
- * next delete is near, the watch waits for it, to see one while it is being applied.
+ * Replays the changes since the last delete, and counts the keys after each transaction. If another delete is
+ * imminent, keeps watching in order to observe it while it is being applied.
  */
 async function watch(store: Store, key: string, limits: Limits): Promise<string | null> {
   const paths = pathsOf(key);
@@ -123,7 +128,7 @@ export async function performOnSubtree(store: Store, invoke: Invoke, limits: Lim
 function generator(worker: number, keys: readonly string[], random: Random): Generator {
   // Each worker fills one subtree, so that some are full soon, and reads all of them.
   const key = keys[worker % keys.length] ?? "";
-  /** The version of that subtree; undefined when it has to be read first. */
+  /** The last known version of this worker's subtree, or undefined if it must be read first. */
   let seen: string | null | undefined;
   let written = 0;
   return {

@@ -3,21 +3,21 @@ import type { Store } from "../apis/store.js";
 import type { Workload } from "./workload.js";
 import { noSuchFunction, storeClients } from "./workload-client.js";
 
-/** The path of the watched keys. */
+/** The key prefix for this workload. */
 const PREFIX = "/jepsen/watch/";
 
-/** Share of watches. */
+/** The fraction of operations that are watches. */
 const WATCH_SHARE = 0.3;
 
 /**
- * Operations of a worker before it moves on to the next key: a watch from a key's first revision needs its
- * entire history.
+ * The number of operations before a worker moves to the next key. Kept small because each watch replays the
+ * key's entire history.
  */
 const OPERATIONS_PER_KEY = 30;
 
 type Step = readonly ["append", string, number] | readonly ["r", string, readonly number[] | null];
 
-/** Every value that the key has had, as reported by a watch from its first revision to its present one. */
+/** Returns every value that the key has had, by watching from its first revision to its current one. */
 async function watchedValues(store: Store, path: string, limits: Limits): Promise<number[]> {
   const entry = await store.get(path, limits);
   if (entry === undefined) return [];
@@ -31,9 +31,8 @@ async function watchedValues(store: Store, path: string, limits: Limits): Promis
 }
 
 /**
- * Keys under `/jepsen/watch`: puts, and watches over a key's entire history. Each watch reads a list to which
- * every put appended, so an event that is missing, duplicated or out of order contradicts other watches, or
- * the puts.
+ * Tests puts and full-history watches on keys under `/jepsen/watch`. Each put is modelled as a list append
+ * and each watch as a list read, so missing, duplicated or reordered events show up as anomalies.
  */
 export const watchWorkload: Workload = {
   name: "watch",

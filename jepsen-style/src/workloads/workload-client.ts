@@ -50,8 +50,8 @@ export function storeClients(
 }
 
 /**
- * The error for a function that a workload does not have: a generator produced it, so it is a bug in the
- * suite.
+ * Builds the error for an operation that the workload does not implement, which indicates a bug in its
+ * generator.
  */
 export function noSuchFunction(workload: string, { f }: Invoke): TypeError {
   return new TypeError(`the ${workload} workload has no ${f}`);

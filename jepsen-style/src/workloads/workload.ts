@@ -6,9 +6,9 @@ import type { Random } from "../random/seeded-random.js";
 
 /** An operation to invoke, as recorded in the history. */
 export interface Invoke {
-  /** The function. */
+  /** The name of the function to call. */
   readonly f: string;
-  /** The object; absent for transactions on several. */
+  /** The key of the target object. Absent for multi-key transactions. */
   readonly key?: string;
   /** The argument. */
   readonly value: unknown;
@@ -25,7 +25,7 @@ export type Completion =
     }
   | { readonly type: "fail" | "info"; readonly error: unknown };
 
-/** The operations of one worker, one after the other. */
+/** Generates the sequence of operations for one worker. */
 export interface Generator {
   /** The next operation. */
   next(): Invoke;
@@ -58,7 +58,7 @@ export type NativePerform = (
 /** Performs one operation through the etcd API. */
 export type EtcdPerform = (session: EtcdSession, invoke: Invoke, context: CallContext) => Promise<Completion>;
 
-/** What clients do, and how to judge it. */
+/** Defines the operations that clients perform, and how their history is checked. */
 export interface Workload {
   /** The name by which users select the workload. */
   readonly name: string;
@@ -79,10 +79,10 @@ export interface Workload {
   readonly client: NativePerform;
   /** Performs one operation through the etcd API; undefined if the workload needs the SDK. */
   readonly etcdClient?: EtcdPerform | undefined;
-  /** The operations of the worker. */
+  /** Creates the operation generator for a worker. */
   readonly generator: (worker: number, keys: readonly string[], random: Random) => Generator;
   /** The operations to perform at every node once the cluster has recovered. */
   readonly finalGenerator: (keys: readonly string[]) => readonly Invoke[];
-  /** The model to judge the history by. */
+  /** The model used to check the history. */
   readonly model: ModelChoice;
 }
