@@ -54,7 +54,7 @@ const values = {
    * full.
    */
   streamedResponseBytesMin: 8_388_608,
-  /** Bytes of the largest message that gRPC's libraries accept. */
+  /** Maximum message size that gRPC libraries accept, in bytes. */
   grpcResponseBytesMax: 2_147_483_647,
   /** Maximum number of keys per RangeStream chunk. Encoding them takes a few milliseconds. */
   rangeChunkKeysMax: 2_048,
@@ -116,7 +116,7 @@ const values = {
   /** Shortest and longest TTL of a lease, in milliseconds. A shorter lease would expire at every election. */
   leaseTtlMinMs: 1_000,
   leaseTtlMaxMs: 86_400_000,
-  /** The longest TTL through the etcd API, as in etcd, and so of a lease in a backup. */
+  /** Maximum lease TTL in the etcd API (the same as etcd's), and therefore also in a backup. */
   etcdLeaseTtlMaxMs: 9_000_000_000_000,
   /** Maximum number of leases per expire or checkpoint command. Applying it takes a millisecond or two. */
   leaseBatchMax: 1_000,
@@ -141,9 +141,9 @@ const values = {
    */
   leaseStalledTicksMax: 4,
   /**
-   * Milliseconds after which a new leader checkpoints the remaining time of leases that nobody has renewed
-   * since: early enough that leases still expire under a quick succession of leaders, late enough for clients
-   * to have come back.
+   * Delay in milliseconds before a new leader checkpoints the remaining TTL of leases not renewed since its
+   * election. Short enough that leases still expire when leaders change often, and long enough for clients to
+   * reconnect.
    */
   leaseCheckpointFirstMs: 2_000,
   /** The default session TTL, in milliseconds. */
@@ -194,8 +194,9 @@ const values = {
   proposedCostMax: 2_048,
   costUnitBytes: 4_096,
   /**
-   * Milliseconds that a request may wait to start: well below the SDK's default timeout. After half of that,
-   * further requests of its connection are rejected on arrival, which costs far less.
+   * Maximum time a request may be queued, in milliseconds; well below the SDK's default timeout. Once a
+   * request has waited half this long, further requests on its connection are rejected on arrival, which is
+   * much cheaper.
    */
   queuedMsMax: 2_000,
   /**
@@ -214,7 +215,7 @@ const values = {
    * evenly between them.
    */
   requestsPerConnection: 4,
-  /** Connections that may wait to be accepted. The kernel caps this at `net.core.somaxconn`. */
+  /** Maximum number of connections waiting to be accepted. The kernel caps this at `net.core.somaxconn`. */
   listenBacklog: 16_384,
 
   /** Maximum bytes and commands per log entry: small enough to copy and fsync without a stall. */
@@ -271,7 +272,7 @@ const values = {
    * expired.
    */
   authPollMs: 500,
-  /** Maximum number of users, and of roles; and of tokens. */
+  /** Maximum numbers of users, roles and tokens. */
   authNamesMax: 10_000,
   authTokensMax: 100_000,
   /**
@@ -281,7 +282,7 @@ const values = {
   authRestoredMax: 256,
   /** Auth records read at once for a backup: a few milliseconds. */
   authSavedMax: 1_000,
-  /** Lifetime in milliseconds of the token with which a backup is restored: longer than a restore takes. */
+  /** Lifetime in milliseconds of the token used to restore a backup. It must outlast the restore. */
   restoringTokenTtlMs: 86_400_000,
   /**
    * Minimum and maximum password length in bytes. Shorter passwords can be brute-forced, and longer ones are
@@ -341,15 +342,15 @@ const values = {
    */
   auditAnonymousMax: 100,
   /**
-   * Milliseconds between two attempts to carry out `quorate auth regain`: there may be no leader for a while.
+   * Retry interval for `quorate auth regain`, in milliseconds. The cluster may temporarily have no leader.
    */
   claimRetryMs: 1_000,
   /** Maximum number of rules per role. Each call is checked against all rules of its user. */
   authRulesMax: 1_000,
 
   /**
-   * Milliseconds that a serializable read waits for its minimum revision before the node says that it is too
-   * far behind: longer than a follower lags under load, no longer than the SDK waits by default.
+   * How long a serializable read waits for its minimum revision before the node reports that it is too far
+   * behind, in milliseconds. Longer than follower lag under load, but within the SDK's default timeout.
    */
   minRevisionWaitMs: 5_000,
 
@@ -400,7 +401,7 @@ const values = {
    * entries.
    */
   commitNoticeHeldMs: 5,
-  /** Milliseconds between two pings on a connection to a peer, and within which each must be answered. */
+  /** Ping interval and ping timeout on peer connections, in milliseconds. */
   peerPingMs: 5_000,
   /**
    * Maximum size of the handshake metadata on a framed peer connection. A typical handshake has about 500
@@ -415,15 +416,15 @@ const values = {
    */
   peerAheadBytesMax: 1_048_576,
   /**
-   * Bytes of heartbeats and keepalives queued for one peer beyond `peerQueueBytesMax`: 10,000 or more of
-   * them.
+   * Extra bytes beyond `peerQueueBytesMax` that heartbeats and keepalives may use in a peer's queue. Enough
+   * for at least 10,000 messages.
    */
   peerUrgentBytesMax: 1_048_576,
   /** Maximum size of a snapshot chunk, in bytes. */
   snapshotChunkBytesMax: 1_048_576,
   /**
-   * Milliseconds within which a piece of a snapshot must be acknowledged; otherwise the next follower gets
-   * its turn.
+   * Timeout in milliseconds for a follower to acknowledge a snapshot chunk. When it expires, the leader moves
+   * on to the next follower.
    */
   snapshotPieceTimeoutMs: 10_000,
   /**
@@ -459,8 +460,8 @@ const values = {
   /** Rows of a state write that are encoded before yielding to the event loop. */
   stateStepRowsMax: 4_096,
   /**
-   * Changes, and bytes of them, that may wait for the thread that writes the state. Further entries are not
-   * applied until it has caught up.
+   * Maximum number and total size of changes queued for the state writer thread. At either limit, applying
+   * entries pauses until the thread catches up.
    */
   unwrittenChangesMax: 65_536,
   unwrittenBytesMax: 16_777_216,
@@ -470,7 +471,7 @@ const values = {
    */
   inlineValueBytesMax: 1_024,
   valueCacheBytesMax: 16_777_216,
-  /** Bytes of SQLite's page cache, for each connection: enough for the inner pages of its trees. */
+  /** Size of SQLite's page cache per connection, in bytes. Enough for the interior B-tree pages. */
   sqliteCacheBytes: 2_097_152,
   /**
    * Bytes to which the write-ahead log of `state.db` shrinks after a burst: half a second of heavy writes.
@@ -485,31 +486,33 @@ const values = {
    * write-ahead log.
    */
   deletedChangesMax: 512,
-  /** Milliseconds for which compacted changes are deleted before the next delta is written. */
+  /** Time budget in milliseconds for deleting compacted changes before the next delta is written. */
   deletionRoundMs: 200,
   /** Milliseconds between two checks of the free disk space while the state is copied. */
   copySpaceIntervalMs: 10,
-  /** Milliseconds without a complete checkpoint of the state after which a node warns, and warns again. */
+  /**
+   * A node logs a warning each time this many milliseconds pass without a complete checkpoint of the state.
+   */
   checkpointWarningMs: 60_000,
-  /** The least age, in milliseconds, at which a committed entry that is not applied counts as a stall. */
+  /** Minimum time in milliseconds that a committed entry must remain unapplied to count as a stall. */
   applyStallMsMin: 3_000,
   /**
-   * Bytes that the scrub verifies after each periodic write of the state, which makes 8 MiB/s; and
-   * milliseconds between two of its passes.
+   * Number of bytes that the scrub verifies after each periodic state write (8 MiB/s), and the interval
+   * between scrub passes in milliseconds.
    */
   scrubRoundBytes: 4_194_304,
   scrubIntervalMs: 21_600_000,
   /**
-   * `state.db` shrinks when its free pages exceed both these bytes and this share of the used ones, by
-   * `vacuumRoundBytes` after each periodic write.
+   * `state.db` is vacuumed when its free space exceeds both this many bytes and this fraction of the used
+   * space. It then shrinks by `vacuumRoundBytes` after each periodic write.
    */
   stateFreeBytesKept: 8_388_608,
   stateFreeShareKept: 0.25,
   vacuumRoundBytes: 8_388_608,
   /**
-   * Minimum number of entries kept while a snapshot is being sent, as far as their bytes allow: ten times the
-   * default of `--log-entries-kept`, some minutes of a busy cluster, in which the largest state can be sent
-   * and read.
+   * Minimum number of log entries retained while a snapshot is being sent, subject to the byte limit. This is
+   * ten times the default of `--log-entries-kept`, or a few minutes of heavy traffic, which is enough to send
+   * and load the largest state.
    */
   logEntriesHeldMin: 200_000,
   /**
@@ -519,19 +522,23 @@ const values = {
   logSegmentBytes: 16_777_216,
   /** Milliseconds between two checks of the free disk space: one system call each. */
   diskSpaceIntervalMs: 1_000,
-  /** Milliseconds after which a leader that is low on disk space or memory tries again to hand over. */
+  /**
+   * Interval in milliseconds at which a leader that is low on disk space or memory retries transferring
+   * leadership.
+   */
   diskSpaceHandOverMs: 5_000,
   /**
-   * Milliseconds for which a member must have kept up without a break before the leader promotes it or hands
-   * leadership to it: a node that comes and goes does not qualify. For leadership, the time doubles with each
-   * such handover by this leader within the last `preferenceRememberedMs`.
+   * How long a member must stay caught up, in milliseconds, before the leader promotes it or transfers
+   * leadership to it. This excludes flapping nodes. For transfers, the time doubles with each such transfer
+   * by this leader within the last `preferenceRememberedMs`.
    */
   steadyMs: 10_000,
   preferenceRememberedMs: 3_600_000,
   /** Milliseconds after which the autopilot retries a membership change that was refused. */
   autopilotRetryMs: 10_000,
   /**
-   * Shares of `--space-bytes-max` from which the older half of the history, or all of it, is compacted early.
+   * Fractions of `--space-bytes-max` that trigger early compaction of the older half of the history and of
+   * the whole history, respectively.
    */
   spaceTightRatio: 0.75,
   spaceFullRatio: 0.9375,
@@ -600,7 +607,10 @@ const values = {
   /** Maximum number of changes, and their bytes, examined for a lagging watch per event-loop iteration. */
   watchCatchUpChangesMax: 1_024,
   watchCatchUpBytesMax: 1_048_576,
-  /** Changes fetched at once while a watch catches up: even if all are large, they fit in memory. */
+  /**
+   * Maximum number of changes per fetch while a watch catches up. Low enough to fit in memory even if all are
+   * large.
+   */
   watchCatchUpFetchMax: 256,
   /** Maximum bytes of events or initial entries per watch reply. A single event or entry may be larger. */
   watchReplyBytesMax: 1_048_576,
@@ -622,11 +632,11 @@ const values = {
   watchProgressIntervalMs: 5_000,
 
   /**
-   * Milliseconds between two checks of the certificate files: a connection with a revoked certificate lasts
-   * no longer.
+   * Interval between checks of the certificate files, in milliseconds. It bounds how long a connection
+   * survives the revocation of its certificate.
    */
   certificatesPollMs: 500,
-  /** Milliseconds before a certificate's expiry from which the log warns of it once a day: thirty days. */
+  /** A warning is logged daily once a certificate expires within this many milliseconds (30 days). */
   certificateExpiryWarnedMs: 2_592_000_000,
   /**
    * Maximum size of a port's revocation lists in bytes: about 40,000 certificates, which take about 0.1 s to
@@ -642,7 +652,7 @@ const values = {
   connectionsShares: { client: 0.7, peer: 0.1, http: 0.05 },
   connectionsMin: 32,
   connectionsOfAddressShare: 0.75,
-  /** The limit on open files assumed where the system does not tell it. */
+  /** The open-file limit to assume if the system does not report one. */
   openFilesUsual: 10_240,
   /** Milliseconds between two log lines about refused connections. */
   connectionsLogIntervalMs: 60_000,
@@ -657,7 +667,7 @@ const values = {
    */
   firstBytesMs: 60_000,
 
-  /** Bytes of log output that are kept while they cannot be written. */
+  /** Maximum number of bytes buffered while log output cannot be written. */
   logWaitingBytesMax: 1_048_576,
   /**
    * Maximum number of slow requests and internal errors logged per second. Each log write blocks the event
@@ -675,21 +685,24 @@ const values = {
    */
   tracedEntriesMax: 1_024,
   /**
-   * Ended spans that may wait to be sent, unless OTEL_BSP_MAX_QUEUE_SIZE is set: some MB. OpenTelemetry's
-   * default.
+   * Maximum number of finished spans queued for export, unless OTEL_BSP_MAX_QUEUE_SIZE is set. This is
+   * OpenTelemetry's default, and takes a few MB.
    */
   spansWaitingMax: 2_048,
   /** Milliseconds that a stopping node waits for spans to be exported. */
   spansFlushMs: 1_000,
 
-  /** Milliseconds between two checks whether a backup is due, and before a failed one is retried. */
+  /**
+   * Interval between checks for a due backup, and the delay before retrying a failed one, in milliseconds.
+   */
   backupPollMs: 1_000,
   backupRetryMs: 60_000,
   /**
-   * Keys that a backup reads at once: even if all values are large and come from disk, they fit in memory.
+   * Number of keys that a backup reads per page. Low enough to fit in memory even if all values are large and
+   * read from disk.
    */
   backupPageKeys: 32,
-  /** Leases that a backup reads at once: about a millisecond. */
+  /** Number of leases that a backup reads per page, which takes about a millisecond. */
   backupPageLeases: 1_024,
   /**
    * The number of characters of a backup generated before yielding to the event loop (about a millisecond).
@@ -697,7 +710,7 @@ const values = {
   backupPieceLength: 65_536,
   /** The number of backup chunks (a few MB) written between checks of free disk space. */
   backupSpaceCheckPieces: 64,
-  /** Bytes of a physical backup that are read, hashed and sent at once: a millisecond or two. */
+  /** Chunk size of a physical backup, in bytes. Reading, hashing and sending a chunk takes 1 to 2 ms. */
   physicalBackupPieceBytes: 1_048_576,
   /**
    * Milliseconds between the empty responses that keep a physical backup's client from timing out while the
@@ -735,8 +748,7 @@ const values = {
 };
 
 /**
- * The fixed limits that concern clients, operators or several parts of the server: name, unit, value, reason.
- * A limit that only one file uses is at the top of that file. What an operator may set is in
- * `options/server-options.ts`.
+ * Fixed limits that affect clients, operators or several parts of the server. A limit used by only one file
+ * is defined at the top of that file. Configurable settings are in `options/server-options.ts`.
  */
 export const bounds: Readonly<typeof values> = values;

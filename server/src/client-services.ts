@@ -61,12 +61,12 @@ export class ClientServices {
   readonly operations: Operations;
   readonly guard: Guard;
   readonly sessions: OpenSessions;
-  /** The number of watches of the stream that has the most. */
+  /** Returns the largest number of watches on any one stream. */
   readonly streamWatches: () => number;
   readonly console: ConsoleOpening;
   /** Describes this node to the consoles of the members. */
   readonly inspect: Inspect;
-  /** Ends the streams that follow the node's health. */
+  /** Closes the health watch streams. */
   readonly endHealth: () => void;
   readonly #parts: ClientServicesParts;
   readonly #accounts: Accounts;
@@ -128,7 +128,7 @@ export class ClientServices {
   /** Opens the client port and, if it is configured, the port of etcd's API. */
   async listen(): Promise<void> {
     const { options, port } = this.#parts;
-    // First, so that a node that responds on its client port also accepts etcd's clients.
+    // Open the etcd port first, so that it is ready by the time the client port responds.
     await this.#listenForEtcd();
     await listenGrpc(this.#grpc, port, options.clientListen, "--client-listen");
   }
@@ -136,7 +136,7 @@ export class ClientServices {
   async #listenForEtcd(): Promise<void> {
     const { node, options, port, identity } = this.#parts;
     if (options.etcdListen === undefined) {
-      // An earlier start may have advertised the port.
+      // Withdraw the etcd URL, which a previous run of this node may have published.
       new MemberEndpoints(node, this.operations, "").publish();
       return;
     }

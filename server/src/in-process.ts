@@ -7,13 +7,13 @@ import { memoryStorage } from "./storage/memory-storage.js";
 export { advanceClock } from "./process/virtual-clock.js";
 
 /**
- * Starts a server inside this process, for the tests of programs that use Quorate. It leaves the process
- * alone: no signal handlers, no output, no exit.
+ * Starts an in-process server for testing programs that use Quorate. It installs no signal handlers, prints
+ * nothing and never exits the process.
  *
  * `scripts/bundle.mjs` bundles it for `@quorate/testing`, with a clock that can be advanced.
  *
- * @param given options by the names of their flags; the others have their defaults.
- * @param onFatal called with an error after which the server must not go on.
+ * @param given options keyed by flag name; omitted options take their defaults.
+ * @param onFatal called with an error that requires the server to stop.
  * @throws ConfigurationError
  */
 export async function startInProcess(

@@ -12,17 +12,17 @@ import { addDiscoveryService, addEnrollmentService, discover } from "./transport
 import type { FramedService } from "./transport/frames/framed-service.js";
 import { addPeerService } from "./transport/peer-service.js";
 
-/** What the services of the peer port need. */
+/** The dependencies of the peer services. */
 export interface PeerServicesParts {
   readonly node: Node;
   readonly options: ServerOptions;
   readonly dialling: Dialling;
   readonly logger: Logger;
-  /** Whether the node is a founder whose cluster had not formed when it started. */
+  /** Whether the node is an initial member whose cluster had not yet formed at startup. */
   readonly isFounding: boolean;
 }
 
-/** Adds the calls of other nodes to the server of the peer port. Returns what serves their frames. */
+/** Registers the peer RPC services on the peer port's server. Returns the handler for framed connections. */
 export function addPeerServices(server: Server, parts: PeerServicesParts): FramedService {
   const { node, options, logger } = parts;
   const { peerCalls, memberList } = node;

@@ -56,7 +56,7 @@ export interface RunningServer {
 
 /** Optional parts of a server. */
 export interface ServerExtras {
-  /** Gives the log the names of members. */
+  /** Resolves member IDs to names for logging. */
   readonly names?: MemberNames;
   /** Renders `/metrics`. If absent, that endpoint is disabled. */
   readonly renderMetrics?: (measured: Measured) => Promise<string>;
@@ -203,7 +203,8 @@ class Server implements RunningServer {
     if (!readiness.ready) return readiness;
     if (this.#isEnablingAuth && lacksUsers(this.#node))
       return { ready: false, reason: "turning authentication on" };
-    // An orchestrator must not stop another node while the cluster still lacks this vote.
+    // A learner awaiting promotion is not ready, or an orchestrator might stop another node while the cluster
+    // is a voter short.
     const awaitsVote = this.#parts.options.autoReplace === "on" && this.#node.isLearner;
     return awaitsVote ? { ready: false, reason: "waiting to be promoted to a voter" } : readiness;
   }
@@ -323,8 +324,8 @@ class Server implements RunningServer {
   }
 
   /**
-   * Stops what runs, then tidies up. If this fails as well, on a full disk for example, that must not hide
-   * why the start failed.
+   * Stops the running components and then calls `tidy`. A failure here (a full disk, for example) must not
+   * mask the original startup error.
    */
   async #cleanUp(tidy: () => void): Promise<void> {
     try {
@@ -374,8 +375,8 @@ function quietGrpc(logger: Logger): void {
 }
 
 /**
- * Opens the node from what the disk holds. Any error that is not explained already, and is no refusal by the
- * operating system, is reported as damaged data.
+ * Opens the node from its data directory. Errors other than recognized ones and operating system errors are
+ * reported as data corruption.
  */
 function openNode(setting: NodeSetting): Node {
   try {

@@ -60,7 +60,7 @@ export interface Me {
   readonly node?: string;
 }
 
-/** What the user may change at a path, or below it. */
+/** The user's permissions to change a path or the keys below it. */
 export interface Rights {
   readonly write: boolean;
   readonly delete: boolean;

@@ -10,7 +10,7 @@ const DAY_MS = 86_400_000;
 
 type Change = Partial<Member>;
 
-/** The findings of a healthy cluster that n1 leads, with these changes to its nodes. */
+/** Returns the findings for a healthy cluster led by n1, after applying `changes` to its nodes. */
 function found(...changes: Change[]): string[] {
   const nodes = [0, 1, 2].map((at): Member => {
     const { status, report, ...member } = changes[at] ?? {};

@@ -37,7 +37,7 @@ export function findingsOf(surveyed: readonly Member[]): Finding[] {
   ];
 }
 
-/** The leader of the highest term: a deposed leader may not have noticed yet. */
+/** Finds the leader with the highest term, because a deposed leader may still report itself as leader. */
 export function leadershipIn(surveyed: readonly Member[]): Leadership {
   const statuses = surveyed.flatMap(({ name, status }) =>
     status === undefined ? [] : statusInfo(name, status),

@@ -87,7 +87,7 @@ function roleOf({ status, learner = false, isUnknown = false }: Member, members:
   return (status.role ?? "ROLE_FOLLOWER").replace("ROLE_", "").toLowerCase();
 }
 
-/** How many log entries a member is behind the most advanced one. */
+/** Returns the number of log entries by which a member lags behind the most advanced one. */
 function lagOf({ status }: Member, members: readonly Member[]): number {
   const committed = Math.max(0, ...members.map((each) => numberOf(each.status?.commitIndex)));
   return Math.max(0, committed - numberOf(status?.appliedIndex));

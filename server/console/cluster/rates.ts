@@ -38,7 +38,10 @@ export function totalsOf(members: readonly Member[], atMs: number): Totals {
   return { atMs, nodes };
 }
 
-/** The load between two samples, on the nodes that reported both times and did not restart. */
+/**
+ * Computes the load between two samples. Counts only nodes that appear in both and did not restart in
+ * between.
+ */
 export function rateBetween(before: Totals, after: Totals): Rate {
   let operations: number | undefined;
   let boundsUs: readonly number[] = [];

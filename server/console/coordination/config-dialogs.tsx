@@ -12,7 +12,7 @@ import { objectIn, parsed } from "./flags.js";
 
 const CHANGED = "The configuration changed after the preview, so nothing was published.";
 
-/** Documents by name as text for a diff, in the order of their names. */
+/** Formats the documents as text for a diff, sorted by name. */
 export function documentsText(documents: unknown): string {
   const sorted = Object.entries(objectIn(documents)).sort(([a], [b]) => (a < b ? -1 : 1));
   return JSON.stringify(Object.fromEntries(sorted), undefined, 2);
@@ -30,7 +30,7 @@ interface RollBackProps extends DialogProps {
   readonly text: string;
 }
 
-/** Publishes an earlier version again, if the configuration is still as it was previewed. */
+/** Republishes an earlier version, provided that the configuration has not changed since the preview. */
 export function RollBack({ path, revision, text, done, close }: RollBackProps) {
   const present = useLoaded(async () => {
     const list = await call<{ revision?: string; nodes?: readonly { readonly entry?: Entry }[] }>("KV/list", {
@@ -70,7 +70,7 @@ export interface FlagSwitch {
   readonly enable: boolean;
 }
 
-/** Publishes the document of flags with one flag switched. */
+/** Toggles one feature flag and publishes the updated document. */
 export function SwitchFlag({ entry, name, enable, done, close }: FlagSwitch & DialogProps) {
   const before = textOf(bytesOf(entry.value)) ?? "";
   const document = parseObject(before);

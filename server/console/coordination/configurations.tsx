@@ -21,7 +21,7 @@ interface Configuration {
   readonly flags?: Entry;
 }
 
-/** Configurations that were published, with their documents, feature flags and earlier states. */
+/** Lists the published configurations, with their documents, feature flags and earlier versions. */
 export function Configurations({ me }: { readonly me: Me }) {
   const configurations = useFound<Configuration>("configurations", me);
   const { value } = configurations;

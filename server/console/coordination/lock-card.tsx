@@ -15,7 +15,7 @@ const HELD_SHOWN = 3;
 interface LockCardProps {
   readonly lock: Contended;
   readonly me: Me;
-  /** What each session holds, by its lease. */
+  /** The locks that each session holds, by lease ID. */
   readonly held: ReadonlyMap<string, readonly string[]>;
   readonly times: TimeOf;
   readonly acquired: AcquiredAt;

@@ -5,7 +5,7 @@ import { useLoaded } from "../parts/use-loaded.js";
 /** The application, host and PID of a session; undefined if they are unknown or hidden from the user. */
 export type ClientOf = (leaseId: string | undefined) => string | undefined;
 
-/** Loads the descriptions of the processes that have these sessions. */
+/** Loads descriptions of the client processes that own these sessions. */
 export function useClients(leaseIds: readonly (string | undefined)[]): ClientOf {
   // Skip IDs that cannot be session IDs. Only leases of etcd clients have such IDs.
   const ids = [...new Set(leaseIds.map(Number))].filter((id) => Number.isSafeInteger(id) && id > 0).sort();
@@ -14,7 +14,7 @@ export function useClients(leaseIds: readonly (string | undefined)[]): ClientOf 
     async () => (ids.length === 0 ? {} : await call<Readonly<Record<string, string>>>("clients", { ids })),
     [ids],
   );
-  // A session's description never changes, so the previous ones stay while the next are loaded.
+  // A session's description never changes, so keep showing the previous results during a reload.
   if (value !== undefined) known.current = value;
   return (leaseId) => known.current[leaseId ?? ""];
 }

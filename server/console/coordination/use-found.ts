@@ -2,10 +2,10 @@ import type { Found, Me } from "../api/messages.js";
 import { call } from "../api/request.js";
 import { type Loaded, useLoaded } from "../parts/use-loaded.js";
 
-/** Milliseconds between polls: each reads the names of many directories. */
+/** Poll interval in milliseconds. It is long because each poll lists many directories. */
 const POLL_MS = 10_000;
 
-/** All directories of a kind that the user may see. */
+/** Finds all directories of the given kind that the user may see. */
 export function useFound<Of>(
   kind: "queues" | "configurations" | "work-groups" | "services",
   me: Me,

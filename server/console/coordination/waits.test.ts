@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import type { Contended } from "./contenders.js";
 import { findDeadlocks, heldBy } from "./waits.js";
 
-/** A lock with the sessions in its queue, the holder first. */
+/** Builds a lock whose queue contains the given sessions. The first one is the holder. */
 const lock = (key: string, ...leases: string[]): Contended => ({
   key,
   contenders: leases.map((leaseId, at) => ({

@@ -9,7 +9,7 @@ export interface Route {
   readonly page: Page;
   /** A key path on the keys page, or a tab name on other pages; "" for none. */
   readonly rest: string;
-  /** On the page of keys, the past revision that is shown; absent for the present. */
+  /** The past revision shown on the Keys page. Absent when the current state is shown. */
   readonly revision?: number;
 }
 
@@ -35,7 +35,7 @@ export function addressOf(page: Page, rest = ""): string {
   return `#/${page}${begin}${rest.split("/").map(encodeURIComponent).join("/")}`;
 }
 
-/** The address of a key at a revision, 0 for the present; by default at the revision that is shown now. */
+/** Returns the URL of a key at `revision` (0 for the latest), which defaults to the revision being viewed. */
 export function keyAddress(path: string, revision = routeOf(location.hash).revision ?? 0): string {
   return `${addressOf("keys", path)}${revision === 0 ? "" : `?revision=${revision}`}`;
 }

@@ -34,8 +34,8 @@ const theme = EditorView.theme({
 });
 
 /**
- * Replaces a selection with typed text. Left to the browser, that copies the selection's color into an inline
- * style, which the content security policy reports as a violation.
+ * Replaces the selection with typed text. The browser's default handling copies the selection's color into an
+ * inline style, which violates the content security policy.
  */
 const typingOverSelection = EditorView.domEventHandlers({
   beforeinput(event, view) {
@@ -106,7 +106,7 @@ export class CodeEditor {
     });
   }
 
-  /** The first syntax error of the current text. */
+  /** Returns the first syntax error in the current text, if any. */
   problem(language: Language): string | undefined {
     return syntaxProblem(language, this.#view.state.doc.toString())?.message;
   }

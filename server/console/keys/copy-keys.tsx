@@ -25,7 +25,9 @@ interface Listing {
   readonly more?: boolean;
 }
 
-/** Copies or renames a key with everything below it, atomically, and only as it was previewed. */
+/**
+ * Atomically copies or renames a key and its subtree, provided that they have not changed since the preview.
+ */
 export function CopyKeys({ path, isRename, done, close }: CopyKeysProps) {
   const { value, problem, reload } = useLoaded(async () => {
     const {
@@ -105,7 +107,10 @@ interface Txn {
   readonly txn?: { readonly succeeded?: boolean };
 }
 
-/** The transaction that writes the copies if no original was added, changed or deleted since `revision`. */
+/**
+ * Builds a transaction that writes the copies only if no source key was added, changed or deleted since
+ * `revision`.
+ */
 function transfer(
   from: string,
   to: string,

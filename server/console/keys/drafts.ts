@@ -11,7 +11,7 @@ export interface Draft {
 const drafts = new Map<string, Draft>();
 const listeners = new Set<() => void>();
 
-/** The draft of a key; undefined if there is none. */
+/** Returns the draft for a key, or undefined if there is none. */
 export function draftOf(path: string): Draft | undefined {
   return drafts.get(path);
 }
@@ -39,7 +39,7 @@ export function forgetDrafts(): void {
   for (const path of [...drafts.keys()]) keepDraft(path, undefined);
 }
 
-/** The paths of all drafts. */
+/** Returns the paths of all drafts. */
 export function useDrafts(): readonly string[] {
   const [paths, setPaths] = useState(() => [...drafts.keys()]);
   useEffect(() => {

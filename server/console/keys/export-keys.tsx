@@ -67,7 +67,7 @@ interface ExportKeysProps {
   readonly title: string;
 }
 
-/** Saves keys with their values in a file, which `quorate import` reads as well. */
+/** Exports keys and their values to a file that `quorate import` can read. */
 export function ExportKeys({ paths, revision, title }: ExportKeysProps) {
   const [read, setRead] = useState<number | undefined>();
   const [problem, setProblem] = useState<string | undefined>();

@@ -3,7 +3,7 @@ import { parseObject } from "@quorate/common/json";
 import { type Entry, numberOf } from "../api/messages.js";
 import { bytesOf, fieldOf } from "./value.js";
 
-/** A key of an export. */
+/** One key in an export file. */
 export interface ExportedKey {
   readonly path: string;
   /** In base64. */
@@ -16,7 +16,7 @@ function leaseOf(id: bigint): number | `${bigint}` {
   return id >= 0n && Number.isSafeInteger(Number(id)) ? Number(id) : `${id}`;
 }
 
-/** A line of an export, as `quorate export` prints it. */
+/** Formats an entry as one line of `quorate export` output. */
 export function lineOf({ path, value = "", user = "", ...entry }: Entry): string {
   const record = exportRecord(
     path,

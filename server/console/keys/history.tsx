@@ -129,7 +129,7 @@ function Versions({ events, at, times, pick }: VersionsProps) {
   );
 }
 
-/** The difference of two versions, from the earlier to the later one. */
+/** Shows the diff between two versions, from the earlier to the later. */
 function Between({ one, other }: { readonly one: KeyEvent; readonly other: KeyEvent | undefined }) {
   if (other === undefined) {
     return (

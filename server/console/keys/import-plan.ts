@@ -15,15 +15,15 @@ const versionPath = new RegExp(`/\\${configDirectories.versions}/[^/]+$`);
 /** A key to write, with its current state in the cluster. */
 export interface DueKey {
   readonly key: ExportedKey;
-  /** Revision of its last change; "0" if there is none. */
+  /** The key's mod revision, or "0" if it has none. */
   readonly modRevision: string;
   /** The path of the configuration if the key is one of its documents or its schema; otherwise "". */
   readonly configuration: string;
 }
 
 /**
- * The keys that are new or have a different value. Those of existing configurations come last, grouped. Their
- * stored versions are left alone, because publishing maintains them.
+ * Returns the keys that are new or have a different value. Keys of existing configurations come last, grouped
+ * by configuration. Stored versions of those configurations are skipped, because publishing maintains them.
  */
 export async function dueKeys(
   keys: readonly ExportedKey[],

@@ -154,7 +154,7 @@ export function KeyPanel({ path, revision, version, changed, tab, choose }: KeyP
 
 interface Found extends MaybeStale {
   readonly entry: Entry | undefined;
-  /** Whether there are keys below. */
+  /** Whether the path has children. */
   readonly isDirectory: boolean;
   readonly below: ChildrenResponse;
   readonly rights: Rights;

@@ -6,14 +6,14 @@ export function lineEndingOf(text: string): LineEnding {
   return /(?<!\r)\n/.test(text) ? "mixed" : "crlf";
 }
 
-/** The text as the editor holds it: every line ends with a line feed. */
+/** Converts line endings to line feeds, which the editor uses internally. */
 export function withLineFeeds(text: string): string {
   return text.replaceAll("\r\n", "\n");
 }
 
 /**
- * Gives the editor's text its line endings. With `mixed`, each line of `original` keeps its own, and new
- * lines end with a line feed.
+ * Converts the editor's text to the given line endings. With `mixed`, each line of `original` keeps its
+ * ending, and new lines end with a line feed.
  */
 export function withLineEndings(edited: string, ending: LineEnding, original: string): string {
   if (ending !== "mixed") return ending === "lf" ? edited : edited.replaceAll("\n", "\r\n");

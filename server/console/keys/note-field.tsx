@@ -8,7 +8,7 @@ export function NoteField() {
   );
 }
 
-/** The note in a form; "" if it has none. */
+/** Returns the form's note field, or "" if it has none. */
 export function noteIn(fields: FormData): string {
   return String(fields.get("note") ?? "");
 }

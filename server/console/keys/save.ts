@@ -35,7 +35,10 @@ export async function configurationsOf(paths: readonly string[]): Promise<string
   return all;
 }
 
-/** Validates edits of a configuration and publishes them as a version. False if a key had changed. */
+/**
+ * Validates edits to a configuration and publishes them as a new version. Returns false if a key was changed
+ * concurrently.
+ */
 export async function publish(path: string, changes: readonly ConfigEdit[], note: string): Promise<boolean> {
   const edits = changes.map(({ value, ...edit }) => {
     const text = value === undefined ? undefined : textOf(bytesOf(value));
@@ -47,8 +50,9 @@ export async function publish(path: string, changes: readonly ConfigEdit[], note
 }
 
 /**
- * Writes a value if the key is unchanged since it was `seen`, or does not exist if that is undefined. The key
- * keeps its lease. A document of a configuration is published, with the note.
+ * Writes a value if the key has not changed since `seen` was read. If `seen` is undefined, the key must not
+ * exist. The key keeps its lease. If it is a configuration document, a new version is published with the
+ * note.
  *
  * @param value in base64.
  */

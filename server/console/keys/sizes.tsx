@@ -123,7 +123,7 @@ function Used({ of, used, most, shown }: UsedProps) {
   );
 }
 
-/** Whether one of two subtrees lies in the other. */
+/** Whether either subtree contains the other. */
 function isRelated(one: string, other: string): boolean {
   const [a, b] = [one, other].map((path) => (path === "/" ? "/" : `${path}/`)) as [string, string];
   return a.startsWith(b) || b.startsWith(a);

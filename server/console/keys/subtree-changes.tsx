@@ -30,7 +30,7 @@ interface Changes {
   readonly older?: number;
 }
 
-/** The changes at and below a path since a time, newest first, up to `revision`; 0 for the present. */
+/** Lists the changes to a subtree since a given time, newest first, up to `revision` (0 for the latest). */
 export function SubtreeChanges({ path, revision }: { readonly path: string; readonly revision: number }) {
   const [since, setSince] = useState("");
   const [older, setOlder] = useState<number | undefined>();

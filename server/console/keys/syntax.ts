@@ -10,7 +10,7 @@ export interface SyntaxProblem {
   readonly message: string;
 }
 
-/** The first syntax error; undefined if there is none. */
+/** Returns the first syntax error, or undefined if there is none. */
 export function syntaxProblem(language: Language, text: string): SyntaxProblem | undefined {
   if (language === "text") return undefined;
   if (language === "yaml") {

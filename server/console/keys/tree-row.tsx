@@ -75,7 +75,7 @@ export function TreeRow({ row, top, isSelected, isActive, toggle, fromStart }: T
   );
 }
 
-/** The id of a row's element. */
+/** Returns the DOM ID of a row. */
 export function elementOf(id: string): string {
   return `key-${encodeURIComponent(id)}`;
 }

@@ -102,8 +102,8 @@ export class Tree {
   }
 
   /**
-   * Loads the next children of a directory, and resolves to the path of the first of them; undefined if there
-   * is none.
+   * Loads the next page of a directory's children. Resolves to the first path of that page, or undefined if
+   * it is empty.
    */
   async more(path: string): Promise<string | undefined> {
     const directory = this.#open.get(path);
@@ -115,7 +115,7 @@ export class Tree {
     return await this.#load(path, last, children.slice(-PAGE_NODES), children.at(-PAGE_NODES - 1)?.path);
   }
 
-  /** Goes back to the first children of a directory, and resolves to the path of the first. */
+  /** Returns to the first page of a directory's children. Resolves to the first path of that page. */
   async fromStart(path: string): Promise<string | undefined> {
     return await this.#load(path, "", []);
   }

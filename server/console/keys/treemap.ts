@@ -1,6 +1,6 @@
 import { hierarchy, treemap } from "d3-hierarchy";
 
-/** A part of a whole, such as a directory, with its bytes. */
+/** One item in the treemap, such as a directory, with its size in bytes. */
 export interface Part {
   readonly name: string;
   readonly bytes: number;

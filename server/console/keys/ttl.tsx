@@ -9,9 +9,9 @@ import { useLoaded } from "../parts/use-loaded.js";
 /** Milliseconds between reads of the remaining time. */
 const POLL_MS = 2_000;
 
-/** The time until a lease expires. */
+/** Shows the time left until a lease expires. */
 export function RemainingTtl({ leaseId }: { readonly leaseId: string }) {
-  // Each denied request is an audit record, so it is not repeated.
+  // Stop polling once permission is denied, because every denied request writes an audit record.
   const [isDenied, setDenied] = useState(false);
   const { value, problem } = useLoaded(
     async () => {

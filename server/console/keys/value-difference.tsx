@@ -8,7 +8,9 @@ interface ValueDifferenceProps {
   readonly after: Entry | undefined;
 }
 
-/** The diff of two stored values. JSON is indented first, unless that would hide the whole change. */
+/**
+ * Shows the diff of two stored values. JSON is pretty-printed first, unless that would hide the whole change.
+ */
 export function ValueDifference({ before, after }: ValueDifferenceProps) {
   const [old, current] = [bytesOf(before?.value), bytesOf(after?.value)];
   const shown = { before: shownAs("json", old), after: shownAs("json", current) };

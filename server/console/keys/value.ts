@@ -46,7 +46,7 @@ export function isJson(text: string): boolean {
   }
 }
 
-/** The text, indented as JSON; undefined if it is no JSON object or list. */
+/** Pretty-prints the text as JSON. Returns undefined unless it is a JSON object or array. */
 export function jsonOf(text: string | undefined): string | undefined {
   return text !== undefined && isJson(text) ? indented(text) : undefined;
 }
@@ -104,7 +104,7 @@ export function hexOf(bytes: Uint8Array): string {
   return lines.join("\n");
 }
 
-/** A value as text in one of the forms. */
+/** Formats a value for display in the given form. */
 export function shownAs(form: Form, bytes: Uint8Array<ArrayBuffer>): string {
   const text = textOf(bytes);
   if (form === "hex" || text === undefined) return hexOf(bytes);

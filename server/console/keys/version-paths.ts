@@ -2,9 +2,9 @@ import { ConfigPaths } from "@quorate/common/recipes/configurations";
 import { type Entry, numberOf } from "../api/messages.js";
 
 /**
- * Returns a function that gives the path under which an entry is written again, for entries in key order. A
- * published version of a configuration is numbered by its key's mod revision, which a write would replace, so
- * it moves to the path that contains its number. Every other key keeps its path.
+ * Returns a function that maps each entry to the path to rewrite it at. Entries must be passed in key order.
+ * A published configuration version takes its number from its key's mod revision, which a rewrite would
+ * change, so it moves to a path that contains the number. All other keys keep their paths.
  */
 export function versionNumbering(): (entry: Pick<Entry, "path" | "modRevision">) => string {
   const used = new Set<string>();

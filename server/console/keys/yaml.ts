@@ -19,7 +19,7 @@ const asWritten = (tag: Tag): Tag =>
 
 const customTags = (tags: Tags): Tags => tags.map((tag) => (typeof tag === "string" ? tag : asWritten(tag)));
 
-/** Valid YAML with uniform indentation. Comments and numbers stay as they are written. */
+/** Re-indents valid YAML, preserving comments and number literals. */
 export function formattedYaml(text: string): string {
   const documents = parseAllDocuments(text, { customTags });
   return documents.length === 0
@@ -27,13 +27,13 @@ export function formattedYaml(text: string): string {
     : documents.map((document) => document.toString({ lineWidth: 0 })).join("");
 }
 
-/** The first error in YAML, with its offset. */
+/** Returns the first YAML syntax error and its offset. */
 export function yamlError(text: string): { readonly at: number; readonly message: string } | undefined {
   const [error] = parseAllDocuments(text).flatMap(({ errors }) => errors);
   return error && { at: error.pos[0], message: error.message.replace(/:?\n.*/s, "") };
 }
 
-/** JSON as YAML, with a line for each value. */
+/** Converts JSON to YAML, with one value per line. */
 export function yamlOfJson(text: string): string {
   const document = parseDocument(text, { uniqueKeys: false, customTags });
   visit(document, (_, node) => {

@@ -1,7 +1,9 @@
 import { call } from "../api/request.js";
 import { useLoaded } from "./use-loaded.js";
 
-/** When revisions were made, in milliseconds since 1970; undefined for those that this node has not seen. */
+/**
+ * Returns the Unix time of a revision in milliseconds, or undefined if this node has not seen the revision.
+ */
 export type TimeOf = (revision: string | undefined) => number | undefined;
 
 /** Fetches the times of these revisions from the node, since the store itself has no timestamps. */

@@ -1,6 +1,6 @@
 /**
- * A key's name with its hidden characters made visible, so that different names look different. A single
- * space between words stays; other spaces become "␣", and other invisible characters their code point.
+ * Makes the hidden characters in a key's name visible, so that different names look different. A single space
+ * between words is kept. Other spaces become "␣", and other invisible characters are shown as code points.
  */
 export function visibleName(name: string): string {
   return name

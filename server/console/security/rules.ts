@@ -15,7 +15,7 @@ export function textOfRule({ deny = false, rights: about = [], path, recursive =
   return `${deny ? "deny " : ""}${names} on ${textOfRange(path) ?? place}`;
 }
 
-/** Describes the path of a rule that is a prefix or a range; undefined for any other. */
+/** Describes the path of a prefix or range rule. Returns undefined for other rules. */
 export function textOfRange(path: string): string | undefined {
   const [, prefix] = /^prefix:(.*)$/s.exec(path) ?? [];
   if (prefix !== undefined) return prefix === "" ? "all keys" : `keys with the prefix ${prefix}`;

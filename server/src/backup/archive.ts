@@ -21,13 +21,13 @@ import {
 
 /** The inputs of a backup. */
 export interface ArchiveSource {
-  /** Its `machine` is read anew after every wait: an installed snapshot replaces that object. */
+  /** `node.machine` must be read again after every await, because installing a snapshot replaces it. */
   readonly node: Pick<Node, "machine" | "renewLeases">;
   /** The revision at which everything is read. */
   readonly revision: number;
   /** In ISO 8601. */
   readonly created: string;
-  /** Whether it has users, roles, and hashes of passwords and tokens. */
+  /** Whether the backup includes users, roles, and password and token hashes. */
   readonly withUsers: boolean;
   /**
    * Called before each chunk is read. Resolves when no log entry is partly applied, or throws to abort the
@@ -42,12 +42,12 @@ export interface ArchiveCount {
 }
 
 /**
- * The text of a backup, piece by piece: its head with quotas and leases, users and the like, one key per
- * line, and a checksum of all that.
+ * Generates a backup in chunks: a header with quotas and leases, then users and related records, then one key
+ * per line, and finally a checksum.
  *
- * After each piece it pauses three times as long as it worked, so that the node's clients hardly notice.
+ * After each chunk it sleeps three times as long as the chunk took, to limit the impact on clients.
  *
- * @throws Error when the revision is compacted before the end.
+ * @throws Error if the revision is compacted before the backup completes.
  */
 export async function* archiveOf(source: ArchiveSource, count: ArchiveCount): AsyncGenerator<string> {
   const { node, revision, created, beforePiece, withUsers } = source;
@@ -66,7 +66,7 @@ export async function* archiveOf(source: ArchiveSource, count: ArchiveCount): As
     { created, revision, history: machine.historyId, quotas },
     { enabled, isSaved: withUsers, hasRecords },
   );
-  // The leases are the last field of the head, where versions that do not know them ignore them.
+  // The leases go in the last field of the header, which older versions ignore.
   yield checksum.add(`${JSON.stringify(header).slice(0, -1)},"leases":[`);
   for await (const text of leasesOf(source)) yield checksum.add(text);
   yield checksum.add("]}\n");
@@ -87,8 +87,8 @@ export async function* archiveOf(source: ArchiveSource, count: ArchiveCount): As
 }
 
 /**
- * The leases without the sessions, as the elements of a JSON array. Leases have no history, so these are the
- * current ones: a restore omits the keys of a lease that ended after the revision.
+ * Generates all leases except sessions as JSON array elements. Leases are not versioned, so these are the
+ * current ones, and a restore omits the keys of any lease that ended after the backup's revision.
  */
 async function* leasesOf({ node, beforePiece }: ArchiveSource): AsyncGenerator<string> {
   let separator = "";
@@ -113,7 +113,7 @@ async function* leasesOf({ node, beforePiece }: ArchiveSource): AsyncGenerator<s
   }
 }
 
-/** All keys of clients. */
+/** The range that covers all client keys. */
 const ofClients = { key: firstKey, end: "" } as const;
 
 interface Piece {

@@ -6,7 +6,7 @@ import { makeDirectory } from "../storage/make-directory.js";
 /** A backup in the folder. */
 export interface KeptBackup {
   readonly file: string;
-  /** When it was begun, in milliseconds since 1970, in whole seconds. */
+  /** Start time of the backup in Unix milliseconds, with one-second precision. */
   readonly madeMs: number;
 }
 
@@ -41,7 +41,10 @@ export class BackupFolder {
     return found.sort((a, b) => distanceMs(a) - distanceMs(b));
   }
 
-  /** Adds a backup of a history, begun at `madeMs`. `write` fills a draft, which is removed if that fails. */
+  /**
+   * Adds a backup for the given history ID, started at `madeMs`. `write` fills a temporary file, which is
+   * removed if `write` fails.
+   */
   async add(
     history: string,
     madeMs: number,
@@ -50,7 +53,7 @@ export class BackupFolder {
   ): Promise<KeptBackup> {
     const time = new Date(madeMs).toISOString().replace(/[-:]|\.\d+/g, "");
     const file = join(this.#path, `quorate-${history}-${time}.quorate`);
-    // The next backup replaces what a killed node left behind.
+    // The name is fixed, so the next backup overwrites a temporary file left by a crash.
     const draft = join(this.#path, `${history}-${node}.part`);
     try {
       await write(draft);
@@ -71,7 +74,7 @@ export class BackupFolder {
     for (const { file } of (await this.list(history, newestMs)).slice(kept)) await rm(file, { force: true });
   }
 
-  /** @throws Error when less than `spareBytes` would stay free on its disk after `bytes` more. */
+  /** @throws Error if writing `bytes` would leave less than `spareBytes` free on the folder's disk. */
   async checkFreeSpace(bytes: number, spareBytes: number): Promise<void> {
     const disk = await statfs(this.#path);
     const freeBytes = disk.bavail * (await blockBytesLater(this.#path, disk));
@@ -89,7 +92,7 @@ export class BackupFolder {
   }
 }
 
-/** The size of a file in bytes. */
+/** Returns the size of a file in bytes. */
 export async function sizeOf(file: string): Promise<number> {
   return (await stat(file)).size;
 }

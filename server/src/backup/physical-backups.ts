@@ -11,7 +11,7 @@ import { piecesOf } from "../storage/file-pieces.js";
 
 const INSTEAD = "use `quorate backup create`";
 
-/** What physical backups need. */
+/** The dependencies of `PhysicalBackups`. */
 export interface PhysicalBackupsParts {
   readonly node: Pick<Node, "machine" | "read" | "afterApply" | "stateCopies" | "name">;
   /** The data directory, which this process has locked. */
@@ -19,11 +19,11 @@ export interface PhysicalBackupsParts {
   readonly serverVersion: string;
 }
 
-/** The client of a physical backup. Either method ends the backup by throwing. */
+/** Receives a physical backup. Either method can abort the backup by throwing. */
 export interface BackupReceiver {
-  /** The request is accepted, and the state is about to be copied. */
+  /** Called once the request is accepted, before the state is copied. */
   accepted(): void;
-  /** Resolves when the next piece may follow. The memory of `piece` is reused from then on. */
+  /** Resolves when the receiver is ready for the next chunk. The `piece` buffer is then reused. */
   write(piece: Uint8Array, totalBytes: number): Promise<void>;
 }
 
@@ -93,7 +93,9 @@ export class PhysicalBackups {
     }
   }
 
-  /** Hashes of passwords, deleted ones too, are only for administrators, even while authentication is off. */
+  /**
+   * Only administrators may read password hashes, including deleted ones, even while authentication is off.
+   */
   #checkPermission(user: string, view: StateView): void {
     if (this.#state.auth.person(user)?.isAdministrator === true) return;
     if (!view.retainsAuthRecords) return;

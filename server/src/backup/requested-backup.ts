@@ -5,7 +5,7 @@ import { archiveOf } from "./archive.js";
 /** A backup that a client is downloading. */
 export interface RequestedBackup {
   readonly lines: AsyncIterable<string>;
-  /** The size of the store, as an estimate of the backup's. */
+  /** The size of the store, used as an estimate of the backup size. */
   readonly spaceBytes: number;
   /** Allows compaction of the backup's revision. Must be called. */
   readonly release: () => void;

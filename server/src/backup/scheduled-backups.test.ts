@@ -58,7 +58,7 @@ function start(name: string, options: Partial<ScheduledBackupsParts> = {}): Sche
   return made;
 }
 
-/** Names of the backups, the oldest first. */
+/** Returns the names of the backups, oldest first. */
 function names(): string[] {
   return readdirSync(join(folder, "made"))
     .filter((name) => name.endsWith(".quorate"))

@@ -9,7 +9,7 @@ import type { Node } from "../node/node.js";
 import { archiveOf } from "./archive.js";
 import { BackupFolder, type KeptBackup, sizeOf } from "./backup-folder.js";
 
-/** What scheduled backups need. */
+/** The dependencies and settings of `ScheduledBackups`. */
 export interface ScheduledBackupsParts {
   readonly node: Pick<Node, "name" | "machine" | "status" | "read" | "whole" | "heldHistory" | "renewLeases">;
   readonly directory: string;
@@ -17,7 +17,7 @@ export interface ScheduledBackupsParts {
   readonly everyMs: number;
   /** The maximum number of backups to keep. */
   readonly kept: number;
-  /** Bytes that are to stay free on the disk. */
+  /** Minimum free disk space to leave, in bytes. */
   readonly spareBytes: number;
   readonly logger: Logger;
 }
@@ -31,9 +31,9 @@ interface Leading {
 }
 
 /**
- * Backups that a node makes by itself while it leads, so that a cluster makes one at a time. A new leader
- * continues from the backups in its own folder, which all nodes may share. Times are those of the wall clock,
- * since they outlast the process. Failures are logged and retried, and do not affect the node.
+ * Takes periodic backups. Only the leader does so, so a cluster takes one at a time. A new leader resumes the
+ * schedule from the backups in its folder, which all nodes may share. Times use the wall clock, because they
+ * must survive restarts. Failures are logged and retried, and do not affect the node.
  */
 export class ScheduledBackups {
   readonly #parts: ScheduledBackupsParts;
@@ -154,8 +154,8 @@ export class ScheduledBackups {
   }
 
   /**
-   * Two nodes may both believe that they lead, but only one does. And the backup must include all writes
-   * acknowledged before it.
+   * Confirms leadership with a quorum. A deposed leader may still believe that it leads, and the backup must
+   * include all writes acknowledged before it started.
    */
   async #confirmLeadership(): Promise<void> {
     await new Promise<void>((resolve, reject) => {

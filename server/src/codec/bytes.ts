@@ -6,7 +6,7 @@ import type { Value } from "../state-machine/keys/value.js";
  */
 const TEXT_BYTES_MAX = 1_024;
 
-/** The bytes of a key. */
+/** Converts a key to bytes. */
 export function keyToBytes(key: Key): Uint8Array {
   return Buffer.from(key, "latin1");
 }
@@ -21,15 +21,13 @@ export function valueToBytes(value: Value): Uint8Array {
   return typeof value === "string" ? Buffer.from(value, "latin1") : value;
 }
 
-/**
- * The value in the bytes from `from` up to `to`: a copy, since a view would keep the whole buffer in memory.
- */
+/** Copies the bytes from `from` to `to` into a value. A view would keep the whole buffer in memory. */
 export function valueFromBytes(bytes: Uint8Array, from = 0, to = bytes.length): Value {
   if (to - from <= TEXT_BYTES_MAX) return asBuffer(bytes).toString("latin1", from, to);
   return new Uint8Array(bytes.subarray(from, to));
 }
 
-/** The same bytes, as a Buffer. */
+/** Wraps the bytes in a Buffer without copying them. */
 export function asBuffer(bytes: Uint8Array): Buffer {
   return bytes instanceof Buffer ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

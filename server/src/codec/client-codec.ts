@@ -1,12 +1,12 @@
 import type { ClientInfo as ClientInfoMessage } from "@quorate/proto";
 import type { ClientInfo } from "../state-machine/index.js";
 
-/** The `client` field of a message. */
+/** Encodes the `client` field of a message. */
 export function clientToMessage(client: ClientInfo | undefined): { readonly client?: ClientInfoMessage } {
   return client === undefined ? {} : { client: { $typeName: "quorate.v1.ClientInfo", ...client } };
 }
 
-/** The `client` field of a grant or lease. */
+/** Decodes the `client` field of a grant or lease. */
 export function clientFromMessage(message: ClientInfoMessage | undefined): { readonly client?: ClientInfo } {
   if (message === undefined) return {};
   const { host, pid, application } = message;

@@ -24,7 +24,7 @@ import { txnFromMessage, txnToMessage } from "./txn-codec.js";
 
 const wire = codecOf(CommandBatchSchema);
 
-/** Commands that one node collected: the data of one log entry. */
+/** A batch of commands from one node, stored as one log entry. */
 export interface CommandBatchData {
   /** Random ID of the process that created the batch. */
   readonly origin: bigint;
@@ -33,7 +33,7 @@ export interface CommandBatchData {
   readonly commands: readonly Command[];
 }
 
-/** The bytes of a batch, as the log and every peer get them. */
+/** Encodes a batch for the log and for peers. */
 export function encodeBatch(batch: CommandBatchData): Uint8Array {
   const message: CommandBatch = {
     $typeName: "quorate.v1.CommandBatch",
@@ -46,9 +46,9 @@ export function encodeBatch(batch: CommandBatchData): Uint8Array {
 }
 
 /**
- * The batch of these bytes, of a format up to `known`. Keeps no reference to them: values are copied, since a
- * view would pin the whole entry.
- * @throws UnknownFormat when a newer version wrote it: the node must stop, not guess.
+ * Decodes a batch whose format is at most `known`. Values are copied, because a view would keep the whole
+ * entry in memory.
+ * @throws UnknownFormat if a newer version wrote the batch, in which case the node must stop.
  */
 export function decodeBatch(bytes: Uint8Array, known = NEWEST_LEVEL): CommandBatchData {
   const { format, origin, batchId, commands } = wire.decode(asBuffer(bytes));

@@ -62,7 +62,7 @@ export function formatOf(body: CommandBody): number {
   }
 }
 
-/** The oldest format that has the command with its fence, user and flags. */
+/** Returns the oldest format that can represent the command, including its fence, user and flags. */
 export function formatOfCommand({ body, fence, user, attributed, byOperator, after }: Command): number {
   return Math.max(
     formatOf(body),
@@ -93,7 +93,7 @@ export function asUnderstood(
   understands: (format: number) => boolean,
 ): Command | undefined {
   const { user, fence, body } = command;
-  // Older members apply writes in log order. The guarantee of call order begins with this level.
+  // Older members apply writes in log order. Call order is guaranteed only from this format onward.
   if (command.after !== undefined && !understands(levelOf("writeOrder"))) {
     return asUnderstood({ ...command, after: undefined }, understands);
   }
@@ -159,7 +159,10 @@ export function asUnderstood(
   return fence.owner === "anyQueued" ? undefined : { ...command, fence: { ...fence, owner: "firstBelow" } };
 }
 
-/** The log holds what only a newer version understands. A node that meets it must stop, and be upgraded. */
+/**
+ * Thrown when the log contains data that only a newer version understands. The node must stop and be
+ * upgraded.
+ */
 export class UnknownFormat extends Error {
   override readonly name = "UnknownFormat";
 

@@ -1,7 +1,7 @@
 import { LogEntryKind } from "@quorate/proto";
 import type { LogEntry } from "../raft/index.js";
 
-/** The kind of a log entry, for the wire. */
+/** Converts a log entry kind to its wire form. */
 export function entryKindToWire(kind: LogEntry["kind"]): LogEntryKind {
   switch (kind) {
     case "noop":
@@ -14,9 +14,8 @@ export function entryKindToWire(kind: LogEntry["kind"]): LogEntryKind {
 }
 
 /**
- * The kind of a log entry that came over the wire.
- * @throws Error when it is unknown: a newer version sent it, and the node must not take it for something
- * else.
+ * Converts a log entry kind from its wire form.
+ * @throws Error if the kind is unknown, so that an entry from a newer version is never misinterpreted.
  */
 export function entryKindFromWire(kind: LogEntryKind): LogEntry["kind"] {
   switch (kind) {

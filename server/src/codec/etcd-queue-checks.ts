@@ -6,7 +6,7 @@ export function checksEtcdQueue(body: CommandBody | TxnOperation): boolean {
   return body.kind === "txn" && (body.then.some(checksEtcdQueue) || body.otherwise.some(checksEtcdQueue));
 }
 
-/** The command or operation without those checks. */
+/** Returns the command or operation with its checks for queued etcd clients removed. */
 export function withoutEtcdQueueChecks<Body extends CommandBody | TxnOperation>(body: Body): Body {
   if (body.kind === "put") return { ...body, unlessEtcdQueued: undefined };
   if (body.kind !== "txn") return body;

@@ -3,7 +3,7 @@ import type { Import } from "../state-machine/command.js";
 import { leaseIdOf } from "../state-machine/leases/lease-id.js";
 import { keyFromBytes, keyToBytes, valueFromBytes, valueToBytes } from "./bytes.js";
 
-/** An import as the log has it. */
+/** Converts an import to the message stored in the log. */
 export function importToMessage({ revision, changes, leases }: Import): ImportCommand {
   return {
     $typeName: "quorate.v1.ImportCommand",

@@ -1,7 +1,7 @@
 import type { MemberCommand } from "@quorate/proto";
 import type { SetMember } from "../state-machine/command.js";
 
-/** What a member announced about itself, as the log and the state keep it. */
+/** Converts a member's published record to the message stored in the log and the state. */
 export function memberToMessage(member: SetMember): MemberCommand {
   const { memberId, name, peerAddress, clientEndpoint, format, incarnation, placement } = member;
   return {

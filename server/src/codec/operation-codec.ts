@@ -8,15 +8,15 @@ const oneKey = new Uint8Array(0);
 const noEnd = Uint8Array.of(0);
 
 /**
- * The end of a range on the wire: empty for a single key, a zero byte for a range without an end.
- * @throws RangeError for the end "\0", before which no key sorts and which would read back as no end at all.
+ * Encodes a range end: empty for a single key, and a zero byte for an unbounded range.
+ * @throws RangeError if the end is "\0". No key sorts before it, and it would be decoded as unbounded.
  */
 export function endToBytes(end: Key | undefined): Uint8Array {
   if (end === "\0") throw new RangeError("a range cannot end at a single zero byte");
   return end === undefined ? oneKey : end === "" ? noEnd : keyToBytes(end);
 }
 
-/** The end of a range from the wire. */
+/** Decodes a range end. */
 export function endFromBytes(bytes: Uint8Array): Key | undefined {
   if (bytes.length === 0) return undefined;
   return bytes.length === 1 && bytes[0] === 0 ? "" : keyFromBytes(bytes);

@@ -18,7 +18,7 @@ import { CorruptData } from "./corrupt-data.js";
 
 const noBytes = new Uint8Array(0);
 
-/** The record of a result, as a session keeps it on disk. */
+/** Converts a result to the record that a session stores on disk. */
 export function resultToRecord(result: Result): CommandResult {
   return { $typeName: CommandResultSchema.typeName, result: caseOf(result) };
 }
@@ -94,8 +94,8 @@ function caseOf(result: Result): CommandResult["result"] {
 }
 
 /**
- * The result that a record holds.
- * @throws CorruptData when it holds none that this version knows.
+ * Converts a stored record back to a result.
+ * @throws CorruptData if the record holds no result type known to this version.
  */
 export function resultFromRecord(record: CommandResult): Result {
   const { result } = record;

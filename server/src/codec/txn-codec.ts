@@ -14,7 +14,7 @@ import {
   rangeToMessage,
 } from "./operation-codec.js";
 
-/** Relations as quorate.v1.Relation numbers them. */
+/** Maps relations to their quorate.v1.Relation enum values. */
 const relationNumbers: Record<Relation, number> = { equal: 1, notEqual: 2, less: 3, greater: 4 };
 
 export function txnToMessage(txn: Txn): TxnCommand {

@@ -53,8 +53,8 @@ import { LeaderlessWatches } from "./watches/leaderless-watches.js";
 import { WatchHub } from "./watches/watch-hub.js";
 
 /**
- * Election timeouts to wait for the result of a batch or a membership change. Several, since the cluster may
- * only be slow.
+ * Timeout for a batch or membership change, as a multiple of the election timeout. It allows for a cluster
+ * that is merely slow.
  */
 const REQUEST_ELECTION_TIMEOUTS = 4;
 /**
@@ -75,7 +75,7 @@ export interface NodeSetting {
   readonly tracer?: Tracer | undefined;
 }
 
-/** A node's parts and what they share. */
+/** A node's components and their shared state. */
 export interface NodeAssembly extends Parts {
   readonly options: NodeOptions;
   readonly logger: Logger;
@@ -101,8 +101,8 @@ export interface NodeAssembly extends Parts {
 }
 
 /**
- * Loads the data directory and builds the parts of a node, each from those before it.
- * @throws CorruptData when state and log do not match.
+ * Loads the data directory and builds the node's components in dependency order.
+ * @throws CorruptData if the state and the log do not match.
  */
 export function assemble(setting: NodeSetting): NodeAssembly {
   const { options, directory, storage, logger, onFatal, tracer } = setting;
@@ -121,7 +121,7 @@ export function assemble(setting: NodeSetting): NodeAssembly {
   });
   const turns = new Turns({ decommission, onFatal });
 
-  // Storage, and Raft, which resumes from it.
+  // Open the storage and restore Raft from it.
   const log = storage.openLog(directory);
   // Read only now that the directory is locked: until then, another process may have written to the file.
   const knownPeers = new KnownPeers(directory.peersFile);
@@ -344,7 +344,7 @@ export function assemble(setting: NodeSetting): NodeAssembly {
   };
 }
 
-/** The first of a series of correlation ids: random, so that no two runs of the process use the same ones. */
+/** Returns a random starting value for correlation IDs, so that IDs are not reused after a restart. */
 function randomFirst(): number {
   return randomBytes(6).readUIntLE(0, 6);
 }

@@ -3,8 +3,8 @@ export interface BackupReport {
   /** Milliseconds between two backups. */
   readonly everyMs: number;
   /**
-   * Milliseconds since the newest backup was begun or, if there is none, since this node began to lead;
-   * undefined while it does not lead.
+   * Milliseconds since the latest backup started or, if there is none, since this node became leader.
+   * Undefined on other nodes.
    */
   readonly ageMs: number | undefined;
   /** Failed backups since the node started. */

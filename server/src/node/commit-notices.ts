@@ -4,7 +4,7 @@ import type { Message } from "../raft/index.js";
 /** Milliseconds for which a follower counts as waiting for commits after it forwards a request. */
 const WAITING_MS = 1_000;
 
-/** A notice that is held, and the timer that sends it. */
+/** A delayed commit notice and the timer that will send it. */
 interface Held {
   readonly notice: Message;
   readonly timer: NodeJS.Timeout;
@@ -26,7 +26,7 @@ export class CommitNotices {
   readonly #held = new Map<number, Held>();
   readonly #send: (to: number, notice: Message) => void;
 
-  /** `send` sends a notice that was held. */
+  /** `send` is called to deliver a delayed notice. */
   constructor(send: (to: number, notice: Message) => void) {
     this.#send = send;
   }

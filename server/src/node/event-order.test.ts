@@ -30,7 +30,7 @@ const names = Object.keys({
   applyBarrier: 0,
 } satisfies Record<keyof Parts, 0>);
 
-/** The parts that are notified of an event, in order. */
+/** Returns the components that are notified of an event, in order. */
 function told(event: keyof PartEvents): string[] {
   const calls: string[] = [];
   const call = (name: string) => () => calls.push(name);
@@ -52,7 +52,7 @@ function told(event: keyof PartEvents): string[] {
   return calls;
 }
 
-/** The source code of the node's classes that handle events. */
+/** Returns the source code of the node's event listener classes. */
 function listenerClasses(folder: string): string[] {
   return readdirSync(folder, { withFileTypes: true }).flatMap((item) => {
     const path = join(folder, item.name);

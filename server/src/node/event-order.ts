@@ -88,7 +88,7 @@ export function orderOf(parts: Parts): PartEvents {
   });
 
   const installed = inOrder<"installed">({
-    // First, while the hub still knows up to which revision the watches were notified.
+    // Must come first, while the watch hub still knows the last revision delivered to the watches.
     watches,
     agreement,
     proposals,
@@ -100,8 +100,8 @@ export function orderOf(parts: Parts): PartEvents {
 
   const leaderChanged = inOrder<"leaderChanged">({
     reads,
-    // Before the proposals: once stopped, the lessor ignores the failures of what it proposed in the previous
-    // leadership.
+    // Must precede `proposals`, so that the lessor is already stopped and ignores the failure of its
+    // proposals from the previous term.
     leases,
     lowSpace,
     preference,
@@ -135,8 +135,8 @@ export function orderOf(parts: Parts): PartEvents {
     lowSpaceHandOver,
     preference,
     autopilot,
-    // After the parts that answer requests which timed out: this may write the state to disk, which takes
-    // long.
+    // Must follow the components that fail timed-out requests, because it may write the state to disk, which
+    // is slow.
     maintenance,
     publisher,
   });

@@ -1,4 +1,4 @@
-/** Why a node could not carry out a call, apart from the state machine's own refusals. */
+/** A node-level failure of a request, as opposed to an error returned by the state machine. */
 export interface Failure {
   readonly kind: "failure";
   readonly code:
@@ -68,7 +68,10 @@ export function overloaded(what: string, limit: number): Failure {
   };
 }
 
-/** This change of the membership or the leader is not possible. `message` says why, and what to do first. */
+/**
+ * Returns the failure for a rejected membership change or leadership transfer. `message` gives the reason and
+ * the remedy.
+ */
 export function membershipRefused(message: string): Failure {
   return { kind: "failure", code: "MEMBERSHIP_REFUSED", message };
 }

@@ -24,11 +24,11 @@ export interface NodeOptions extends ServerOptions {
   readonly clientEndpoint: string;
   /** The newest command format that this node reads, and announces to the others. */
   readonly commandFormat: number;
-  /** The heap of its process; without it, memory is not watched. */
+  /** The process heap. If absent, memory is not monitored. */
   readonly heap?: WatchedHeap | undefined;
 }
 
-/** The operator's settings for the node's location and role; undefined when all are defaults. */
+/** Returns the configured location and role of the node, or undefined if all settings are defaults. */
 export function placementOf(
   options: Pick<ServerOptions, "zone" | "leaderPriority" | "promotion" | "autoReplace">,
 ): Placement | undefined {

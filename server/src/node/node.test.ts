@@ -28,7 +28,7 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** The only node of a cluster, started on the folder. */
+/** Starts a single-node cluster in the test folder. */
 async function start(flags: readonly string[] = [], directory = openDataDirectory(folder)): Promise<Node> {
   const node = await startSingleNode(directory, fatal, flags);
   running.push(() => node.stop());

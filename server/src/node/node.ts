@@ -29,9 +29,9 @@ import type { Turns } from "./turns.js";
 import type { WatchHub } from "./watches/watch-hub.js";
 
 /**
- * One node: the only place that carries out what Raft and the state machine decide. It works once per turn of
- * the event loop, however many calls and messages came in; `turn` shows the steps in order. `assembly.ts`
- * builds its parts, and `event-order.ts` defines which of them are notified of each event.
+ * A cluster node. Only this class acts on the output of Raft and the state machine. It processes all pending
+ * calls and messages once per event-loop iteration; see `turn` for the steps. `assembly.ts` builds its
+ * components, and `event-order.ts` defines which of them are notified of each event.
  */
 export class Node {
   /** The interface that other nodes call. */
@@ -55,7 +55,7 @@ export class Node {
   readonly memory: MemorySpace;
   /** The changes of leader. */
   readonly leadership: Pick<LeaderTracker, "changes" | "recent">;
-  /** How often this node handed leadership over to one with a higher priority. */
+  /** Counts leadership transfers from this node to a higher-priority node. */
   readonly preference: Pick<LeaderPreference, "transfers">;
   /** Membership changes that this node made automatically, as the leader. */
   readonly autopilot: Pick<Autopilot, "promotions" | "removals" | "replacements">;
@@ -97,7 +97,10 @@ export class Node {
     this.#raft = parts.raft;
   }
 
-  /** Builds a node from its data directory. It takes part in its cluster from `start` on. */
+  /**
+   * Builds a node from its data directory. The node does not participate in the cluster until `start` is
+   * called.
+   */
   static open(setting: NodeSetting): Node {
     const node = new Node(assemble(setting));
     node.#turns.begin(() => node.#turn());
@@ -165,7 +168,7 @@ export class Node {
     if (this.#parts.leases.renewAhead()) this.#turns.schedule();
   }
 
-  /** Whether the next Ready may be taken: there is one, and the one before is done. */
+  /** Whether Raft has a new Ready and the previous one has been fully processed. */
   get #isReady(): boolean {
     const raft = this.#raft;
     const { state, logQueue, snapshotInstallation } = this.#parts;
@@ -176,8 +179,8 @@ export class Node {
   }
 
   /**
-   * Processes a Ready. Its committed entries are durable already, so nothing is applied, and therefore
-   * answered, that this node could still forget.
+   * Processes a Ready. Its committed entries are already durable, so this node never applies or acknowledges
+   * an entry that it could lose in a crash.
    */
   *#work(ready: Ready, pace: number): Generator<void, void> {
     this.#dispatch(ready);
@@ -212,8 +215,8 @@ export class Node {
   }
 
   /**
-   * Sends the messages of a Ready, and queues its changes of the log. The queue holds back the votes and
-   * acknowledgements until the disk has what they promise.
+   * Sends a Ready's messages and queues its log writes. The queue holds back votes and acknowledgements until
+   * the data that they depend on is durable.
    */
   #dispatch(ready: Ready): void {
     const { membership, outbox, snapshotInstallation, logQueue, reads } = this.#parts;
@@ -272,12 +275,12 @@ export class Node {
 
   // ---- Lifecycle ----
 
-  /** Sets the reason why the node takes no part yet. */
+  /** Sets the reason why the node is not participating in the cluster yet. */
   waitFor(absence: string): void {
     if (this.#parts.outbox.peers === undefined) this.#absence = absence;
   }
 
-  /** Begins to take part in the cluster. */
+  /** Starts participating in the cluster. */
   start(peers: Peers): void {
     const { outbox, membership, options } = this.#parts;
     this.#absence = undefined;
@@ -319,7 +322,7 @@ export class Node {
     this.#parts.log.close();
   }
 
-  /** Calls `listener` when the node stops, until the returned function is called. */
+  /** Registers a listener that runs when the node stops. Returns a function that removes it. */
   onStop(listener: () => void): () => void {
     this.#stopListeners.add(listener);
     return () => this.#stopListeners.delete(listener);
@@ -341,8 +344,8 @@ export class Node {
   }
 
   /**
-   * Calls `fresh` when this node's state reflects everything acknowledged anywhere before now. A read
-   * `ofLeases`, for a keepalive, is never refused for load.
+   * Calls `fresh` once this node has applied every write acknowledged before the call. Keepalive reads set
+   * `ofLeases`, which exempts them from load shedding.
    */
   read(fresh: Fresh, ofLeases = false): void {
     this.#parts.requests.read(fresh, ofLeases);
@@ -372,8 +375,8 @@ export class Node {
   }
 
   /**
-   * Renews leases at the leader, or with `peek` only asks for their remaining time. Answered only once
-   * leadership has been confirmed after the call came in.
+   * Renews leases on the leader or, with `peek`, only queries their remaining time. Responds only after a
+   * leadership confirmation that started after this call.
    */
   renewLeases(ids: readonly LeaseId[], peek: boolean, done: Renewed): void {
     if (this.#turns.over) done(stopping);
@@ -401,7 +404,7 @@ export class Node {
     return this.#raft.status();
   }
 
-  /** What this node, as the leader, knows about the other members; empty when it does not lead. */
+  /** The status of each follower. Empty unless this node is leader. */
   get followers(): readonly FollowerStatus[] {
     return this.#raft.status().role === "leader" ? this.#raft.followers() : [];
   }
@@ -437,14 +440,14 @@ export class Node {
     return this.#parts.options.identity.name;
   }
 
-  /** Whether this node belongs to the cluster without a vote, as of its newest configuration. */
+  /** Whether this node is a learner in its latest configuration. */
   get isLearner(): boolean {
     const { memberId } = this.#parts.options.identity;
     const own = this.#raft.configuration.members.find(({ id }) => id === memberId);
     return own?.role !== "voter";
   }
 
-  /** host:port at which this node's peers dial it; "" while its configuration does not say. */
+  /** The host:port at which peers dial this node, or "" if the configuration does not contain it yet. */
   get peerAddress(): string {
     return this.memberList.ownAddress(this.#raft.configuration);
   }
@@ -457,7 +460,7 @@ export class Node {
     });
   }
 
-  /** The name of a member; undefined when there never was one with that id, as far as this node knows. */
+  /** Returns the member's name, or undefined if this node has never known a member with that ID. */
   memberName(id: number): string | undefined {
     return this.memberList.knownName(id);
   }
@@ -487,7 +490,9 @@ export class Node {
     return this.#parts.leadership.memberEndpoints;
   }
 
-  /** Calls `listener` whenever leader, term or an endpoint changed, until the returned function is called. */
+  /**
+   * Registers a listener for changes of the leader, term or endpoints. Returns a function that removes it.
+   */
   onLeadershipChange(listener: () => void): () => void {
     return this.#parts.leadership.onChange(listener);
   }

@@ -33,5 +33,5 @@ export interface PartEvents {
   stop(): void;
 }
 
-/** A part of a node: it has a method for each event that it handles. */
+/** A node component. It implements a method for each event that it handles. */
 export type Part = Partial<PartEvents>;

@@ -7,7 +7,7 @@ import type { NodeAssembly } from "./assembly.js";
 import { admissionOf } from "./bootstrap/admission.js";
 import type { AdministeredChange } from "./members/administration.js";
 
-/** The side of a node that faces its peers: handles their calls, and events of the connections with them. */
+/** Handles RPCs from peers and peer connection events. */
 export class PeerCalls implements PeerReceiver {
   /** What the peer port needs to admit callers. */
   readonly admission: Admission;
@@ -16,7 +16,7 @@ export class PeerCalls implements PeerReceiver {
   readonly #parts: NodeAssembly;
   readonly #absence: () => string | undefined;
 
-  /** `absence` returns why the node takes no part yet; undefined when it does. */
+  /** `absence` returns the reason why the node is not participating yet, or undefined once it is. */
   constructor(parts: NodeAssembly, absence: () => string | undefined) {
     const { options, memberList, raft } = parts;
     this.#parts = parts;
@@ -40,7 +40,9 @@ export class PeerCalls implements PeerReceiver {
     this.#parts.outbox.peers?.accepted(caller, source);
   }
 
-  /** The outgoing connection to a peer; undefined while this node does not take part in the cluster. */
+  /**
+   * Returns the outgoing connection to a peer, or undefined if this node is not participating in the cluster.
+   */
   link(peer: number): PeerLink | undefined {
     return this.#parts.outbox.peers?.link(peer);
   }
@@ -71,27 +73,30 @@ export class PeerCalls implements PeerReceiver {
     return problem;
   }
 
-  /** Messages to a peer were lost: requests to it may never be answered. */
+  /** Called when messages to a peer were lost, so pending requests may never get a response. */
   lost(peer: number): void {
     const { raft, order } = this.#parts;
     raft.reportUnreachable(peer);
     if (peer === raft.leader) order.leaderUnreachable();
   }
 
-  /** The connection that carries entries to a peer broke. */
+  /** Called when the connection that carries entries to a peer breaks. */
   broken(peer: number): void {
     this.#parts.raft.reportBroken(peer);
   }
 
   /**
-   * Both connections with a peer closed: a follower need not wait for an election timeout to notice that the
-   * leader's process is gone.
+   * Called when both connections with a peer have closed. Lets a follower detect a dead leader without
+   * waiting for the election timeout.
    */
   disconnected(peer: number): void {
     this.#parts.raft.reportDisconnected(peer);
   }
 
-  /** The cluster removed this node's member, which it may learn from a peer before it applies the entry. */
+  /**
+   * Called when this node has been removed from the cluster. A peer may report this before the entry is
+   * applied locally.
+   */
   removed(details: string): void {
     this.#parts.turns.guard(() => {
       this.#parts.decommission.begin(details);
@@ -99,7 +104,7 @@ export class PeerCalls implements PeerReceiver {
     });
   }
 
-  /** The cluster knows this member with a different data directory, so this node must stop. */
+  /** Stops this node because the cluster has recorded a different data directory for its member. */
   disowned(message: string): void {
     this.#parts.publisher.disowned(message);
   }

@@ -52,7 +52,7 @@ export class PeerInbox {
     }
   }
 
-  /** Handles what heartbeats and their responses carry for parts other than Raft. */
+  /** Handles the non-Raft data piggybacked on heartbeats and heartbeat responses. */
   #receiveSenderStatus(from: number, { case: kind, value }: PeerMessage["message"]): void {
     if (kind !== "heartbeat" && kind !== "heartbeatResult") return;
     const nowMs = performance.now();

@@ -12,7 +12,7 @@ import type { Turns } from "./turns.js";
 /** The content of a message between nodes, as `create` accepts it. */
 export type PeerMessageContent = NonNullable<MessageInitShape<typeof PeerMessageSchema>["message"]>;
 
-/** What the outbox needs. */
+/** The dependencies of `PeerOutbox`. */
 export interface PeerOutboxParts {
   readonly turns: Turns;
   /** Every heartbeat response tells the leader whether this node is low on space. */
@@ -28,9 +28,7 @@ export interface PeerOutboxParts {
   readonly traced: TracedEntries | undefined;
 }
 
-/**
- * Sends messages to the other nodes. Before this node takes part it has no peers, and messages are dropped.
- */
+/** Sends messages to peers. Messages are dropped until this node starts participating in the cluster. */
 export class PeerOutbox {
   readonly notices = new CommitNotices((to, notice) => {
     this.#queueOfRaft(to, notice);
@@ -53,7 +51,7 @@ export class PeerOutbox {
     this.#roundTrips = roundTrips;
   }
 
-  /** The other nodes; undefined before this one takes part. */
+  /** The peer connections. Undefined until this node starts participating in the cluster. */
   get peers(): Peers | undefined {
     return this.#opened;
   }
@@ -68,7 +66,9 @@ export class PeerOutbox {
     this.#turns.schedule();
   }
 
-  /** Sends Raft's messages at once, after those queued before, except for those that `notices` holds. */
+  /**
+   * Sends any queued messages and then Raft's messages, except for the commit notices that `notices` delays.
+   */
   send(messages: readonly Outgoing[]): void {
     if (this.#opened === undefined || messages.length === 0) return;
     const nowMs = performance.now();
@@ -90,8 +90,8 @@ export class PeerOutbox {
   }
 
   /**
-   * The oldest revision being read, as sent with heartbeats and their responses. A follower reports only its
-   * own reads; otherwise the leader would get its own value back for ever.
+   * Returns the oldest revision being read, for heartbeats and their responses. A follower reports only its
+   * own reads, or the leader's value would be echoed back forever.
    */
   #heldRevision(kind: Outgoing["message"]["kind"]): number {
     if (kind === "heartbeat") return this.#heldHistory.oldest(performance.now());

@@ -16,8 +16,8 @@ interface Exchange {
 }
 
 /**
- * Round-trip times of the leader's heartbeats, by member. A member answers heartbeats in order, so one is
- * timed only if no other is unanswered when it is sent: normally every one, under load only one now and then.
+ * Measures heartbeat round-trip times per member. Responses arrive in order, so a heartbeat is timed only if
+ * no other is outstanding when it is sent. Normally that is every heartbeat; under load it is only a sample.
  */
 export class PeerRoundTrips {
   /** Round-trip times by member ID. */

@@ -2,16 +2,16 @@ import { bounds } from "../bounds.js";
 import type { ConfigurationAt, RaftConfig } from "../raft/index.js";
 import type { NodeOptions } from "./node-options.js";
 
-/** Ticks of Raft's clock in one heartbeat: fine enough for election timeouts to differ. */
+/** Number of Raft ticks per heartbeat interval. High enough for randomized election timeouts to differ. */
 const TICKS_PER_HEARTBEAT = 4;
 
-/** Milliseconds of one tick of Raft's clock. */
+/** Returns the duration of a Raft tick in milliseconds. */
 export function tickMsOf({ heartbeatMs }: NodeOptions): number {
   return heartbeatMs / TICKS_PER_HEARTBEAT;
 }
 
 /**
- * Raft's own configuration, from a node's options; `configuration` is the cluster's as of the applied index.
+ * Builds the Raft settings from a node's options. `configuration` is the membership as of the applied index.
  */
 export function raftConfigOf(options: NodeOptions, configuration: ConfigurationAt): RaftConfig {
   return {

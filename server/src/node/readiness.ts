@@ -9,21 +9,20 @@ export interface ReadinessState {
   readonly reason: string;
 }
 
-/** What readiness needs from its node. */
+/** The dependencies of `Readiness`. */
 export interface ReadinessParts {
   readonly status: () => Pick<RaftStatus, "leader" | "unheard" | "stalled" | "commitIndex" | "appliedIndex">;
-  /** Calls back when this node has applied everything acknowledged anywhere before now. */
+  /** Calls `fresh` once this node has applied every write acknowledged before the call. */
   readonly read: (fresh: Fresh) => void;
   /** Gap between two ticks, in milliseconds, that counts as a stall: the others may be far ahead by then. */
   readonly stallMs: number;
 }
 
 /**
- * Whether a node has caught up with its leader. Its own commit index cannot tell: a node that was away learns
- * what is committed only as far as its own log reaches, and one that needs a snapshot is far behind even
- * then. So, for each new leader, it requests a read index as a linearizable read does, until one such request
- * is answered. Otherwise a rolling restart that relies on readiness would stop the next node while too few
- * have caught up to form a majority.
+ * Tracks whether this node has caught up with the leader. The local commit index is not enough, because it
+ * never exceeds the local log, which may be far behind. So after each leader change, the node requests a read
+ * index, as a linearizable read does, until a request succeeds. Otherwise a rolling restart that relies on
+ * readiness could stop the next node before a majority has caught up.
  */
 export class Readiness implements Part {
   readonly #parts: ReadinessParts;
@@ -43,8 +42,8 @@ export class Readiness implements Part {
   }
 
   /**
-   * The leader cannot be reached: it is asked again with the next tick, since a request sent now would be
-   * lost, too.
+   * Defers the retry to the next tick, because a request sent while the leader is unreachable would also be
+   * lost.
    */
   leaderUnreachable(): void {
     this.#caughtUp = false;

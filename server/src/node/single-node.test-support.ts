@@ -13,7 +13,7 @@ import { sessionless } from "./requests/proposals.js";
 
 const logger = pino({ level: "silent" });
 
-/** Starts the only node of a cluster in this process. The caller stops it. */
+/** Starts a single-node cluster in this process. The caller must stop it. */
 export async function startSingleNode(
   directory: DataDirectory,
   fatal: unknown[],
@@ -58,7 +58,7 @@ export function submit(node: Node, body: CommandBody): Promise<Result | Failure>
   return new Promise((resolve) => node.submit(sessionless(body), resolve));
 }
 
-/** Resolves when the node leads and serves. */
+/** Resolves once the node is leader and ready to serve requests. */
 export async function ready(node: Node): Promise<void> {
   while (!node.readiness.ready) await new Promise((resolve) => setTimeout(resolve, 5));
 }

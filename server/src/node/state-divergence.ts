@@ -1,4 +1,7 @@
-/** This node's state differs from the others' at the same index: it must not serve anybody. */
+/**
+ * Thrown when this node's state differs from that of other nodes at the same index. The node must stop
+ * serving.
+ */
 export class StateDivergence extends Error {
   override readonly name = "StateDivergence";
   /** Whether a majority of the voters has the other state, so that this node's data are known to be wrong. */

@@ -19,7 +19,7 @@ export function during<Result>(task: TurnTask, work: () => Result): Result {
 }
 
 /**
- * The task that took longest since the last call, and for how many milliseconds; undefined if there was none.
+ * Returns the longest task since the last call and its duration in milliseconds, or undefined if none ran.
  */
 export function takeLargestShare(): { readonly task: TurnTask; readonly ms: number } | undefined {
   let largest: { readonly task: TurnTask; readonly ms: number } | undefined;

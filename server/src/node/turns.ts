@@ -2,9 +2,9 @@ import { StateDivergence } from "./state-divergence.js";
 
 /** Hooks for handling a fatal error. */
 interface Ending {
-  /** The data are known to be wrong: no process may start on them again. */
+  /** Marks the data directory as invalid, so that no process starts from it again. */
   disqualify(reason: string): void;
-  /** The cause to report for an error that stops the node. */
+  /** Returns the cause to report for a fatal error. */
   causeOf(error: unknown): unknown;
 }
 
@@ -15,10 +15,7 @@ export interface TurnsParts {
   readonly onFatal: (error: unknown) => void;
 }
 
-/**
- * Schedules a node's work: once per turn of the event loop, however much came in, and never again after an
- * error.
- */
+/** Schedules a node's work to run at most once per event-loop iteration. Stops permanently after an error. */
 export class Turns {
   readonly #parts: TurnsParts;
   #turn: () => void = () => undefined;

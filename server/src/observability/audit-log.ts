@@ -13,7 +13,7 @@ export interface AuditLogBounds {
   readonly fileBytesMax: number;
   /** The number of rotated files to keep. */
   readonly filesKept: number;
-  /** Bytes that may wait to be written. */
+  /** Maximum number of bytes queued for writing. */
   readonly waitingBytesMax: number;
 }
 
@@ -37,7 +37,7 @@ export class AuditLog {
   #waitingBytes = 0;
   #lost = 0;
   #writing: Promise<void> | undefined;
-  /** Whether the file ends with a whole line: an earlier process may have been cut off within one. */
+  /** Whether the file is known to end with a complete line. A previous process may have died mid-line. */
   #whole = false;
 
   constructor(
@@ -51,7 +51,7 @@ export class AuditLog {
     stdout: RecordStream = process.stdout,
   ) {
     this.#stdout = stdout;
-    // The failed write reports this as well. Without a listener, it would end the process.
+    // The failed write also reports the error. The listener only keeps it from crashing the process.
     if (file === "-") stdout.on("error", () => undefined);
     this.#file = file;
     this.#logger = logger;
@@ -63,7 +63,7 @@ export class AuditLog {
     return this.#lost;
   }
 
-  /** Never throws. */
+  /** Queues a record for writing. Never throws. */
   note(record: object): void {
     const line = `${JSON.stringify(record)}\n`;
     if (this.#waitingBytes + line.length > this.#bounds.waitingBytesMax) {
@@ -77,7 +77,7 @@ export class AuditLog {
     });
   }
 
-  /** Resolves when everything noted before was written, or lost. */
+  /** Resolves once all previously queued records have been written or lost. */
   async written(): Promise<void> {
     while (this.#writing !== undefined) await this.#writing;
   }
@@ -129,7 +129,7 @@ export class AuditLog {
     if (size + Buffer.byteLength(text) >= this.#bounds.fileBytesMax) await this.#rotate();
   }
 
-  /** Cuts the file behind its last whole line, and counts the torn one as lost. */
+  /** Truncates the file after its last complete line, and counts the partial record as lost. */
   async #removeTornLine(): Promise<void> {
     const size = await sizeOf(this.#file);
     if (size === 0) return;
@@ -147,7 +147,7 @@ export class AuditLog {
     }
   }
 
-  /** audit.log becomes audit.log.1, that becomes audit.log.2, and the last one is deleted. */
+  /** Renames audit.log to audit.log.1, audit.log.1 to audit.log.2 and so on, and deletes the oldest file. */
   async #rotate(): Promise<void> {
     for (let number = this.#bounds.filesKept; number > 0; number -= 1) {
       const from = number === 1 ? this.#file : `${this.#file}.${number - 1}`;
@@ -158,7 +158,7 @@ export class AuditLog {
   }
 }
 
-/** 0 if there is no such file. */
+/** Returns the file's size, or 0 if it does not exist. */
 async function sizeOf(file: string): Promise<number> {
   try {
     return (await stat(file)).size;

@@ -8,9 +8,9 @@ import { type Measured, type MetricDefinition, metricDefinitions } from "./metri
 const calls = { grpc_service: "quorate.v1", grpc_type: "unary" };
 
 /**
- * The metrics that etcd's own rules and dashboards use, under etcd's names
- * (https://etcd.io/docs/v3.6/metrics/). What Quorate does not measure is left out: a rule about it finds no
- * series, and is silent.
+ * The metrics that etcd's alert rules and dashboards use, under etcd's names
+ * (https://etcd.io/docs/v3.6/metrics/). Metrics that Quorate does not measure are omitted, so rules that use
+ * them never fire.
  */
 export const etcdMetricDefinitions: Readonly<Record<string, MetricDefinition>> = {
   etcd_server_has_leader: metricDefinitions.has_leader,
@@ -51,7 +51,7 @@ export const etcdMetricDefinitions: Readonly<Record<string, MetricDefinition>> =
   },
 };
 
-/** As etcd spells it: DeadlineExceeded, not DEADLINE_EXCEEDED. */
+/** Returns the status name as etcd spells it: DeadlineExceeded, not DEADLINE_EXCEEDED. */
 function statusOf(code: WireErrorCode): string {
   return errorDefinitions[code].grpcStatus
     .split("_")

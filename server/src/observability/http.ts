@@ -19,7 +19,7 @@ const options: ServerOptions = { connectionsCheckingInterval: 2_000 };
 /** The data sources of the HTTP port. */
 export interface HttpSources {
   readonly readiness: () => { readonly ready: boolean; readonly reason: string };
-  /** All metrics, as Prometheus reads them; undefined where there are none yet. */
+  /** Returns all metrics in the Prometheus format, or undefined if they are not available yet. */
   readonly metrics: () => Promise<string | undefined>;
   /** Handles all other requests; undefined if the console is disabled or not started yet. */
   readonly console?: () => ((request: IncomingMessage, response: ServerResponse) => void) | undefined;
@@ -30,7 +30,7 @@ const own: ReadonlySet<string> = new Set(["/livez", "/readyz", "/metrics"]);
 /** How the port is secured. */
 export interface HttpSecurity {
   createServer(options: ServerOptions, listener: RequestListener): Server;
-  /** Whether the client of a connection showed the certificate that the port asks for, if it asks for one. */
+  /** Whether the client presented a trusted certificate, or the port does not require one. */
   trusts(socket: unknown): boolean;
 }
 
@@ -39,10 +39,10 @@ const plain: HttpSecurity = { createServer, trusts: () => true };
 const certificate = "a client certificate that is valid and not revoked: see --http-tls-ca";
 
 /**
- * The HTTP port: `/livez` says that the process runs, `/readyz` that the node knows a leader and has caught
- * up with it (otherwise 503, with the reason), `/metrics` how it is doing. All else is the console's. If the
- * port asks for certificates, probes work without: a caller without one learns only whether the node is alive
- * and ready.
+ * Serves the HTTP port. `/livez` reports that the process is running. `/readyz` reports that the node has
+ * caught up with a leader, or returns 503 with the reason. `/metrics` serves the metrics, and all other paths
+ * go to the console. The two probes work without a client certificate even if the port requires one; they
+ * reveal only liveness and readiness.
  */
 export function createHttpServer({ readiness, metrics, console }: HttpSources, security = plain): Server {
   const server = security.createServer(options, (request, response) => {

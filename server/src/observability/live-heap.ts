@@ -7,23 +7,24 @@ import { runInNewContext } from "node:vm";
  */
 const AMPLE_SHARE = 0.6;
 
-/** Bytes in use under one limit. */
+/** Memory usage relative to one limit, in bytes. */
 interface Usage {
   readonly usedBytes: number;
   readonly limitBytes: number;
 }
 
 /**
- * How much memory live objects use: of V8's heap and, together with the buffers outside it, which hold long
- * values, of the container's limit. V8 knows that only right after a full garbage collection, so collections
- * are observed once either is fuller than {@link AMPLE_SHARE}; before that, this costs nothing.
+ * Measures live memory against two limits: V8's heap limit, and the container's limit, which also covers the
+ * off-heap buffers that hold large values. V8 knows the live size only right after a full garbage collection,
+ * so collections are observed once usage exceeds {@link AMPLE_SHARE} of either limit. Below that, there is no
+ * overhead.
  *
- * The resident size would not do: it does not fall when keys are deleted.
+ * The resident set size is unsuitable, because it does not shrink when keys are deleted.
  */
 export class LiveHeap {
   readonly #youngBytes: number;
   readonly #containerBytes: number;
-  /** What the process takes besides heap and buffers: its code, stacks and libraries. */
+  /** Memory used outside the heap and buffers, for code, stacks and libraries. */
   readonly #fixedBytes: number;
   readonly #observer = new PerformanceObserver((list) => {
     if (list.getEntries().some(isOfWholeHeap)) this.#afterCollection = this.#usedShare();
@@ -64,8 +65,8 @@ export class LiveHeap {
   }
 
   /**
-   * Forces a full garbage collection, so that the share is known soon after. This blocks the process for
-   * about a second per GB.
+   * Forces a full garbage collection, so that a fresh measurement is available soon after. Blocks the process
+   * for about a second per GB.
    */
   collect(): void {
     collectGarbage();
@@ -84,7 +85,7 @@ export class LiveHeap {
   }
 }
 
-/** Collects all garbage, at once. */
+/** Runs a full garbage collection synchronously. */
 export function collectGarbage(): void {
   setFlagsFromString("--expose-gc");
   const collect: unknown = runInNewContext("gc");

@@ -2,12 +2,12 @@ import type { Logger } from "pino";
 import type { LogLevel } from "../options/server-options.js";
 
 /**
- * The least severity that is logged, which can be changed while the node runs. Each pino logger has its own,
- * so all are tracked.
+ * Manages the log level, which can be changed at runtime. Each pino logger has its own level, so all loggers
+ * are tracked.
  */
 export class LogLevels {
   readonly #loggers = new Set<WeakRef<Logger>>();
-  /** The level in the options. */
+  /** The configured log level. */
   readonly #usual: LogLevel;
   #level: LogLevel;
 

@@ -15,9 +15,9 @@ export interface LoggerOptions {
 }
 
 /**
- * Writes synchronously, to stderr by default: the last lines before a crash are the ones that matter. What
- * cannot be written, on a full disk for example, is kept until the next line, up to a limit: the node can run
- * without its log.
+ * Writes synchronously, to stderr by default, so that the last lines before a crash are not lost. Output that
+ * cannot be written (on a full disk, for example) is buffered up to a limit and retried with the next line.
+ * Logging failures never stop the node.
  */
 export function logStream(fd = 2): DestinationStream {
   const stream = destination({ dest: fd, sync: true, maxLength: bounds.logWaitingBytesMax });
@@ -27,8 +27,8 @@ export function logStream(fd = 2): DestinationStream {
 }
 
 /**
- * A log on stderr. As JSON lines, or as text for people; both have the time in ISO 8601, the level by name,
- * and members by name and id.
+ * Creates a logger that writes JSON lines or human-readable text to stderr. Both formats use ISO 8601 times
+ * and level names, and identify members by name and ID.
  */
 export function createLogger(
   { level, format, node }: LoggerOptions,

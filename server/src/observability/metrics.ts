@@ -6,7 +6,7 @@ import type { Node } from "../node/node.js";
 import type { Tracer } from "../node/traces/tracer.js";
 import type { TurnMeter } from "./turn-meter.js";
 
-/** Statistics of the operations that clients asked for. */
+/** Statistics on client operations. */
 interface OperationCounts {
   readonly counts: ReadonlyMap<string, number>;
   /** Failure counts by error code. */
@@ -31,11 +31,11 @@ export interface Measured {
   readonly scheduler: { readonly queued: number; readonly shed: number };
   /** Connections refused because there were too many, by port. */
   readonly refusedConnections: ReadonlyMap<string, number>;
-  /** Requests refused because one user asked for too much, by limit. */
+  /** Number of requests rejected by per-user limits, by limit. */
   readonly refusedByLimits: ReadonlyMap<string, number>;
   /** Calls that were not admitted, by the code of their error. */
   readonly refusedCalls: ReadonlyMap<string, number>;
-  /** Session streams that are open. */
+  /** Returns the number of open session streams. */
   readonly sessions: () => number;
   /** When the certificates in use expire, in milliseconds since 1970, by their port. */
   readonly certificateExpiries: () => ReadonlyMap<string, number>;
@@ -43,9 +43,9 @@ export interface Measured {
   readonly isConsoleExposed?: () => boolean;
   /** Undefined if there is no tracing. */
   readonly tracer?: Pick<Tracer, "dropped"> | undefined;
-  /** Undefined where turns are not measured. */
+  /** Undefined if event-loop iterations are not measured. */
   readonly turns?: Pick<TurnMeter, "longest"> | undefined;
-  /** Undefined where the node makes no backups. */
+  /** Undefined if scheduled backups are disabled. */
   readonly backups?: { readonly report: BackupReport } | undefined;
 }
 
@@ -315,8 +315,8 @@ export const metricDefinitions = {
 let registry: Registry | undefined;
 
 /**
- * All metrics, as Prometheus reads them, and `others`, which have full names. Those of the process are
- * collected from the first call on.
+ * Renders all metrics in the Prometheus format, including `others`, whose names get no prefix. Collection of
+ * process metrics starts with the first call.
  */
 export async function renderMetrics(
   measured: Measured,

@@ -5,8 +5,8 @@ import { BatchSpanProcessor, type ReadableSpan, type SpanExporter } from "@opent
 type Processor = Pick<BatchSpanProcessor, "onStart" | "onEnd" | "forceFlush" | "shutdown">;
 
 /**
- * Sends ended spans to an exporter, in batches. One that is down or slow costs at most the memory of
- * `waitingMax` spans: further ones are dropped and counted, as are the batches that it does not accept.
+ * Sends finished spans to an exporter in batches. If the exporter is down or slow, at most `waitingMax` spans
+ * are buffered. Further spans, and batches that the exporter rejects, are dropped and counted.
  */
 export class SpanDelivery implements Processor {
   readonly #batches: BatchSpanProcessor;

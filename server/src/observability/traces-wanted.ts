@@ -1,5 +1,5 @@
 /**
- * What the standard variables of OpenTelemetry say about traces: to send them, not to, or something
+ * Whether OpenTelemetry's standard environment variables enable tracing, disable it, or request something
  * unsupported.
  */
 export type TracesWanted = "yes" | "no" | { readonly problem: string };

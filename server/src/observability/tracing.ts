@@ -45,16 +45,15 @@ const serverFailures: ReadonlySet<string> = new Set([
 
 const propagator = new W3CTraceContextPropagator();
 
-/** Traces that are sent by OTLP. */
+/** A tracer that exports spans over OTLP. */
 export interface Tracing extends Tracer {
-  /** Sends the spans that wait, within a bounded time. */
+  /** Flushes the queued spans, with a timeout. */
   close(): Promise<void>;
 }
 
 /**
- * Starts tracing as OpenTelemetry's standard variables say: where to send, how many are sampled, how many
- * spans may wait. Unless they say otherwise, the service is called "quorate", and its instance after the
- * node.
+ * Starts tracing. OpenTelemetry's standard environment variables set the endpoint, sampling and queue size.
+ * By default, the service name is "quorate" and the instance ID is the node's name.
  */
 export function startTracing(node: string, version: string, logger: Logger): Tracing {
   const tell = (message: string, ...more: unknown[]): void =>
@@ -90,12 +89,12 @@ export function startTracing(node: string, version: string, logger: Logger): Tra
 }
 
 /**
- * Begins spans, all by one precise clock: OpenTelemetry's own begin at whole milliseconds, and a put takes
- * less than one.
+ * Starts spans using one high-resolution clock. OpenTelemetry's own start times are whole milliseconds, which
+ * is too coarse for a put.
  */
 class Spans {
   readonly #tracer: OtelTracer;
-  /** Offset from monotonic milliseconds to those since 1970. */
+  /** Offset from monotonic time to Unix time, in milliseconds. */
   #offsetMs = performance.timeOrigin;
 
   constructor(tracer: OtelTracer) {
@@ -103,9 +102,9 @@ class Spans {
   }
 
   /**
-   * Milliseconds since 1970, with fractions. The wall clock has whole ones, and is adjusted now and then:
-   * each call corrects the offset only as far as the two clocks disagree, so that it is soon right to some
-   * microseconds.
+   * Returns the Unix time in fractional milliseconds. The wall clock has millisecond resolution and may be
+   * adjusted. Each call corrects the offset only by the amount that the two clocks disagree, so it soon
+   * converges to within microseconds.
    */
   now(): number {
     const monotonicMs = performance.now();
@@ -125,7 +124,7 @@ class Spans {
     return new SentSpan(this, span, above, true);
   }
 
-  /** Begins the span of something that another node asked for; undefined when its trace is not sampled. */
+  /** Starts a child of another node's span. Returns undefined if the trace is not sampled. */
   follow(name: string, parent: TraceContext): SentSpan | undefined {
     const above = contextOf(parent);
     const span = this.start(name, SpanKind.SERVER, above);

@@ -15,7 +15,7 @@ export type TurnCause = TurnTask | "other" | "collector";
 interface TurnSample {
   readonly fromMs: number;
   readonly toMs: number;
-  /** How much of that time the loop waited for something to do. */
+  /** The time that the event loop spent idle, in milliseconds. */
   readonly idleMs: number;
   readonly cpuMs: number;
   readonly cause: TurnCause;
@@ -47,7 +47,7 @@ export class TurnMeter {
     });
     collections.observe({ entryTypes: ["gc"] });
     let next: NodeJS.Immediate;
-    // Unlike a timer, an immediate without a reference does not wake an idle process.
+    // Unlike a timer, an unref'd immediate does not wake an idle process.
     const afterTurn = (): void => {
       const nowMs = performance.now();
       if (nowMs >= (this.#last?.nowMs ?? 0) + SAMPLE_MS)
@@ -64,8 +64,8 @@ export class TurnMeter {
   }
 
   /**
-   * Milliseconds of the longest turn by cause, within the last `bounds.longestTurnKeptMs` or up to twice as
-   * long.
+   * The longest event-loop iteration for each cause, in milliseconds, over a window of one to two times
+   * `bounds.longestTurnKeptMs`.
    */
   get longest(): ReadonlyMap<TurnCause, number> {
     const all = new Map(this.#older);
@@ -73,7 +73,7 @@ export class TurnMeter {
     return all;
   }
 
-  /** The collector held the thread for `ms` milliseconds. */
+  /** Records a garbage collection pause of `ms` milliseconds. */
   collected(startMs: number, ms: number): void {
     this.#pauses.push({ startMs, ms });
   }

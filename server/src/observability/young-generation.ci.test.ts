@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 
 const compiled = new URL("../../dist/observability/young-generation.js", import.meta.url);
 
-/** The heap limit and the young generation of a process with these flags, in MiB. */
+/** Returns the heap limit and young generation size, in MiB, of a process started with these flags. */
 function measure(flags: string): number[] {
   const script = `import("${compiled}").then(async (m) => console.log("" + [v8.getHeapStatistics().heap_size_limit, await m.youngGenerationBytes()]))`;
   const output = execFileSync(process.execPath, ["-e", script], {

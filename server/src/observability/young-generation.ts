@@ -3,7 +3,7 @@ import { getHeapStatistics } from "node:v8";
 import { Worker } from "node:worker_threads";
 
 const MIB = 1024 * 1024;
-/** V8's young generation has two semi-spaces, and as much as one of them for large objects. */
+/** V8's young generation consists of two semi-spaces plus a large-object space the size of one semi-space. */
 const SEMI_SPACES = 3;
 
 /**
@@ -26,7 +26,7 @@ export async function youngGenerationBytes(): Promise<number> {
   return Math.min(Number(mebibytes) * MIB, limitBytes / 2);
 }
 
-/** The value of a V8 flag that is given in MiB; 0 if it is not set. The last occurrence counts. */
+/** Returns the value in bytes of a V8 flag given in MiB, or 0 if it is not set. The last occurrence wins. */
 function flagBytes(name: string): number {
   const flags = [process.env.NODE_OPTIONS ?? "", ...process.execArgv].join(" ").replaceAll("_", "-");
   return Number([...flags.matchAll(new RegExp(`--${name}[= ]"?(\\d+)`, "g"))].at(-1)?.[1] ?? 0) * MIB;

@@ -29,7 +29,7 @@ export const BYTE_KEYS = "etcd:";
 const PERCENT = 0x25;
 const HEX_DIGITS = Buffer.from("0123456789abcdef", "latin1");
 
-/** Whether a byte stands for itself in a name: printable ASCII except "%". */
+/** Whether a byte needs no escaping: printable ASCII except "%". */
 const isLiteral = (byte: number): boolean => byte >= 0x20 && byte < 0x7f && byte !== PERCENT;
 
 /** The value of each hexadecimal digit by its character code; undefined for other characters. */
@@ -41,12 +41,15 @@ const digitValues = Array.from({ length: 0x80 }, (_, code) => {
 // A key can have a megabyte. These loops convert one in milliseconds, whereas `replace` with a callback
 // blocks the event loop for longer than an election timeout.
 
-/** The name of a key that is not a path. Other bytes than printable ASCII are written as %XX, as is "%". */
+/**
+ * Returns the display name of a key that is not a path. "%" and all bytes outside printable ASCII are escaped
+ * as %XX.
+ */
 export function nameOfBytes(key: Key): string {
   return BYTE_KEYS + escapedKey(key);
 }
 
-/** The bytes of a key as in {@link nameOfBytes}, without the prefix. */
+/** Escapes a key as {@link nameOfBytes} does, but without the prefix. */
 export function escapedKey(key: Key): string {
   const bytes = bytesOfKey(key);
   const name = Buffer.allocUnsafe(3 * bytes.length);
@@ -63,7 +66,7 @@ export function escapedKey(key: Key): string {
   return name.toString("latin1", 0, length);
 }
 
-/** The key with such a name; undefined if the name is malformed. */
+/** Parses a name produced by {@link nameOfBytes}. Returns undefined if it is malformed. */
 export function keyOfName(name: string): Key | undefined {
   const bytes = Buffer.allocUnsafe(name.length);
   let length = 0;

@@ -70,7 +70,9 @@ export const operationCalls = {
 /** The name of an operation. */
 export type OperationName = keyof typeof operationCalls;
 
-/** Whether a call is an operation, which counts against limits and is recorded wherever it comes from. */
+/**
+ * Whether `Operations` serves the call. It applies limits and records the call, whichever API it came from.
+ */
 export function isOperation(call: Call): call is OperationCall {
   return "name" in call;
 }

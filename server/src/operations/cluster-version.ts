@@ -3,9 +3,9 @@ import type { Node } from "../node/node.js";
 import { RequestError } from "./errors.js";
 
 /**
- * Resolves once every member understands commands of this format, except for learners that have not reported
- * theirs. Waits a moment for voters to report, as those of a new cluster do. Otherwise rejects, and names a
- * member that lacks `what`.
+ * Resolves once every member supports this command format, ignoring learners that have not reported theirs.
+ * Waits briefly for voters to report, which is needed in a new cluster. Otherwise rejects with an error that
+ * names a member lacking the feature `what`.
  */
 export async function requireClusterVersion(
   { memberList }: Pick<Node, "memberList">,

@@ -5,7 +5,7 @@ import type { ErrorResult } from "../state-machine/index.js";
 export { rollbackMessage } from "@quorate/proto";
 export type { WireErrorCode };
 
-/** Why a request failed. Its code tells whether something may have changed. */
+/** A failed request. The code indicates whether the request may have taken effect. */
 export class RequestError extends Error {
   override readonly name = "RequestError";
   readonly kind = "failure";
@@ -29,7 +29,7 @@ export function isProblem(outcome: { readonly kind: string }): outcome is Proble
   return outcome.kind === "error" || outcome.kind === "failure";
 }
 
-/** Turns anything thrown into a problem. Anything but a RequestError is a defect of the server. */
+/** Converts a thrown value to a RequestError. Any other kind of exception indicates a server bug. */
 export function problemOf(thrown: unknown): RequestError {
   return thrown instanceof RequestError
     ? thrown
@@ -39,12 +39,12 @@ export function problemOf(thrown: unknown): RequestError {
       );
 }
 
-/** The error of a call whose client no longer waits for the response. */
+/** Returns the error for a call whose client has stopped waiting. */
 export function cancelled(): RequestError {
   return new RequestError("CANCELLED", "the client cancelled the call");
 }
 
-/** The problem as an error that can be thrown. */
+/** Converts a problem to a throwable error. */
 export function errorOf(problem: Problem): RequestError {
   if (problem instanceof RequestError) return problem;
   const retryAfterMs = "retryAfterMs" in problem ? problem.retryAfterMs : undefined;

@@ -22,7 +22,7 @@ export interface Observers {
 /** Called once with an operation's outcome. If it throws, it is called again with the error. */
 export type Done<Answer extends Outcome> = (outcome: Answer | Problem) => void;
 
-/** An operation from the moment when it was admitted until it is answered. */
+/** Tracks an operation from admission to response. */
 export class InFlightOperation<Answer extends Outcome> implements RequestInfo {
   readonly call: OperationCall;
   readonly request: OperationRequest;

@@ -8,7 +8,7 @@ import type { Result } from "../state-machine/index.js";
 import { outcomeOf, RequestError } from "./errors.js";
 import { StateReader } from "./state-reader.js";
 
-/** The parts of a node that joining needs. */
+/** The node interface needed to serve a join request. */
 export type JoinedNode = Pick<Node, "machine" | "read" | "afterApply" | "memberList" | "submit">;
 
 /**
@@ -48,7 +48,7 @@ function checkLevel({ memberList }: JoinedNode, name: string, level: number): vo
   );
 }
 
-/** @throws RequestError if nobody may join under this name, with this data directory. */
+/** Finds the member to join as. @throws RequestError if this name and data directory may not join. */
 function memberToJoin(node: JoinedNode, clusterId: number, name: string, incarnation: string): KnownMember {
   const member = node.memberList.members().find((known) => known.name === name);
   if (member === undefined) throw notAdded(name);
@@ -58,8 +58,8 @@ function memberToJoin(node: JoinedNode, clusterId: number, name: string, incarna
 }
 
 /**
- * The member itself reports its client endpoint and format as soon as it takes part. They are not taken from
- * the request: anybody may send it, and clients would send their tokens to any endpoint that it names.
+ * The member publishes its own client endpoint and format once it is running. They are not taken from this
+ * unauthenticated request, because clients would send their tokens to whatever endpoint it specified.
  */
 async function claim(
   node: JoinedNode,

@@ -30,9 +30,9 @@ const unpaged = { txnOperationsMax: 128, leaseTtlMaxMs: 1_000, readsWhole: true 
 let state: TestMachine;
 let operations: Operations;
 let limiters: Limiters;
-/** Each applies a submitted command. */
+/** One callback per submitted command. Calling it applies the command. */
 let submitted: (() => void)[];
-/** What the node applies before it confirms a read. */
+/** Runs before the node confirms a read, to simulate catching up. */
 let catchUp: () => void;
 
 beforeEach(() => {

@@ -1,6 +1,9 @@
 import type { Node } from "../node/node.js";
 
-/** What the APIs may use of a node directly. State and commands are reached only through `Operations`. */
+/**
+ * The part of a node that the APIs may use directly. State and commands are accessible only through
+ * `Operations`.
+ */
 export type NodeInfo = Pick<
   Node,
   | "disk"

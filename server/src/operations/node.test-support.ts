@@ -1,6 +1,6 @@
 import type { OperatedNode } from "./operations.js";
 
-/** A node that has only the parts that a test uses. */
+/** Creates a fake node with only the members that a test uses. */
 export function partialNode(parts: Partial<OperatedNode>): OperatedNode {
   return parts as OperatedNode;
 }

@@ -43,7 +43,7 @@ export interface LeaseRequest {
   readonly keys?: { readonly after: Key; readonly limit: number } | undefined;
 }
 
-/** The request of an operation, as far as logs and traces need it. */
+/** The fields of an operation's request that logs and traces use. */
 export type OperationRequest =
   | Mutation
   | Range
@@ -66,7 +66,7 @@ export interface Outcome {
   readonly revision?: number;
 }
 
-/** Whether an operation was answered with a new lease. */
+/** Whether an operation's result is a newly granted lease. */
 export function isGranted(outcome: object): outcome is GrantResult {
   return "kind" in outcome && outcome.kind === "grant";
 }
@@ -82,8 +82,8 @@ export interface RequestInfo {
 const SUBJECTS_MAX = 32;
 
 /**
- * The one path that a request names; undefined if it names none, or several. It may be invalid, and of any
- * length.
+ * Returns the path in a request, or undefined unless there is exactly one. The path is not validated and may
+ * be of any length.
  */
 export function pathIn(request: OperationRequest): string | undefined {
   switch (request.kind) {
@@ -103,8 +103,8 @@ export function pathIn(request: OperationRequest): string | undefined {
 }
 
 /**
- * The paths and leases that a request names. If it was refused for lack of a right, that includes what a
- * transaction only reads or compares: that may be why.
+ * Returns the paths and leases that a request refers to. If permission was denied, this includes keys that a
+ * transaction only reads or compares, since they may be the cause.
  */
 export function subjectsOf(request: OperationRequest, isRefused: boolean): readonly string[] {
   switch (request.kind) {
@@ -143,7 +143,10 @@ function pathOfPart(operation: Exclude<TxnOperation, Txn>): string {
   return operation.kind === "range" ? pathOfRange(operation) : pathOf(operation.key);
 }
 
-/** The path of a key, or of the directory that a range lists. Of any other range, that of its first key. */
+/**
+ * Returns the path of a single key or listed directory. For any other range, returns the path of its first
+ * key.
+ */
 function pathOfRange(range: Range): string {
   if (range.end === undefined) return pathOf(range.key);
   const { key, part } = scopeOf(range, false);

@@ -62,14 +62,14 @@ export type OperatedNode = ClusterNode &
 /** A subtree's usage and limits. */
 export interface SubtreeSpace extends SubtreeStat {
   readonly quota: QuotaUsage | undefined;
-  /** Bytes of the whole store, and how many it may have; 0 for no limit. */
+  /** The size of the store and its size limit (0 for none), in bytes. */
   readonly spaceBytes: number;
   readonly spaceBytesMax: number;
 }
 
 /** Optional observers of operations. */
 export interface OperationExtras {
-  /** Records who did what. */
+  /** The audit log. */
   readonly audit?: Audit | undefined;
   readonly tracer?: Tracer | undefined;
   readonly requestLog?: RequestLog | undefined;
@@ -111,7 +111,7 @@ export class Operations {
     });
   }
 
-  /** Applies a mutation, if the ownership `fence` is held. */
+  /** Applies a mutation. If `fence` is given, its lock or election must still be held. */
   change<Kind extends Mutation["kind"]>(
     origin: Origin,
     mutation: Extract<Mutation, { readonly kind: Kind }>,
@@ -213,7 +213,7 @@ export class Operations {
     });
   }
 
-  /** The leases that the client may use: at most `limit` of those after the id `after`. */
+  /** Lists up to `limit` leases that the client may use, starting after the ID `after`. */
   leases(origin: Origin, after: LeaseId, limit: number, done: Done<LeasesPage>): void {
     this.#afterReadIndex(operationCalls.leases, { kind: "leases" }, origin, done, (operation) =>
       findLeases(this.#node, this.pace, origin.client, after, limit, (outcome) => operation.end(outcome)),
@@ -230,7 +230,7 @@ export class Operations {
     operation?.run(() => keepAlive(this.#node, leases, origin, (outcome) => operation.end(outcome)));
   }
 
-  /** The remaining time of a lease, and its keys. */
+  /** Returns a lease's remaining time and its keys. */
   timeToLive(origin: Origin, request: LeaseRequest, done: Done<LeaseState>): void {
     const { client } = origin;
     this.#afterReadIndex(operationCalls.timeToLive, request, origin, done, (operation) => {
@@ -312,8 +312,7 @@ export class Operations {
   }
 
   /**
-   * Begins an operation and calls `answer` once this node's state has everything that was acknowledged
-   * before.
+   * Starts an operation, and calls `answer` once this node has applied every previously acknowledged write.
    */
   #afterReadIndex<Response extends Outcome>(
     call: OperationCall,

@@ -4,7 +4,7 @@ import type { Limiter } from "./limits/limiters.js";
 import type { MutationLimits } from "./limits/mutation-limits.js";
 import type { PresentedSecret } from "./session-secret.js";
 
-/** Tracks the queued writes of a stream that can slow its client down. */
+/** Tracks the queued writes of a stream that supports backpressure. */
 export interface WriteBacklog {
   /** `isNodeBusy`: the node's queues are so long that the stream should add no more. */
   added(bytes: number, isNodeBusy: boolean): void;
@@ -61,7 +61,7 @@ export class RequestClient implements Client {
   readonly memory: CallMemory | undefined;
   readonly #isGone: () => boolean;
 
-  /** `onEnd` subscribes to the end of a call with a single response. */
+  /** For unary calls, `onEnd` registers a callback that runs when the call ends. */
   constructor(
     user: string,
     address: string,

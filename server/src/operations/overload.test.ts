@@ -13,7 +13,7 @@ const client = new RequestClient("", "127.0.0.1:1", unlimited);
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-/** The operations of a node whose log takes no writes until `drain` is called. */
+/** Creates an `Operations` for a node whose log accepts no writes until `drain` is called. */
 function overloaded() {
   const state = new TestMachine();
   const submitted: WeighedCommand[] = [];

@@ -6,9 +6,9 @@ import { RequestError } from "./errors.js";
 const ASCII_PATH = /^(?:\/[!-.0-~][ -.0-~]*)+$/;
 
 /**
- * The key of a path, or of a name that begins with "etcd:", after checking that the path is valid: absolute,
- * without empty, "." or ".." segments, a trailing slash or control characters, and within the bounds of
- * length and depth.
+ * Validates a path, or a name that begins with "etcd:", and converts it to a key. A valid path is absolute,
+ * is within the length and depth limits, and has no trailing slash, no control characters and no empty, "."
+ * or ".." segments.
  */
 export function keyOf(path: string): Key {
   if (path.startsWith(BYTE_KEYS)) {
@@ -34,7 +34,7 @@ export function keyOf(path: string): Key {
   return bytes.toString("latin1");
 }
 
-/** The key prefix of a directory: that of its path, or "" for the root "/". */
+/** Converts a directory path to its key prefix, which is "" for the root "/". */
 export function directoryKeyOf(path: string): Key {
   return path === "/" ? "" : keyOf(path);
 }
@@ -51,7 +51,7 @@ function checkSegments(path: string): void {
   }
   for (let i = 0; i < path.length; i++) {
     const unit = path.charCodeAt(i);
-    // C0, DEL and C1.
+    // Control characters: C0, DEL and C1.
     if (unit < 0x20 || (unit >= 0x7f && unit <= 0x9f))
       throw invalid("a path must not contain control characters", path);
   }
@@ -70,12 +70,12 @@ function invalid(rule: string, path: string): RequestError {
   return new RequestError("INVALID_ARGUMENT", `${rule}: ${JSON.stringify(shown)}`);
 }
 
-/** The path of a directory: that of its key prefix, "/" for "". */
+/** Converts a directory's key prefix to its path, which is "/" for "". */
 export function directoryPathOf(key: Key): string {
   return key === "" ? "/" : pathOf(key);
 }
 
-/** A path of this length has no more segments than allowed. */
+/** A path up to this length cannot exceed the depth limit. */
 const SHORT_PATH = 2 * bounds.pathDepthMax;
 
 /** The path of a key or, if it is not a valid path, its "etcd:" name, which requests also accept. */

@@ -3,7 +3,7 @@ import { firstKey } from "./byte-keys.js";
 import { RequestError } from "./errors.js";
 import { pathOf } from "./path.js";
 
-/** One key, as of a revision, 0 for the current one. */
+/** Returns the range for a single key at `revision` (0 for the current revision). */
 export function keyRange(key: Key, revision = 0): Range {
   return {
     kind: "range",
@@ -23,12 +23,12 @@ export interface Listing {
   readonly directory: Key;
   /** Maximum number of nodes to return; at least 1. */
   readonly limit: number;
-  /** Only what comes after this key, which lies below the directory; "" for all. */
+  /** Start after this key, which must be below the directory. "" starts at the beginning. */
   readonly after?: Key;
   /** The revision to read; 0 for the current revision. */
   readonly revision?: number;
   readonly keysOnly?: boolean;
-  /** All keys below, instead of the direct children. */
+  /** Whether to list all descendants instead of only the direct children. */
   readonly recursive?: boolean;
 }
 
@@ -60,7 +60,10 @@ export function listRange({
   };
 }
 
-/** All keys that clients have, paths or not: at most `limit` after the key `after`, "" for the first ones. */
+/**
+ * Returns a range over all client keys, including those that are not paths. It selects up to `limit` keys
+ * after `after`, or from the start if that is "".
+ */
 export function storeRange({
   limit,
   after = "",

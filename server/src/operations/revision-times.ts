@@ -3,12 +3,18 @@ import { bounds } from "../bounds.js";
 
 /** Milliseconds between samples of the node's revision. */
 const SAMPLE_MS = 250;
-/** Milliseconds without a sample after which the times of the revisions in between count as unknown. */
+/**
+ * If two samples are more than this many milliseconds apart, the times of the revisions between them are
+ * unknown.
+ */
 const GAP_MS = 5_000;
-/** When samples are thinned, the distance between two may grow to this share of their age. */
+/** Maximum gap between samples after downsampling, as a fraction of their age. */
 const RESOLUTION = 1 / 512;
 
-/** Records when this node reached its revisions. The state has no times: it must be the same on all nodes. */
+/**
+ * Records when this node reached each revision. The replicated state holds no timestamps, because it must be
+ * identical on all nodes.
+ */
 export class RevisionTimes {
   #marks: TimelineMark[] = [];
   #sampledMs = Number.NEGATIVE_INFINITY;
@@ -34,7 +40,7 @@ export class RevisionTimes {
   note(revision: number, nowMs: number): void {
     const isAfterPause = nowMs - this.#sampledMs > GAP_MS;
     this.#sampledMs = nowMs;
-    // A restored backup begins another history.
+    // The revision goes backwards when a restored backup starts a new history.
     if (revision < (this.#marks.at(-1)?.revision ?? 0)) this.#marks = [];
     const last = this.#marks.at(-1);
     if (last?.revision === revision) return;
@@ -48,7 +54,7 @@ export class RevisionTimes {
   }
 }
 
-/** Drops each mark whose neighbours are no further apart than a share of its age. */
+/** Downsamples the marks by dropping each one whose neighbours are close together relative to its age. */
 function thinned(marks: readonly TimelineMark[], nowMs: number, share: number): TimelineMark[] {
   const kept: TimelineMark[] = [];
   let afterGap = false;

@@ -26,8 +26,8 @@ export interface PresentedSecret {
 export const noSecret: PresentedSecret = { hash: "", asking: "" };
 
 /**
- * The secret that a call presents, "" for none.
- * @throws RequestError for a secret that is too long.
+ * Hashes the secret sent with a call. `value` is "" if none was sent.
+ * @throws RequestError if the secret is too long.
  */
 export function presentedSecret(value: string): PresentedSecret {
   if (value === "") return noSecret;
@@ -41,12 +41,14 @@ export function presentedSecret(value: string): PresentedSecret {
   return { hash: hashOf(asking), asking };
 }
 
-/** Why a call may not use a lease or session; undefined if it may. */
+/** Returns an error if the presented secret does not permit using the lease or session. */
 export function refusalOfSecret(lease: KeylessLease, { hash }: PresentedSecret): Problem | undefined {
   return lease.secretHash === "" || lease.secretHash === hash ? undefined : kept(lease);
 }
 
-/** Why a call may not ask for the outcomes of a session's mutations; undefined if it may. */
+/**
+ * Returns an error if the presented secret does not permit querying the outcomes of the session's mutations.
+ */
 export function refusalOfQuestion(lease: KeylessLease, shown: PresentedSecret): Problem | undefined {
   return lease.secretHash === shown.asking ? undefined : refusalOfSecret(lease, shown);
 }
@@ -58,15 +60,14 @@ function kept({ id }: KeylessLease): RequestError {
   );
 }
 
-/** The parts of a node that looking up leases needs. */
+/** The node interface needed to look up leases. */
 export interface LeaseKnowingNode extends Pick<Node, "read"> {
   readonly machine: Pick<StateMachine, "leaseWithoutKeys">;
 }
 
 /**
- * Calls `done` once this node knows every one of these leases that exists. It may lag, and a lease that it
- * does not know has no owner and no secret to check against. Set `ofLeases` for keepalives, which are never
- * refused for load.
+ * Calls `done` once all of these leases that exist are in this node's state. A lagging node could not
+ * otherwise check their owners and secrets. Keepalives set `ofLeases`, which exempts them from load shedding.
  */
 export function whenKnown(
   node: LeaseKnowingNode,
@@ -98,7 +99,7 @@ export function checkSession(
   });
 }
 
-/** There is no such session. */
+/** Returns the error for a session that does not exist. */
 export function expired(id: number): RequestError {
   return new RequestError("SESSION_EXPIRED", `session ${id} has ended; open a new one`);
 }

@@ -6,8 +6,8 @@ interface Writes {
 }
 
 /**
- * The writes of each session that are in flight at this node. A read-only transaction does not enter the log
- * behind them, so it waits here to see what its session sent before it.
+ * Tracks each session's in-flight writes on this node. A read-only transaction bypasses the log, so it waits
+ * here in order to see its session's earlier writes.
  */
 export class SessionWrites {
   readonly #sessions = new Map<number, Writes>();
@@ -27,7 +27,9 @@ export class SessionWrites {
     while (waiting[0] !== undefined && waiting[0].after <= writes.ended) waiting.shift()?.read();
   }
 
-  /** Calls `read` once as many writes of the session have ended as have begun by now. */
+  /**
+   * Calls `read` once the session's count of completed writes reaches its current count of started writes.
+   */
   after(sessionId: number, read: () => void): void {
     const writes = this.#sessions.get(sessionId);
     if (writes === undefined) read();

@@ -6,7 +6,7 @@ import type { Fresh } from "../node/requests/reads.js";
 import { put, TestMachine } from "../state-machine/machine.test-support.js";
 import { StateReader } from "./state-reader.js";
 
-/** A node that has applied the first part of an entry with 100 puts. */
+/** Creates a node that has partly applied an entry with 100 puts. */
 function halfApplied() {
   const { machine } = new TestMachine();
   const barrier = new ApplyBarrier();

@@ -35,7 +35,7 @@ export type StateView = Pick<
   | "spaceBytes"
 >;
 
-/** The state of this node, as the APIs may read it. */
+/** Gives the APIs read access to this node's state. */
 export class StateReader {
   readonly #node: Pick<Node, "machine" | "read" | "afterApply">;
 
@@ -48,14 +48,17 @@ export class StateReader {
     return this.#node.machine.auth;
   }
 
-  /** The process that opened a session; undefined if it is unknown, or the user may not see the session. */
+  /**
+   * Returns the process that opened a session, or undefined if it is unknown or the user may not see the
+   * session.
+   */
   clientOf(user: string, id: LeaseId): ClientInfo | undefined {
     const { machine } = this.#node;
     const isVisible = machine.auth.refusalOfLease(user, id, "none") === undefined;
     return isVisible ? machine.leaseWithoutKeys(id)?.client : undefined;
   }
 
-  /** About how many bytes of stored values a write would return. */
+  /** Estimates how many bytes of stored values a write would return. */
   returnedBytesOf(body: CommandBody): number {
     return this.#node.machine.storedCostOf(body).returnedBytes;
   }
@@ -65,12 +68,12 @@ export class StateReader {
     return this.#node.machine.roughSessionCount;
   }
 
-  /** "" while the state has none. */
+  /** The history ID, or "" if none has been assigned yet. */
   get historyId(): string {
     return this.#node.machine.historyId;
   }
 
-  /** The limits of a request. They change in one step, so they can be read at any time. */
+  /** The request limits. They change atomically, so they can be read at any time. */
   get requestLimits(): RequestLimits {
     return requestLimitsOf(this.#node.machine.limits);
   }
@@ -99,8 +102,8 @@ export class StateReader {
   }
 
   /**
-   * Reads the local state, which may lag behind the leader's: immediately, unless an entry is half applied.
-   * @throws RequestError if the read must wait and cannot; and what `read` throws.
+   * Reads the local state, which may lag behind the leader's. Waits only if an entry is partly applied.
+   * @throws RequestError if that wait fails. Errors from `read` are rethrown.
    */
   afterApply<Found>(read: (view: StateView) => Found): Promise<Found> {
     return new Promise((resolve, reject) => {
@@ -114,7 +117,7 @@ export class StateReader {
 
   /**
    * Reads a state that includes every write acknowledged before this call.
-   * @throws RequestError if no quorum confirms that; and what `read` throws.
+   * @throws RequestError if there is no quorum. Errors from `read` are rethrown.
    */
   linearizableRead<Found>(read: (view: StateView) => Found): Promise<Found> {
     return new Promise((resolve, reject) => {

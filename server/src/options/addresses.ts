@@ -1,6 +1,6 @@
 import { ConfigurationError } from "./configuration-error.js";
 
-/** One member as the command line names it. */
+/** A member as specified on the command line. */
 export interface MemberAddress {
   readonly name: string;
   /** host:port at which this node dials the member's peer port. */
@@ -13,13 +13,10 @@ export interface ListenAddress {
   readonly port: number;
 }
 
-/**
- * Matches a name, an IPv4 address, or an IPv6 address with or without brackets, but nothing with a part of a
- * URL.
- */
+/** Matches a host name, an IPv4 address, or an IPv6 address with or without brackets. Does not match URLs. */
 const hostText = /^[\w.:%[\]-]+$/;
 
-/** The parts of "host:port"; undefined for any other text. */
+/** Splits "host:port". Returns undefined for any other format. */
 export function hostAndPort(text: string): ListenAddress | undefined {
   const match = /^(.+):(\d{1,5})$/.exec(text);
   const host = match?.[1];
@@ -44,7 +41,7 @@ export function parseHost(text: string, flag: string): string {
   throw new ConfigurationError(`${flag} must be host names, for example quorate.example.com; got "${text}"`);
 }
 
-/** The address as clients of gRPC dial it: with brackets around an IPv6 address. */
+/** Formats an address as a gRPC target, with brackets around an IPv6 address. */
 export function dialledAddress(text: string, flag: string): string {
   const { host, port } = parseListenAddress(text, flag);
   return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
@@ -61,7 +58,7 @@ export function networkOf(address: string): string {
   return [...before, ...between, ...after].slice(0, 4).join(":");
 }
 
-/** Whether a text can be a member's name. */
+/** Whether `text` is a valid member name. */
 export function isMemberName(text: string): boolean {
   return /^[\w.-]{1,64}$/.test(text);
 }

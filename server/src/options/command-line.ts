@@ -4,17 +4,17 @@ import { unknownOption } from "./configuration-file.js";
 import type { Option } from "./option.js";
 
 /**
- * The options on the command line, `config` included, as they were written. Prints and exits for `--help` and
- * `--version`.
+ * Returns the raw option values from the command line, including `config`. For `--help` and `--version`,
+ * prints and exits.
  *
- * @throws ConfigurationError for anything that is not an option.
+ * @throws ConfigurationError for any argument that is not an option.
  */
 export async function readFlags(
   args: readonly string[],
   options: ReadonlyMap<string, Option<unknown>>,
 ): Promise<ReadonlyMap<string, string>> {
   const known = [...options.keys(), "config"];
-  // The parser collects the words that belong to no option under this name.
+  // The parser reserves the name `_` for positional arguments.
   if (args.some((arg) => /^--?_(?:=|$)/.test(arg))) refuse('there is no option "_"');
   const { argv, error } = yargsParser.detailed([...args], {
     boolean: ["help", "version"],

@@ -5,10 +5,10 @@ import { parse } from "yaml";
 import { ConfigurationError } from "./configuration-error.js";
 import { foreignOptions } from "./foreign-options.js";
 
-/** Edit distance between two names up to which one counts as a typo. */
+/** Maximum edit distance at which an unknown name is treated as a typo. */
 const TYPO_EDITS_MAX = 3;
 
-/** The message for an unknown option, with the one that was probably meant. */
+/** Returns the error message for an unknown option, suggesting the closest match. */
 export function unknownOption(given: string, known: readonly string[]): string {
   // spaceBytesMax and SPACE_BYTES_MAX mean the same option.
   const spelled = given
@@ -24,10 +24,9 @@ export function unknownOption(given: string, known: readonly string[]): string {
 }
 
 /**
- * Reads a configuration file, YAML or JSON: an object of option names, as on the command line, and their
- * values. A list is joined with commas.
+ * Reads a YAML or JSON configuration file that maps flag names to values. Lists are joined with commas.
  *
- * @throws ConfigurationError when it cannot be read, is neither, or names an option that does not exist.
+ * @throws ConfigurationError if the file cannot be read or parsed, or contains an unknown option.
  */
 export function readConfigurationFile(path: string, known: readonly string[]): ReadonlyMap<string, string> {
   const given = parsed(path, known);

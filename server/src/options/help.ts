@@ -14,7 +14,7 @@ $0 --name n4 --join 10.0.0.1:7400,10.0.0.2:7400 \\
 ${addresses.replace("0.1:7400", "0.4:7400")}
 `;
 
-/** Answers `--help` or `--version`, and ends the process. */
+/** Prints the output of `--help` or `--version` and exits. */
 export function printAndExit(
   flag: "--help" | "--version",
   options: ReadonlyMap<string, Option<unknown>>,

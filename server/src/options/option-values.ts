@@ -15,8 +15,8 @@ export const optionsByName: ReadonlyMap<string, Option<unknown>> = new Map(
 );
 
 /**
- * The value of every option: what `given` has for its name, or its default.
- * @throws ConfigurationError that says what is wrong, and where it was given.
+ * Resolves every option to its value from `given`, or to its default.
+ * @throws ConfigurationError that describes the invalid value and where it came from.
  */
 export function optionValues(given: (name: string) => Given | undefined): OperatorOptions {
   const textOf = (name: string): string => {

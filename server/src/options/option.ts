@@ -3,7 +3,7 @@ import { homedir } from "node:os";
 import { parseDuration, parseSize } from "@quorate/common/units";
 import { ConfigurationError } from "./configuration-error.js";
 
-/** A default that follows from other options, or from where the server runs. */
+/** A default that is derived from other options or from the environment. */
 export interface DerivedDefault {
   /** The default, as the help shows it. */
   readonly description: string;
@@ -22,33 +22,30 @@ interface Description {
 }
 
 /**
- * One option of the server. Its flag, its environment variable, its name in a configuration file, its checks,
- * its line of the help and its row in `docs/configuration.md` follow from this.
+ * Defines a server option. Its flag, environment variable, configuration file key, validation, help text and
+ * row in `docs/configuration.md` are all derived from this.
  */
 export interface Option<Value> extends Description {
   /** A description of the allowed values; undefined if any text is allowed. */
   readonly allowed: string | undefined;
   /**
-   * Parses what was given.
-   * @throws ConfigurationError that names `flag` and says what may be given.
+   * Parses the option's value.
+   * @throws ConfigurationError that names `flag` and describes the allowed values.
    */
   readonly read: (text: string, flag: string) => Value;
 }
 
-/**
- * The name of an option on the command line and in a configuration file: `space-bytes-max` for
- * `spaceBytesMax`.
- */
+/** Returns an option's flag and configuration file name, such as `space-bytes-max` for `spaceBytesMax`. */
 export function optionName(property: string): string {
   return property.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 }
 
-/** The environment variable of an option: `QUORATE_SPACE_BYTES_MAX` for `space-bytes-max`. */
+/** Returns an option's environment variable, such as `QUORATE_SPACE_BYTES_MAX` for `space-bytes-max`. */
 export function environmentVariable(name: string): string {
   return `QUORATE_${name.toUpperCase().replaceAll("-", "_")}`;
 }
 
-/** An option that takes any text. */
+/** Defines a string option. */
 export function text(description: Description): Option<string> {
   return { ...description, allowed: undefined, read: (given) => given };
 }
@@ -71,14 +68,14 @@ export function optionalOutput(description: Description): Option<string> {
   return path(description, ["~", "null", "false"]);
 }
 
-/** An option whose text `read` parses. `allowed` describes its form. */
+/** Defines an option that is parsed by `read`. `allowed` describes its format. */
 export function structured<Value>(
   description: Description & Pick<Option<Value>, "allowed" | "read">,
 ): Option<Value> {
   return description;
 }
 
-/** An option that takes one of a few words. */
+/** Defines an option with a fixed set of values. */
 export function choice<Choice extends string>(
   choices: readonly Choice[],
   description: Description,
@@ -102,13 +99,13 @@ interface NumberBounds {
   readonly unit: "" | "ms" | "bytes" | "entries" | "revisions" | "backups" | "requests";
   readonly default: number;
   readonly min: number;
-  /** Undefined for none. */
+  /** Undefined if there is no maximum. */
   readonly max?: number;
-  /** Whether 0 may be given, for no bound at all. */
+  /** Whether 0 is accepted and means unlimited. */
   readonly zeroIsUnbounded?: boolean;
 }
 
-/** An option that takes a whole number within bounds. */
+/** Defines an integer option with bounds. */
 export function wholeNumber(
   description: Omit<Description, "default"> & { readonly advice: string } & NumberBounds,
 ): Option<number> {
@@ -133,7 +130,7 @@ export function wholeNumber(
   };
 }
 
-/** How amounts may be written besides a plain number, by unit. */
+/** The formats accepted for each unit, in addition to a plain number. */
 const forms: Partial<Record<NumberBounds["unit"], string>> = {
   bytes: " (bytes, or with a unit as in 8MiB or 2GB)",
   ms: " (milliseconds, or with a unit as in 90s or 1m30s)",

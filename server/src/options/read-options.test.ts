@@ -11,7 +11,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 let files = 0;
 
-/** The path of a new file that holds `text`. */
+/** Writes `text` to a new file and returns its path. */
 function fileOf(text: string): string {
   files += 1;
   const path = join(folder, `${files}.yaml`);

@@ -30,9 +30,9 @@ export const LEADER_PRIORITY_USUAL = 50;
 const memberName = '1 to 64 letters, digits, "_", "." or "-"';
 
 /**
- * Every option of the server, once, by its name in {@link ServerOptions}. `spaceBytesMax` is
- * `--space-bytes-max` on the command line, `QUORATE_SPACE_BYTES_MAX` in the environment and `space-bytes-max`
- * in a configuration file.
+ * The definitions of all server options, keyed by their names in {@link ServerOptions}. For example,
+ * `spaceBytesMax` is `--space-bytes-max` on the command line, `QUORATE_SPACE_BYTES_MAX` in the environment
+ * and `space-bytes-max` in a configuration file.
  */
 export const optionDefinitions = {
   name: structured({
@@ -444,7 +444,7 @@ type Definitions = typeof optionDefinitions;
 /** What an operator sets: the value of each of {@link optionDefinitions}. */
 export type OperatorOptions = { readonly [Name in keyof Definitions]: ReturnType<Definitions[Name]["read"]> };
 
-/** What a server is started with. */
+/** The complete startup options of a server. */
 export interface ServerOptions extends OperatorOptions {
   /** Test-only, from QUORATE_UNSAFE_TEST: reads skip ReadIndex and may be stale. */
   readonly unsafeSkipReadIndex: boolean;

@@ -10,8 +10,8 @@ import { type Given, optionsByName } from "./option-values.js";
 const VARIABLE_EDITS_MAX = 2;
 
 /**
- * Warnings about variables that are not the server's, but nearly spelt like one of them. Others with the same
- * prefix may be the CLI's, or Kubernetes's, which sets some for each service.
+ * Returns warnings about environment variables that look like misspelt server options. Other variables with
+ * the same prefix are ignored, because they may belong to the CLI or be set by Kubernetes for a service.
  */
 export function misspeltVariables(env: NodeJS.ProcessEnv): string[] {
   const known = ["config", ...optionsByName.keys()].map(environmentVariable);

@@ -18,7 +18,7 @@ export interface CertificatePaths {
   readonly crl: string;
 }
 
-/** The contents of a port's files, all from the same moment. */
+/** A consistent snapshot of a port's certificate files. */
 export interface Certificates {
   /** The TLS context for both incoming and outgoing connections. */
   readonly context: SecureContextOptions;
@@ -34,7 +34,7 @@ export interface Certificates {
 export interface FilesCondition {
   /** Set if the port has revocation lists, but none is from a trusted CA. */
   readonly foreignRevocationLists?: true;
-  /** How many certificates its lists revoke, if it asks callers for one. */
+  /** Number of revoked certificates. Set only if the port requires client certificates. */
   readonly revoked?: number;
   /** Why the files cannot be used as they are now. */
   readonly filesProblem?: string;
@@ -50,7 +50,8 @@ const kinds = ["cert", "key", "ca", "crl"] as const satisfies readonly PemFile[]
 type Texts = Readonly<Record<PemFile, string>>;
 
 /**
- * Follows the certificate files of a port. New contents take effect all at once, when the files fit together.
+ * Watches a port's certificate files. New contents take effect atomically, once the files are consistent with
+ * each other.
  */
 export class CertificateFiles {
   /** Prefix of the port's options. */
@@ -87,7 +88,7 @@ export class CertificateFiles {
     this.#warnOfForeignLists();
   }
 
-  /** @throws ConfigurationError when a file is missing, cannot be read, or does not fit the others. */
+  /** @throws ConfigurationError if a file is missing, unreadable or inconsistent with the others. */
   static async open(
     paths: CertificatePaths,
     flags: string,
@@ -116,7 +117,7 @@ export class CertificateFiles {
     };
   }
 
-  /** Looks at the files periodically, and calls `changed` whenever their contents have changed. */
+  /** Polls the files, and calls `changed` whenever their contents change. */
   follow(changed: () => void): void {
     this.#listeners.add(changed);
     this.#timer ??= setTimeout(() => this.#poll(), bounds.certificatesPollMs).unref();
@@ -132,7 +133,7 @@ export class CertificateFiles {
       await this.#refresh();
       this.#failedReloads = 0;
     } catch (error) {
-      // Files are replaced one after the other, and may fit together again in a moment.
+      // The files are replaced one at a time, so the mismatch may be temporary.
       this.#failedReloads += 1;
       this.#reloadError = reasonOf(error);
       if (this.#failedReloads === FAILED_RELOADS_BEFORE_WARNING) {
@@ -148,7 +149,7 @@ export class CertificateFiles {
     }
   }
 
-  /** Warns once a day, starting some time before, and at the moment of the expiry. */
+  /** Logs a daily warning as the certificate's expiry approaches, and another when it expires. */
   #warnOfExpiry(): void {
     const nowMs = Date.now();
     const leftMs = this.#read.expiresMs - nowMs;
@@ -235,8 +236,8 @@ async function textsOf(paths: CertificatePaths, flags: string): Promise<Texts> {
 }
 
 /**
- * The current versions of the files; undefined if one changed a moment ago, as it may change again within the
- * same clock tick.
+ * Returns a fingerprint of the files' current versions. Returns undefined if a file has only just changed,
+ * because it could change again without getting a new timestamp.
  */
 async function changesOf(paths: CertificatePaths): Promise<string | undefined> {
   const given = kinds.map((kind) => paths[kind]).filter((path) => path !== "");

@@ -16,10 +16,9 @@ interface Counts {
 }
 
 /**
- * Limits the connections of each port to a share of the files that the process may have open. Otherwise
- * anybody who can reach a port could stop the node, without even authenticating: it cannot write its log
- * without files. One address, or IPv6 network, may have most of a port's share, but leaves the rest to
- * others.
+ * Limits each port's connections to a share of the process's file descriptors. Otherwise unauthenticated
+ * clients could exhaust them and stop the node from writing its log. A single address or IPv6 network may use
+ * most of a port's share, but not all of it.
  */
 export class ConnectionBounds {
   /** Refused connections, by port. */
@@ -70,7 +69,7 @@ export class ConnectionBounds {
     const left = Math.max(0, this.#filesMax - filesOfNode);
     const ports = Object.keys(connectionsShares).length;
     const least = Math.max(1, Math.min(connectionsMin, Math.floor(left / ports)));
-    // Shares apply to what remains after the minimum of the other ports.
+    // Reserve the minimum for each of the other ports, and apply the share to the remainder.
     const shared = Math.max(0, left - (ports - 1) * connectionsMin);
     const max = Math.max(least, Math.floor(shared * connectionsShares[port]));
     const counts = { max, all: 0, byNetwork: new Map<string, number>() };
@@ -91,7 +90,7 @@ export class ConnectionBounds {
   }
 }
 
-/** How many files this process may have open, as Linux reports it; elsewhere the usual limit. */
+/** Returns the process's open-file limit on Linux, and a typical default elsewhere. */
 function openFilesMax(): number {
   try {
     const limits = readFileSync("/proc/self/limits", "utf8");

@@ -18,7 +18,10 @@ export class Connections {
     this.#logger = logger;
   }
 
-  /** Keeps a connection; or, if the other side's certificate is revoked, ends it and returns the reason. */
+  /**
+   * Starts tracking a connection. If the remote certificate is revoked, closes the connection instead and
+   * returns the reason.
+   */
   admit(socket: TLSSocket, revocations: RevocationLists): string | undefined {
     const certificate = socket.getPeerX509Certificate();
     if (certificate === undefined) return undefined;
@@ -29,7 +32,7 @@ export class Connections {
     return undefined;
   }
 
-  /** Ends connections whose certificates have been revoked since. */
+  /** Closes the connections whose certificates are now revoked. */
   recheck(revocations: RevocationLists): void {
     this.#loggedSerials.clear();
     for (const [socket, certificate] of [...this.#open]) this.#endRevoked(socket, certificate, revocations);

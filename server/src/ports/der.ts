@@ -15,7 +15,7 @@ export function* derValues(bytes: Uint8Array): Generator<DerValue> {
   for (let at = 0; at < bytes.length; ) {
     const tag = bytes[at] ?? 0;
     const short = bytes[at + 1] ?? 0;
-    // For more than 127 bytes, this byte tells how many others hold the length.
+    // For lengths above 127, this byte gives the number of length bytes that follow.
     const lengthBytes = short < 0x80 ? 0 : short & 0x7f;
     let length = lengthBytes === 0 ? short : 0;
     for (let i = 0; i < lengthBytes; i++) length = length * 256 + (bytes[at + 2 + i] ?? 0);

@@ -4,8 +4,8 @@ import type { Server } from "node:net";
 import { bounds } from "../bounds.js";
 
 /**
- * Listens at every address of a host: a name such as localhost may have an IPv4 and an IPv6 address, and the
- * machine may lack one of them. Rejects if it can listen at none.
+ * Listens on every address that the host resolves to. Rejects only if all of them fail, because a name such
+ * as localhost may resolve to IPv4 and IPv6 on a machine that supports only one.
  */
 export async function listenAt(host: string, port: number, open: () => Server): Promise<Server[]> {
   const addresses = await lookup(host, { all: true });

@@ -45,7 +45,7 @@ function frame(type: number, flags: number, stream: number, content = Buffer.all
   return Buffer.concat([head, content]);
 }
 
-/** A request that ends with its headers: POST, http, the path, and more. */
+/** Builds a POST request without a body, with the given path and extra headers. */
 const request = (stream: number, path: string, ...more: Buffer[]): Buffer =>
   frame(1, 0x5, stream, Buffer.concat([Buffer.from([0x83, 0x86, 0x04]), text(path), ...more]));
 const text = (value: string): Buffer => Buffer.concat([Buffer.from([value.length]), Buffer.from(value)]);

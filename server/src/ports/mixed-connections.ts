@@ -6,9 +6,8 @@ import { awaitRequest } from "./authority/first-request.js";
 import { PREFACE } from "./authority/frames.js";
 
 /**
- * Passes connections on by the first bytes that their clients send: HTTP/2 to `grpc`, anything else to
- * `http`. So one port serves both, with or without TLS. A client that sends nothing is disconnected after a
- * while.
+ * Routes connections by their first bytes: HTTP/2 to `grpc`, anything else to `http`. This lets one port
+ * serve both, with or without TLS. A client that sends nothing is disconnected after a timeout.
  */
 export class MixedConnections {
   readonly #grpc: (connection: Duplex) => void;

@@ -26,7 +26,7 @@ afterEach(() => {
   for (const end of ends.splice(0)) end();
 });
 
-/** The peer port of member 2, without a node behind it. Frames end at `proxy`, if there is one. */
+/** Starts the peer port of member 2 without a node. Framed connections go to `proxy`, if given. */
 async function peerPort(proxy?: (frames: Socket) => void) {
   const holder = createServer().listen(0, "127.0.0.1");
   await once(holder, "listening");

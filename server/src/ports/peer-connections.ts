@@ -3,8 +3,8 @@ import { bounds } from "../bounds.js";
 import { PREFACE } from "../transport/frames/frames.js";
 
 /**
- * Passes the connections of the peer port on by their first byte: frames to `frames`, anything else to
- * `grpc`. A caller that sends nothing is disconnected after a while.
+ * Routes peer connections by their first byte: the framed protocol to `frames`, anything else to `grpc`. A
+ * caller that sends nothing is disconnected after a timeout.
  */
 export class PeerConnections {
   readonly #grpc: (socket: Socket) => void;

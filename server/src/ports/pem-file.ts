@@ -10,7 +10,9 @@ const contents: Readonly<Record<PemFile, PemKind>> = {
   crl: "revocation list",
 };
 
-/** The contents of one of a port's files, in PEM. @throws Error that says what is wrong with the file. */
+/**
+ * Returns the PEM text of one of a port's files. @throws Error that describes what is wrong with the file.
+ */
 export function pemOf(bytes: Buffer, file: PemFile): string {
   return read(bytes, contents[file]);
 }

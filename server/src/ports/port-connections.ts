@@ -9,7 +9,7 @@ import { PeerConnections } from "./peer-connections.js";
 import { eachSession } from "./sessions.js";
 import { widenWindows } from "./windows.js";
 
-/** Takes the connections of a port, after TLS if it has that. */
+/** Receives a port's connections, after the TLS handshake if TLS is enabled. */
 export interface PortConnections {
   add(socket: Socket): void;
   /** Closes the connections that have not been dispatched yet. */

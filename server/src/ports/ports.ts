@@ -26,13 +26,13 @@ export interface Ports {
   readonly refusedConnections: ReadonlyMap<string, number>;
   /** When the certificates in use expire, in milliseconds since 1970, by port name. */
   expiries(): ReadonlyMap<string, number>;
-  /** The condition of the TLS files of a port, by its name. */
+  /** Returns the status of the named port's TLS files. */
   filesOf(port: string): FilesCondition;
-  /** Stops accepting gRPC connections, and stops following the files. */
+  /** Stops accepting gRPC connections and watching the certificate files. */
   close(): void;
 }
 
-/** @throws ConfigurationError when certificates are missing, cannot be read, or do not fit together. */
+/** @throws ConfigurationError if certificate files are missing, unreadable or inconsistent. */
 export async function openPorts(options: ServerOptions, logger: Logger): Promise<Ports> {
   const { clientTlsCert, clientTlsKey, clientTlsCa, clientTlsCrl } = options;
   const { peerTlsCert, peerTlsKey, peerTlsCa, peerTlsCrl } = options;
@@ -84,7 +84,10 @@ export async function openPorts(options: ServerOptions, logger: Logger): Promise
   };
 }
 
-/** The certificate files of a port; undefined if it has none. `flags` is the prefix of its options. */
+/**
+ * Opens a port's certificate files, or returns undefined if none are configured. `flags` is the prefix of the
+ * port's options.
+ */
 async function certificateFiles(
   paths: CertificatePaths,
   flags: string,

@@ -5,26 +5,28 @@ import { type DerValue, derTag, derValues } from "./der.js";
 
 const noValue: DerValue = { tag: 0, content: new Uint8Array() };
 
-/** The tag of a list's extensions, and the one that names its signer's key (RFC 5280, section 5.2.1). */
+/**
+ * Identifiers of a CRL's extensions field and of its authority key identifier extension (RFC 5280, section
+ * 5.2.1).
+ */
 const EXTENSIONS_TAG = 0xa0;
 const KEY_ID_EXTENSION = "551d23";
 const KEY_ID_TAG = 0x80;
 
 /**
- * The certificates that their authorities have revoked. A list stays in force even after the date of its next
- * update: a forgotten list must not stop a cluster.
+ * A set of certificate revocation lists. A list stays in force past its next-update date, so that forgetting
+ * to renew it does not stop the cluster.
  */
 export class RevocationLists {
   /** The revoked certificates, identified by issuer and serial number. */
   readonly #revoked = new Set<string>();
   readonly #authorities: readonly X509Certificate[];
-  /** For each list, whether one of the authorities made it. */
+  /** For each list, whether one of the configured CAs issued it. */
   readonly #areOwn: boolean[] = [];
 
   /**
-   * Reads any number of lists in PEM; "" for none. `authorities` are the trusted ones, and any intermediate
-   * ones.
-   * @throws Error if the text is too large or damaged, or holds anything but lists.
+   * Parses zero or more PEM revocation lists. `authorities` are the trusted CAs and any intermediate ones.
+   * @throws Error if the text is too large, is malformed, or contains anything other than revocation lists.
    */
   constructor(pem: string, authorities: readonly X509Certificate[]) {
     this.#authorities = authorities;
@@ -49,7 +51,7 @@ export class RevocationLists {
     return this.#areOwn.length > 0 && !this.#areOwn.includes(true);
   }
 
-  /** How many certificates the lists name. */
+  /** Total number of revoked certificates. */
   get count(): number {
     return this.#revoked.size;
   }
@@ -71,7 +73,8 @@ export class RevocationLists {
   }
 
   /**
-   * Whether the certificate, one that was sent with it, or every possible issuer of one of these is revoked.
+   * Whether any certificate in the presented chain is revoked, either directly or because all of its possible
+   * issuers are.
    */
   revokes(certificate: X509Certificate): boolean {
     if (this.#revoked.size === 0) return false;
@@ -112,7 +115,7 @@ function subjectOf(der: Uint8Array): string {
   return nameText(subject.content);
 }
 
-/** The signed fields of a certificate, from its serial number on. */
+/** Returns a certificate's signed fields, starting with the serial number. */
 function fieldsOf(der: Uint8Array): DerValue[] {
   const [certificate = noValue] = derValues(der);
   const [signed = noValue] = derValues(certificate.content);
@@ -136,7 +139,10 @@ function keyIdOf(extensions: DerValue): Buffer {
   return Buffer.of();
 }
 
-/** A name as text, however its parts are encoded: an authority may encode it differently in a list. */
+/**
+ * Converts a distinguished name to text that is independent of its string encoding, which may differ between
+ * a certificate and a revocation list.
+ */
 function nameText(name: Uint8Array): string {
   let text = "";
   for (const part of derValues(name)) {

@@ -70,7 +70,7 @@ YOOJ8t2phrvvy/0kq15sYQ==
 `,
 };
 
-/** An authority revoked the certificate of an intermediate one, which had signed cay's. */
+/** A chain in which the root CA has revoked the intermediate CA that signed cay's certificate. */
 export const between = {
   authority: `-----BEGIN CERTIFICATE-----
 MIIBhTCCASugAwIBAgIUC78AfE7z1sL5OI1Ib3/mfii4XVswCgYIKoZIzj0EAwIw
@@ -121,7 +121,10 @@ syBJBpQoipSk8Baq7U4CIE14WmL3XQkE8GKx5Z3sJO5136kIcly7VDx7XUvUxqJs
 `,
 };
 
-/** An authority of `quorate cert init` with its list, and the list of another one of the same name. */
+/**
+ * A CA created by `quorate cert init`, its revocation list, and the list of a different CA with the same
+ * name.
+ */
 export const namesakes = {
   authority: `-----BEGIN CERTIFICATE-----
 MIIBbzCCARagAwIBAgIRAOM5BScwqMaFAwyoJfpysfEwCgYIKoZIzj0EAwIwFTET

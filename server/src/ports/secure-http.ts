@@ -6,12 +6,12 @@ import { bounds } from "../bounds.js";
 import type { CertificateFiles } from "./certificate-files.js";
 
 /**
- * The HTTP port with TLS. Anybody may connect without a certificate, as a supervisor's probes do; `trusts`
- * tells who showed a valid one.
+ * The HTTP port with TLS. Clients such as health probes may connect without a certificate; `trusts` reports
+ * whether a client presented a valid one.
  */
 export class SecureHttp {
   readonly #files: CertificateFiles;
-  /** The certificates that connections first showed: Node.js reports the issuers only once. */
+  /** Caches each connection's client certificate, because Node.js returns its issuer chain only once. */
   readonly #shown = new WeakMap<TLSSocket, X509Certificate>();
 
   constructor(files: CertificateFiles) {
@@ -38,10 +38,7 @@ export class SecureHttp {
     return server;
   }
 
-  /**
-   * Whether the client of a connection may see everything: it showed a valid certificate, or none is
-   * requested.
-   */
+  /** Whether the client presented a valid certificate, or none is required. */
   trusts(socket: unknown): boolean {
     if (!this.#files.requiresClientCertificate) return true;
     if (!(socket instanceof TLSSocket) || !socket.authorized) return false;

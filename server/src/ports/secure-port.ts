@@ -23,8 +23,8 @@ const preferred: NonNullable<TlsOptions["ALPNCallback"]> = ({ protocols }) =>
   ["h2", "http/1.1"].find((known) => protocols.includes(known));
 
 /**
- * A port with TLS. New connections use the current certificates of the files; existing ones stay open unless
- * theirs are revoked.
+ * A port with TLS. New connections use the most recently loaded certificates. Existing connections stay open
+ * unless their certificates are revoked.
  */
 export class SecurePort implements Port {
   readonly #files: CertificateFiles;
@@ -73,7 +73,10 @@ export class SecurePort implements Port {
     });
   }
 
-  /** Passes on the connections of clients that showed a valid certificate, or all if none is required. */
+  /**
+   * Creates a TLS server that passes connections to `accept`. If client certificates are required, only
+   * clients with a valid one are passed on.
+   */
   #securedServer(accept: (socket: TLSSocket) => void, protocols: TlsOptions): TlsServer {
     const secured = createServer({
       ...this.#files.current.context,

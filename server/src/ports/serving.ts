@@ -37,7 +37,7 @@ function cannotListen(address: string, flag: string, cause: unknown): Configurat
   return new NotThereYet(`cannot listen on ${address} (${flag}): ${why}`, { cause });
 }
 
-/** Lets calls in progress finish, but not for ever: a client may keep its connection open. */
+/** Waits for in-flight calls to finish, with a timeout in case a client keeps its connection open. */
 export async function shutdown(server: GrpcServer): Promise<void> {
   await new Promise<void>((resolve) => {
     const forced = setTimeout(() => {

@@ -29,14 +29,14 @@ const EXIT_FATAL = 1;
 const EXIT_UNUSABLE = 2;
 const EXIT_REFUSED = 3;
 
-/** The command line, without the leading `server` of `quorate server`. */
+/** Returns the command-line arguments, without the leading `server` of `quorate server`. */
 function ownArguments(): string[] {
   const args = process.argv.slice(2);
   return args[0] === "server" ? args.slice(1) : args;
 }
 
 async function main(storage: NodeStorage): Promise<void> {
-  // Only its user may read what this process creates: keys and values may be secrets.
+  // Make new files private to the owner, because keys and values may be secrets.
   process.umask(0o077);
   const slips: string[] = [];
   const options = await readOptions(ownArguments(), process.env, (slip) => slips.push(slip));
@@ -102,8 +102,8 @@ async function serve(
   process.on("SIGTERM", stop);
   process.on("SIGINT", stop);
   process.on("SIGHUP", (signal) => {
-    // The terminal was closed, so nobody watches the node any more. For services, SIGHUP is a request to
-    // reload files.
+    // With a terminal, SIGHUP means that it was closed, so stop. For a service, SIGHUP is a request to reload
+    // files.
     if (hasTerminal) stop(signal);
     else
       logger.info(
@@ -134,7 +134,7 @@ async function serve(
   disablePretenuring();
 }
 
-/** Scheduled backups, if configured; their code is loaded only then. */
+/** Loads the scheduled backup code, if backups are configured. */
 async function backingUp(options: ServerOptions, logger: Logger): Promise<ServerExtras["backUp"]> {
   const { backupDir: directory, backupEveryMs: everyMs, backupsKept: kept } = options;
   if (directory === "") return undefined;
@@ -143,14 +143,14 @@ async function backingUp(options: ServerOptions, logger: Logger): Promise<Server
   return (node) => new ScheduledBackups({ node, directory, everyMs, kept, spareBytes, logger });
 }
 
-/** Verifies tokens of `--jwt-issuer`, if there is one; its code is loaded only then. */
+/** Loads the JWT verifier, if `--jwt-issuer` is set. */
 async function issuerOf(options: ServerOptions, logger: Logger): Promise<Issuer | undefined> {
   if (options.jwtIssuer === "") return undefined;
   const { IssuedTokens } = await import("../operations/auth/issued-tokens.js");
   return await IssuedTokens.open(options, logger);
 }
 
-/** Tracing, if OpenTelemetry's standard variables ask for it; its libraries are loaded only then. */
+/** Loads and starts tracing, if OpenTelemetry's standard environment variables enable it. */
 async function tracingOf(node: string, logger: Logger): Promise<Tracing | undefined> {
   const wanted = tracesWanted(process.env);
   if (wanted === "no") return undefined;
@@ -164,11 +164,14 @@ async function tracingOf(node: string, logger: Logger): Promise<Tracing | undefi
 
 /** Returns the underlying operating system error, if there is one, and otherwise the error itself. */
 function told(error: unknown, { dataDir, name }: ServerOptions): unknown {
-  // The system may also refuse a port, but that does not concern the data directory.
+  // Binding a port can also fail with a system error, which must not be blamed on the data directory.
   return error instanceof ConfigurationError ? error : (SystemRefusal.of(error, dataDir, name) ?? error);
 }
 
-/** Exits with the reason on stderr for people, and in the JSON log for collectors that read only that. */
+/**
+ * Reports the error and exits. It is written both as plain text on stderr and to the JSON log, for collectors
+ * that read only JSON.
+ */
 function refuse(error: unknown, { logFormat }: ServerOptions, logger: Logger): never {
   if (logFormat === "json") logger.fatal(describe(error));
   return end(error);
@@ -198,8 +201,8 @@ export function runServer(storage: NodeStorage): void {
 }
 
 /**
- * Undefined if none is configured. Throws ConfigurationError if it cannot be written: a node must not run
- * without its audit log.
+ * Opens the audit log, or returns undefined if none is configured. Throws ConfigurationError if it is not
+ * writable, because a node must not run without its audit log.
  */
 function openAuditLog({ auditLog: file, dataDir }: ServerOptions, logger: Logger): AuditLog | undefined {
   if (file === "") return undefined;

@@ -25,9 +25,9 @@ export interface ChaosCounts {
 }
 
 /**
- * Runs a cluster under loss, reordering, duplication, replay, partitions, crashes that lose what is not on
- * the disk, slow disks, log cuts, membership changes, transfers and leaders wrongly taken for dead, and
- * checks the guarantees of the paper's Figure 3 at each step.
+ * Runs a cluster under message loss, reordering, duplication and replay, partitions, crashes that lose
+ * unsynced data, slow disks, log compaction, membership changes, leadership transfers and false leader
+ * failure reports. Checks the safety properties in Figure 3 of the Raft paper after each step.
  */
 export class Chaos {
   readonly network: Network;
@@ -302,7 +302,7 @@ export class Chaos {
     }
   }
 
-  /** Followers have on disk every entry that the newest leader believes to be there. */
+  /** Checks that followers have persisted every entry that the latest leader counts as acknowledged. */
   #checkAcknowledged({ id, raft }: Node): void {
     const nodes = [...this.network.nodes.values()];
     if (!raft.isLeader || nodes.some((other) => other.raft.term > raft.term)) return;

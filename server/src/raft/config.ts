@@ -10,7 +10,7 @@ export interface RaftConfig {
    * leader.
    */
   readonly configuration: ConfigurationAt;
-  /** Ticks without a leader's message after which a follower stands for election, before jitter. */
+  /** The election timeout in ticks, before jitter is added. */
   readonly electionTicks: number;
   /** Ticks between a leader's heartbeats. */
   readonly heartbeatTicks: number;

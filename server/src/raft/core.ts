@@ -134,7 +134,7 @@ export class RaftCore {
     this.leaderContact = new LeaderContact(config);
   }
 
-  /** The newest configuration of the log, whether or not it is committed, as this node sees it. */
+  /** The membership according to the latest configuration in the log, whether or not it is committed. */
   get membership(): Membership {
     const { configuration } = this.log.configurations.newest;
     if (this.#membershipNow.configuration !== configuration) {
@@ -317,7 +317,7 @@ export class RaftCore {
     this.termStartIndex = 0;
     this.transfer = undefined;
     this.timeoutNowSentTo = new Set();
-    // A snapshot is sent in the name of a term's leader, so a node that no longer leads must not send one.
+    // Only the leader may send snapshots, so drop any that are pending.
     this.snapshotsTo = [];
     this.appendWaiting = false;
     this.readRoundWaiting = false;
@@ -333,7 +333,10 @@ export class RaftCore {
       this.early.drawTimeout() ?? electionTicks + Math.floor(random() * electionTicks * ELECTION_JITTER);
   }
 
-  /** A message from the current leader arrived: it is alive, even if its connections were closed before. */
+  /**
+   * Records a message from the current leader, which shows that it is alive even if its connections had
+   * closed.
+   */
   heardLeader(): void {
     if (!this.early.isLeaderGone) return;
     this.early.leaderHeard();
@@ -344,7 +347,7 @@ export class RaftCore {
     return this.ticksSinceElection >= this.#electionTimeoutTicks && this.ticks >= this.standsBackUntilTick;
   }
 
-  /** One tick of the leader's heartbeat clock; true when a heartbeat is due. */
+  /** Advances the heartbeat timer by one tick. Returns true if a heartbeat is due. */
   heartbeatDue(): boolean {
     this.#ticksSinceHeartbeat++;
     if (this.#ticksSinceHeartbeat < this.config.heartbeatTicks) return false;

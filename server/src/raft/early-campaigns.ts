@@ -16,24 +16,24 @@ const FIRST_DELAY = 1 / 20;
 const TURN = 1 / 16;
 /** Number of staggered campaign slots; in large clusters, the remaining voters share the last one. */
 const TURNS_MAX = 4;
-/** Random delay before the second campaign: time for an election on slow disks. */
+/** Bounds of the random delay before the second campaign, which leaves time for an election on slow disks. */
 const SECOND_DELAY_MIN = 1 / 5;
 const SECOND_DELAY_MAX = 1 / 2;
 
 type EarlyConfig = Pick<RaftConfig, "electionTicks" | "random">;
 
 /**
- * Elections that start before the election timeout. When a process ends, its kernel closes its connections at
- * once, so a follower that has lost both of its connections with the leader has reason to believe that the
- * leader is gone. It may be wrong: anything between the two nodes may have cut them. Safety does not depend
- * on it, since no node votes twice in a term, and neither reads nor leases assume a time without elections;
- * the only concern is not to disturb a live leader. A node that has just started knows no leader either: in a
- * new cluster, or after all nodes were down, there is none to wait for.
+ * Schedules campaigns that start before the election timeout. The kernel closes a process's connections as
+ * soon as it exits, so a follower that loses both connections with the leader suspects that the leader is
+ * dead. The suspicion may be wrong, since the network can also break connections. Safety is unaffected: no
+ * node votes twice in a term, and neither reads nor leases assume a period without elections. The only
+ * concern is not to disrupt a live leader. A node that has just started also campaigns early, because a new
+ * or fully restarted cluster has no leader to wait for.
  *
- * Invariants: a node considers its leader gone only because of its own connections or its own start, never
- * because of what another node says, and only until it hears from a leader again. So where a majority still
- * hears the leader, that majority refuses the pre-votes, and nothing changes. Each loss of a leader, and each
- * start, allows at most CAMPAIGNS_MAX of these campaigns, and none after a majority has refused.
+ * Invariants: a node suspects the leader only because of its own connections or its own startup, never
+ * because of another node's report, and only until it next hears from a leader. So if a majority still hears
+ * from the leader, it rejects the pre-votes and nothing changes. Each leader loss or startup allows at most
+ * CAMPAIGNS_MAX early campaigns, and none after a majority has rejected one.
  */
 export class EarlyCampaigns {
   readonly #config: EarlyConfig;
@@ -58,8 +58,8 @@ export class EarlyCampaigns {
   }
 
   /**
-   * The leader's connections were closed, or no leader is known yet. `turn` is this node's place among the
-   * remaining voters, from 0.
+   * Called when the leader's connections close, or at startup. `turn` is this node's zero-based rank among
+   * the remaining voters.
    */
   leaderGone(turn: number): void {
     this.#gone = true;
@@ -73,7 +73,7 @@ export class EarlyCampaigns {
     this.#left = 0;
   }
 
-  /** A campaign of this node begins. */
+  /** Records that this node has started a campaign. */
   campaigned(): void {
     if (this.#left > 0) this.#left--;
   }
@@ -93,7 +93,10 @@ export class EarlyCampaigns {
     this.#left = 0;
   }
 
-  /** Ticks until the next campaign; undefined to wait for an election timeout. */
+  /**
+   * Returns the number of ticks until the next early campaign, or undefined to use the normal election
+   * timeout.
+   */
   drawTimeout(): number | undefined {
     const { electionTicks, random } = this.#config;
     if (this.#left === 0) return undefined;

@@ -2,7 +2,7 @@ import type { RaftCore } from "./core.js";
 import type { RequestVote, RequestVoteResult } from "./message.js";
 import { broadcastAppend, maybeCommit } from "./replication.js";
 
-/** The election timer ran out: starts with a pre-vote (thesis, section 9.6). */
+/** Starts a campaign with a pre-vote when the election timer expires (thesis, section 9.6). */
 export function campaign(raft: RaftCore): void {
   if (raft.leader !== 0) raft.cause = raft.early.isLeaderGone ? "disconnection" : "silence";
   raft.early.campaigned();
@@ -15,7 +15,10 @@ export function campaign(raft: RaftCore): void {
   requestVotes(raft, "preVote");
 }
 
-/** The leader hands over (thesis, section 3.10): stands for election without a pre-vote. */
+/**
+ * Starts an election without a pre-vote, because the leader is transferring leadership (thesis, section
+ * 3.10).
+ */
 export function handleTimeoutNow(raft: RaftCore): void {
   if (!raft.isPromotable) return;
   raft.cause = "transfer";
@@ -76,8 +79,8 @@ function hasLiveLeader(raft: RaftCore): boolean {
 }
 
 /**
- * Raft paper, sections 5.2 and 5.4.1. A real request of a newer term has already moved this node to that
- * term.
+ * Handles a vote request (Raft paper, sections 5.2 and 5.4.1). Unless it is a pre-vote, this node has already
+ * adopted its term if that was newer.
  */
 export function handleRequestVote(raft: RaftCore, from: number, request: RequestVote): void {
   const upToDate = raft.log.isUpToDate(request.lastIndex, request.lastTerm);

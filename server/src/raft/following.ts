@@ -2,7 +2,9 @@ import type { RaftCore } from "./core.js";
 import { invariant } from "./invariant.js";
 import type { AppendEntries, Heartbeat, InstallSnapshot } from "./message.js";
 
-/** Raft paper, section 5.3, the receiver's side. The message is of the current term. */
+/**
+ * Handles AppendEntries on a follower (Raft paper, section 5.3). The message must be from the current term.
+ */
 export function handleAppendEntries(raft: RaftCore, from: number, append: AppendEntries): void {
   const { log } = raft;
   if (append.previousIndex < log.committed) {
@@ -48,9 +50,8 @@ export function handleHeartbeat(raft: RaftCore, from: number, heartbeat: Heartbe
 }
 
 /**
- * A snapshot was received in full. It replaces the log unless the log already holds the snapshot's last
- * entry. In that case later entries are kept, and the snapshot only shows that everything up to its last
- * entry is committed.
+ * Handles a fully received snapshot. It replaces the log, unless the log already contains the snapshot's last
+ * entry. In that case the log is kept, and only the commit index advances.
  */
 export function handleInstallSnapshot(raft: RaftCore, from: number, snapshot: InstallSnapshot): void {
   takeSnapshot(raft, snapshot);
@@ -73,7 +74,7 @@ export function takeSnapshot(raft: RaftCore, snapshot: InstallSnapshot): void {
     log.commitTo(position.index);
     return;
   }
-  // Votes already requested were requested for the old log, so the candidacy ends.
+  // Abandon any candidacy, because its vote requests described the old log.
   if (raft.role !== "follower") raft.becomeFollower(raft.term, 0);
   log.restore(position, snapshot.configuration);
   raft.snapshotToInstall = position;

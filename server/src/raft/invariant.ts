@@ -1,4 +1,4 @@
-/** A Raft invariant does not hold: a defect or corrupted data. The node must stop rather than go on. */
+/** Thrown when a Raft invariant is violated, which indicates a bug or corrupt data. The node must stop. */
 export class InvariantViolation extends Error {
   override readonly name = "InvariantViolation";
 }

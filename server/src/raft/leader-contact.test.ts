@@ -3,7 +3,7 @@ import type { Message } from "./index.js";
 import { LeaderContact } from "./leader-contact.js";
 import { Network } from "./network.test-support.js";
 
-/** More ticks than an election timeout and two heartbeats. */
+/** Longer than an election timeout plus two heartbeat intervals. */
 const TIMEOUT_TICKS = 15;
 
 describe("a follower whose responses do not reach its leader", () => {

@@ -14,15 +14,14 @@ const ORIGINS = 2 ** 32;
 type LeaderContactConfig = Pick<RaftConfig, "electionTicks" | "heartbeatTicks" | "random">;
 
 /**
- * Tracks whether the leader that a follower hears also receives the follower's messages. Each direction
- * between two nodes has its own connection, and one may fail alone. Every answer to a heartbeat carries the
- * follower's tick, and the leader's next heartbeat echoes the last one that it received. So the follower
- * measures on its own clock, and late, duplicated or reordered heartbeats cannot mislead it.
+ * Tracks, on a follower, whether the leader receives the follower's messages. Each direction has its own
+ * connection, which can fail independently. Every heartbeat response carries the follower's tick, and the
+ * leader's next heartbeat echoes the last one received. The follower thus measures on its own clock, so late,
+ * duplicated or reordered heartbeats cannot mislead it.
  *
- * Invariant: if heartbeats of the current leader arrive, but the leader has received nothing that the
- * follower sent within an election timeout and two heartbeat intervals, the follower detects it. It then
- * answers no request as if it had a leader, but keeps following: the cluster has a leader, and an election
- * that this node could not win would only disturb it.
+ * Invariant: if heartbeats arrive, but nothing that the follower sent in the last election timeout plus two
+ * heartbeat intervals has reached the leader, the follower detects it. It then treats requests as if there
+ * were no leader, but does not campaign, because it could not win and would only disrupt the cluster.
  */
 export class LeaderContact {
   readonly #timeoutTicks: number;
@@ -53,7 +52,7 @@ export class LeaderContact {
     this.isStalled = false;
   }
 
-  /** The number to send for the leader to echo. */
+  /** Converts a tick to the value that is sent for the leader to echo. */
   numberOf(tick: number): number {
     return this.#origin + tick;
   }

@@ -2,21 +2,22 @@ import type { HardState, LogEntry, LogPosition } from "./entry.js";
 
 /** The durable log as Raft reads it. Declared here, implemented by the storage; writes go through Ready. */
 export interface LogStorage {
-  /** The hard state as last persisted; term 0, vote 0 on a new node. */
+  /** Returns the last persisted hard state. On a new node, term and vote are 0. */
   hardState(): HardState;
   /**
    * The position just before the first retained entry, set by log compaction or a snapshot install. Initially
    * index 0, term 0.
    */
   start(): LogPosition;
-  /** Index of the last entry; start().index when there is none. */
+  /** Returns the index of the last entry, or start().index if the log is empty. */
   lastIndex(): number;
-  /** Term of an entry between start().index and lastIndex(), both included. */
+  /** Returns the term of an entry from start().index to lastIndex(), inclusive. */
   term(index: number): number;
   /**
-   * Entries from `low` to `high`, both included and present: at least one, then as many as fit in `bytesMax`.
+   * Returns the entries from `low` to `high` inclusive, which must exist. The result is limited to
+   * `bytesMax`, but has at least one entry.
    */
   entries(low: number, high: number, bytesMax: number): LogEntry[];
-  /** Every entry of kind "configuration", in order. Read once, when Raft starts. */
+  /** Returns all configuration entries, in order. Called once, when Raft starts. */
   configurations(): LogEntry[];
 }

@@ -73,7 +73,7 @@ export class RaftLog {
     return last === undefined ? this.#storedTerm(this.lastIndex) : last.term;
   }
 
-  /** Term of the entry at `index`; undefined beyond either end of the log. */
+  /** Returns the term of the entry at `index`, or undefined if the index is outside the log. */
   term(index: number): number | undefined {
     if (index < this.#startPosition.index || index > this.lastIndex) return undefined;
     const cached = this.#cache[index - this.#cacheStart];
@@ -91,9 +91,8 @@ export class RaftLog {
   }
 
   /**
-   * Entries from `low` to `high`: at least one if there is any, then as many as fit in `bytesMax`. One call
-   * reads either from the storage or from memory, never from both, so the result may end where the cache
-   * begins.
+   * Returns the entries from `low` to `high`, limited to `bytesMax` but at least one if any exists. A call
+   * reads from either storage or the cache, so the result may end where the cache begins.
    */
   entries(low: number, high: number, bytesMax: number): LogEntry[] {
     if (low > high) return [];
@@ -110,7 +109,7 @@ export class RaftLog {
     return this.#cache.slice(from, to);
   }
 
-  /** Total data bytes of the entries from `low` to `high`, whether in memory or in the storage. */
+  /** Returns the total data size of the entries from `low` to `high`, whether cached or in storage. */
   bytes(low: number, high: number): number {
     let bytes = 0;
     for (let at = low; at <= high; ) {
@@ -166,8 +165,8 @@ export class RaftLog {
   }
 
   /**
-   * The highest index at or below `index` whose term is at most `term`: the last one at which two logs may
-   * agree.
+   * Returns the highest index at or below `index` whose term is at most `term`. This is the last index at
+   * which two logs may agree.
    */
   lastIndexAtMostTerm(index: number, term: number): LogPosition {
     let candidate = Math.min(index, this.lastIndex);
@@ -206,8 +205,8 @@ export class RaftLog {
   }
 
   /**
-   * A batch and all earlier ones are durable; `position` is the batch's last entry. Entries truncated since
-   * do not count, even if the log holds an equal entry again: that one is still being written.
+   * Marks the batch that ends at `position`, and all earlier batches, as durable. Entries truncated in the
+   * meantime are excluded even if identical ones were appended again, because those are still being written.
    */
   persistedTo(position: LogPosition): void {
     const at = this.#writing.findIndex(
@@ -281,7 +280,7 @@ export class RaftLog {
 }
 
 /**
- * Maximum number of entries kept in memory once applied, however small: each is a batch, so this is some ten
- * thousand commands.
+ * Maximum number of applied entries cached in memory, regardless of size. Each entry is a batch, so this is
+ * tens of thousands of commands.
  */
 const CACHE_ENTRIES_MAX = 4_096;

@@ -67,8 +67,8 @@ export interface RequestVote {
   readonly term: number;
   readonly preVote: boolean;
   /**
-   * The leader itself asked for this election, so voters do not refuse because it is alive (thesis, section
-   * 4.2.3).
+   * Set if the leader requested this election. Voters then consider the request even though they have a live
+   * leader (thesis, section 4.2.3).
    */
   readonly transfer: boolean;
   readonly lastIndex: number;
@@ -93,7 +93,7 @@ export interface ReadIndexResult {
   readonly kind: "readIndexResult";
   readonly context: number;
   readonly index: number;
-  /** The node asked is not the leader, or cannot confirm that it is. */
+  /** Set if the responder is not the leader or cannot confirm its leadership. */
   readonly rejected: boolean;
 }
 
@@ -110,7 +110,7 @@ export interface InstallSnapshot {
   readonly configuration: ConfigurationAt;
 }
 
-/** The leader hands over: stand for election at once (thesis, section 3.10). */
+/** Tells the target of a leadership transfer to start an election immediately (thesis, section 3.10). */
 export interface TimeoutNow {
   readonly kind: "timeoutNow";
   readonly term: number;

@@ -12,7 +12,7 @@ import {
 } from "./index.js";
 import { MemoryStorage } from "./storage.test-support.js";
 
-/** A reproducible source of numbers in [0, 1): mulberry32. */
+/** Returns a seeded generator of numbers in [0, 1), using mulberry32. */
 export function seeded(seed: number): () => number {
   let state = seed >>> 0;
   return () => {
@@ -44,7 +44,7 @@ export interface Node {
   readonly id: number;
   raft: Raft;
   readonly storage: MemoryStorage;
-  /** Whether its disk writes only when the test says so. */
+  /** Whether disk writes complete only when the test flushes them. */
   slow: boolean;
   /** Writes not yet done, oldest first. A crash loses them. */
   disk: DiskWork[];
@@ -60,7 +60,7 @@ export interface Node {
 export const encode = (text: string): Uint8Array => Uint8Array.from(text, (char) => char.charCodeAt(0));
 export const decode = (data: Uint8Array): string => String.fromCharCode(...data);
 
-/** An entry as text: enough to tell any two apart. */
+/** Formats an entry as a string that identifies it uniquely. */
 export const inWords = ({ term, kind, data }: LogEntry): string => `${term}:${kind}:${decode(data)}`;
 
 const member = (id: number, role: "voter" | "learner"): Configuration["members"][number] => ({
@@ -70,7 +70,7 @@ const member = (id: number, role: "voter" | "learner"): Configuration["members"]
   role,
 });
 
-/** Some nodes and the messages between them: nothing moves unless the test says so. */
+/** A simulated network of Raft nodes. The test drives all ticks and message deliveries. */
 export class Network {
   readonly nodes = new Map<number, Node>();
   /** Caches decoded configuration entries, which the invariant checks read at every step. */
@@ -140,7 +140,7 @@ export class Network {
     return [...this.nodes.values()].filter(({ alive }) => alive).map(({ id }) => id);
   }
 
-  /** The configuration at `index`, as a node's state machine knows it. */
+  /** Returns the configuration at `index` according to a node's state machine. */
   configurationAt(node: Node, index: number): ConfigurationAt {
     for (let at = index; at > 0; at--) {
       const entry = node.applied.get(at);
@@ -184,7 +184,7 @@ export class Network {
     }
   }
 
-  /** Does all the work that a node asks for, except the writes of a slow disk. */
+  /** Processes a node's pending Readys. Writes to a slow disk stay queued. */
   work(id: number): void {
     const node = this.node(id);
     while (node.alive && node.raft.hasReady) this.#takeReady(node);
@@ -196,7 +196,7 @@ export class Network {
     if (ready.persist !== undefined || ready.afterPersist.length > 0) {
       node.disk.push({ persist: ready.persist, afterPersist: ready.afterPersist });
     }
-    // Messages that wait for no write are not held up.
+    // Messages that do not depend on a pending write are sent immediately.
     if (!node.slow || node.disk.every(({ persist }) => persist === undefined)) this.flush(node.id);
     for (const entry of ready.committed) this.#apply(node, entry);
     node.reads.push(...ready.reads);
@@ -311,7 +311,7 @@ export class Network {
     return this.node(leader).raft.changeMembership({ kind: "addLearner", id, name, address });
   }
 
-  /** The commands that a node applied. */
+  /** Returns the commands that a node has applied. */
   commands(id: number): string[] {
     return [...this.node(id).applied.values()]
       .filter(({ kind }) => kind === "commands")

@@ -100,7 +100,7 @@ export class Progress {
     this.#snapshotPauseTicks = Math.min(2 * this.#snapshotPauseTicks + 1, SNAPSHOT_PAUSE_TICKS_MAX);
   }
 
-  /** The member was removed by the configuration at `removalIndex`. */
+  /** Marks the member as removed by the configuration entry at `removalIndex`. */
   leave(removalIndex: number): void {
     this.standing = "leaving";
     this.removalIndex = removalIndex;
@@ -117,7 +117,9 @@ export class Progress {
     this.#clearWindow();
   }
 
-  /** An AppendEntries ending at `lastIndex` was sent; `bytes` is undefined if it had no entries. */
+  /**
+   * Records that an AppendEntries ending at `lastIndex` was sent. `bytes` is undefined if it had no entries.
+   */
   sent(lastIndex: number, bytes: number | undefined): void {
     if (this.state === "probe") {
       this.#probeSent = true;
@@ -128,7 +130,9 @@ export class Progress {
     }
   }
 
-  /** The follower acknowledged all entries up to `index`. Returns whether `matchIndex` advanced. */
+  /**
+   * Records that the follower acknowledged all entries up to `index`. Returns whether `matchIndex` advanced.
+   */
   accepted(index: number): boolean {
     let answered = 0;
     for (const sent of this.#inflight) {
@@ -148,13 +152,13 @@ export class Progress {
   }
 
   /**
-   * The follower rejected an AppendEntries whose previous index was `rejectedIndex`. Returns false for a
-   * stale rejection: nothing is sent in reply, and replication continues with the next heartbeat answer.
+   * Handles the rejection of an AppendEntries whose previous index was `rejectedIndex`. Returns false if the
+   * rejection is stale; nothing is sent then, and replication resumes with the next heartbeat response.
    *
-   * A follower that rejects entries it once acknowledged has lost its disk. `matchIndex` never goes back,
-   * since commits rest on it. So such a node keeps rejecting, one message per heartbeat, and is not silently
-   * refilled as if it had lost nothing. It is recognized by the identity of its data directory, and comes
-   * back under a new id.
+   * A follower that rejects entries it once acknowledged has lost its data. `matchIndex` never decreases,
+   * because commits depend on it, so such a follower keeps rejecting one message per heartbeat instead of
+   * being silently repopulated. It is detected by the identity of its data directory and must rejoin under a
+   * new ID.
    */
   rejected(rejectedIndex: number, nextIndex: number): boolean {
     if (this.state === "replicate") {
@@ -169,9 +173,9 @@ export class Progress {
   }
 
   /**
-   * A heartbeat was answered: returns whether to resend a message that may have been lost. True at most once
-   * per periodic heartbeat: reads cause many more heartbeats, and resending on each would repeat messages
-   * that are merely slow.
+   * Called for each heartbeat response. Returns whether to resend a message that may have been lost. This is
+   * true at most once per periodic heartbeat, because reads trigger many extra heartbeats and resending on
+   * each would duplicate messages that are merely slow.
    */
   resume(): boolean {
     if (!this.mayResume || this.heardAtTick < this.#snapshotAtTick) return false;

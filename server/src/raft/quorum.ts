@@ -2,8 +2,8 @@ import type { RaftCore } from "./core.js";
 import type { Progress } from "./progress.js";
 
 /**
- * The highest value that a majority of the voters has reached, `own` being this node's. Learners and members
- * that are leaving do not count, nor does a leader that removed itself (thesis, section 4.2.2).
+ * Returns the highest value that a majority of the voters has reached. `own` is this node's value. Learners,
+ * leaving members and a leader that removed itself do not count (thesis, section 4.2.2).
  */
 export function majorityReached(
   raft: RaftCore,

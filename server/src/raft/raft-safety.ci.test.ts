@@ -27,7 +27,7 @@ describe("safety under faults (paper, Figure 3)", () => {
       total.reads += counts.reads;
       total.disconnections += counts.disconnections;
     }
-    // A run in which nothing happened proves nothing.
+    // Check that the runs made enough progress for the safety checks to be meaningful.
     expect(total.applied).toBeGreaterThan(SEEDS * 15);
     expect(total.terms).toBeGreaterThan(SEEDS * 3);
     expect(total.changes).toBeGreaterThan(SEEDS);

@@ -442,7 +442,7 @@ describe("replication", () => {
 
   test("uncommitted bytes drop to zero once the entries from before and after a restart are committed", () => {
     const network = restarted();
-    // The new leader's first commit covers entries that only its storage has, and others that its memory has.
+    // The new leader's first commit covers both entries that are only in storage and entries that are cached.
     network.lost = isKind("appendEntriesResult");
     network.elect(1);
     for (let i = 0; i < 5; i++) network.propose(1, "x".repeat(10));

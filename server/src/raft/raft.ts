@@ -188,12 +188,12 @@ export class Raft {
     return this.#core.configurationIndex;
   }
 
-  /** The configuration in effect at a log index that is not below the log's start. */
+  /** Returns the configuration in effect at `index`, which must not precede the start of the log. */
   configurationAsOf(index: number): ConfigurationAt {
     return this.#core.log.configurations.asOf(index);
   }
 
-  /** What this node, if it leads, knows about the other members; empty otherwise. */
+  /** Returns the status of each follower, or an empty list if this node is not the leader. */
   followers(): FollowerStatus[] {
     return Array.from(this.#core.progress, ([id, progress]) => ({
       id,
@@ -261,8 +261,8 @@ export class Raft {
   }
 
   /**
-   * Appends encoded commands to the log, if this node leads; with `anyway`, even beyond the limit on
-   * uncommitted bytes.
+   * Appends encoded commands to the log if this node is leader. `anyway` bypasses the limit on uncommitted
+   * bytes.
    */
   propose(data: Uint8Array, anyway = false): Proposal {
     const core = this.#core;
@@ -315,31 +315,30 @@ export class Raft {
     else core.refuseRead(core.config.id, context);
   }
 
-  /** The transport lost messages to `peer`: probes again for where its log matches. */
+  /** Reports that messages to `peer` were lost, so that the leader probes its log position again. */
   reportUnreachable(peer: number): void {
     const progress = this.#core.progress.get(peer);
     if (progress?.state === "replicate") progress.becomeProbe();
   }
 
-  /** The connection that carries entries to `peer` broke. */
+  /** Reports that the connection that carries entries to `peer` broke. */
   reportBroken(peer: number): void {
     this.#core.progress.get(peer)?.stall.failed();
   }
 
-  /** The state of this node's disk. It affects only which requests a follower accepts. */
+  /** Reports the state of this node's disk, which affects only the requests that a follower accepts. */
   reportDisk(state: "working" | "stalled"): void {
     this.#core.isDiskStalled = state === "stalled";
   }
 
-  /** `peer` acknowledged a piece of a snapshot. */
+  /** Reports that `peer` acknowledged a snapshot chunk. */
   reportSnapshotProgress(peer: number): void {
     this.#core.progress.get(peer)?.stall.progressed();
   }
 
   /**
-   * Both connections with `peer` were closed: the one that it dialled and the one that this node dialled. If
-   * `peer` is the leader, its process has probably ended: this node need not wait for an election timeout,
-   * and may vote for another node.
+   * Reports that both the inbound and outbound connections with `peer` have closed. If `peer` is the leader,
+   * it has probably exited, so this node may campaign or vote without waiting for the election timeout.
    */
   reportDisconnected(peer: number): void {
     const core = this.#core;
@@ -347,9 +346,8 @@ export class Raft {
   }
 
   /**
-   * This node has just started and heard from no other node yet. In a new cluster, or after all nodes were
-   * down, no node has a leader, and none need wait for a full election timeout. If there is a leader, a
-   * majority refuses the pre-vote.
+   * Reports that this node has just started, which lets it campaign before the election timeout. That speeds
+   * up a new or fully restarted cluster. If there is a leader, a majority rejects the pre-vote.
    */
   reportStarted(): void {
     const core = this.#core;
@@ -364,8 +362,8 @@ export class Raft {
   }
 
   /**
-   * The snapshot requested by Ready.snapshotsTo was installed by `peer` up to `index`; 0 means that it
-   * failed.
+   * Reports the outcome of a snapshot requested in Ready.snapshotsTo. `index` is the index that `peer`
+   * installed, or 0 on failure.
    */
   reportSnapshot(peer: number, index: number): void {
     const progress = this.#core.progress.get(peer);
@@ -445,8 +443,8 @@ export class Raft {
   }
 
   /**
-   * A Persist and all earlier ones are durable; `position` is that of its last entry. From now on this node's
-   * own copy counts towards the quorum.
+   * Reports that the Persist whose last entry is at `position`, and all earlier ones, are durable. This
+   * node's copy of those entries now counts towards the quorum.
    */
   persisted(position: LogPosition): void {
     this.#core.log.persistedTo(position);
@@ -454,15 +452,15 @@ export class Raft {
   }
 
   /**
-   * Committed entries from `low` on, which must not be applied yet: at least one if there is any, then as
-   * many as fit in `bytesMax`.
+   * Returns committed entries starting at `low`, which must be above the applied index. The result is limited
+   * to `bytesMax`, but has at least one entry if any exists.
    */
   unappliedEntries(low: number, bytesMax: number): readonly LogEntry[] {
     const { log } = this.#core;
     return log.entries(low, log.committed, bytesMax);
   }
 
-  /** The state machine applied everything up to `index`. */
+  /** Reports that the state machine has applied all entries up to `index`. */
   applied(index: number): void {
     this.#core.log.appliedTo(index);
   }

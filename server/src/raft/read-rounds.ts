@@ -6,7 +6,7 @@ const READS_PENDING_MAX = 10_000;
 
 /** A read whose index waits for a quorum to confirm that this node still leads. */
 export interface PendingRead {
-  /** The node that asked. */
+  /** The ID of the requesting node. */
   readonly from: number;
   readonly context: number;
   /** The commit index when the read came in. */
@@ -55,7 +55,7 @@ export class ReadRounds {
     return early;
   }
 
-  /** Takes the reads confirmed by a quorum that answered round `confirmed` or a later one. */
+  /** Removes and returns the reads of all rounds up to `confirmed`, which a quorum has acknowledged. */
   confirm(confirmed: number): PendingRead[] {
     let count = 0;
     while (count < this.#pending.length && (this.#pending[count]?.round ?? 0) <= confirmed) count++;

@@ -203,7 +203,7 @@ function statusOf({ id, raft, alive }: Node): string {
   return `${id}: ${role} term ${term} leader ${leader || "none"}, ${log}, ${configuration}`;
 }
 
-/** Voters by id, learners in parentheses, with a mark where the address was changed. */
+/** Formats the member IDs, with learners in parentheses and a mark on members whose address was changed. */
 function members(configuration: Configuration): string {
   const ids = configuration.members.map(({ id, role, readdressed }) => {
     const marked = readdressed === true ? `${id}@` : `${id}`;
@@ -212,7 +212,7 @@ function members(configuration: Configuration): string {
   return `{${ids.join(" ")}}`;
 }
 
-/** The entries on disk and, after a bar, those still being written. */
+/** Formats the durable entries, followed by "|" and the entries still being written. */
 function logOf({ storage, disk }: Node): string {
   const stored = storage.log.map(entry);
   const writing = disk.flatMap(({ persist }) => persist?.entries.map(entry) ?? []);

@@ -5,7 +5,10 @@ const WAIT_TIMEOUTS = 2;
  * stalled.
  */
 const RETRY_TIMEOUTS = 1;
-/** Election timeouts for which a leader does not campaign after it stepped down because of a stall. */
+/**
+ * Number of election timeouts that a leader waits before campaigning again after stepping down because of a
+ * stall.
+ */
 export const STAND_BACK_TIMEOUTS = 5;
 
 /**
@@ -32,18 +35,18 @@ export class Stall {
     return this.#waitedTicks >= this.#limitTicks;
   }
 
-  /** A tick passed in which the follower was responsive and lacked entries. */
+  /** Records a tick during which the follower was responsive but missing entries. */
   waited(): void {
     this.#waitedTicks++;
   }
 
-  /** The connection that carries entries to the follower broke, or a snapshot transfer failed. */
+  /** Records that the follower's replication connection broke or a snapshot transfer failed. */
   failed(): void {
     if (this.#waitedTicks < WAIT_TIMEOUTS * this.#electionTicks) return;
     this.#limitTicks = Math.min(this.#limitTicks, this.#waitedTicks + RETRY_TIMEOUTS * this.#electionTicks);
   }
 
-  /** The follower acknowledged new entries, or a piece of a snapshot. */
+  /** Records that the follower acknowledged new entries or a snapshot chunk. */
   progressed(): void {
     this.#waitedTicks = 0;
     this.#limitTicks = Number.POSITIVE_INFINITY;

@@ -1,6 +1,6 @@
 import type { HardState, LogEntry, LogPosition, LogStorage } from "./index.js";
 
-/** A disk in memory: what was written survives a crash of the node. */
+/** In-memory log storage that survives a simulated crash. */
 export class MemoryStorage implements LogStorage {
   hard: HardState = { term: 0, vote: 0 };
   position: LogPosition = { index: 0, term: 0 };

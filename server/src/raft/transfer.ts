@@ -44,7 +44,7 @@ export function cannotTakeOver(raft: RaftCore, to: number): boolean {
   return raft.role === "leader" && raft.transfer?.to !== to && !raft.timeoutNowSentTo.has(to);
 }
 
-/** A transfer that takes longer than an election timeout is given up: the target may be down. */
+/** Aborts a transfer that takes longer than an election timeout, since the target may be down. */
 export function tickTransfer(raft: RaftCore): void {
   const { transfer } = raft;
   if (transfer === undefined) return;

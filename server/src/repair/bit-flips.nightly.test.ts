@@ -51,7 +51,7 @@ async function fill(directory: DataDirectory): Promise<void> {
   await node.stop();
 }
 
-/** The offsets of the pages, by table or index and kind of page. */
+/** Returns the page offsets, grouped by table or index and by page type. */
 function pagesOf(file: string): Map<string, number[]> {
   const db = connect(file);
   // This also makes the node's connections drop their cached pages.
@@ -93,7 +93,10 @@ function flip(file: string, kind: string, region: (typeof REGIONS)[number], rand
 const shown = (entry: Entry | undefined): string =>
   JSON.stringify(entry && { ...entry, value: Buffer.from(entry.value).toString("latin1") });
 
-/** Appends what a watch of the whole history and reads at many revisions return. Throws if the node fails. */
+/**
+ * Collects the results of watching the whole history and of reading at many revisions. Throws if the node
+ * fails.
+ */
 function observe({ machine, watches }: Node, seen: unknown[]): void {
   const events = (changes: readonly Change[]): void => {
     for (const { revision, key, entry } of changes) seen.push(`${revision} ${key} ${shown(entry)}`);
@@ -115,7 +118,7 @@ function observe({ machine, watches }: Node, seen: unknown[]): void {
   }
 }
 
-/** The entries after a restore of a copy. */
+/** Restores a copy of the state and returns its entries. */
 async function restored(copy: string): Promise<unknown> {
   const state = readFileSync(copy);
   const to = join(temporaryDirectory().path, "new");

@@ -9,13 +9,13 @@ import type { IdentityReport, Inspection, MemberReport, RecoveryRecord } from ".
 import { startProblems } from "./start-problems.js";
 import { type InspectedState, inspectState } from "./state-inspection.js";
 
-/** The file in which `quorate recover` records what it made a directory from. */
+/** The file in which `quorate recover` records the source of a recovered directory. */
 export const RECOVERY_FILE = "recovered.json";
 
 /**
- * Reads a data directory, whatever state it is in, and changes nothing in it.
- * @throws UnusableDataDirectory if it does not exist, may not be read or holds no node's data; errors of the
- * operating system unchanged.
+ * Inspects a data directory, even a damaged one, without modifying it. Operating system errors are rethrown
+ * unchanged.
+ * @throws UnusableDataDirectory if it does not exist, is not readable or contains no node data.
  */
 export function inspect(path: string): Inspection {
   using lock = lockForReading(path);
@@ -82,7 +82,10 @@ function lastOf(log: InspectedLog | undefined, state: InspectedState | undefined
   return ahead > 0 ? applied : logged;
 }
 
-/** Undefined when there is none, or it cannot be read: `startProblems` says why. */
+/**
+ * Returns the directory's identity, or undefined if it is missing or unreadable. `startProblems` reports the
+ * reason.
+ */
 function identityOf(path: string): Identity | undefined {
   const file = new IdentityFile(path);
   try {
@@ -104,7 +107,9 @@ function identityReport({
   return { name, memberId: idText(memberId), clusterId: idText(clusterId), standing, incarnation, starts };
 }
 
-/** The members in the newest configuration: that of the log, that of the state, or the founders. */
+/**
+ * Returns the members of the latest configuration, taken from the log, the state or the initial member list.
+ */
 function membersOf(
   identity: Identity | undefined,
   log: InspectedLog | undefined,

@@ -7,7 +7,7 @@ import { type Scanned, type Segments, scanLog } from "../storage/log/log-scan.js
 import { SegmentFolder } from "../storage/log/segment-file.js";
 import type { LogReport, SegmentReport } from "./report.js";
 
-/** What was found in the folder of a log. */
+/** The result of inspecting a log directory. */
 export interface InspectedLog {
   readonly report: LogReport;
   /** The log's content, up to the first corruption. */
@@ -36,14 +36,14 @@ export function inspectLog(path: string): InspectedLog {
   return { report, image, configuration: walk.newestConfiguration(image), damage };
 }
 
-/** Records what a scan reads, so that something is known even of a log that the scan rejects in the end. */
+/** Records a scan's progress, so that partial results are available even if the scan rejects the log. */
 class LogWalk {
   readonly image = new LogImage();
   /** Entries read, by the number of the segment. */
   readonly entries = new Map<number, number>();
   /** The segments to scan. */
   readonly segments: Segments;
-  /** Numbers of the first segment that the scan read, and of the one that it is in; 0 before that. */
+  /** The numbers of the first and the current segment of the scan. Both are 0 before it starts. */
   first = 0;
   current = 0;
   readonly #configurations = new Map<number, Uint8Array>();
@@ -67,7 +67,7 @@ class LogWalk {
     if (record.kind !== "entry") return;
     this.entries.set(this.current, (this.entries.get(this.current) ?? 0) + 1);
     const { index, kind, data } = record.entry;
-    // A copy: the data are a view of the whole segment.
+    // Copy the data, because it is a view that would keep the whole segment in memory.
     if (kind === "configuration") this.#configurations.set(index, Uint8Array.from(data));
   }
 

@@ -15,7 +15,7 @@ it("the log tail has the final entries after the state, and none that a snapshot
     [1, 2, 3, 4, 5, 6].map((index) => entry(index, 1)),
   );
   expect(indexesAfter(0, 0)).toHaveLength(6);
-  // Another leader replaced the end.
+  // A new leader overwrites the tail of the log.
   log.write({ term: 2, vote: 1 }, [entry(5, 2)]);
   expect(indexesAfter(3, 1)).toEqual(["4 of 1", "5 of 2"]);
   // The state comes from a snapshot with a different term at that index, and the process was killed before

@@ -5,9 +5,9 @@ import { scanLog } from "../storage/log/log-scan.js";
 import { SegmentFolder } from "../storage/log/segment-file.js";
 
 /**
- * The log entries that follow a state. Of a damaged log, only those before the damage; none if the log has
- * another entry at the state's position. A start drops the log in that case, too: a snapshot has replaced it.
- * All entries are in memory, at most as many as a log keeps.
+ * Returns the log entries that follow a state, stopping at any corruption. Returns none if the log has a
+ * conflicting entry at the state's position: a snapshot has replaced the log, and startup would discard it
+ * too. All entries are loaded into memory, so their size is bounded only by log retention.
  */
 export function entriesAfter(path: string, { index, term }: LogPosition): readonly LogEntry[] {
   const image = new LogImage();

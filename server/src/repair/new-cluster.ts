@@ -40,7 +40,7 @@ interface FirstState extends Pick<Recovered, "revision" | "keys" | "leases"> {
   readonly record: RecoveryRecord;
 }
 
-/** Fills an empty directory with the state of a survivor, every entry of its log applied. */
+/** Fills an empty directory with a survivor's state, after applying every entry in its log. */
 export function makeDirectory(
   options: RecoveryOptions,
   survivor: Inspection,
@@ -48,7 +48,7 @@ export function makeDirectory(
 ): Promise<Recovered> {
   return foundCluster(options, directory, async (renew) => {
     const begin = applyAll(survivor, directory, renew);
-    // Read back as the node will: an error should show now, not when somebody relies on it.
+    // Read the state back as the node will, so that any error surfaces now rather than at startup.
     const state = readState(directory.stateFile);
     if (state === undefined) throw new Error(`${directory.stateFile} holds no state`);
     return { ...state.report, begin, record: recordOf(survivor) };
@@ -138,7 +138,7 @@ function renewal(configuration: Uint8Array, history: string): Renew {
   };
 }
 
-/** An empty log that begins after everything in the state. */
+/** Creates an empty log that starts after the state's last applied entry. */
 async function beginLog(folder: string, owner: string, start: LogPosition): Promise<void> {
   const log = new LogStore(folder);
   try {

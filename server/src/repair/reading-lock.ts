@@ -6,14 +6,14 @@ import { openSqlite } from "../storage/sqlite-driver.js";
 
 /** Keeps a node from starting on a directory while it is read. */
 export interface ReadingLock extends Disposable {
-  /** Whether a process already uses the directory: then there is no lock, and its files may change. */
+  /** Whether another process is using the directory. If so, no lock is held and the files may change. */
   readonly inUse: boolean;
 }
 
 /**
- * Takes a shared lock where a node takes an exclusive one. This writes nothing, so it works on a disk that is
- * mounted read-only, and several may read at once. Without a lock file, no node ever ran there.
- * @throws UnusableDataDirectory if it is no directory, or may not be read: it would look like an empty one.
+ * Takes a shared lock on the file that a node locks exclusively. Nothing is written, so this works on a
+ * read-only mount and with concurrent readers. A missing lock file means that no node has used the directory.
+ * @throws UnusableDataDirectory if the path is not a readable directory, which would otherwise look empty.
  */
 export function lockForReading(path: string): ReadingLock {
   checkReadable(path);

@@ -169,7 +169,7 @@ it("a forced recovery uses the readable part of a corrupt directory", async () =
   bytes.fill(255, bytes.indexOf("/late/5"), bytes.indexOf("/late/5") + 4);
   writeFileSync(log, bytes);
   const to = (name: string): string => join(survivor.folder, name);
-  // The state, and the log up to the damage.
+  // Recovery keeps the state and the log entries before the corruption.
   expect(await recovered(survivor, to("before"), true)).toMatchObject({ keys: 1 + 5 });
   // Recover from the log alone, which works because it was never compacted.
   writeFileSync(survivor.file("state.db"), "no database");

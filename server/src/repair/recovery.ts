@@ -13,29 +13,27 @@ import type { Inspection, Recovered, RecoveryOptions } from "./report.js";
 const IGNORED = new Set(["lost+found"]);
 
 /**
- * Makes the data directory of a new cluster of one member from a survivor's, for when too few members are
- * left to ever elect a leader.
+ * Creates the data directory of a new single-member cluster from a surviving member's directory, after a
+ * permanent loss of quorum.
  *
  * Invariants:
  *
- * 1. Every entry in the survivor's log is kept, whether or not the survivor knew that it was committed. The
- *    lost members may have acknowledged it: a commit takes a majority, and the survivor may have been part of
- *    it. An elected leader commits what is in its log for the same reason. So no acknowledged write that the
- *    survivor has is lost; in return, a write whose client never learned its outcome may take effect.
- * 2. The survivor's directory is never written to, and no node can start on it meanwhile.
- * 3. The new directory gets its identity, without which no node starts on it, only when all else in it is
- *    durable.
- * 4. Nothing of the old cluster is continued: cluster, member, directory and history have new ids, the term
- *    is new, and so is the only member. Old members are refused by the cluster's id, clients that remember
- *    revisions, sessions or tokens by that of the history.
- * 5. Every revision from now on is above all that the old cluster ever gave, those included that the survivor
- *    lacks: they are fencing tokens, and what they protect outside the cluster remembers the highest one,
- *    whatever history it is from.
+ * 1. Every entry in the survivor's log is kept, even if the survivor did not know it to be committed. It
+ *    may have been committed by a majority that included the survivor; a new leader commits its log for
+ *    the same reason. So no acknowledged write that the survivor holds is lost, but a write whose outcome
+ *    was unknown may take effect.
+ * 2. The survivor's directory is never modified, and no node can start on it during recovery.
+ * 3. The identity file, which a node needs to start, is written only after everything else is durable.
+ * 4. The cluster, member, directory and history all get new IDs, and the term is new. The cluster ID
+ *    excludes old members, and the history ID excludes clients with old revisions, sessions or tokens.
+ * 5. All future revisions exceed every revision of the old cluster, including those that the survivor
+ *    lacks. Revisions are fencing tokens, and external systems remember the highest one they have seen,
+ *    regardless of the history ID.
  *
- * `agree` is called with what the survivor holds before anything is made. Returns undefined if the answer is
- * no.
- * @throws UnusableDataDirectory when a node could not start on the survivor's directory, or the new one is
- * not empty.
+ * `agree` is called with a report on the survivor before anything is created. Returns undefined if it
+ * declines.
+ * @throws UnusableDataDirectory if a node could not start on the survivor's directory, or the new one is not
+ * empty.
  */
 export async function recover(
   options: RecoveryOptions,

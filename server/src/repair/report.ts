@@ -31,9 +31,9 @@ export interface SegmentReport {
   readonly file: string;
   readonly bytes: number;
   /**
-   * `sound`: every checksum in it matches. `damaged`: one does not, or a part is missing. `missing`: the log
-   * continues in it, but it does not exist. `unread`: it follows a damaged one, so nothing tells whether it
-   * belongs to the log. `unused`: not needed any more, or not yet.
+   * `sound`: all checksums match. `damaged`: a checksum does not match, or data is missing. `missing`: the
+   * log continues in this segment, but the file does not exist. `unread`: it follows a damaged segment, so it
+   * may or may not belong to the log. `unused`: obsolete or not yet in use.
    */
   readonly condition: "sound" | "damaged" | "missing" | "unread" | "unused";
   /** Log entries that were read from it; some may have been replaced by later ones. */
@@ -42,10 +42,10 @@ export interface SegmentReport {
 
 /** The content of a directory's log, up to the first corruption. */
 export interface LogReport {
-  /** The term that the node was in, and the member it voted for in it; null for nobody. */
+  /** The node's last term, and the member that it voted for in that term (null if none). */
   readonly term: number;
   readonly votedFor: string | null;
-  /** Index of the first and last entry; the first is beyond the last when there is none. */
+  /** Indexes of the first and last entries. If the log is empty, `firstIndex` is greater than `lastIndex`. */
   readonly firstIndex: number;
   readonly lastIndex: number;
   /** Term of the last entry. */
@@ -53,10 +53,7 @@ export interface LogReport {
   /** Bytes of data of all entries. */
   readonly bytes: number;
   readonly segments: readonly SegmentReport[];
-  /**
-   * Remains of a write that was cut short and never acknowledged, which the next start passes over; null for
-   * none.
-   */
+  /** A torn write that was never acknowledged and that the next start will skip, or null if there is none. */
   readonly torn: { readonly file: string; readonly offset: number; readonly bytes: number } | null;
 }
 
@@ -68,7 +65,7 @@ export interface StateReport {
   readonly revision: number;
   readonly compactedRevision: number;
   readonly keys: number;
-  /** Leases, sessions among them. */
+  /** Number of leases, including sessions. */
   readonly leases: number;
   /** Bytes of keys, values and history. */
   readonly bytes: number;
@@ -78,7 +75,7 @@ export interface StateReport {
 
 /** The origin of a data directory created by `quorate recover`. */
 export interface RecoveryRecord {
-  /** When, in ISO 8601. */
+  /** The time of the recovery, in ISO 8601. */
   readonly time: string;
   /** The directory or the snapshot file that was recovered from. For a file, the two ids below are "". */
   readonly from: string;
@@ -120,7 +117,7 @@ export interface Inspection {
 
 /** The source of a recovery, and the new cluster's only member. */
 export interface RecoveryOptions {
-  /** The data directory of a survivor, which stays as it is. */
+  /** The surviving member's data directory. It is not modified. */
   readonly from: string;
   /** The new directory: empty, or not existing yet. */
   readonly to: string;
@@ -128,13 +125,13 @@ export interface RecoveryOptions {
   readonly name: string;
   /** host:port at which the members that join later dial it. */
   readonly peerAddress: string;
-  /** Recover also from a directory on which no node could start, as far as it can be read. */
+  /** Whether to recover whatever is readable from a directory that is too damaged to start a node. */
   readonly force: boolean;
 }
 
 /** Where a snapshot is restored, and the new cluster's only member. */
 export interface RestoreOptions extends Pick<RecoveryOptions, "to" | "name" | "peerAddress"> {
-  /** The name of the snapshot file, for the record. */
+  /** The name of the snapshot file, which is saved in the recovery record. */
   readonly from: string;
   /** Revisions to skip after the snapshot's; a billion by default. */
   readonly raisedBy: number | undefined;

@@ -27,7 +27,7 @@ export function startProblems(read: ReadDirectory): string[] {
   const { path, identity } = read;
   const refusal = messageOf(() => {
     const directory = openDataDirectory(path);
-    // Any node may begin on an empty directory.
+    // An empty directory accepts any node name.
     const name = identity?.name ?? "n1";
     const options = optionValues((option) => (option === "name" ? { text: name } : undefined));
     knownIdentity(directory, { ...options, unsafeSkipReadIndex: false });
@@ -47,7 +47,7 @@ export function startProblems(read: ReadDirectory): string[] {
   );
 }
 
-/** @throws CorruptData when log, state and identity are each sound, but do not belong together. */
+/** @throws CorruptData if the log, state and identity are each valid but inconsistent with each other. */
 function checkTogether(
   { image }: InspectedLog,
   state: InspectedState | undefined,

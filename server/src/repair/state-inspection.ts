@@ -8,10 +8,10 @@ import { refusalBehind } from "../storage/refusal-kind.js";
 import { StateFile } from "../storage/state/state-file.js";
 import type { StateReport } from "./report.js";
 
-/** Suffixes of the files of a SQLite database: the latest writes may be in the second one only. */
+/** File suffixes of a SQLite database. The latest writes may be only in the WAL file. */
 const PARTS = ["", "-wal"];
 
-/** Copies a database that nobody uses. Where the file system can share the blocks, that costs nothing. */
+/** Copies a database that is not in use, with copy-on-write if the file system supports it. */
 export function copyDatabase(from: string, to: string): void {
   for (const part of PARTS) {
     if (existsSync(from + part)) copyFileSync(from + part, to + part, constants.COPYFILE_FICLONE);
@@ -26,11 +26,10 @@ export interface InspectedState {
 }
 
 /**
- * Reads and checks the whole state in a file, values included, from a copy in a temporary folder: after
- * a kill, SQLite would write to the file or beside it. `found` is undefined when nothing was written to it
- * yet, and when it is damaged: then `damage` says how.
- * @throws UnusableDataDirectory when there is no place or no room for the copy, or the format is unknown;
- * errors of the operating system unchanged.
+ * Reads and verifies a whole state file, including values. It works on a temporary copy, because SQLite's
+ * crash recovery would modify the original. `found` is undefined if the file is still empty or is corrupt;
+ * `damage` describes the corruption. Operating system errors are rethrown unchanged.
+ * @throws UnusableDataDirectory if the copy cannot be created or the format is unknown.
  */
 export function inspectState(file: string): {
   readonly found: InspectedState | undefined;

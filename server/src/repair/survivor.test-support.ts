@@ -38,7 +38,7 @@ export const identity: Identity = {
   founders,
 };
 
-/** A put as a client sends it. */
+/** Builds a client put command. */
 export function put(key: string, value: string, lease = 0): CommandBody {
   const options = { sequential: false, returnPrevious: false, ignoreValue: false, ignoreLease: false };
   return { kind: "put", key, value: Buffer.from(value), lease, ...options };
@@ -80,12 +80,12 @@ export class Survivor implements Disposable {
     return survivor;
   }
 
-  /** The path of a file in it. */
+  /** Returns the path of a file in the data directory. */
   file(name: string): string {
     return join(this.path, name);
   }
 
-  /** Every file in it, with what it holds. */
+  /** Returns the contents of every file in the data directory. */
   content(): Map<string, string> {
     const files = readdirSync(this.path, { recursive: true, withFileTypes: true });
     return new Map(

@@ -1,6 +1,6 @@
 import { finish, type Steps } from "./steps.js";
 
-/** A log entry while it is applied, in steps. */
+/** The incremental application of one log entry. */
 export class Application<Applied> {
   readonly #steps: Steps<Applied>;
   #applied: Applied | undefined;

@@ -114,8 +114,8 @@ export class Applier {
   }
 
   /**
-   * Applies a command of the current entry: checks the exactly-once rules, the user's rights and the fence,
-   * then executes it. Where that takes steps, they must all be taken before the next command.
+   * Applies a command of the current entry after checking the exactly-once rules, the user's permissions and
+   * the fence. If execution is incremental, it must run to completion before the next command.
    */
   apply(command: Command): Outcome {
     this.#mvcc.beginCommand(command.attributed === true && this.#auth.isOn ? command.user : "");

@@ -5,7 +5,7 @@ import type { LeaseId } from "./leases/lease-id.js";
 import type { Limits } from "./space/agreed-limits.js";
 import type { Quota } from "./space/quota.js";
 
-/** A mutation as the log carries it: what the state machine applies. */
+/** A mutation as it is stored in the log and applied by the state machine. */
 export interface Command {
   /** The session it belongs to, 0 for none. */
   readonly sessionId: number;
@@ -24,7 +24,7 @@ export interface Command {
    * cannot set this: nodes create such commands from what they find in their own data directory.
    */
   readonly byOperator?: true | undefined;
-  /** Its number in the session, from 1; 0 outside a session. */
+  /** The command's sequence number in its session, starting at 1. It is 0 outside a session. */
   readonly sequence: number;
   /** The session no longer waits for results below this sequence. */
   readonly lowestPending: number;
@@ -33,14 +33,13 @@ export interface Command {
    * unordered mutation. See `leases/write-order.ts`.
    */
   readonly after?: number | undefined;
-  /** Ownership to check before anything is applied. */
+  /** The lock or election that must be held for the command to apply. */
   readonly fence: Fence | undefined;
   readonly body: CommandBody;
 }
 
 /**
- * An ownership: the lock or election at `key`, held under `token` (the create revision of its holder's
- * entry).
+ * Asserts that the lock or election at `key` is held with `token`, the create revision of the holder's entry.
  */
 export interface Fence {
   readonly key: Key;
@@ -131,8 +130,8 @@ export interface Range extends KeyRange {
    */
   readonly defersValues?: true;
   /**
-   * End the page after the entry with which its keys and values exceed this many bytes, or earlier if values
-   * come from the storage. Never in the log.
+   * Ends the page once its keys and values exceed this many bytes, or earlier if values are read from
+   * storage. Never set in log entries.
    */
   readonly bytesMax?: number;
   /**
@@ -167,8 +166,8 @@ export type TxnOperation = Range | Put | DeleteRange | Txn;
 export type Relation = "equal" | "notEqual" | "less" | "greater";
 
 /**
- * Holds if it is true for every existing key that it covers. If none exists, it is evaluated for a missing
- * key, whose numbers are all 0 and which fails every value comparison.
+ * A comparison, which succeeds if it holds for every existing key in its range. If no key exists, it is
+ * evaluated against a missing key, whose numeric fields are 0 and which fails every value comparison.
  */
 export interface Compare extends KeyRange {
   /** Also compare the keys below `key`. Requires `end` to be undefined. */
@@ -241,7 +240,7 @@ export interface Expire {
 export interface Checkpoint {
   readonly kind: "checkpoint";
   readonly term: number;
-  /** Milliseconds; 0 restores the full TTL. */
+  /** The remaining time of each lease, in milliseconds. 0 restores the full TTL. */
   readonly leases: readonly { readonly id: LeaseId; readonly remainingMs: number }[];
   /** As in Expire. */
   readonly asOfIndex: number;
@@ -280,7 +279,7 @@ export interface SetMember {
   readonly clusterLevel?: number | undefined;
 }
 
-/** Sets the quota of a subtree; both maxima 0 remove it. */
+/** Sets the quota of a subtree. Setting both limits to 0 removes it. */
 export interface SetQuota extends Quota {
   readonly kind: "quota";
 }
@@ -313,7 +312,9 @@ export interface Raise {
   readonly revision: number;
 }
 
-/** Writes keys and leases of another store under their own revisions, versions and ids: see `importing`. */
+/**
+ * Imports keys and leases from another store, preserving their revisions, versions and IDs. See `importing`.
+ */
 export interface Import {
   readonly kind: "import";
   /** The revision at which the batch is applied. The store's revision afterwards is one higher. */

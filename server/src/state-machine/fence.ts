@@ -68,8 +68,8 @@ function ownerOf(mvcc: Mvcc, { key, token, owner }: Fence): Entry | undefined {
 }
 
 /**
- * The entry that owns the lock or election at `key`: the oldest of either API. Its create revision is the
- * fencing token.
+ * Returns the entry that owns the lock or election at `key`, which is the oldest one created through either
+ * API. Its create revision is the fencing token.
  */
 export function firstContender(mvcc: Mvcc, key: Key): Entry | undefined {
   const native = firstQueued(mvcc, key);
@@ -80,8 +80,8 @@ export function firstContender(mvcc: Mvcc, key: Key): Entry | undefined {
 }
 
 /**
- * The oldest entry that a sequential put created directly below `key`. Other keys below it are skipped:
- * another lock, data, or an entry written by hand.
+ * Returns the oldest entry that a sequential put created directly below `key`. Skips other keys, such as
+ * nested locks, data and manually written entries.
  */
 function firstQueued(mvcc: Mvcc, key: Key): Entry | undefined {
   const last = lastSequentialKey(key);

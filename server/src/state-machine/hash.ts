@@ -9,7 +9,7 @@ export class Digest {
   a = 0;
   b = 0;
 
-  /** Begins an element; `tag` keeps kinds of elements apart. */
+  /** Starts hashing an element. `tag` distinguishes the element types. */
   start(tag: number): void {
     this.a = tag ^ 0x2c1b3c6d;
     this.b = Math.imul(tag, 0x297a2d39) ^ 0x5bd1e995;
@@ -27,7 +27,7 @@ export class Digest {
     else this.text(id);
   }
 
-  /** Feeds a string, by code units, with its length. */
+  /** Hashes a string's length and code units. */
   text(value: string): void {
     const length = value.length;
     let a = this.a;
@@ -44,7 +44,7 @@ export class Digest {
     this.#word(length);
   }
 
-  /** Feeds bytes, four at a step, with their length. */
+  /** Hashes a byte array and its length, four bytes at a time. */
   bytes(value: Uint8Array): void {
     const length = value.length;
     let a = this.a;
@@ -64,7 +64,7 @@ export class Digest {
     this.#word(length);
   }
 
-  /** Feeds a value like {@link bytes}, in either of its forms. */
+  /** Hashes a value like {@link bytes}, whether it is held as a string or as a byte array. */
   value(value: Value): void {
     if (typeof value !== "string") {
       this.bytes(value);
@@ -91,7 +91,7 @@ export class Digest {
     this.#word(length);
   }
 
-  /** Ends the element: from here on the lanes are its digest. */
+  /** Finalizes the element. The two hash lanes then hold its digest. */
   finish(): void {
     this.a = mixed(this.a);
     this.b = mixed(this.b ^ Math.imul(this.a, 0x9e3779b1));
@@ -115,7 +115,7 @@ function mixed(lane: number): number {
   return h ^ (h >>> 16);
 }
 
-/** Sum of the digests of a set of elements: whatever the order of the changes, equal sets have equal sums. */
+/** An order-independent hash of a set, computed as the sum of its elements' digests. */
 export class StateHash {
   a = 0;
   b = 0;
@@ -143,7 +143,7 @@ export const LIMITS_TAG = 8;
 export const USAGE_TAG = 9;
 export const HISTORY_ID_TAG = 10;
 
-/** The lanes as 16 hexadecimal digits. */
+/** Formats the two 32-bit halves of a hash as 16 hexadecimal digits. */
 export function hexOf(a: number, b: number): string {
   return (a >>> 0).toString(16).padStart(8, "0") + (b >>> 0).toString(16).padStart(8, "0");
 }

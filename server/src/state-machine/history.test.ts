@@ -51,7 +51,7 @@ it("a history read below the compacted revision fails, and by default starts at 
   t.run({ kind: "compact", revision: 4 });
   expect(history(t, 3)).toBe("COMPACTED");
   expect(history(t, 4)).toEqual(all.slice(2));
-  // What was superseded at the compacted revision itself is retained.
+  // A version superseded exactly at the compacted revision is retained.
   expect(history(t)).toEqual(all.slice(1));
   t.run({ kind: "compact", revision: 6 });
   expect(history(t)).toEqual(all.slice(3));

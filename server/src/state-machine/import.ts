@@ -11,7 +11,7 @@ import type { StepBudget } from "./step-budget.js";
 import type { Steps } from "./steps.js";
 import type { Writer } from "./writer.js";
 
-/** What an import changes. */
+/** The state tables that an import modifies. */
 export interface ImportTables {
   readonly mvcc: Mvcc;
   readonly leases: LeaseTable;

@@ -1,7 +1,7 @@
 /**
- * Stops the node when something that must hold does not: otherwise its state could diverge from that of the
- * other nodes.
- * @throws Error when `condition` is false.
+ * Asserts an invariant. A violation stops the node, because its state could otherwise diverge from the other
+ * nodes'.
+ * @throws Error if `condition` is false.
  */
 export function invariant(condition: boolean, message: string): asserts condition {
   if (!condition) throw new Error(`state machine invariant broken: ${message}`);

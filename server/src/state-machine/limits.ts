@@ -121,8 +121,8 @@ export const TXN_KEPT_BYTES_MAX = 64 * 1024 * 1024;
 export const UNCOUNTED_VALUE_READS_MAX = 16;
 
 /**
- * How deep transactions may nest, in levels: their records nest with them, and protobuf decoders stop at a
- * depth of 100.
+ * Maximum nesting depth of transactions. Their protobuf messages nest too, and decoders stop at a depth of
+ * 100.
  */
 export const TXN_DEPTH_MAX = 16;
 

@@ -39,7 +39,7 @@ export class TestMachine {
     return this.command({ sessionId: 0, sequence: 0, lowestPending: 0, fence, body });
   }
 
-  /** Applies one command as an entry of its own. */
+  /** Applies one command in its own log entry. */
   command(command: Command): Result {
     this.applied = this.machine.apply(this.machine.appliedIndex + 1, this.term, [command]);
     const result = this.applied.results[0];
@@ -93,14 +93,14 @@ export class TestMachine {
     return this.lease({ session: true });
   }
 
-  /** Reads, or throws. */
+  /** Reads a range. Throws if the read fails. */
   range(key: Key, options: Partial<Range> = {}): RangeResult {
     const result = this.machine.read(range(key, options));
     if (result.kind === "error") throw new Error(`${result.code}: ${result.message}`);
     return result;
   }
 
-  /** The value of a key as text; undefined when it does not exist. */
+  /** Returns a key's value as text, or undefined if the key does not exist. */
   text(key: Key, revision = 0): string | undefined {
     const entry = this.range(key, { revision }).entries[0]?.entry;
     return entry === undefined ? undefined : textOf(entry.value);
@@ -117,7 +117,7 @@ export class TestMachine {
   }
 }
 
-/** Does in memory what the state store does on disk. */
+/** An in-memory stand-in for the on-disk state store. */
 export class MemoryDisk {
   readonly #changes = new Map<number, Change>();
   readonly #leases = new Map<LeaseImage["id"], LeaseImage>();
@@ -170,7 +170,7 @@ export function textOf(value: Value): string {
   return typeof value === "string" ? value : String.fromCharCode(...value);
 }
 
-/** A put of a value in either form; a long text is held as bytes, like a long value read from the log. */
+/** Builds a put. A long string value is converted to bytes, as it would be when read from the log. */
 export function put(key: Key, value: Value = "", options: Partial<Put> = {}): Put {
   return {
     kind: "put",
@@ -221,12 +221,12 @@ export function compareValue(key: Key, relation: Relation, value: string, end?: 
   return { key, end, subtree: false, relation, target: { kind: "value", value: bytes(value) } };
 }
 
-/** A compare of a key, extended to its subtree. */
+/** Extends a comparison to the key's whole subtree. */
 export function subtreeOf(compare: Compare): Compare {
   return { ...compare, subtree: true };
 }
 
-/** A reproducible generator of numbers in [0, 1): mulberry32. */
+/** Returns a seeded generator of numbers in [0, 1), using mulberry32. */
 export function seeded(seed: number): () => number {
   let state = seed | 0;
   return () => {

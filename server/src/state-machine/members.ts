@@ -1,7 +1,7 @@
 import type { SetMember } from "./command.js";
 import { Digest, MEMBER_TAG, type StateHash } from "./hash.js";
 
-/** What the members reported about themselves, by member id. */
+/** The records published by the members, by member ID. */
 export class MemberTable {
   readonly #members = new Map<number, SetMember>();
   readonly #hash: StateHash;

@@ -86,7 +86,7 @@ function stateAt(t: TestMachine, revision: number): string {
   );
 }
 
-/** Random commands over few keys, so that they collide all the time. */
+/** Generates random commands over a small set of keys, so that they often conflict. */
 class Commands {
   readonly #random: () => number;
   readonly #model: Model;

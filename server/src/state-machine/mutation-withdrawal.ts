@@ -15,7 +15,7 @@ export const withdrawal: CommandBody = { kind: "revoke", lease: 0 };
  */
 const withdrawn = "lease 0 does not exist";
 
-/** The refusal of a revoke of lease 0. */
+/** Returns the result of a withdrawn mutation, which is the error for revoking lease 0. */
 export function withdrawnResult(): ErrorResult {
   return refuse("LEASE_NOT_FOUND", withdrawn);
 }

@@ -3,7 +3,7 @@ import { del, put, range, TestMachine } from "./machine.test-support.js";
 
 const RAISED = 1_000_000_000;
 
-/** A key that was written twice, and one that is gone. */
+/** Creates a state with one overwritten key and one deleted key. */
 function written(): TestMachine {
   const t = new TestMachine();
   for (const command of [put("/a", "1"), put("/a", "2"), put("/b"), del("/b")]) t.run(command);

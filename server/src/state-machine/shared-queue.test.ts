@@ -18,7 +18,7 @@ function queue() {
     t,
     native: (key: string) => entered(put(key, "", { sequential: true, lease: t.session() })),
     etcd: (key: string, id: number) => entered(put(`${key}/${id.toString(16)}`, "", { lease: lease(id) })),
-    /** The tokens that a fence accepts. */
+    /** Returns the fencing tokens that are currently valid for `key`. */
     owners: (key: string) =>
       Array.from({ length: t.machine.revision }, (_, at) => at + 1).filter(
         (token) => t.run(del("/nothing"), { key, token, owner: "firstContender" }).kind !== "error",

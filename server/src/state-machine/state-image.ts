@@ -12,7 +12,7 @@ export interface StateMeta {
   readonly appliedTerm: number;
   readonly revision: number;
   readonly compactedRevision: number;
-  /** Number of the last change ever made. */
+  /** Sequence number of the last change. */
   readonly lastSeq: number;
   readonly nextLeaseId: number;
   /** Index of the log entry that holds the cluster's configuration, 0 for none yet. */
@@ -63,7 +63,7 @@ export interface StateImage {
   readonly quotas: Iterable<Quota>;
   /** The cluster-wide limits; undefined if they were never set. */
   readonly limits: Limits | undefined;
-  /** Id of the history; undefined when the log never gave it one. */
+  /** The history ID, or undefined if none has been assigned. */
   readonly historyId: string | undefined;
 }
 
@@ -79,7 +79,7 @@ export interface Inventory {
   readonly settingsHash: string;
 }
 
-/** How a state differs from the one before it. Apply it in the order of the fields, atomically. */
+/** The changes to the state since the previous delta. Apply the fields atomically, in the order listed. */
 export interface StateDelta {
   /** New changes, in seq order. */
   readonly changes: readonly Change[];
@@ -89,13 +89,13 @@ export interface StateDelta {
   readonly leasesRemoved: readonly LeaseId[];
   /** Leases that are new or changed. */
   readonly leases: readonly LeaseImage[];
-  /** All members, when any changed. */
+  /** All members. Present only if any of them changed. */
   readonly members: readonly SetMember[] | undefined;
-  /** All quotas, when any was set or removed. */
+  /** All quotas. Present only if one was set or removed. */
   readonly quotas: readonly Quota[] | undefined;
-  /** The limits, when they were set. */
+  /** The limits. Present only if they were set in this delta. */
   readonly limits: Limits | undefined;
-  /** Id of the history, when it was given one. */
+  /** The history ID. Present only if it was assigned in this delta. */
   readonly historyId: string | undefined;
   readonly inventory: Inventory;
   readonly meta: StateMeta;

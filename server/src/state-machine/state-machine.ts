@@ -63,9 +63,9 @@ export interface Applied {
 }
 
 /**
- * The replicated state: keys with their history, leases, sessions, members. Deterministic: the same entries
- * produce the same state, which `hash` verifies. It does no I/O; what must go to disk is collected and handed
- * out by `takeDelta`.
+ * The replicated state: keys with their history, leases, sessions and members. It is deterministic: the same
+ * entries produce the same state, which `hash` verifies. It does no I/O; `takeDelta` returns the changes to
+ * write to disk.
  *
  * ```ts
  * const machine = new StateMachine(stateStore);
@@ -74,12 +74,12 @@ export interface Applied {
  * machine.changeLog.trim(machine.lastSeq);
  * ```
  *
- * An entry may be applied in steps, between which its caller does other work ({@link begin}).
+ * An entry may be applied in steps, between which the caller does other work ({@link begin}).
  *
- * Invariant: nobody sees a part of an entry. Whatever reads the state goes through `#whole`, which first
- * takes the steps that are left. That is right, but takes as long as if there were no steps, so a reader that
- * can wait does ({@link isWhole}). Only what changes in one step each is read without it: users and their
- * rights, members, limits, the history's id, and whether a lease exists.
+ * Invariant: a partly applied entry is never visible. Reads go through `#whole`, which first finishes the
+ * entry. That blocks, so readers that can wait should check {@link isWhole}. Only data that changes within a
+ * single step is read directly: users and permissions, members, limits, the history ID, and whether a lease
+ * exists.
  */
 export class StateMachine {
   /** The users and their rights. */
@@ -136,7 +136,7 @@ export class StateMachine {
     return finish(StateMachine.restoring(image, history, Number.POSITIVE_INFINITY, bounds));
   }
 
-  /** The state in an image, or an empty one if there is none. */
+  /** Restores the state from an image, or creates an empty state if there is none. */
   static open(image: StateImage | undefined, history: HistoryReader): StateMachine {
     return image === undefined ? new StateMachine(history) : StateMachine.restore(image, history);
   }
@@ -167,7 +167,7 @@ export class StateMachine {
     return this.#appliedIndex;
   }
 
-  /** Term of that entry. */
+  /** Term of the last applied entry. */
   get appliedTerm(): number {
     return this.#appliedTerm;
   }
@@ -193,23 +193,26 @@ export class StateMachine {
     return [live, deleted].some((keys) => keys.count(authRange.key, authRange.end) > 0);
   }
 
-  /** How many keys of clients exist. */
+  /** Number of client keys, excluding internal ones. */
   get keyCount(): number {
     const { live } = this.#whole(this.#mvcc);
     return live.size - live.count(noPath, "\x01");
   }
 
-  /** Number of the last change. */
+  /** Sequence number of the last change. */
   get lastSeq(): number {
     return this.#whole(this.#mvcc).lastSeq;
   }
 
-  /** The seq of the first change at or after a readable revision. From there on, seqs have no gaps. */
+  /**
+   * Returns the sequence number of the first change at or after a readable revision. Later sequence numbers
+   * have no gaps.
+   */
   firstSeqFrom(revision: number): number {
     return this.#whole(this.#mvcc).firstSeqFrom(revision);
   }
 
-  /** How many leases exist, sessions among them. */
+  /** Number of leases, including sessions. */
   get leaseCount(): number {
     return this.#whole(this.#leases).size;
   }
@@ -222,7 +225,7 @@ export class StateMachine {
     return this.#leases.size;
   }
 
-  /** How many of those leases are sessions. */
+  /** Number of leases that are sessions. */
   get roughSessionCount(): number {
     return this.#leases.sessionCount;
   }
@@ -236,8 +239,8 @@ export class StateMachine {
     digest.number(this.#hash.b);
     digest.number(mvcc.revision);
     digest.number(mvcc.compactedRevision);
-    // These sizes follow from the history, which the hash does not cover otherwise, and they decide which
-    // writes are refused.
+    // Hash these sizes because they decide which writes are rejected, and they depend on the history, which
+    // is not otherwise hashed.
     digest.number(mvcc.spaceBytes);
     digest.number(mvcc.historyBytes);
     digest.number(mvcc.heldBytes);
@@ -343,17 +346,17 @@ export class StateMachine {
     return revision !== 0 || this.#mvcc.isStored(key);
   }
 
-  /** The entry that holds the lock or election at `key`, whichever API created it. */
+  /** Returns the entry that holds the lock or election at `key`, whichever API created it. */
   lockHolder(key: Key): Omit<Entry, "value"> | undefined {
     return firstContender(this.#whole(this.#mvcc), key);
   }
 
-  /** See {@link checkEtcdQueues}. An estimate, which does not wait for the end of an entry. */
+  /** See {@link checkEtcdQueues}. The result is approximate, because an entry may be partly applied. */
   checkEtcdQueues(body: CommandBody, fence: Fence | undefined): ErrorResult | undefined {
     return checkEtcdQueues(this.#mvcc, body, fence);
   }
 
-  /** FENCED unless the ownership is held in the current state of this node. */
+  /** Returns FENCED unless the fence's lock or election is held in this node's current state. */
   checkFence(fence: Fence): ErrorResult | undefined {
     return checkFence(this.#whole(this.#mvcc), fence);
   }
@@ -368,9 +371,8 @@ export class StateMachine {
   }
 
   /**
-   * The entry that the change of `key` at `revision` replaced; undefined when there was none, or when the
-   * change itself is compacted. For a change at the compacted revision it is still available: it stopped
-   * being current only then.
+   * Returns the entry that the change of `key` at `revision` replaced, or undefined if there was none or the
+   * change is compacted. It is still available for a change exactly at the compacted revision.
    */
   previousOf(key: Key, revision: number): Entry | undefined {
     const mvcc = this.#whole(this.#mvcc);
@@ -379,16 +381,16 @@ export class StateMachine {
   }
 
   /**
-   * The changes of one key, oldest first. They are fetched lazily: iterate before the next entry is applied.
-   * Returns COMPACTED or FUTURE_REVISION for revisions that cannot be read.
+   * Returns a key's changes, oldest first, or COMPACTED or FUTURE_REVISION for unreadable revisions. The
+   * changes are fetched lazily, so iterate before the next entry is applied.
    */
   history(range: HistoryRange): Iterable<Change> | ErrorResult {
     return readHistory(this.#whole(this.#mvcc), range);
   }
 
   /**
-   * Counts up to `keysMax` keys of the subtree of `key`, itself included, as of `revision`: from the
-   * beginning, or from where the previous part ended.
+   * Measures up to `keysMax` keys of the subtree of `key`, including `key` itself, at `revision`. Pass `from`
+   * to resume where a previous call stopped.
    */
   measure(key: Key, revision: number, from: Key | undefined, keysMax: number): Measured | ErrorResult {
     const mvcc = this.#whole(this.#mvcc);
@@ -396,8 +398,8 @@ export class StateMachine {
   }
 
   /**
-   * Counts direct children of a key as of `revision`, visiting up to `visitsMax` keys: from the beginning, or
-   * from where the previous part ended.
+   * Counts the direct children of a key at `revision`, visiting at most `visitsMax` keys. Can resume where a
+   * previous call stopped.
    */
   countChildren(
     key: Key,
@@ -410,14 +412,17 @@ export class StateMachine {
   }
 
   /**
-   * How many keys a transaction visits when it is applied; if more than `max`, some number above `max`. An
-   * estimate, which does not wait for the end of an entry.
+   * Estimates how many keys applying a transaction would visit. Counting may stop once `max` is exceeded. May
+   * be called while an entry is partly applied.
    */
   reachOf(txn: Txn, max: number): number {
     return reachOf(this.#mvcc, txn, max);
   }
 
-  /** The stored values that a command reads. An estimate, which does not wait for the end of an entry. */
+  /**
+   * Estimates how many bytes of stored values a command would read. May be called while an entry is partly
+   * applied.
+   */
   storedCostOf(body: CommandBody): StoredCost {
     return storedCostOf(this.#mvcc, body);
   }
@@ -427,12 +432,12 @@ export class StateMachine {
     return this.#leases.resultBytes;
   }
 
-  /** The quota of a subtree and what the subtree holds; undefined when it has none of its own. */
+  /** Returns the quota set on exactly this subtree, with its usage, or undefined if there is none. */
   quota(key: Key): QuotaUsage | undefined {
     return this.#whole(this.#quotas).get(key);
   }
 
-  /** All quotas, in key order. */
+  /** Returns all quotas, in key order. */
   quotas(): QuotaUsage[] {
     return this.#whole(this.#quotas).all();
   }
@@ -479,7 +484,7 @@ export class StateMachine {
     return this.#whole(this.#spaceGuard).curableRefusalRevision;
   }
 
-  /** A lease or session; undefined when it does not exist. */
+  /** Returns a lease or session, or undefined if it does not exist. */
   leaseInfo(id: LeaseId): LeaseInfo | undefined {
     return this.#whole(this.#leases).get(id);
   }
@@ -492,12 +497,12 @@ export class StateMachine {
     return this.#leases.get(id);
   }
 
-  /** Up to `max` leases and sessions with an id above `id`, in the order of their ids. */
+  /** Returns up to `max` leases and sessions after `id`, in ID order. */
   leasesAfter(id: LeaseId, max: number): readonly LeaseInfo[] {
     return this.#whole(this.#leases).after(id, max);
   }
 
-  /** All leases and sessions, in no particular order. */
+  /** Returns all leases and sessions, in no particular order. */
   allLeases(): Iterable<LeaseInfo> {
     return this.#whole(this.#leases).all();
   }
@@ -517,12 +522,15 @@ export class StateMachine {
     return this.#members.clusterLevel;
   }
 
-  /** What the members reported about themselves, ordered by id. */
+  /** Returns the members' published records, ordered by ID. */
   members(): readonly SetMember[] {
     return this.#members.all();
   }
 
-  /** What a member reported about itself; undefined if nothing yet. Removed members are remembered. */
+  /**
+   * Returns a member's published record, or undefined if it has none yet. Records of removed members are
+   * kept.
+   */
   member(id: number): SetMember | undefined {
     return this.#members.get(id);
   }
@@ -537,7 +545,7 @@ export class StateMachine {
     return this.#changeLog.pushedBytes - this.#takenBytes + this.#leases.deltaBytes;
   }
 
-  /** Everything that changed since the last call, for the disk. */
+  /** Returns everything that changed since the last call, to be written to disk. */
   takeDelta(): StateDelta {
     const changes = this.changeLog.since(this.#takenSeq + 1);
     this.#takenSeq = this.#mvcc.lastSeq;

@@ -16,8 +16,8 @@ export interface StateStorage extends HistoryReader {
   meta(): StateMeta | undefined;
 
   /**
-   * The state, with or without its large values; undefined when nothing was written yet. It may be read
-   * lazily, and nothing may be written meanwhile.
+   * Loads the state, possibly without its large values. Returns undefined if nothing has been written yet.
+   * The image may be read lazily, so do not write until it has been consumed.
    */
   load(): StateImage | undefined;
 
@@ -29,12 +29,12 @@ export interface StateStorage extends HistoryReader {
   writing(delta: StateDelta): Steps<Promise<void>>;
 
   /**
-   * Makes durable what was written, in the background. Resolves with whether everything written before the
-   * call is durable; if not, a later sync makes it so.
+   * Syncs in the background. Resolves to whether everything written before the call is now durable; if not, a
+   * later sync will cover it.
    */
   sync(): Promise<boolean>;
 
-  /** Does a bounded amount of background work: looks for damage, and returns free space. */
+  /** Does a bounded amount of background work: checks for corruption and releases free space. */
   maintain(): Promise<void>;
 
   /** Switches to the format in which `load` need not read large values. Older versions cannot open it. */

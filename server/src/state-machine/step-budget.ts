@@ -9,7 +9,7 @@ const KEYS_PER_LOOK = 1_024;
 export class StepBudget {
   #size: number;
   #left: number;
-  /** Keys not charged yet. */
+  /** Number of keys not yet charged to the budget. */
   #keys = 0;
 
   /** `size` is the number of units in a step. */
@@ -25,7 +25,7 @@ export class StepBudget {
     this.#keys = 0;
   }
 
-  /** Call this before doing `units` of work; true when that work begins a new step. */
+  /** Charges `units` of upcoming work. Returns true if the caller should yield before doing it. */
   ends(units: number): boolean {
     const ended = this.#left <= 0;
     this.#left = (ended ? this.#size : this.#left) - units;
@@ -38,8 +38,8 @@ export class StepBudget {
   }
 
   /**
-   * Like `ends`, before sorting `count` keys. Each takes a fraction of a unit, so they are charged by the
-   * thousand.
+   * Like `ends`, but for sorting `count` keys. A key costs a fraction of a unit, so keys are charged in
+   * batches of about a thousand.
    */
   endsBeforeKeys(count: number): boolean {
     this.#keys += count;

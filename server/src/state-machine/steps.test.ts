@@ -8,7 +8,7 @@ function plain(body: CommandBody): Command {
   return { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body };
 }
 
-/** A machine with some keys below "/a", half of them on a lease, some of them rewritten. */
+/** Creates a state with keys below "/a". Half are attached to a lease, and some have been overwritten. */
 function filled(): { readonly t: TestMachine; readonly lease: number } {
   const t = new TestMachine();
   const lease = t.lease();

@@ -1,10 +1,10 @@
 /**
- * Work in steps: it yields where its caller may do something else. A {@link StepBudget} says how much belongs
- * to a step.
+ * An incremental computation, which yields wherever its caller may do other work. A {@link StepBudget} sets
+ * the amount of work per step.
  */
 export type Steps<Done> = Generator<undefined, Done>;
 
-/** Does what is left of the work at once. */
+/** Runs the remaining steps to completion. */
 export function finish<Done>(steps: Steps<Done>): Done {
   for (;;) {
     const step = steps.next();

@@ -18,8 +18,9 @@ export interface StoredCost {
 }
 
 /**
- * Estimates the cost from the current state, for both branches of a transaction, and for a long range from
- * its first keys. It only paces requests: the limits that must hold are checked when a command is applied.
+ * Estimates the cost from the current state. Counts both branches of a transaction, and extrapolates a long
+ * range from its first keys. The estimate is used only for pacing; hard limits are checked when the command
+ * is applied.
  */
 export function storedCostOf(mvcc: Mvcc, body: CommandBody): StoredCost {
   const estimate = new Estimate(mvcc);

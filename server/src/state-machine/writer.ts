@@ -21,7 +21,10 @@ import type { Steps } from "./steps.js";
 /** The number of keys that a range delete collects per batch. */
 const COLLECTED_KEYS = 512;
 
-/** Changes entries and keeps leases, quotas and rights in step: the only way keys are written or deleted. */
+/**
+ * Writes and deletes keys, keeping leases, quotas and permissions in sync. All key changes go through this
+ * class.
+ */
 export class Writer {
   readonly #mvcc: Mvcc;
   readonly #leases: LeaseTable;
@@ -62,7 +65,7 @@ export class Writer {
     return put.unlessEtcdQueued === true ? checkNoEtcdContender(this.#mvcc, put.key) : undefined;
   }
 
-  /** Applies a put that was checked. */
+  /** Applies a put that has already been validated. */
   put(put: Put): PutResult {
     const mvcc = this.#mvcc;
     const key = put.sequential ? sequentialKey(put.key, mvcc.writeRevision) : put.key;
@@ -78,7 +81,7 @@ export class Writer {
     return { kind: "put", revision: mvcc.revision, key, previous: put.returnPrevious ? previous : undefined };
   }
 
-  /** Applies an imported change that was checked. */
+  /** Applies an imported change that has already been validated. */
   import({ key, modRevision, entry }: ImportedChange): void {
     if (entry === undefined) {
       this.deleteKey(key);
@@ -134,7 +137,7 @@ export class Writer {
     return { kind: "delete", revision: this.#mvcc.revision, deleted, previous };
   }
 
-  /** Deletes one key, and returns what it was; undefined if it did not exist. */
+  /** Deletes one key and returns its previous entry, or undefined if it did not exist. */
   deleteKey(key: Key): Entry | undefined {
     const previous = this.#mvcc.delete(key);
     if (previous === undefined) return undefined;
@@ -146,7 +149,7 @@ export class Writer {
   }
 }
 
-/** The ranges of keys that a delete or a compare covers. */
+/** Returns the key ranges that a delete or comparison covers. */
 export function rangesOf({
   key,
   end,

@@ -17,7 +17,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const DESCRIPTORS = "/proc/self/fd";
 
-/** The files of the folder that this process has open, as Linux names them. */
+/** Returns the files in the folder that this process has open, as reported by Linux. */
 function openFiles(): string[] {
   return readdirSync(DESCRIPTORS)
     .map((descriptor) => join(DESCRIPTORS, descriptor))

@@ -1,11 +1,12 @@
 import { close, openSync } from "node:fs";
 
 /**
- * Runs `unlink`, which removes or replaces these files, and frees their space in the background. The system
- * frees a file when its last name and descriptor are gone, in a time that grows with its size: a second for
- * some gigabytes. So the last descriptor is one that another thread closes.
+ * Runs `unlink`, which removes or replaces these files, and frees their disk space in the background. The
+ * kernel frees a file when its last link and descriptor are gone, which takes about a second for a few
+ * gigabytes. So a descriptor is held across the call and closed on another thread.
  *
- * Closing it releases the locks of this process on the file: `unlink` must leave none of them in use.
+ * Closing it releases this process's locks on the file, so none of the files may remain in use after
+ * `unlink`.
  */
 export function freeingInBackground(files: readonly string[], unlink: () => void): void {
   // Windows does not replace a file that is open.

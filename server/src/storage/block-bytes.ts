@@ -1,7 +1,7 @@
 import { execFile, spawnSync } from "node:child_process";
 import { promisify } from "node:util";
 
-/** What `statfs` says of the blocks of a disk; `frsize` only in recent versions of Node.js. */
+/** The block statistics returned by `statfs`. Only recent versions of Node.js include `frsize`. */
 export interface DiskBlocks {
   readonly bsize: number;
   readonly frsize?: number;

@@ -12,8 +12,8 @@ const rowNumbers = new DataView(row.buffer);
 const rowsByLength: (Uint8Array | undefined)[] = [];
 
 /**
- * The CRC-32 of numbers and the bytes after them, stored beside the data: damage on disk is found on reading,
- * and never served. A 64-bit integer beyond 2^53, or below 0, is given as its decimal text.
+ * Computes the CRC-32 of some numbers followed by bytes. It is stored with the data, so that corruption is
+ * detected on read. Integers that are negative or above 2^53 are passed as decimal strings.
  */
 export function checksumOf(
   numbers: readonly (number | `${bigint}`)[],
@@ -47,7 +47,6 @@ function rowOf(length: number): Uint8Array {
 
 /** Extends `checksum` over the `bytes` that follow. */
 export function extended(checksum: number, bytes: Uint8Array): number {
-  // For an empty buffer without memory behind it, such as SQLite returns, `crc32` ignores the value it is
-  // given.
+  // `crc32` ignores its initial value for an empty buffer without backing memory, which SQLite can return.
   return bytes.length === 0 ? checksum : crc32(bytes, checksum);
 }

@@ -15,9 +15,9 @@ export interface DataDirectory {
   readonly survivorFile: string;
   /** The folder of the log. */
   readonly logFolder: string;
-  /** The log as it was up to data format 2. */
+  /** The SQLite log file used up to data format 2. */
   readonly oldLogFile: string;
-  /** Whether there is a log, of either kind. */
+  /** Whether a log exists, in either the old or the current format. */
   readonly hasLog: boolean;
   /** Locked by the process that uses the directory. */
   readonly lockFile: string;
@@ -29,16 +29,15 @@ export interface DataDirectory {
 }
 
 /**
- * Opens or creates a data directory. The caller must check whose it is: another node's directory would bring
- * its votes and log along, and two nodes with one identity break every promise of Raft.
- * @throws UnusableDataDirectory when it cannot be made, or a part of it is missing; errors of the operating
- * system unchanged.
+ * Opens or creates a data directory. The caller must verify its identity, because two nodes that share an
+ * identity, votes and log would violate Raft's safety. Operating system errors are rethrown unchanged.
+ * @throws UnusableDataDirectory if it cannot be created or is incomplete.
  */
 export function openDataDirectory(path: string): DataDirectory {
   try {
     makeDirectory(path);
-    // An earlier process may have died between a rename and its sync: what is found here is acted upon, so it
-    // must be durable.
+    // A previous process may have crashed between a rename and its sync, so make the directory durable before
+    // relying on its contents.
     syncDirectory(path);
   } catch (cause) {
     if (refusalBehind(cause) !== undefined) throw cause;

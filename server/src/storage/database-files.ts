@@ -3,7 +3,7 @@ import { dirname } from "node:path";
 import { freeingInBackground } from "./background-freeing.js";
 import { syncDirectory } from "./durable-file.js";
 
-/** Removes a SQLite file and SQLite's files beside it. */
+/** Removes a SQLite database and its auxiliary files. */
 export function removeDatabase(file: string): void {
   freeingInBackground([file], () => {
     for (const suffix of ["", "-wal", "-shm", "-journal"]) rmSync(file + suffix, { force: true });

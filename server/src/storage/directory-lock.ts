@@ -10,10 +10,10 @@ export interface DirectoryLock {
 }
 
 /**
- * Keeps every other process out for as long as this one lives: two nodes on one log would vote twice. It is
- * SQLite's lock on an empty file, since Node.js has no API for file locks; the system releases it when the
- * process ends.
- * @throws UnusableDataDirectory when another process has it.
+ * Locks the data directory against other processes, because two nodes sharing a log could vote twice. Node.js
+ * has no file locking API, so this uses SQLite's lock on an empty file. The system releases it when the
+ * process exits.
+ * @throws UnusableDataDirectory if another process holds the lock.
  */
 export function lockDirectory(file: string): DirectoryLock {
   createPrivately(file);

@@ -29,7 +29,9 @@ export function writeDurably(file: string, text: string): void {
   syncDirectory(dirname(file));
 }
 
-/** Ignores a failure: the file does no harm, and the error that led here matters more. */
+/**
+ * Removes a file, ignoring errors. A leftover file is harmless, and the caller's original error matters more.
+ */
 export function removeIfPossible(file: string): void {
   try {
     rmSync(file, { force: true });
@@ -46,8 +48,8 @@ export function syncDirectory(path: string): void {
 }
 
 /**
- * Creates an empty file for its owner only, unless it exists. An existing file is not even opened: closing it
- * would release the locks that this process has on it.
+ * Creates an empty file with owner-only permissions, unless it exists. An existing file is not opened,
+ * because closing it would release this process's locks on it.
  */
 export function createPrivately(file: string): void {
   try {

@@ -1,11 +1,11 @@
 export { CorruptData } from "../codec/corrupt-data.js";
 
-/** The data directory cannot be used by this node: it is another's, of another version, or in use. */
+/** The data directory belongs to another node, has an incompatible version, or is in use. */
 export class UnusableDataDirectory extends Error {
   override readonly name = "UnusableDataDirectory";
 }
 
-/** The compiled part of better-sqlite3 cannot be loaded. No data were read, and none are damaged. */
+/** The native module of better-sqlite3 cannot be loaded. No data has been read or damaged. */
 export class SqliteMissing extends Error {
   override readonly name = "SqliteMissing";
 }

@@ -1,6 +1,9 @@
 import { open } from "node:fs/promises";
 
-/** Reads a file from `offset` on through one buffer: each piece is valid until the next is requested. */
+/**
+ * Reads a file in chunks, starting at `offset`. The buffer is reused, so each chunk is valid only until the
+ * next is requested.
+ */
 export async function* piecesOf(file: string, bytesMax: number, offset = 0): AsyncGenerator<Uint8Array> {
   const handle = await open(file, "r");
   const buffer = Buffer.allocUnsafe(bytesMax);

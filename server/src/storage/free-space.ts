@@ -4,9 +4,9 @@ import { blockBytesOf } from "./block-bytes.js";
 import { NotEnoughSpace } from "./errors.js";
 
 /**
- * Checks that `bytes` more of a large file fit on the disk, besides the reserve and the next log segment: a
- * node rejects puts below the reserve, and stops on a full disk.
- * @throws NotEnoughSpace when they do not.
+ * Checks that `bytes` more bytes fit on the disk while leaving room for the reserve and the next log segment.
+ * A node rejects puts once the reserve is reached, and stops if the disk is full.
+ * @throws NotEnoughSpace if they do not fit.
  */
 export function checkFreeSpace(directory: string, what: string, bytes: number, reserveBytes = 0): void {
   const freeBytes = freeBytesOf(directory);
@@ -21,8 +21,8 @@ export function checkFreeSpace(directory: string, what: string, bytes: number, r
 }
 
 /**
- * Free bytes on the disk of a directory; undefined if the system does not tell. If the disk itself fails, the
- * next write reports it.
+ * Returns the free bytes on a directory's disk, or undefined if the query fails. A real disk failure is
+ * reported by the next write.
  */
 export function freeBytesOf(directory: string): number | undefined {
   try {

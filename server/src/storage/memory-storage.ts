@@ -3,8 +3,8 @@ import type { NodeStorage } from "./node-storage.js";
 import { MemoryState } from "./state/memory-state.js";
 
 /**
- * For servers inside a program's tests: it needs no native code. The log is on disk, in a directory that
- * nobody else uses; the state is not.
+ * Storage for in-process test servers, which needs no native code. The log is on disk in a private directory,
+ * and the state is in memory.
  */
 export const memoryStorage: NodeStorage = {
   openLog: ({ logFolder }) => new LogStore(logFolder, { blocks: true }),

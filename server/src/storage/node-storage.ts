@@ -5,9 +5,8 @@ import type { LogStore } from "./log/log-store.js";
 /** How a node keeps its log and its state. */
 export interface NodeStorage {
   /**
-   * Opens the log of a data directory, which belongs to this process until the log is closed.
-   * @throws UnusableDataDirectory when another process uses it, CorruptData when the log is not what was
-   * written.
+   * Opens the log of a data directory, which this process then owns until the log is closed.
+   * @throws UnusableDataDirectory if another process is using it; CorruptData if the log is corrupt.
    */
   openLog(directory: DataDirectory): LogStore;
 

@@ -48,13 +48,13 @@ const KINDS: readonly (readonly [code: string, kind: RefusalKind])[] = [
   ["ENOMEM", "memory"],
   ["SQLITE_NOMEM", "memory"],
   ["SQLITE_IOERR_NOMEM", "memory"],
-  // No folder for temporary files can be written to, wherever the data are.
+  // No temporary directory is writable. This is independent of the data directory.
   ["SQLITE_IOERR_GETTEMPPATH", "temporary"],
   ["EIO", "device"],
   ["SQLITE_IOERR", "device"],
 ];
 
-/** SQLite calls these disk errors, but the disk did return data: they are just not what was written. */
+/** SQLite reports these as I/O errors, but they mean that the disk returned corrupt data. */
 const DAMAGE = /^SQLITE_IOERR_(?:SHORT_READ|DATA)/;
 
 /** An operating system error and its category. */
@@ -77,7 +77,9 @@ export function refusalBehind(error: unknown): Refusal | undefined {
   return undefined;
 }
 
-/** The longest matching code counts: SQLITE_IOERR_NOMEM is no error of the disk. */
+/**
+ * Classifies an error code by its longest match, so that SQLITE_IOERR_NOMEM is not treated as a disk error.
+ */
 function kindOf(code: string): RefusalKind | undefined {
   let found: readonly [code: string, kind: RefusalKind] | undefined;
   for (const each of KINDS) {

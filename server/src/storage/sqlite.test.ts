@@ -31,7 +31,7 @@ describe("openDatabase", () => {
   it("opening a database syncs the write-ahead log left by a killed process", () => {
     const killed = openDatabase(join(folder, "killed.db"));
     killed.exec("CREATE TABLE t (n INTEGER) STRICT; INSERT INTO t VALUES (7)");
-    // The files as the process leaves them when it is killed now.
+    // Copy the files as a crash at this point would leave them.
     for (const suffix of ["", "-wal"]) {
       copyFileSync(join(folder, `killed.db${suffix}`), join(folder, `left.db${suffix}`));
     }

@@ -9,7 +9,7 @@ import { openSqlite } from "./sqlite-driver.js";
  * them.
  */
 const PAGE_SIZE_BYTES = 8192;
-/** The settings that a file gets when it is created, and keeps. */
+/** Settings that are fixed when a database file is created. */
 export const NEW_FILE = `PRAGMA page_size = ${PAGE_SIZE_BYTES}; PRAGMA auto_vacuum = INCREMENTAL`;
 /**
  * How long a statement waits for a lock of another process, such as a tool that looks at the file, in
@@ -18,17 +18,16 @@ export const NEW_FILE = `PRAGMA page_size = ${PAGE_SIZE_BYTES}; PRAGMA auto_vacu
 const BUSY_TIMEOUT_MS = 5_000;
 
 /**
- * Opens or creates a SQLite file for data that must survive: write-ahead log, and an fsync at each commit.
- * better-sqlite3 by itself would run WAL with synchronous=NORMAL, which can lose commits at power loss.
+ * Opens or creates a durable SQLite database, in WAL mode with an fsync at each commit. The better-sqlite3
+ * default, synchronous=NORMAL, can lose commits on power loss.
  *
- * What an earlier process left behind is durable when this returns: it may have died between writing to the
- * write-ahead log and syncing it, and whatever is read from here on will be acted upon. Opening a file syncs
- * nothing by itself.
- * @throws CorruptData when the file is damaged or no database, UnusableDataDirectory when another process
- * keeps it busy, SqliteMissing and SqliteError when it cannot be opened.
+ * Also syncs the existing contents, which SQLite does not do on open. A previous process may have crashed
+ * between writing and syncing the WAL, and callers will act on what they read.
+ * @throws CorruptData if the file is corrupt or not a database; UnusableDataDirectory if another process has
+ * locked it; SqliteMissing or SqliteError if it cannot be opened.
  */
 export function openDatabase(file: string): Database {
-  // For its owner only; SQLite gives the files beside it the same permissions.
+  // Create the file with owner-only permissions. SQLite's auxiliary files inherit them.
   createPrivately(file);
   const db = connect(file);
   try {
@@ -43,12 +42,12 @@ export function openDatabase(file: string): Database {
   return db;
 }
 
-/** A connection without further settings. */
+/** Opens a connection without configuring it further. */
 export function connect(file: string): Database {
   return openSqlite(file, { timeout: BUSY_TIMEOUT_MS });
 }
 
-/** Copies the write-ahead log into the file, each synced before it is relied upon. */
+/** Checkpoints the write-ahead log into the database file, syncing both. */
 function checkpoint(db: Database, file: string): void {
   const busy = db.pragma("wal_checkpoint(TRUNCATE)", { simple: true });
   if (busy !== 0) throw new UnusableDataDirectory(`${file} is in use by another process`);
@@ -67,7 +66,9 @@ export function damageOf(file: string, error: unknown): unknown {
   return new CorruptData(`${file} is damaged: ${error.message}`, { cause: error });
 }
 
-/** How a check reports a page that the device did not return: SQLITE_IOERR_READ or SQLITE_IOERR_CORRUPTFS. */
+/**
+ * Matches an integrity check's report of an unreadable page (SQLITE_IOERR_READ or SQLITE_IOERR_CORRUPTFS).
+ */
 const UNREADABLE_PAGE = /error code=(?:266|8458)\b|failed to get page/;
 
 /**

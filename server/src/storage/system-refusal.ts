@@ -3,12 +3,12 @@ import { dirname, join } from "node:path";
 import { removeIfPossible } from "./durable-file.js";
 import { type Refusal, type RefusalKind, refusalBehind } from "./refusal-kind.js";
 
-/** Bytes written to find out why an earlier write failed: a page of SQLite. */
+/** Size of the probe write used to diagnose a failed write: one SQLite page. */
 const PROBE_BYTES = 8_192;
 
 /**
- * The operating system refused something that a node needs to do with its data directory. The data are sound:
- * start the node on them again once the cause is fixed.
+ * An operating system error on the data directory. The data is intact, and the node can be restarted once the
+ * cause is fixed.
  */
 export class SystemRefusal extends Error {
   override readonly name = "SystemRefusal";
@@ -43,7 +43,8 @@ function isVague(kind: RefusalKind): boolean {
 }
 
 /**
- * Writes a small file beside the data, and removes it: if that is refused as well, the error has the reason.
+ * Writes and removes a small probe file in the data directory. If that also fails, its error reveals the
+ * cause.
  */
 function tryToWrite(directory: string): Refusal | undefined {
   const file = join(directory, "writable");
@@ -57,13 +58,16 @@ function tryToWrite(directory: string): Refusal | undefined {
   return undefined;
 }
 
-/** SQLite's messages lack the code, those of Node.js begin with it. */
+/**
+ * Returns an error's message with its code. Node.js messages already start with the code, but SQLite's do
+ * not.
+ */
 function said(cause: Error): string {
   const code = "code" in cause ? String(cause.code) : "";
   return cause.message.includes(code) ? cause.message : `${code}: ${cause.message}`;
 }
 
-/** The file or directory that Node.js names in an error. */
+/** Returns the path from a Node.js file system error. */
 function pathOf(cause: Error): string | undefined {
   return "path" in cause && typeof cause.path === "string" ? cause.path : undefined;
 }
@@ -151,8 +155,8 @@ function tell(
 }
 
 /**
- * The parent directory that this process may not enter; undefined when the path can be seen, or seen to be
- * missing.
+ * Returns the ancestor directory that this process lacks permission to enter. Returns undefined if the path
+ * is accessible or known not to exist.
  */
 function barrierTo(path: string): string | undefined {
   const above = dirname(path);
@@ -167,7 +171,7 @@ function barrierTo(path: string): string | undefined {
   }
 }
 
-/** User ids of a path's owner, if that can be found out, and of this process. */
+/** Returns the user IDs of this process and, if available, of the path's owner. */
 function users(path: string): { readonly owner: number | undefined; readonly self: number } {
   const self = process.geteuid?.() ?? 0;
   try {

@@ -15,12 +15,12 @@ import { callOnce } from "./peer-channel.js";
 
 const { acquaint: method } = grpcServiceDefinition(PeerService);
 
-/** Milliseconds that one call may take, including its connection. */
+/** Timeout for one call, including connecting, in milliseconds. */
 const ACQUAINT_MAX_MS = 3_000;
 
 /**
- * Adds the call by which a new node introduces itself. It is answered even before this node takes part: all
- * nodes of a new cluster ask each other.
+ * Registers the RPC with which a new node introduces itself. It is served even before this node is
+ * participating, because all nodes of a new cluster call each other during bootstrap.
  */
 export function addAcquaintanceService(
   server: Server,

@@ -43,10 +43,7 @@ export function addAdministrationService(
   server.addService({ administer: { ...method } }, { administer: handle });
 }
 
-/**
- * Passes a change on to the peer at the other end of the link, which should be the leader. Rejects with a
- * ServiceError.
- */
+/** Forwards a change over the link to the presumed leader. Rejects with a ServiceError. */
 export function passOn(
   link: PeerLink,
   request: AdministeredChange,

@@ -1,7 +1,7 @@
 import { hostOf } from "@quorate/proto";
 import type { Lookup } from "./dialling.js";
 
-/** The address with an IP address in place of its host. */
+/** Replaces the host of `address` with an IP address. */
 export function withHost(address: string, ip: string): string {
   return `${ip.includes(":") ? `[${ip}]` : ip}${address.slice(address.lastIndexOf(":"))}`;
 }
@@ -61,7 +61,10 @@ export class DialTargets {
     return problems.join("; ");
   }
 
-  /** Tries this IP address first. Returns its target; undefined if the address has no name to override. */
+  /**
+   * Makes this IP address the first to try, and returns its dial target. Returns undefined if the peer's
+   * address is not a host name.
+   */
   prefer(ip: string): string | undefined {
     if (this.#lookup === undefined) return undefined;
     this.#seen = withHost(this.#address, ip);

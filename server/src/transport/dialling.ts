@@ -12,7 +12,7 @@ export type Dialling = (
   address: string,
   target?: string,
 ) => {
-  /** Undefined if the address contains no name. */
+  /** Undefined if the host is an IP address. */
   readonly lookup?: Lookup | undefined;
   readonly credentials: ChannelCredentials;
   readonly options: Readonly<Record<string, string>>;

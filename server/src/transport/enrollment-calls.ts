@@ -23,14 +23,17 @@ import { callOnce } from "./peer-channel.js";
 
 const service = grpcServiceDefinition(PeerService);
 
-/** Milliseconds that a call may take. Enrolling includes the leader's own lookup and call, and a commit. */
+/**
+ * Call timeouts in milliseconds. Enrollment must allow for the leader's DNS lookup, its call back to the
+ * node, and a commit.
+ */
 const DISCOVER_MAX_MS = 3_000;
 const ENROLL_MAX_MS = 20_000;
 
 /** What a node reports about itself. */
 export type Description = MessageInitShape<typeof DiscoverResponseSchema>;
 
-/** The member that a node has become. */
+/** The member identity assigned to an enrolled node. */
 export interface Enrolled {
   readonly clusterId: number;
   readonly memberId: number;
@@ -42,7 +45,7 @@ export function addDiscoveryService(server: Server, describe: () => Description)
   server.addService({ discover: { ...service.discover } }, { discover });
 }
 
-/** `admit` rejects with the reason why the caller must wait. */
+/** Registers the enrollment service. `admit` rejects with the reason why the caller must wait. */
 export function addEnrollmentService(
   server: Server,
   admit: (request: EnrollRequest) => Promise<Enrolled>,
@@ -61,7 +64,7 @@ export function addEnrollmentService(
 }
 
 /**
- * Rejects the calls between members, on a node that is not one yet. `onMember` gets the cluster and the peer
+ * Rejects peer RPCs on a node that is not a member yet. `onMember` is called with the cluster ID and peer
  * address of each running member that tries to connect.
  */
 export function rejectMemberCalls(

@@ -41,7 +41,7 @@ const right: Handshake = {
   evidence: () => ({ historyId: "ours", incarnation: "11" }),
 };
 
-/** A call that came without TLS. */
+/** Builds an incoming call without TLS. */
 const plainCall = (handshake: Handshake): IncomingCall => ({
   metadata: handshakeMetadata(handshake),
   getAuthContext: () => ({}),

@@ -18,7 +18,7 @@ export interface Timing {
   readonly electionTimeoutMs: number;
 }
 
-/** Who calls whom, in every call between peers. */
+/** Identifies the caller and the intended recipient of every peer RPC. */
 export interface Handshake {
   readonly clusterId: number;
   readonly from: number;
@@ -56,8 +56,8 @@ export interface Caller {
   /** Undefined for a version that does not send it. */
   readonly timing: Timing | undefined;
   /**
-   * The caller's certificate, if this node cannot tell yet whether it is the member's. It is checked again as
-   * this node learns more.
+   * The caller's certificate, if this node cannot yet verify that it belongs to the member. It is rechecked
+   * as this node catches up.
    */
   readonly unsettled?: PeerCertificate;
 }
@@ -111,7 +111,7 @@ const TIMING_KEY = "quorate-timing";
 const VERIFIED_KEY = "quorate-verified";
 const REMOVED_KEY = "quorate-removed";
 
-/** The final refusal of a caller that was removed from the cluster. */
+/** Returns the permanent rejection for a caller that was removed from the cluster. */
 export function removal(clusterId: number, id: number, isVerified = true): Refusal {
   const metadata = new Metadata();
   if (isVerified) metadata.set(VERIFIED_KEY, "1");
@@ -141,7 +141,10 @@ export function reportsRemoval(
   );
 }
 
-/** Older versions send final refusals to the nodes of any cluster, and do not mark them. */
+/**
+ * Whether a rejection came from this node's own cluster. Older versions send unmarked permanent rejections to
+ * nodes of any cluster.
+ */
 function isFromOwnCluster(error: unknown): boolean {
   return trailerOf(error, VERIFIED_KEY) !== undefined;
 }
@@ -215,10 +218,10 @@ export function handshakeMetadata(handshake: Handshake): Metadata {
 }
 
 /**
- * The caller, or why it is refused. A caller that this node does not know is admitted: it may have been added
- * by an entry that this node lacks, and may even be the leader (thesis, section 4.1). A member that is known
- * under another incarnation is refused: it lost its disk, and with it its votes and the entries that it
- * acknowledged.
+ * Returns the identified caller, or the reason for rejecting it. An unknown caller is admitted, because it
+ * may have been added by an entry that this node lacks, and may even be the leader (thesis, section 4.1). A
+ * member known under a different incarnation is rejected, because it has lost its disk, including its votes
+ * and acknowledged entries.
  */
 export function checkHandshake(call: IncomingCall, admission: Admission): Caller | Refusal {
   const caller = identify(call, admission);
@@ -277,7 +280,9 @@ export function settle(caller: Caller, admission: Admission): Caller | Refusal {
   return caller.unsettled === undefined ? caller : certified(caller, caller.unsettled, admission);
 }
 
-/** The caller, unless its certificate is another member's. */
+/**
+ * Returns the caller, or a rejection if its certificate does not belong to the member that it claims to be.
+ */
 function certified(caller: Caller, certificate: PeerCertificate, admission: Admission): Caller | Refusal {
   const { unsettledCallers } = admission;
   const isLetIn = unsettledCallers.get(caller.id) === certificate.fingerprint256;
@@ -354,7 +359,7 @@ function parseTiming(said: string): Timing | undefined {
   return { heartbeatMs: Number(heartbeatMs), electionTimeoutMs: Number(electionTimeoutMs) };
 }
 
-/** The caller's timing, if it differs from this node's. */
+/** Reports the caller's timing settings if they differ from this node's. */
 export function otherTiming({ timing: said }: Caller, { timing: own }: Admission): Timing | undefined {
   const isSame = said?.heartbeatMs === own.heartbeatMs && said.electionTimeoutMs === own.electionTimeoutMs;
   return isSame ? undefined : said;

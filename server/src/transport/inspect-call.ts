@@ -13,7 +13,7 @@ const { inspect: method } = grpcServiceDefinition(PeerService);
 /** Returns the status of this node. */
 export type Inspect = (request: InspectRequest) => Promise<InspectResponse>;
 
-/** Adds the call by which the consoles of other members query this node. It changes nothing. */
+/** Registers the read-only RPC with which other members' consoles query this node. */
 export function addInspectionService(server: Server, admission: Admission, inspect: Inspect): void {
   const handle: handleUnaryCall<InspectRequest, InspectResponse> = (call, callback) => {
     const caller = identify(call, admission);

@@ -12,10 +12,10 @@ import { callOnce, callProblem, hasStatus, trailerOf } from "./peer-channel.js";
 
 const { join: method } = grpcServiceDefinition(ClusterService);
 
-/** Milliseconds that one call may take: it may wait for an election. */
+/** Timeout for one call, in milliseconds. It allows for a leader election. */
 const JOIN_MAX_MS = 5_000;
 
-/** The outcome of asking one endpoint. */
+/** The outcome of a join request to one endpoint. */
 export type JoinOutcome =
   | { readonly kind: "answered"; readonly response: JoinResponse }
   /** The cluster rejected the join. A retry would not help. */

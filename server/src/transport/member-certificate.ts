@@ -13,19 +13,19 @@ interface Claim {
 
 /** What a node knows about the members whose certificates it checks. */
 export interface KnownNames {
-  /**
-   * The name of a member and the hosts at which it is dialled; undefined for one that this node does not
-   * know.
-   */
+  /** Returns a member's name and the hosts at which it is dialled, or undefined for an unknown member. */
   namesOf(id: number): readonly string[] | undefined;
   /**
-   * The leader, if it is in this node's configuration, and 0 otherwise: from a known leader, the node learns
-   * of every other member.
+   * The leader's ID if it is in this node's configuration, otherwise 0. A node with a known leader will learn
+   * of all other members from it.
    */
   readonly knownLeader: number;
 }
 
-/** Whether a certificate is the member's: "unsettled" while this node may lack the entry that says so. */
+/**
+ * Whether a certificate belongs to a member. "unsettled" means that this node may be missing the log entry
+ * that would confirm it.
+ */
 export type Verdict = "its own" | "unsettled" | { readonly problem: string };
 
 /**
@@ -59,8 +59,8 @@ export function judgeCertificate(
 }
 
 /**
- * Whether a subject alternative name is this name or IP address, by wildcard too. The common name does not
- * count.
+ * Whether any subject alternative name, including a wildcard, matches this name or IP address. The common
+ * name is ignored.
  */
 function isFor(certificate: PeerCertificate, name: string): boolean {
   if (certificate.subjectaltname === undefined || name === "") return false;

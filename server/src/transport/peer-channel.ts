@@ -17,7 +17,7 @@ export const peerChannelOptions = {
   "grpc.keepalive_timeout_ms": bounds.peerPingMs,
 } as const;
 
-/** A gRPC client for another node at one of its addresses, which resolves to `target`. */
+/** Creates a gRPC client for the node at `address`, which resolves to `target`. */
 export function dialledClient(address: string, dialling: Dialling, target = address): Client {
   const { credentials, options } = dialling(address, target);
   return new Client(target, endingSilentConnections(credentials), {
@@ -86,14 +86,14 @@ export function hasStatus(error: unknown, code: status): boolean {
   return error instanceof Error && "code" in error && error.code === code;
 }
 
-/** A value of the metadata with which a call failed. */
+/** Returns a value from a failed call's trailing metadata. */
 export function trailerOf(error: unknown, key: string): string | undefined {
   if (!(error instanceof Error && "metadata" in error && error.metadata instanceof Metadata))
     return undefined;
   return error.metadata.get(key)[0]?.toString();
 }
 
-/** Why a call failed, without the code and the notes that gRPC adds. */
+/** Returns a failed call's error message, without the status code and notes that gRPC adds. */
 export function callProblem(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if (hasStatus(error, status.DEADLINE_EXCEEDED)) return "no response in time";

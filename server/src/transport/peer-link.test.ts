@@ -256,7 +256,7 @@ it("a link redials on a new connection when its call is not accepted in time", a
 });
 
 it("a link skips its backoff and redials when the peer makes contact", async () => {
-  // A port where nobody listens yet.
+  // Find an unused port.
   const server = createServer();
   server.listen(0, "127.0.0.1");
   await once(server, "listening");
@@ -389,7 +389,7 @@ it("a link sends all messages queued in an event-loop iteration, however slow th
   }
 });
 
-/** A link to a peer on 127.0.0.1, which is dialled by a name. Nothing listens on ::1. */
+/** Creates a link that dials a peer on 127.0.0.1 by host name. Nothing listens on ::1. */
 async function linkByName(lookup: Lookup, options: LinkOptions = {}): Promise<PeerLink> {
   const peer = new Peer();
   const link = new PeerLink(

@@ -21,14 +21,13 @@ import { UrgentMessages } from "./urgent-messages.js";
 
 const service = grpcServiceDefinition(PeerService);
 
-/** Milliseconds before a broken link is dialled again: at first, and at most. */
+/** Initial and maximum backoff before redialling a broken link, in milliseconds. */
 const REDIAL_MIN_MS = 50;
 const REDIAL_MAX_MS = 1_000;
 
 /**
- * Milliseconds in which a peer must accept a call. Otherwise a dial whose packets were lost in a partition
- * would wait for the kernel's next retry, which comes later the longer the partition lasted: up to some 20 s
- * after it has healed.
+ * Dial timeout in milliseconds. Without it, a dial started during a partition would wait for the kernel's
+ * exponential retransmission backoff, up to about 20 s after the partition has healed.
  */
 const DIAL_TIMEOUT_MS = 3_000;
 /**
@@ -42,7 +41,7 @@ export type Addresses = readonly [string, ...string[]];
 
 /** Callbacks for what happens to a link. */
 export interface LinkListener {
-  /** Messages were or may have been lost. */
+  /** Called when messages may have been lost. */
   readonly onLost: () => void;
   /** The connection that carries entries broke, or could not be opened. `onLost` is called as well. */
   readonly onBroken: () => void;
@@ -193,8 +192,8 @@ export class PeerLink {
   }
 
   /**
-   * The peer has called from this IP address. DNS caches may return its previous one for a long time, so a
-   * link that is down tries this one at once.
+   * Records that the peer called from this IP address. A disconnected link dials it immediately, because DNS
+   * caches may keep returning the old address.
    */
   calledFrom(ip: string): void {
     if (this.#closed) return;
@@ -248,9 +247,8 @@ export class PeerLink {
   }
 
   /**
-   * The peer is known to be alive: the backoff before the next dial ends
-   * now. If the peer may be at several addresses and the present one does not answer soon, the next one is
-   * tried.
+   * Redials without waiting for the backoff, because the peer is known to be alive. If the peer has several
+   * addresses and the current one does not respond quickly, the next one is tried.
    */
   wake(): void {
     if (this.#closed || this.#connected) return;
@@ -354,7 +352,7 @@ export class PeerLink {
       this.#lastProblems.clear();
       this.#logger.info("connected to peer");
     });
-    // An error also reaches the callback above; unhandled, it would end the process.
+    // The callback above handles errors. This listener only keeps them from crashing the process.
     call.on("error", () => undefined);
     this.#call = call;
     this.#queue = new SendQueue(call);
@@ -382,7 +380,7 @@ export class PeerLink {
       return;
     }
     const inFrames: Way = (listener) => new FramedCall(connect(), metadata(), listener);
-    // A proxy between the nodes may pass nothing but gRPC.
+    // Fall back to gRPC, in case a proxy between the nodes forwards only gRPC.
     this.#urgent = open(lost, inFrames, byGrpc);
     this.#framed = open(broken, inFrames, ({ onAccepted, onEnded }) =>
       byGrpc({
@@ -395,7 +393,7 @@ export class PeerLink {
     );
   }
 
-  /** Nobody accepted the call in time. */
+  /** Handles a dial timeout. */
   #unanswered(call: ClientWritableStream<ExchangeRequest>): void {
     if (this.#call !== call) return;
     this.#broken(call, `no response within ${this.#dialTimeoutMs} ms`);
@@ -425,7 +423,7 @@ export class PeerLink {
       this.#ended = true;
       this.#listener.onEnded();
     }
-    // First try where the peer was a moment ago: a dial elsewhere may hang.
+    // Retry the address that just worked first, because dialling another one may hang.
     this.#redialTimer = setTimeout(() => (wasTaken ? this.#dial() : this.#redial()), this.#redialMs);
     this.#redialMs = Math.min(this.#redialMs * 2, REDIAL_MAX_MS);
   }

@@ -28,11 +28,10 @@ import { type SnapshotPieces, sendSnapshotHandler } from "./snapshot-service.js"
 export interface PeerReceiver extends SnapshotPieces {
   receive(from: number, messages: readonly PeerMessage[]): void;
   /**
-   * A caller, perhaps one that is not a member yet, opened a stream, and can be answered. `source` is
-   * the IP address and port that it called from.
+   * Called when a peer, which may not be a member yet, opens a stream. `source` is its IP address and port.
    */
   greeted(caller: Caller, source: string): void;
-  /** A caller's stream ended. */
+  /** Called when a peer's incoming stream ends. */
   left(from: number): void;
 }
 
@@ -45,7 +44,7 @@ function beginExchange(
 ): Exchange | undefined {
   const caller = checkHandshake(call, admission);
   if ("code" in caller) {
-    // A peer may well call before this node takes part, and will call again.
+    // It is normal for a peer to call before this node is ready. The peer will retry.
     const level = caller.code === status.UNAVAILABLE ? "debug" : "warn";
     logger[level]({ caller: call.getPeer(), reason: caller.details }, "rejected a call on the peer port");
     call.finish(caller);

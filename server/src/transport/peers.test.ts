@@ -9,7 +9,7 @@ const nowhere = (id: number): string => `127.0.0.1:${id}`;
 const member = (id: number, address = nowhere(id)) => ({ id, name: `n${id}`, address });
 
 let peers: Peers;
-/** Peers of which both connections ended. */
+/** The peers whose connections have closed in both directions. */
 let disconnected: number[];
 beforeEach(() => {
   disconnected = [];

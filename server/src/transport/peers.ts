@@ -34,7 +34,7 @@ export interface PeersOptions {
     ipOf(peer: number): string | undefined;
     noteIp(peer: number, ip: string): void;
   };
-  /** Messages to the peer were or may have been lost. */
+  /** Called when messages to the peer may have been lost. */
   readonly onLost: (peer: number) => void;
   /** The connection that carries entries to the peer broke, or could not be opened. */
   readonly onBroken: (peer: number) => void;
@@ -50,14 +50,16 @@ export interface PeersOptions {
 }
 
 /**
- * The outgoing links: to every other member of the configuration and, as guests, to callers outside it. A
- * node that lags behind must be able to answer a leader that it does not know, and a leader to tell a member
- * that it was removed. Messages queued in one turn of the event loop are sent as one batch per peer.
+ * Manages the outgoing links to all other members, and to guests (callers outside the configuration). Guest
+ * links let a lagging node respond to a leader that it does not know yet, and let a leader notify a removed
+ * member. Messages queued in one event-loop iteration are sent as one batch per peer.
  */
 export class Peers {
   readonly #options: PeersOptions;
   readonly #links = new Map<number, PeerLink>();
-  /** Peers outside the configuration. Each has a link only as long as it calls. */
+  /**
+   * Peers outside the configuration. Each has an outgoing link only while it has a stream open to this node.
+   */
   readonly #guests = new Set<number>();
   /** The addresses of members according to the configuration. */
   readonly #configured = new Map<number, readonly string[]>();
@@ -66,7 +68,7 @@ export class Peers {
    * change needs them to respond.
    */
   readonly #claims = new Map<number, string>();
-  /** Streams that each caller has open to this node. */
+  /** Number of open incoming streams per caller. */
   readonly #callers = new Map<number, number>();
   /** The data directory IDs of callers. A node that has just joined knows nothing else about its leader. */
   readonly #incarnations = new Map<number, string>();
@@ -114,7 +116,7 @@ export class Peers {
     }
   }
 
-  /** This node has accepted a stream that came from `source`, an IP address and port. */
+  /** Records an accepted incoming stream. `source` is the caller's IP address and port. */
   accepted({ id, address, readdressed, incarnation, isVerified }: Caller, source: string): void {
     this.#incarnations.set(id, incarnation);
     this.greeted(id, address, readdressed);
@@ -123,9 +125,9 @@ export class Peers {
   }
 
   /**
-   * A peer has opened a stream to this node, so it can be dialled: a broken link to it is redialled at once.
-   * A peer that is not in the configuration is answered at the address that it gives. One that is, but says
-   * that a configuration change moved it, is dialled there as well, as this node may lack that change.
+   * Called when a peer opens a stream to this node. A broken link to it is redialled immediately. A peer
+   * outside the configuration is dialled at the address that it reports. A member that reports an address
+   * change is also dialled at the new address, since this node may not have that change yet.
    */
   greeted(id: number, address: string, readdressed = false): void {
     this.#callers.set(id, (this.#callers.get(id) ?? 0) + 1);
@@ -145,7 +147,7 @@ export class Peers {
     this.#dialGuest(id, address);
   }
 
-  /** A peer's call ended. */
+  /** Called when a peer's incoming stream ends. */
   left(id: number): void {
     const calls = (this.#callers.get(id) ?? 0) - 1;
     if (calls > 0) {
@@ -160,17 +162,16 @@ export class Peers {
   }
 
   /**
-   * The last call in one direction ended. If there is none in the other direction either, the peer is
-   * disconnected.
+   * Called when the last stream in one direction ends. Reports the peer as disconnected if the other
+   * direction has none either.
    */
   #ended(id: number): void {
     if (!this.#callers.has(id) && this.#links.get(id)?.hasEnded === true) this.#options.onDisconnected(id);
   }
 
   /**
-   * Replaces the link to a member, for another handshake or address. The address where it was last reached is
-   * still tried, and comes first if it was connected there until now. Messages that were on their way are
-   * lost.
+   * Replaces the link to a member after its handshake or address has changed. The last working address is
+   * still tried, and is tried first if the link was connected. Messages in flight are lost.
    */
   #replace(id: number, address: string, wasGuest: boolean): void {
     const link = this.#links.get(id);
@@ -241,7 +242,7 @@ export class Peers {
     else queue.push(message);
   }
 
-  /** Sends what was queued. */
+  /** Sends the queued messages. */
   flush(): void {
     if (this.#queued.size === 0) return;
     const batches = [...this.#queued];

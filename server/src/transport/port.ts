@@ -10,7 +10,7 @@ export type ExtraProtocol =
   /** Receives the connections of peers that send frames, paused and unread. */
   | { readonly frames: (socket: Socket) => void };
 
-/** How a port is served, and how others of its kind are dialled. */
+/** A listening port, and the settings for dialling the corresponding port on other nodes. */
 export interface Port {
   /** Serves a gRPC server at this host and port. Rejects if it cannot listen there. */
   listen(server: Server, host: string, port: number, extra?: ExtraProtocol): Promise<void>;

@@ -17,7 +17,7 @@ export interface SideStreamParts {
   readonly ways: readonly Way[];
   /** Milliseconds in which the peer must accept a call. */
   readonly dialTimeoutMs: number;
-  /** Messages were or may have been lost. */
+  /** Called when messages may have been lost. */
   readonly onLost: () => void;
 }
 

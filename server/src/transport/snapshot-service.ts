@@ -19,9 +19,9 @@ export interface SnapshotProgress {
 /** Receives snapshots piece by piece. */
 export interface SnapshotPieces {
   /**
-   * Takes a piece; resolves once it is written, and for the last piece once the snapshot is installed.
-   * @throws DamagedSnapshot if the complete snapshot is not what was announced, any other error if the piece
-   * cannot be taken.
+   * Receives a chunk. Resolves once it is written or, for the last chunk, once the snapshot is installed.
+   * @throws DamagedSnapshot if the complete snapshot fails verification, or another error if the chunk is
+   * rejected.
    */
   receiveSnapshot(from: number, piece: SendSnapshotRequest): Promise<SnapshotProgress>;
 }

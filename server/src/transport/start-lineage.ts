@@ -17,11 +17,11 @@
  * the node ran, and started after it stopped, cannot be distinguished from the node's own next start.
  */
 export interface StartLineage {
-  /** The number of this start of the directory. */
+  /** The data directory's start count, including this start. */
   readonly number: number;
   /** Random hexadecimal digits. They distinguish starts with the same number on copies of one directory. */
   readonly nonce: string;
-  /** The nonces of earlier starts, the latest first, as far back as NONCES_MAX. */
+  /** The nonces of earlier starts, newest first, limited by NONCES_MAX. */
   readonly before: readonly string[];
 }
 

@@ -7,7 +7,7 @@ const HEARTBEAT_MS = 100;
 
 type Kind = NonNullable<PeerMessage["message"]["case"]>;
 
-/** The kinds of one turn's messages that take the urgent stream, and the others. */
+/** Splits one batch of message kinds into those sent on the urgent stream and the rest. */
 function sort(sorter: UrgentMessages, kinds: readonly Kind[], nowMs: number): unknown[][] {
   const messages = kinds.map((kind) => create(PeerMessageSchema, { message: { case: kind, value: {} } }));
   const { urgent, others } = sorter.sort(messages, nowMs);

@@ -78,7 +78,7 @@ async function linesBefore(path: string, end: number): Promise<Line[]> {
   while (last > 0) {
     // The line feed at `last - 1` ends the line.
     const begin = last < 2 ? 0 : bytes.lastIndexOf(0x0a, last - 2) + 1;
-    // A line that begins before these bytes is left for the next step, unless it is longer than a step.
+    // A line that starts before this chunk is left for the next read, unless it is longer than a chunk.
     if (begin === 0 && from > 0 && lines.length > 0) break;
     lines.push({ text: bytes.toString("utf8", begin, last), at: from + begin });
     last = begin;

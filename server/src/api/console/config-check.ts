@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { Worker } from "node:worker_threads";
 import { RequestError } from "../../operations/errors.js";
 
-/** Milliseconds and megabytes of heap that one validation may use. */
+/** Time limit (milliseconds) and heap limit (megabytes) for one validation. */
 const CHECK_MS_MAX = 10_000;
 const HEAP_MB_MAX = 128;
 /** Maximum number of concurrent validations. Each uses its own thread. */
@@ -37,7 +37,7 @@ export async function checkConfig(check: ConfigCheck): Promise<readonly string[]
     resourceLimits: { maxOldGenerationSizeMb: HEAP_MB_MAX },
   });
   running += 1;
-  // An error after the timeout has no other listener, and would end the process.
+  // Without this listener, an error after the timeout would crash the process.
   worker.on("error", () => undefined).unref();
   try {
     const [problems] = await once(worker, "message", { signal: AbortSignal.timeout(CHECK_MS_MAX) });

@@ -35,9 +35,9 @@ interface Edit {
 const CONFLICT = { published: false };
 
 /**
- * Changes the configuration at `path` by the SDK's rules. The request has `edits` of documents or of the
- * schema, or the version to `rollbackTo` and the `ifRevision` that the user saw. `published` is false if
- * another client has changed what the user saw; nothing is written then.
+ * Updates the configuration at `path`, following the same rules as the SDK. The request contains either
+ * `edits` to documents or the schema, or a version in `rollbackTo` and the revision that the user saw in
+ * `ifRevision`. After a conflicting change by another client, nothing is written and `published` is false.
  *
  * @throws RequestError if the result is not a valid configuration.
  */
@@ -93,7 +93,7 @@ async function validate(stored: StoredState, change: Change, schema: string | un
   throw invalid(`the configuration would be invalid: ${problems.slice(0, PROBLEMS_SHOWN).join("; ")}${more}`);
 }
 
-/** Applies the transactions as one. Edited keys get the text as the user wrote it. */
+/** Merges the transactions and commits them atomically. Edited keys store the user's text verbatim. */
 async function commit(
   parts: readonly ConfigTransaction[],
   edits: readonly Edit[],

@@ -35,8 +35,8 @@ export function configurations(request: JsonObject, reader: Reader): Promise<Jso
 }
 
 /**
- * For each path that is a document or the schema of a configuration, the directory of that configuration; ""
- * for any other path, and for one that the user may not write.
+ * Maps each path to the directory of the configuration whose document or schema it is. Other paths, and paths
+ * that the user may not write, map to "".
  */
 export function configurationsOf(
   paths: readonly string[],

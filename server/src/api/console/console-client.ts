@@ -55,7 +55,7 @@ export interface ListOptions extends ReadOptions {
   readonly after?: string;
   readonly keysOnly?: boolean;
   readonly recursive?: boolean;
-  /** Makes `childCount` only 0 or 1: a directory may have a million children to count. */
+  /** Caps `childCount` at 1, to avoid counting what may be a million children. */
   readonly uncounted?: boolean;
 }
 
@@ -72,7 +72,7 @@ export interface Listed {
   readonly revision: number;
 }
 
-/** The console's reads, as its routes use them. */
+/** The read methods that the console's routes use. */
 export type Reader = Pick<ConsoleClient, "get" | "list" | "stat" | "call">;
 
 /**
@@ -187,12 +187,12 @@ export class ConsoleClient {
   }
 }
 
-/** The gRPC path of a method. */
+/** Returns the gRPC path of a method. */
 export function pathOfMethod({ parent, name }: Pick<DescMethod, "parent" | "name">): string {
   return `/${parent.typeName}/${name}`;
 }
 
-/** A message in the JSON mapping of protocol buffers. */
+/** Converts a message to its protobuf JSON form. */
 export function messageJson<Desc extends DescMessage>(desc: Desc, message: MessageShape<Desc>): JsonObject {
   return objectIn(toJson<DescMessage>(desc, message));
 }
@@ -203,7 +203,7 @@ export function entryJson(entry: Entry): JsonObject {
   return messageJson(EntrySchema, entries.decode(entries.encode(toEntry(entry))));
 }
 
-/** The value of an entry as UTF-8; "" if there is no entry. */
+/** Decodes an entry's value as UTF-8. Returns "" if there is no entry. */
 export function valueText(entry: Entry | undefined): string {
   return entry === undefined ? "" : asBuffer(valueToBytes(entry.value)).toString("utf8");
 }

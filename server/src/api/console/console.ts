@@ -32,7 +32,7 @@ import { subtreeChanges } from "./subtree-changes.js";
 import { type SurveySources, sessionAddresses, survey } from "./survey.js";
 import { workGroups } from "./work-groups.js";
 
-/** The parts of a node that the console needs, and how it is set up. */
+/** The console's dependencies and configuration. */
 export interface ConsoleSettings
   extends ConsoleBackend,
     SurveySources,
@@ -47,7 +47,7 @@ export interface ConsoleSettings
 /** Maximum number of revision timestamps per response. */
 const TIMES_MAX = 2_000;
 
-/** One request of the page. */
+/** One request from the browser. */
 interface Visit {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
@@ -200,7 +200,7 @@ export class Console {
     // Some calls need no credentials on the client port, but this port may be reachable more widely.
     // Authenticate first, so that an anonymous body is never read, and arbitrary route names are not audited.
     const caller = await this.#admitted(isKnown ? name : "", visitor);
-    // Of the routes, only `publish` writes.
+    // `publish` is the only route that writes.
     if (this.#isReadOnly && (method === undefined ? name === "publish" : isChange(method))) {
       throw new RequestError(
         "PERMISSION_DENIED",
@@ -251,7 +251,8 @@ export class Console {
   }
 
   /**
-   * The user and the subtrees that the user may browse. An anonymous caller learns nothing of the cluster.
+   * Returns the user and the subtrees that the user may browse. Reveals nothing about the cluster to
+   * anonymous callers.
    */
   async #me(visitor: ConsoleCaller): Promise<JsonObject> {
     const { node, operations } = this.#settings;
@@ -277,7 +278,7 @@ export class Console {
     }
   }
 
-  /** The user. Without a quorum it comes from this node's state, without the names of its roles. */
+  /** Returns the calling user. Without a quorum, reads this node's local state and omits the role names. */
   async #who(visitor: ConsoleCaller): Promise<{ user: string; administrator: boolean; roles?: string[] }> {
     try {
       return await this.#readerFor(visitor).call(whoAmI, {});

@@ -12,7 +12,9 @@ interface ExposureOptions {
   readonly clientTlsCa: string;
 }
 
-/** The restrictions of the client port, which the console also applies while authentication is off. */
+/**
+ * Returns the client port's access restrictions, which the console also enforces while authentication is off.
+ */
 export function clientRestrictions(
   options: ExposureOptions,
 ): Pick<GuardSettings, "clientsNeedCertificates" | "clientsAreLocal"> {

@@ -6,9 +6,9 @@ import { RequestError } from "../../operations/errors.js";
 export interface GuardSettings {
   /** Whether authentication is enabled. */
   readonly isSecured: () => boolean;
-  /** Whether the client port takes only clients with a certificate, and the HTTP port does not. */
+  /** Whether the client port requires client certificates but the HTTP port does not. */
   readonly clientsNeedCertificates: boolean;
-  /** Whether the client port can be reached from this machine alone. */
+  /** Whether the client port is reachable only from this machine. */
   readonly clientsAreLocal: boolean;
   /** Host names that browsers may use, in addition to IP addresses and names without a domain. */
   readonly hosts: ReadonlySet<string>;
@@ -57,13 +57,13 @@ export function admit({ headers, socket }: IncomingMessage, settings: GuardSetti
   );
 }
 
-/** The host of "host:port", in lower case and without brackets. */
+/** Returns the host part of "host:port", in lower case and without brackets. */
 export function hostOf(address: string): string {
   const [, bracketed, plain = ""] = /^(?:\[([^\]]*)\]|([^:]*))(?::\d*)?$/.exec(address) ?? [];
   return (bracketed ?? plain).toLowerCase().replace(/\.$/, "");
 }
 
-/** Whether a host or address is that of this machine itself. */
+/** Whether a host name or address refers to the loopback interface. */
 export function isLoopback(host: string): boolean {
   return /^(?:localhost|(?:::ffff:)?127\..*|::1)$/.test(host);
 }

@@ -78,7 +78,7 @@ async function inQueues(paths: readonly string[], reader: Reader): Promise<Entry
   return [...found.flat(), ...requests];
 }
 
-/** The first entries of the queue in a directory. */
+/** Reads the first entries of the queue stored at `path`. */
 async function contenders(path: string, reader: Reader): Promise<Entry[]> {
   const entries = await children(path, reader);
   const isCutBeforeEtcd =
@@ -121,7 +121,7 @@ async function together(paths: readonly string[], reader: Reader): Promise<Entry
   return [...entries, ...others.flatMap((entry) => entry ?? [])];
 }
 
-/** The first keys of a directory; none if the user may not read them. */
+/** Lists the first keys in a directory. Returns an empty list if the user may not read them. */
 async function children(path: string, reader: Reader, after = ""): Promise<Entry[]> {
   const options = { after, limit: DIRECTORY_KEYS_MAX, serializable: true };
   const { nodes } = await reader.list(path, options).catch(() => ({ nodes: [] }));

@@ -11,7 +11,10 @@ const LEASES_MAX = 100;
 const LEASE_KEYS_MAX = 50;
 const KEYS_MAX = 1_000;
 
-/** The client addresses of sessions: "" for one that is disconnected, none where that is unknown. */
+/**
+ * Looks up the client address of each session. Disconnected sessions map to "", and sessions whose address is
+ * unknown are omitted.
+ */
 export type Clients = (sessionIds: bigint[]) => Promise<ReadonlyMap<bigint, string>>;
 
 /**
@@ -59,7 +62,7 @@ export async function holdings(request: JsonObject, reader: Reader, clients: Cli
   };
 }
 
-/** The paths of the leased keys below `path`, in up to a few hundred directories. */
+/** Lists the leased keys below `path`, searching at most a few hundred directories. */
 async function leasedBelow(path: string, reader: Reader): Promise<string[]> {
   const paths: string[] = [];
   await findDirectories(path, reader, async (_, children) => {

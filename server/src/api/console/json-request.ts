@@ -104,7 +104,7 @@ export function numberIn(value: JsonValue | undefined, name = "a field"): number
   throw new RequestError("INVALID_ARGUMENT", `${name} must be a non-negative integer`);
 }
 
-/** A message of the native API, from its JSON mapping. */
+/** Parses a native API message from its protobuf JSON form. */
 export function messageIn<Desc extends DescMessage>(desc: Desc, given: JsonObject): MessageShape<Desc> {
   try {
     return fromJson(desc, given);

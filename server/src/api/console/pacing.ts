@@ -8,8 +8,9 @@ export type Retry = <Response>(attempt: () => Promise<Response>) => Promise<Resp
 const RATE_WAIT_MS_MAX = 8_000;
 
 /**
- * For a route that makes several calls, and so could never complete at a low rate limit: retries a call that
- * exceeded the user's rate when the rate allows. The retries wait in a queue and do not compete.
+ * Retries a rate-limited call once the user's rate limit allows. Without this, a route that makes several
+ * calls could never complete under a low limit. Retries are queued so that they do not compete with each
+ * other.
  */
 export function withinRate(): Retry {
   const untilMs = performance.now() + RATE_WAIT_MS_MAX;
@@ -41,7 +42,7 @@ export function isOverRate(thrown: unknown): thrown is RequestError & { readonly
 /** Maximum concurrent calls, so that one page does not starve other clients. */
 const AT_ONCE = 16;
 
-/** Applies `work` to all items, some at a time, and keeps their order. */
+/** Applies `work` to all items with limited concurrency. Returns the results in input order. */
 export async function each<Item, Result>(
   items: readonly Item[],
   work: (item: Item) => Promise<Result>,

@@ -36,7 +36,7 @@ interface PageFile {
   readonly tag: string;
 }
 
-/** The files of the console's page, read when they are first asked for. */
+/** The console's static files, loaded on first request. */
 export class PageFiles {
   #files: Promise<ReadonlyMap<string, PageFile>> | undefined;
 

@@ -38,7 +38,7 @@ const byName: ReadonlyMap<string, DescMethodUnary> = new Map(
 /** Maximum number of items per response. Serializing them as JSON takes a few milliseconds. */
 const ITEMS_MAX = 1_000;
 
-/** The method with a name such as "KV/list"; undefined if the console does not offer it. */
+/** Looks up a method by a name such as "KV/list". Returns undefined if the console does not expose it. */
 export function protocolCall(name: string): DescMethodUnary | undefined {
   return byName.get(name);
 }

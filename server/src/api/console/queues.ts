@@ -13,7 +13,7 @@ const LANE_LOOKED_MAX = 500;
 
 const namesOnly = { keysOnly: true, uncounted: true };
 
-/** A directory, with how many children it has. */
+/** A directory and its child count. */
 interface Counted {
   readonly name: string;
   readonly children: number;

@@ -51,7 +51,8 @@ export async function services(request: JsonObject, reader: Reader): Promise<Jso
   const { isAll } = await findDirectories(root, reader, examine);
   if (isAll !== true && root === "/") {
     await findDirectories(servicesRoot, reader, examine);
-    // Listing leases needs a quorum. The response already says that it may be incomplete.
+    // Listing leases fails without a quorum. That can be ignored, because the response is already marked as
+    // possibly incomplete.
     for (const path of await leasedPaths(reader).catch(() => [])) {
       await examine(directoryOf(path), [{ path, isKey: true, isLeased: true }]);
     }

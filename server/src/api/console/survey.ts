@@ -16,7 +16,7 @@ import { type Inspect, inspectPeer } from "../../transport/inspect-call.js";
 import type { PeerLink } from "../../transport/peer-link.js";
 import { messageJson, type Reader } from "./console-client.js";
 
-/** Milliseconds that another node may take to respond. */
+/** Timeout for another node's response, in milliseconds. */
 const RESPONSE_MS = 1_500;
 
 /**
@@ -35,7 +35,7 @@ interface Missing {
   readonly isUnknown?: true;
 }
 
-/** Lists all members with their status, and for an administrator with their reports. */
+/** Lists all members and their status. Includes their reports if the caller is an administrator. */
 export async function survey(sources: SurveySources, reader: Reader, detailed: boolean): Promise<JsonObject> {
   const { members } = await reader.call(ClusterService.method.members, {});
   const request = create(InspectRequestSchema, { detailed });
@@ -56,8 +56,8 @@ export async function survey(sources: SurveySources, reader: Reader, detailed: b
 }
 
 /**
- * The client addresses of sessions: "" for a session that no member serves. A session is omitted if a member
- * that did not respond might serve it.
+ * Returns the client address of each session, or "" if no member serves it. Omits a session that an
+ * unresponsive member might be serving.
  */
 export async function sessionAddresses(
   sources: SurveySources,

@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import type { WireErrorCode } from "@quorate/proto";
 import { DifferentUsers, enabledMeanwhile, unidentified } from "../../operations/auth/callers.js";
 
-/** A failed call, with etcd's status and text for the failure: clients compare both. */
+/** An error with the same status code and message as in etcd. Clients match on both. */
 export class EtcdError extends Error {
   override readonly name = "EtcdError";
   readonly code: status;
@@ -102,12 +102,12 @@ export function etcdError(name: keyof typeof etcdErrors): EtcdError {
   return new EtcdError(code, text, outcome);
 }
 
-/** The error for an unsupported call or field. `what` is the reason. */
+/** Returns the error for an unsupported call or field. `what` gives the reason. */
 export function unimplemented(what: string): EtcdError {
   return new EtcdError(UNIMPLEMENTED, `quorate: ${what}`);
 }
 
-/** The error for a response that exceeds a size limit. */
+/** Returns the error for a response that exceeds a size limit. */
 export function responseTooLarge({ message }: { readonly message: string }): EtcdError {
   return new EtcdError(RESOURCE_EXHAUSTED, `etcdserver: ${message}`, "TOO_LARGE");
 }

@@ -4,5 +4,5 @@
  */
 export const ETCD_VERSION = "3.5.30";
 
-/** The version of the cluster and of its storage, in which etcd has 0 as the last number. */
+/** The cluster and storage version. As in etcd, its patch number is 0. */
 export const ETCD_CLUSTER_VERSION = ETCD_VERSION.replace(/\d+$/, "0");

@@ -13,13 +13,13 @@ export class FirstRevision {
     this.#operations = operations;
   }
 
-  /** Whether the store has a revision. */
+  /** Whether the store has reached its first revision. */
   get hasBegun(): boolean {
     this.#hasBegun ||= (this.#operations.state.revision ?? 0) >= FIRST_REVISION;
     return this.#hasBegun;
   }
 
-  /** Resolves once the store has a revision. */
+  /** Resolves once the store has reached its first revision. */
   begin(): Promise<void> {
     this.#begun ??= this.#begin().finally(() => {
       this.#begun = undefined;

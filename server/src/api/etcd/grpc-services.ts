@@ -154,8 +154,8 @@ function credentialsOf(call: CallWithCredentials): Credentials {
 }
 
 /**
- * The first value of a header. Python's etcd3 sends its token twice, and Node.js joins the values of a
- * repeated header by ", ".
+ * Returns the first value of a header. Python's etcd3 sends its token twice, and Node.js joins repeated
+ * headers with ", ".
  */
 function firstIn(metadata: Metadata, name: string): string | undefined {
   return metadata.get(name)[0]?.toString().split(", ", 1)[0];

@@ -6,7 +6,7 @@ export function keyFromEtcd(bytes: Uint8Array): Key {
   return keyOfBytes(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("latin1"));
 }
 
-/** The end of a range: undefined for a single key, "" for every key from the first on. */
+/** Converts etcd's `range_end`. Returns undefined for a single key and "" for a range with no upper bound. */
 export function endFromEtcd(bytes: Uint8Array): Key | undefined {
   if (bytes.length === 0) return undefined;
   return bytes.length === 1 && bytes[0] === 0 ? "" : keyFromEtcd(bytes);

@@ -8,14 +8,12 @@ import { toEtcdError } from "./serving.js";
 
 /** Milliseconds between two checks for a leader. */
 const CHECK_MS = 25;
-/**
- * The longest pause between two attempts, in milliseconds, while a leader is known but does not accept them.
- */
+/** Maximum delay between retries, in milliseconds, while a leader is known but is not accepting requests. */
 const PAUSE_MAX_MS = 400;
 
 /**
- * Handles the loss of the leader as etcd does. Its clients retry no write, and some retry nothing, so a
- * request waits for the election. A stream stays open, unless its client requires a leader.
+ * Handles leader loss as etcd does. etcd clients never retry writes, and some never retry at all, so requests
+ * wait for the election. Streams stay open unless their client requires a leader.
  */
 export class LeaderLoss {
   readonly #node: Pick<NodeInfo, "leader" | "leaderlessMs">;
@@ -34,8 +32,8 @@ export class LeaderLoss {
   }
 
   /**
-   * Repeats an attempt that failed with NO_QUORUM, which means that it changed nothing. A node that is cut
-   * off does not wait, so that clients turn to another one.
+   * Retries an attempt that failed with NO_QUORUM, which guarantees that it changed nothing. A partitioned
+   * node fails without waiting, so that clients switch to another node.
    */
   async retrying<Response>(client: Client, attempt: () => Promise<Response>): Promise<Response> {
     let deadlineMs: number | undefined;

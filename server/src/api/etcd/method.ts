@@ -59,7 +59,7 @@ export interface StreamHandler<Request> {
   request(request: Request): void;
   /** The client has half-closed the stream, and still reads responses. */
   finished(): void;
-  /** The stream is over, however it ended. */
+  /** Called when the stream has closed, for any reason. */
   closed(): void;
 }
 

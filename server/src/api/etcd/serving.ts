@@ -65,7 +65,7 @@ export class Serving {
   }
 }
 
-/** Resolves when a stream accepts more, or has closed. */
+/** Resolves when the stream has drained or closed. */
 function drained(output: Writable): Promise<void> {
   return new Promise((resolve) => {
     const proceed = (): void => {

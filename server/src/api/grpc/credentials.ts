@@ -14,15 +14,15 @@ export function credentialsOf(call: CallWithCredentials): Credentials {
   };
 }
 
-/** The common name in the certificate of a call's client; undefined without one. */
+/** Returns the common name from the client's certificate, or undefined if there is none. */
 export function certificateNameOf(call: CallWithCredentials): string | undefined {
   const name: unknown = call.getAuthContext().sslPeerCertificate?.subject?.CN;
   return typeof name === "string" ? name : undefined;
 }
 
 /**
- * The secret of a session that a call presents in its metadata.
- * @throws RequestError for a secret that is too long.
+ * Reads the session secret from a call's metadata.
+ * @throws RequestError if the secret is too long.
  */
 export function secretIn(metadata: Metadata): PresentedSecret {
   return presentedSecret(metadata.get(metadataNames.sessionSecret)[0]?.toString() ?? "");

@@ -4,7 +4,7 @@ import type { MethodDefinition } from "@grpc/grpc-js";
 import { bounds } from "../../bounds.js";
 import { RequestError } from "../../operations/errors.js";
 
-/** Levels of nested messages at which protobuf's decoders give up. */
+/** Maximum message nesting depth that protobuf decoders accept. */
 const DEPTH_MAX = 100;
 
 /** The decoder's result for a request that exceeds the limit. */
@@ -13,12 +13,13 @@ export const tooManyFields = new RequestError(
   `the request has more than ${bounds.requestFieldsMax} fields and list items, including nested ones: split it`,
 );
 
-/** A method that knows the descriptor of its requests. */
+/** A method definition that includes the descriptor of its request type. */
 type DescribedMethod = MethodDefinition<unknown, unknown> & { readonly requestType?: DescMessage };
 
 /**
- * The method, with a decoder that counts the fields of a large request before it allocates them. An error
- * thrown there would reach the client as INTERNAL, so it returns {@link tooManyFields} instead.
+ * Wraps a method's decoder so that it counts the fields of a large request before allocating them. The
+ * decoder returns {@link tooManyFields} instead of throwing, because an exception would reach the client as
+ * INTERNAL.
  */
 export function withFieldLimit(method: DescribedMethod): DescribedMethod {
   const { requestType, requestDeserialize } = method;
@@ -31,8 +32,8 @@ export function withFieldLimit(method: DescribedMethod): DescribedMethod {
 }
 
 /**
- * The same limit for health checks and reflection, whose handlers have no typed errors. The decoder throws,
- * and grpc-js rejects the call with the message.
+ * Applies the field limit to health checks and reflection, whose handlers have no typed errors. The decoder
+ * throws, and grpc-js rejects the call with the error's message.
  */
 export function withThrowingFieldLimit<Request, Response>(
   method: MethodDefinition<Request, Response> & { readonly requestType: DescMessage },

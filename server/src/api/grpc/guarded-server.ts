@@ -42,14 +42,14 @@ interface Admitted extends Metadata {
   [CLIENT]?: Client;
 }
 
-/** The caller of a call that a guarded server passed on. */
+/** Returns the caller's identity for a call admitted by a guarded server. */
 export function callerOf({ metadata }: { readonly metadata: Admitted }): Caller {
   return metadata[CALLER] ?? nobody;
 }
 
 /**
- * The client of a unary call that a guarded server passed on. It also counts as gone when the call's deadline
- * has passed.
+ * Returns the client of a unary call admitted by a guarded server. The client also counts as gone once the
+ * call's deadline has passed.
  */
 export function clientOf(call: { readonly metadata: Admitted; readonly cancelled: boolean }): Client {
   return call.metadata[CLIENT] ?? new RequestClient(callerOf(call).user, "", unlimited, () => call.cancelled);
@@ -134,8 +134,8 @@ class GuardedCalls {
 
   unary(handler: unknown, method: Method, row: Call): Unary {
     const tracked = isOperation(row) ? (handler as Unary) : this.#tracked(handler as Unary, row);
-    // An exception in a handler becomes the call's error. Callers are often identified asynchronously, where
-    // nobody else would catch it.
+    // Turns a handler's exception into the call's error. The handler often runs after asynchronous
+    // authentication, where nothing else would catch it.
     const serve: Unary = (call, callback) => {
       try {
         if (call.request === tooManyFields) callback(this.#toError(tooManyFields));
@@ -247,7 +247,7 @@ class GuardedCalls {
       callback(this.#toError(problemOf(thrown)));
       return;
     }
-    // A large response is counted by its reservation.
+    // A large response is already accounted for by its memory reservation.
     const length = clientOf(call).memory?.isReserved === true ? 0 : bytes.length;
     const refusal = limiter.refusalOfResponse(length);
     if (refusal !== undefined) {
@@ -298,7 +298,7 @@ class GuardedCalls {
           return;
         }
         admitted(call.metadata, caller);
-        // If the client is already gone, the handler would never learn of it.
+        // Skip a call that is already cancelled, because its handler would never see the cancellation.
         if (!call.cancelled) serve(call);
       };
       this.#guard.admit(row, this.#credentialsOf(call), call.getPeer(), done, true);

@@ -8,17 +8,17 @@ export interface ReplyStream<Reply> {
   resume(): void;
 }
 
-/** How long a client may read nothing, and what happens then. */
+/** The timeout for a client that stops reading, and its callback. */
 export interface StallTimeout {
   /** Milliseconds that a blocked client may go without reading anything. */
   readonly stalledMs: number;
-  /** Called once when that time is over. */
+  /** Called once when the timeout expires. */
   readonly stalled: () => void;
 }
 
 /**
- * Flow control for the replies of one stream, counted in bytes. While too many of them are unsent, no more
- * requests are read from the client, and `blocked` says that no more work should be done for it.
+ * Byte-based flow control for one stream's replies. While too many bytes are unsent, no more requests are
+ * read, and `blocked` tells producers to stop generating replies.
  */
 export class Outflow<Reply> {
   readonly #stream: ReplyStream<Reply>;
@@ -60,7 +60,7 @@ export class Outflow<Reply> {
     this.#stream.write(reply, () => this.#sent(bytes));
   }
 
-  /** The stream has ended: stops waiting for the client. */
+  /** Cancels the stall timeout. Called when the stream has ended. */
   close(): void {
     clearTimeout(this.#stallTimer);
     this.#stallTimer = undefined;

@@ -56,7 +56,7 @@ const space: Calls<typeof SpaceService> = {
 };
 
 const cluster: Calls<typeof ClusterService> = {
-  // Clients that look for the leader, and monitoring, need no credentials.
+  // Leader discovery and monitoring need no credentials.
   status: reads("open"),
   members: reads("user"),
   addMember: changes("administrator"),
@@ -115,7 +115,7 @@ const rows = [
 /** The services of Quorate's own protocol. */
 export const services = rows.map(([service]) => service);
 
-/** Every call that clients can make by gRPC, by its path. A new call without a row does not compile. */
+/** All client RPCs, by gRPC path. Adding an RPC without listing it here is a compile error. */
 export const calls: ReadonlyMap<string, Call> = new Map(
   rows.flatMap(([service, ofService]) => byPath(service, ofService)),
 );

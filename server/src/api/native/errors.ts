@@ -7,7 +7,7 @@ function retryAfterMsOf(problem: Problem): number | undefined {
   return "retryAfterMs" in problem ? problem.retryAfterMs : undefined;
 }
 
-/** The problem as a message, for session streams and watches. */
+/** Converts a problem to the error message used on session and watch streams. */
 export function toWireError(problem: Problem): WireError {
   return {
     $typeName: "quorate.v1.Error",
@@ -18,7 +18,7 @@ export function toWireError(problem: Problem): WireError {
   };
 }
 
-/** The problem as a gRPC status, for unary calls and for the end of a stream. */
+/** Converts a problem to the gRPC status that ends a unary call or a stream. */
 export function toGrpcError(problem: Problem): { code: status; details: string; metadata: Metadata } {
   const metadata = new Metadata();
   metadata.set(metadataNames.error, problem.code);

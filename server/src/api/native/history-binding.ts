@@ -64,7 +64,7 @@ export function allBound<Calls extends object>(state: History, calls: Calls): Ca
   return Object.fromEntries(bound);
 }
 
-/** The history that a request names; "" for none. */
+/** Returns the history ID in a request's metadata, or "" if there is none. */
 export function expectedBy(metadata: Metadata): string {
   return metadata.get(HISTORY_HEADER)[0]?.toString() ?? "";
 }

@@ -10,7 +10,7 @@ import { revision, wholeNumber } from "./requests.js";
 import { toEvent } from "./responses/watch-replies.js";
 import { operationMethod, unary } from "./unary.js";
 
-/** Adds the key-value calls to a gRPC server. */
+/** Registers the KV service on a gRPC server. */
 export function addKvService(server: ServiceServer, operations: Operations): MethodList {
   const history = historyMethod(operations);
   server.addService(

@@ -18,7 +18,7 @@ import type { OpenSessions } from "./open-sessions.js";
 import { limitWithin } from "./requests.js";
 import { operationMethod, unary } from "./unary.js";
 
-/** Adds the lease calls to a gRPC server. */
+/** Registers the Lease service on a gRPC server. */
 export function addLeaseService(
   server: ServiceServer,
   operations: Operations,

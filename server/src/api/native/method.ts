@@ -39,7 +39,7 @@ export function methodList<Of extends Service>(service: Of, methods: Partial<Met
   });
 }
 
-/** The gRPC handlers of methods. */
+/** Wraps methods as gRPC handlers. */
 export function grpcHandlers(
   methods: Readonly<Record<string, (call: UnaryCall<never>) => Promise<unknown>>>,
 ): UntypedServiceImplementation {

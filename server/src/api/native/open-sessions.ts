@@ -5,7 +5,7 @@ import { bounds } from "../../bounds.js";
  * to leave.
  */
 export class OpenSessions {
-  /** By session, the address of its client. */
+  /** Client addresses, by session ID. */
   readonly #addresses = new Map<number, string>();
   readonly #onDismissal = new Set<() => void>();
   #isDismissed = false;
@@ -35,23 +35,25 @@ export class OpenSessions {
     if (this.#addresses.get(session) === address) this.#addresses.delete(session);
   }
 
-  /** host:port of a session's client; "" if this node does not serve it. */
+  /** Returns the host:port of a session's client, or "" if this node does not serve the session. */
   addressOf(session: number): string {
     return this.#addresses.get(session) ?? "";
   }
 
-  /** Whether the clients have been told to leave. */
+  /** Whether clients have been asked to disconnect. */
   get isDismissed(): boolean {
     return this.#isDismissed;
   }
 
-  /** Calls `listener` when the clients are to leave; the returned function unsubscribes. */
+  /**
+   * Registers a listener that runs when clients are asked to disconnect. Returns a function that removes it.
+   */
   onDismissal(listener: () => void): () => void {
     this.#onDismissal.add(listener);
     return () => this.#onDismissal.delete(listener);
   }
 
-  /** Tells the clients that the node stops, and waits a limited time for them to leave. */
+  /** Notifies clients that the node is stopping, and waits a limited time for them to disconnect. */
   dismiss(): Promise<void> {
     this.#isDismissed = true;
     for (const listener of this.#onDismissal) listener();

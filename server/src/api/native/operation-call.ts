@@ -39,8 +39,8 @@ import {
 export type Reply = (answer: Answer | Problem) => void;
 
 /**
- * Carries out an operation of a session stream, or a unary call that does the same. Never throws: an invalid
- * one is answered with an error.
+ * Executes an operation from a session stream or the equivalent unary call. Never throws: an invalid
+ * operation gets an error response.
  */
 export function carryOut(
   operations: Operations,
@@ -150,7 +150,7 @@ function toLeaseRequest({ leaseId: id, keys, after, limit }: TimeToLiveRequest):
   return { kind: "timeToLive", lease: leaseIdOf(id), keys: keys ? page : undefined };
 }
 
-/** The paths that an operation changes, before they are checked. */
+/** Returns the paths that an operation changes, without validating them. */
 function pathsIn(operation: KnownOperation): string[] {
   if (operation.case === "txn") return writtenIn(operation.value);
   return "path" in operation.value ? [operation.value.path] : [];

@@ -16,7 +16,9 @@ export type OutcomeReply =
   | { readonly kind: "found"; readonly response: Written<OutcomeResponse> }
   | { readonly kind: "failed"; readonly problem: Problem };
 
-/** The call that returns the outcome of a mutation that its client gave up waiting for. */
+/**
+ * Creates the handler that looks up the outcome of a mutation after its client has stopped waiting for it.
+ */
 export function outcomeCall(
   operations: Pick<Operations, "queryOutcome">,
 ): handleUnaryCall<OutcomeRequest, Written<OutcomeResponse>> {

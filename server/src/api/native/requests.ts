@@ -54,7 +54,7 @@ function toCovered({
   path,
   recursive,
 }: DeleteRequest | CompareRequest): Pick<DeleteRange, "key" | "end" | "subtree"> {
-  // Every key begins with "/", so a range that ends at "0", the next character, has them all.
+  // Every key begins with "/", so a range that ends at the next character, "0", covers all keys.
   if (path === "/" && recursive) return { key: "/", end: "0", subtree: false };
   return { key: keyOf(path), end: undefined, subtree: recursive };
 }
@@ -180,25 +180,28 @@ export function toGrant(request: GrantRequest): Grant {
   };
 }
 
-/** A session id: 0 for none. Unlike other leases, a session never has a chosen id. */
+/**
+ * Converts a session ID, where 0 means none. Unlike other lease IDs, a session ID is never chosen by the
+ * client.
+ */
 export function toSessionId(id: bigint): number {
   return wholeNumber(id, "a lease id");
 }
 
-/** The number of results that the caller asks for, at most `max`; 0 asks for `max`. */
+/** Returns the requested result limit, capped at `max`. A limit of 0 means `max`. */
 export function limitWithin(value: bigint, max: number): number {
   const limit = wholeNumber(value, "a limit");
   return limit === 0 ? max : Math.min(limit, max);
 }
 
-/** A revision to read at: 0 for the current one. */
+/** Converts the revision to read at, where 0 means the current revision. */
 export function revision(value: bigint): number {
   return wholeNumber(value, "a revision");
 }
 
 /**
- * Converts a 64-bit number from the wire to a plain number. Every one that comes in must pass here: one that
- * does not fit would become another number, or could not be written to the log.
+ * Converts a 64-bit integer from the wire to a number. All incoming integers must go through this function,
+ * because an out-of-range value would be rounded or could not be written to the log.
  */
 export function wholeNumber(value: bigint, what: string): number {
   const number = Number(value);

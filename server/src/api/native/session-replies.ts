@@ -20,7 +20,7 @@ export class SessionReplies {
   /** Called after the responses of a turn were sent. */
   readonly #sent: () => void;
   #results: Written<OperationResult>[] = [];
-  /** Bytes of each of the results. */
+  /** Size of each result, in bytes. */
   #resultBytes: number[] = [];
   /** Reads that run once the client has read more of its responses. */
   readonly #waitingReads: (() => void)[] = [];

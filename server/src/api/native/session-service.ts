@@ -56,7 +56,7 @@ export function addSessionService(
   return sessions;
 }
 
-/** One session stream. It may end at any time: the session, and the operations requested on it, go on. */
+/** One session stream. It may end at any time without ending the session or cancelling its operations. */
 class SessionCall implements Client {
   readonly #call: Call;
   readonly #node: SessionNode;
@@ -176,7 +176,7 @@ class SessionCall implements Client {
         this.#replies.answer(sequence, badPredecessor);
         continue;
       }
-      // Keepalives are never refused for load.
+      // Keepalives are never rejected because of overload.
       if (this.#inFlight >= bounds.sessionInFlightMax && operation.case !== "keepAlive") {
         this.#replies.answer(sequence, streamFull);
         continue;

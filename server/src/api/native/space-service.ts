@@ -18,7 +18,7 @@ import { allBound } from "./history-binding.js";
 import { grpcHandlers, type Method, type MethodList, methodList, type UnaryCall } from "./method.js";
 import { toFence, wholeNumber } from "./requests.js";
 
-/** Adds the calls about the size and quotas of subtrees to a gRPC server. */
+/** Registers the RPCs for subtree sizes and quotas on a gRPC server. */
 export function addSpaceService(
   server: ServiceServer,
   operations: Pick<Operations, "stat" | "state" | "cluster">,

@@ -584,7 +584,7 @@ describe("a watch stream whose client does not read", () => {
   });
 });
 
-/** A session stream that is open. */
+/** Opens a session stream. */
 async function openSession(): Promise<ClientDuplexStream<SessionRequest, SessionReply>> {
   const { path, requestSerialize, responseDeserialize } = grpcServiceDefinition(SessionService).connect;
   const call: ClientDuplexStream<SessionRequest, SessionReply> = client.makeBidiStreamRequest(

@@ -9,7 +9,7 @@ import { Operations } from "../../operations/operations.js";
 import { put, TestMachine } from "../../state-machine/machine.test-support.js";
 import { unary } from "./unary.js";
 
-/** The calls of a node that applies at once what it is given. */
+/** Creates the handlers for a node that applies commands immediately. */
 function served() {
   const t = new TestMachine();
   const operations = new Operations(

@@ -18,7 +18,7 @@ type RequestOf<Name extends Case> = Extract<Operation["operation"], { case: Name
 type Response = Exclude<Answer, { case: "error" | undefined }>["value"];
 type ResponseOf<Name extends Case> = Extract<Answer, { case: Name }>["value"];
 
-/** A unary call that does what the session stream's operation of the same name does. */
+/** Creates the unary equivalent of the session stream operation with the same name. */
 export function unary<Name extends Case>(
   operations: Operations,
   name: Name,
@@ -74,7 +74,7 @@ function originOf(
   return { client, sessionId, sequence, lowestPending, secret, parent };
 }
 
-/** The client's span; undefined if it sent none. */
+/** Returns the client's parent span, or undefined if it sent none. */
 function parentOf(metadata: Metadata): TraceParent | undefined {
   const traceparent = metadata.get("traceparent").join();
   return traceparent === "" ? undefined : { traceparent, tracestate: metadata.get("tracestate").join() };

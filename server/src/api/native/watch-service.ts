@@ -32,8 +32,8 @@ type Reply = Written<WatchReply>;
 type Call = ServerDuplexStream<WatchRequest, Reply>;
 
 /**
- * Adds the watch service to a gRPC server. A blocked stream whose client reads nothing for `stalledMs` is
- * ended. Returns a function that tells how many watches the stream with the most watches has.
+ * Registers the Watch service on a gRPC server. A blocked stream is closed if its client reads nothing for
+ * `stalledMs`. Returns a function that reports the largest number of watches on any one stream.
  */
 export function addWatchService(
   server: ServiceServer,
@@ -58,7 +58,10 @@ export function addWatchService(
   return () => Math.max(0, ...[...open].map(({ count }) => count));
 }
 
-/** One stream with many watches, by the client's ids. An id may be reused after its watch has ended. */
+/**
+ * A stream that multiplexes watches, identified by client-chosen IDs. An ID may be reused after its watch has
+ * ended.
+ */
 class WatchConnection implements WatchStream {
   readonly #call: Call;
   readonly #state: History;
@@ -134,7 +137,7 @@ class WatchConnection implements WatchStream {
         throw new RequestError("INVALID_ARGUMENT", "initial and start_revision cannot be combined");
       }
       const problem = (): Problem | undefined => problemOfHistory(this.#state, historyId);
-      // This check needs no quorum: if the node has another history, nothing can be resumed here.
+      // This check needs no quorum: if the node's history ID differs, no watch can resume on it.
       const strange = problem();
       if (strange?.code === "HISTORY_CHANGED") throw strange;
       const wanted = {
@@ -159,7 +162,7 @@ class WatchConnection implements WatchStream {
   }
 }
 
-/** Sends what one watch delivers. */
+/** Sends one watch's events to the client. */
 class WatchReplies implements ClientWatchSink {
   /** Undefined until the watch starts. */
   watch: ClientWatch | undefined;

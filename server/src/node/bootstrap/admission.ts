@@ -3,8 +3,8 @@ import type { Admission, Timing } from "../../transport/handshake.js";
 import type { MemberList } from "../members/member-list.js";
 
 /**
- * The data that the peer port needs to admit callers. `absence` is the reason why the node does not
- * participate yet, if any. `leader` is the leader's id, or 0.
+ * Returns the data that the peer port needs to admit callers. `absence` is the reason why the node is not
+ * participating yet, if any. `leader` is the leader's ID, or 0.
  */
 export function admissionOf(
   { identity, heartbeatMs, electionTimeoutMs }: Timing & { readonly identity: Identity },

@@ -22,7 +22,7 @@ export interface ClusterBootstrapParts {
   readonly others: readonly PeerAddress[];
   readonly handshake: Omit<Handshake, "to">;
   readonly logger: Logger;
-  /** How to dial them. */
+  /** Settings for connecting to the other members. */
   readonly dialling: Dialling;
   /** Called with a description of what the node waits for. */
   readonly onWaiting: (reason: string) => void;
@@ -45,7 +45,7 @@ export class ClusterBootstrap {
   readonly #onWaiting: (reason: string) => void;
   readonly #directory: string;
   readonly #self: Pick<Identity, "name" | "memberId">;
-  /** Members that have not confirmed yet, with the problem of the last attempt. */
+  /** Members that have not confirmed yet, each with the error from the last attempt. */
   readonly #waiting = new Map<string, string>();
   readonly #timers = new Set<NodeJS.Timeout>();
   #progress: NodeJS.Timeout | undefined;
@@ -62,8 +62,8 @@ export class ClusterBootstrap {
   }
 
   /**
-   * Resolves when every member has confirmed; never, if it is stopped before.
-   * @throws UnusableDataDirectory when one of them knows this member with another data directory.
+   * Resolves when every member has confirmed. Never resolves if `stop` is called first.
+   * @throws UnusableDataDirectory if a member has recorded a different data directory for this node.
    */
   async run(): Promise<void> {
     for (const { name } of this.#others) this.#waiting.set(name, NOT_CONTACTED);

@@ -5,7 +5,7 @@ import { isFirstMember } from "../members/first-members.js";
 import type { MemberList } from "../members/member-list.js";
 import { type Installation, mismatchOf } from "./installation.js";
 
-/** What the gate needs. */
+/** The dependencies of `EnrollmentGate`. */
 export interface EnrollmentGateParts {
   readonly clusterId: number;
   readonly installation: Installation;
@@ -22,15 +22,15 @@ export interface EnrollmentGateParts {
 }
 
 /**
- * Decides, on the leader, whether a node without data may become the member of its name. The conditions are
- * listed under "Replacing a member" in docs/operations.md.
+ * Decides, on the leader, whether a node without data may replace the member with the same name. The
+ * conditions are listed under "Replacing a member" in docs/operations.md.
  *
- * Invariant: the request itself proves nothing. The leader acts only on what it finds when it calls the
- * member's own address, and it never adds a name that is not a member already.
+ * Invariant: the request itself is not trusted. The leader acts only on the response from the member's own
+ * address, and never adds a name that is not already a member.
  */
 export class EnrollmentGate {
   readonly #parts: EnrollmentGateParts;
-  /** Members whose address is being called, so that requests cannot pile up connections. */
+  /** Members that are currently being probed. Prevents repeated requests from piling up connections. */
   readonly #verifying = new Set<number>();
 
   constructor(parts: EnrollmentGateParts) {
@@ -61,7 +61,10 @@ export class EnrollmentGate {
     );
   }
 
-  /** The caller deletes its old data once it is admitted, so they must be obsolete data of this cluster. */
+  /**
+   * Verifies that the caller's old data is obsolete and belongs to this cluster, because the caller deletes
+   * it once admitted.
+   */
   #checkOldData({ removedId, removedIncarnation }: EnrollRequest): void {
     const { memberList } = this.#parts;
     const id = Number(removedId);

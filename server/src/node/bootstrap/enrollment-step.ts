@@ -13,10 +13,10 @@ export type EnrollmentStep =
   | { readonly kind: "wait"; readonly reason: string };
 
 /**
- * Decides on one round of contacts with all other nodes. `isFounder`: whether this node may form a new
- * cluster.
+ * Chooses the next step from the results of contacting all other nodes. `isFounder` says whether this node
+ * may form a new cluster.
  *
- * Invariant: a cluster is founded only if every other node has responded that it is not part of one.
+ * Invariant: a new cluster is formed only if every other node has responded that it does not belong to one.
  */
 export function nextStep(contacts: readonly Contact[], isFounder: boolean): EnrollmentStep {
   const problems = contacts.flatMap(({ address, found }) =>

@@ -39,7 +39,7 @@ const LOG_EVERY_MS = 30_000;
 export interface EnrollmentParts {
   readonly options: ServerOptions;
   readonly directory: DataDirectory;
-  /** The identity in the directory: of a removed member, or of an interrupted enrollment. */
+  /** The identity found in the data directory, left by a removed member or an interrupted enrollment. */
   readonly known: Identity | undefined;
   readonly dialling: Dialling;
   readonly logger: Logger;
@@ -61,9 +61,9 @@ export function needsEnrollment(
 }
 
 /**
- * Starts a node that has no usable data (--auto-replace): finds out whether its cluster exists, and if so
- * waits until the leader has bound a new member to this node. It changes nothing on disk before that. After a
- * crash in between, that member has no data either, and is replaced in turn.
+ * Starts a node that has no usable data (--auto-replace). It checks whether its cluster exists and, if so,
+ * waits until the leader has bound a new member to this node. Nothing changes on disk until then. If the node
+ * crashes midway, the new member has no data either and is replaced in the same way.
  */
 export class Enrollment {
   readonly #parts: EnrollmentParts;
@@ -94,7 +94,10 @@ export class Enrollment {
     });
   }
 
-  /** Resolves to the node's new identity, which is durable; to undefined if it is to found a new cluster. */
+  /**
+   * Resolves to the node's new identity once it is durable, or to undefined if the node should form a new
+   * cluster.
+   */
   async run(): Promise<Identity | undefined> {
     const { options, known } = this.#parts;
     const isFounder = known === undefined && options.initialCluster.some(({ name }) => name === options.name);

@@ -14,7 +14,7 @@ import { freshIncarnation, freshNonce } from "./incarnation.js";
 import { joinCluster } from "./joining.js";
 import { checkNoSurvivorSeen } from "./survivor-check.js";
 
-/** The identity of one of the first members of a new cluster. */
+/** Creates the identity of an initial member of a new cluster. */
 function founderIdentity(options: ServerOptions): Identity {
   const { name, initialCluster, clusterToken } = options;
   const clusterId = clusterIdOf(clusterToken, initialCluster);
@@ -40,8 +40,8 @@ function founderIdentity(options: ServerOptions): Identity {
 }
 
 /**
- * The identity in a data directory that was used before; undefined for a new one.
- * @throws UnusableDataDirectory when it is not this node's, or can no longer be used.
+ * Returns the identity stored in the data directory, or undefined if the directory is new.
+ * @throws UnusableDataDirectory if the directory belongs to another node or can no longer be used.
  */
 export function knownIdentity(directory: DataDirectory, options: ServerOptions): Identity | undefined {
   const { path, identityFile } = directory;
@@ -83,7 +83,7 @@ export function knownIdentity(directory: DataDirectory, options: ServerOptions):
       );
     case "formed":
       checkNoSurvivorSeen(directory, identity);
-      // Without the log, its votes and acknowledgements are lost, though its identity is not.
+      // A directory that has an identity but no log has lost its votes and acknowledged entries.
       if (directory.hasLog) return identity;
       throw new UnusableDataDirectory(
         `${path} is incomplete: it belongs to ${member}, which has joined the cluster, but it has no log. Restore the whole directory, or ${replaceAdvice(name)}`,
@@ -94,8 +94,8 @@ export function knownIdentity(directory: DataDirectory, options: ServerOptions):
 }
 
 /**
- * This node's identity: from its data directory, as a first member of a new cluster, or from the cluster that
- * it joins.
+ * Determines this node's identity by reading it from the data directory, creating it for a new cluster, or
+ * joining an existing cluster.
  */
 export async function establishIdentity(
   directory: DataDirectory,

@@ -6,14 +6,14 @@ export function freshIncarnation(): string {
 }
 
 /**
- * A random hexadecimal nonce for one process start. It is short because it only distinguishes starts from
- * copies of one directory.
+ * Generates a random hexadecimal nonce for this process start. It can be short, because it only needs to tell
+ * apart processes started from copies of the same directory.
  */
 export function freshNonce(): string {
   return randomBytes(4).toString("hex");
 }
 
-/** The random id of a new history, 16 hexadecimal digits. */
+/** Generates a random history ID of 16 hexadecimal digits. */
 export function freshHistoryId(): string {
   return randomBytes(8).toString("hex");
 }

@@ -2,7 +2,7 @@ import type { DiscoverResponse } from "@quorate/proto";
 import type { ServerOptions } from "../../options/server-options.js";
 import { clusterIdOf } from "../members/first-members.js";
 
-/** What identifies an installation to a node without data: only its options. */
+/** The settings that identify an installation. A node without data has only its options to compare. */
 export type Installation = Pick<DiscoverResponse, "clusterIds" | "scope">;
 
 /** `storedId` is the cluster ID in the node's data directory. */
@@ -19,7 +19,10 @@ export function installationOf(
   return { clusterIds: [...ids].map(BigInt), scope: clusterScope };
 }
 
-/** Why a node does not belong to this installation, or is not the one with `name`; undefined if it is. */
+/**
+ * Checks that a node belongs to this installation and is named `name`. Returns a description of the mismatch,
+ * or undefined.
+ */
 export function mismatchOf(
   own: Installation,
   found: DiscoverResponse,

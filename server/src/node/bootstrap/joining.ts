@@ -20,7 +20,7 @@ export interface JoinOptions {
   readonly clientEndpoint: string;
   /** Client endpoints of members; any of them will do. */
   readonly endpoints: readonly string[];
-  /** How to dial them. */
+  /** Settings for connecting to `endpoints`. */
   readonly dialling: Dialling;
   /** The newest feature level that the node supports; by default that of this version. */
   readonly level?: number | undefined;

@@ -10,7 +10,7 @@ import { type Handshake, reportsRemoval } from "../../transport/handshake.js";
 import { memberLabel, replaceAdvice } from "../members/member-advice.js";
 import type { MemberList } from "../members/member-list.js";
 
-/** What the check needs. */
+/** The dependencies of the survivor check. */
 export interface SurvivorCheckParts {
   readonly identity: Identity;
   readonly directory: DataDirectory;

@@ -23,7 +23,7 @@ const SLOWER_FACTOR = 2;
  */
 const LAG_TIMEOUTS_MAX = 5;
 
-/** What the detection of a stalled disk needs. */
+/** The dependencies of the disk stall detector. */
 export interface DiskStallParts {
   readonly raft: Pick<
     Raft,
@@ -50,7 +50,7 @@ export class DiskStall implements Part {
   readonly #parts: DiskStallParts;
   readonly #appended = new IndexTimes();
   readonly #committed = new IndexTimes();
-  /** Advances by ticks, so that a pause of the process does not add to the lag. */
+  /** This clock advances only on ticks, so that a process pause does not count as lag. */
   #clockMs = 0;
   #nextStateTransferMs = 0;
   /** The followers that this node has handed over to since its state stalled. */
@@ -99,8 +99,8 @@ export class DiskStall implements Part {
   }
 
   /**
-   * Milliseconds for which the oldest entry that is not durable here has been committed; 0 unless this disk
-   * is much slower than the majority.
+   * Returns the milliseconds since the oldest entry not yet durable on this node was committed. Returns 0
+   * unless this node's disk is much slower than the majority's.
    */
   #measure(): number {
     const { raft, tickMs, electionTimeoutMs } = this.#parts;

@@ -17,7 +17,7 @@ const heartbeat: Outgoing = { to: 1, message: { kind: "heartbeatResult", term: 2
 const appended = (...entries: LogEntry[]) => ({ hardState: undefined, entries });
 const voted = { hardState: { term: 2, vote: 1 }, entries: [] };
 
-/** A queue on a disk whose syncs end when the test says so. */
+/** Creates a queue whose disk syncs are completed manually by the test. */
 function manual() {
   const written: LogChange[] = [];
   const syncs: ((error: unknown) => void)[] = [];

@@ -6,7 +6,7 @@ import type { TracedEntries } from "../traces/traced-entries.js";
 import { during } from "../turn-shares.js";
 import type { Turns } from "../turns.js";
 
-/** What the queue of the log needs. */
+/** The dependencies of `LogQueue`. */
 export interface LogQueueParts {
   readonly log: Pick<LogStore, "commit">;
   readonly raft: Pick<Raft, "persisted" | "cut">;
@@ -16,7 +16,7 @@ export interface LogQueueParts {
   readonly traced?: Pick<TracedEntries, "writing"> | undefined;
 }
 
-/** The changes that one sync makes durable, and what waits for them. */
+/** A group of changes made durable by one sync, and the messages waiting for it. */
 class Group {
   hardState: HardState | undefined;
   readonly entries: LogEntry[] = [];
@@ -61,14 +61,15 @@ export class LogQueue {
     return this.#groups[0]?.openedMs;
   }
 
-  /** Whether so much waits for the disk that a follower must not accept more entries. */
+  /** Whether the write backlog is so large that a follower must stop accepting entries. */
   get isFull(): boolean {
     return this.#groups.reduce((sum, { bytes }) => sum + bytes, 0) >= bounds.logQueueBytesMax;
   }
 
   /**
-   * Whether this node's term and vote are not durable, or an equally slow voter could still be syncing its
-   * response. An election must not time out meanwhile, or disks slower than the timeout would never end one.
+   * Whether this node's term and vote are not yet durable, or an equally slow voter could still be syncing
+   * its response. The election must not time out during this period, or no election could complete on disks
+   * slower than the timeout.
    */
   get areVotesSyncing(): boolean {
     return (
@@ -76,7 +77,7 @@ export class LogQueue {
     );
   }
 
-  /** Queues what a Ready persists, and the messages that depend on it. */
+  /** Queues a Ready's hard state and entries, and the messages that must wait until they are durable. */
   add(persist: Pick<Persist, "hardState" | "entries"> | undefined, messages: readonly Outgoing[]): void {
     if (persist !== undefined) this.#collect(persist);
     if (messages.length > 0) this.#sendWhenDurable(messages);
@@ -120,7 +121,7 @@ export class LogQueue {
           ? this.#groups.findLast(({ hardState }) => hardState !== undefined)
           : this.#groups.at(-1);
       if (awaited === undefined) due.push(outgoing);
-      // To Raft, a dropped message is one that the network lost.
+      // Dropping a message is safe: Raft treats it as network loss.
       else if (awaited.messages.push(outgoing) > bounds.logGroupMessagesMax) awaited.messages.shift();
     }
     this.#parts.send(due);

@@ -29,7 +29,7 @@ export class StateProgress {
   checkpointPendingMs = 0;
   readonly #parts: StateProgressParts;
   readonly #committed = new IndexTimes();
-  /** Advances by ticks, so that a pause of the process is not a stall. */
+  /** This clock advances only on ticks, so that a process pause does not count as a stall. */
   #clockMs = 0;
   #durableIndex = 0;
   #appliedIndex = 0;
@@ -48,12 +48,14 @@ export class StateProgress {
     );
   }
 
-  /** Whether this node's storage is the cause, rather than a large entry or a backlog that is shrinking. */
+  /**
+   * Whether the stall is caused by this node's storage, rather than by a large entry or a shrinking backlog.
+   */
   get isWriterStalled(): boolean {
     return this.isStalled && this.#blockedMs >= this.#parts.electionTimeoutMs;
   }
 
-  /** To be called on every tick, also between the steps of an entry. */
+  /** Updates the measurements. Must be called on every tick, even while an entry is partly applied. */
   measure(): void {
     const { raft, state, logger, tickMs } = this.#parts;
     const { commitIndex, appliedIndex } = raft.status();

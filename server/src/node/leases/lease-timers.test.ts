@@ -12,7 +12,7 @@ const HELD_MS_MAX = 500;
 
 const lease = timed(1, 1_000);
 
-/** The leases of a state. */
+/** Creates a fake store that contains the given leases. */
 function stored(...leases: readonly TimedLease[]): StoredLeases {
   return { all: () => leases, get: (id) => leases.find((each) => each.id === id) };
 }

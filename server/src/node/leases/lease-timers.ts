@@ -8,7 +8,7 @@ import { type Queued, TimerQueue } from "./timer-queue.js";
 export interface TimedLease {
   readonly id: LeaseId;
   readonly ttlMs: number;
-  /** Its remaining time according to the log, in milliseconds; 0 for its full TTL. */
+  /** The remaining TTL recorded in the log, in milliseconds. 0 means the full TTL. */
   readonly remainingMs: number;
   /** The number of keys attached to the lease. */
   readonly keyCount: number;
@@ -25,13 +25,13 @@ interface Inherited {
   readonly leases: StoredLeases;
   /** Leases that may not have a timer yet. */
   readonly rest: Iterator<TimedLease, unknown>;
-  /** When this leadership began. */
+  /** When this node became leader. */
   readonly sinceMs: number;
 }
 
 /** The expiries and checkpoints to propose now. */
 export interface DueLeases {
-  /** Leases whose time is up. Each is returned only once until `expirySettled`. */
+  /** Expired leases. A lease is not returned again until `expirySettled` has been called. */
   readonly expired: readonly LeaseId[];
   /** Leases nobody has renewed for a while, with their remaining time. */
   readonly unrenewed: readonly { readonly id: LeaseId; readonly remainingMs: number }[];
@@ -44,12 +44,12 @@ interface ScheduledCheck extends Queued {
 
 interface Timer {
   readonly lease: TimedLease;
-  /** When it was last renewed in this leadership, or its timer started. */
+  /** When the lease was last renewed in this term or, failing that, when its timer started. */
   sinceMs: number;
   deadlineMs: number;
   /**
-   * When the remaining time is next written to the log; never for a lease that was granted or renewed in this
-   * leadership.
+   * When the remaining TTL is next checkpointed. Leases granted or renewed in this term are never
+   * checkpointed.
    */
   checkpointMs: number;
   expiry: Expiry;
@@ -57,48 +57,46 @@ interface Timer {
    * The log may hold a checkpoint with less than the full TTL: a renewal must first clear it through the log.
    */
   checkpointed: boolean;
-  /** Proposals to clear the checkpoint that are under way. */
+  /** Number of pending proposals to clear the checkpoint. */
   resets: number;
   checks: readonly [expiry: ScheduledCheck, checkpoint: ScheduledCheck] | undefined;
 }
 
 /**
- * State of this leadership's proposals to expire a lease. `proposed`: one is under way. `lost`: the outcome
- * of one is unknown, and the refusal of a later one does not change that. In both states, only the log can
- * tell whether the lease ends.
+ * The state of this leader's proposals to expire a lease. `proposed`: a proposal is pending. `lost`: a
+ * proposal's outcome is unknown, and stays so even if a later proposal is rejected. In both states, only the
+ * log determines whether the lease expires.
  */
 type Expiry = "none" | "proposed" | "lost";
 
 const NOTHING_DUE: DueLeases = { expired: [], unrenewed: [] };
 
 /**
- * The leader's view of when leases expire, on its monotonic clock; no other node has one. It checks only
- * leases that may be due: a renewal changes the deadline of a lease, but not its place in the queue.
+ * Tracks lease deadlines on the leader's monotonic clock. Followers have no timers. Only leases that may be
+ * due are checked: a renewal moves a lease's deadline, but not its position in the queue.
  *
- * Invariant: no lease expires while this leader is still confirming a renewal that it has received. The
- * exception is a renewal that is not confirmed within the time after which reads are given up: it no longer
- * delays the expiry, however many more follow. A renewal counts from when it was received, even if the clock
- * of that leadership was started later.
+ * Invariant: a lease does not expire while this leader is confirming a renewal for it. If the renewal is not
+ * confirmed within the read timeout, it stops delaying the expiry, however many renewals follow. A renewal
+ * counts from its arrival, even if the timers for that term were started later.
  *
- * Invariant: a lease never expires before its TTL has passed since its last answered renewal was sent. A
- * leader whose process stalled first reads the keepalives that piled up. A new leader does not know its
- * predecessor's renewals, so it gives a lease its full TTL, unless the log has a checkpoint with the
- * remaining time. Such a checkpoint exists only for a lease that an earlier new leader gave its full TTL, and
- * that was not renewed since. This is safe because a leader renews a lease with a checkpoint only by an entry
- * that clears the checkpoint, and answers once that is applied; and it never proposes a checkpoint while such
- * an entry is under way.
+ * Invariant: a lease never expires less than one TTL after its last acknowledged renewal was sent. After a
+ * process stall, the leader first reads the keepalives that piled up. A new leader does not know its
+ * predecessor's renewals, so it gives each lease its full TTL, unless the log has a checkpoint of the
+ * remaining time. A checkpoint exists only if an earlier new leader gave the lease its full TTL and it has
+ * not been renewed since. This is safe because a checkpointed lease is renewed only by a log entry that
+ * clears the checkpoint, the renewal is acknowledged only after that entry is applied, and no checkpoint is
+ * proposed while it is pending.
  *
- * Invariant: a lease of the state without a timer is one that this leadership began with, and whose turn has
- * not come. It gets its timer as soon as somebody asks for it, so no lease that exists is ever reported as
- * gone.
+ * Invariant: a stored lease lacks a timer only if this leader inherited it and has not reached it yet. Its
+ * timer starts on first access, so an existing lease is never reported as missing.
  *
- * Invariant: a lease that nobody renews expires, however often leaders change: each one that leads for
- * `bounds.leaseCheckpointFirstMs` or longer takes at least half of its time in office off the lease. Stalls
- * delay an expiry by at most `bounds.leaseStalledTicksMax` ticks, however many of them follow each other.
+ * Invariant: an unrenewed lease expires however often the leader changes. Every leader that lasts at least
+ * `bounds.leaseCheckpointFirstMs` deducts at least half of its tenure from the remaining time. Consecutive
+ * stalls delay an expiry by at most `bounds.leaseStalledTicksMax` ticks in total.
  */
 export class LeaseTimers {
   #timers = new IdTable<Timer>();
-  /** The leases that this leadership began with, until all have a timer. */
+  /** The leases inherited from earlier leaders. Cleared once all of them have a timer. */
   #inherited: Inherited | undefined;
   #expiries = new TimerQueue<ScheduledCheck>();
   #checkpoints = new TimerQueue<ScheduledCheck>();
@@ -121,15 +119,15 @@ export class LeaseTimers {
     return this.#running;
   }
 
-  /**
-   * The term of the leadership that the clock was started in: the expiries it finds are valid in that term
-   * only.
-   */
+  /** The term in which the timers were started. Their expiries are valid only in that term. */
   get term(): number {
     return this.#leaderTerm;
   }
 
-  /** This node now leads in `term` and has applied all of its predecessors' entries. */
+  /**
+   * Starts the timers. Called once this node is leader of `term` and has applied all entries from earlier
+   * terms.
+   */
   start(leases: StoredLeases, nowMs: number, term: number): void {
     this.#clear();
     this.#running = true;
@@ -182,8 +180,8 @@ export class LeaseTimers {
   }
 
   /**
-   * Nobody knows yet whether a client still renews the lease: until one does, its remaining time is
-   * checkpointed in the log.
+   * Starts the timer of a lease whose client may be gone. Its remaining time is checkpointed in the log until
+   * a client renews it.
    */
   #takeOver(lease: TimedLease, nowMs: number): void {
     const { ttlMs, remainingMs } = lease;
@@ -228,7 +226,9 @@ export class LeaseTimers {
     this.#checkpoints.remove(checkpoint);
   }
 
-  /** The leases among these that only a log entry can renew, because the log has a checkpoint of them. */
+  /**
+   * Returns the leases in `ids` that have a checkpoint in the log, and so can be renewed only by a log entry.
+   */
   checkpointed(ids: readonly LeaseId[]): LeaseId[] {
     return ids.filter((id) => this.#timerOf(id)?.checkpointed === true);
   }
@@ -246,7 +246,7 @@ export class LeaseTimers {
     this.#renewals.end(ids, term);
   }
 
-  /** An entry that clears checkpoints is about to be proposed. */
+  /** Called before proposing an entry that clears the checkpoints of these leases. */
   resetBegins(ids: readonly LeaseId[]): void {
     for (const id of ids) {
       const timer = this.#timerOf(id);
@@ -265,9 +265,7 @@ export class LeaseTimers {
     }
   }
 
-  /**
-   * Whether one of the leases may be about to end: its expiry may take effect, or be lost with this leader.
-   */
+  /** Whether any of the leases has a proposed expiry whose outcome is not yet known. */
   undecided(ids: readonly LeaseId[]): boolean {
     return ids.some((id) => (this.#timers.get(id)?.expiry ?? "none") !== "none");
   }
@@ -279,10 +277,10 @@ export class LeaseTimers {
   }
 
   /**
-   * Renews the leases for their full TTL. Returns the TTL of each in milliseconds, 0 for one that is gone;
-   * undefined when one of them is undecided, since it can be reported neither as alive nor as gone (the
-   * others are renewed all the same). If a lease has a checkpoint, its renewal counts in this leadership
-   * only: it must not be answered before the checkpoint is cleared.
+   * Renews the leases for their full TTL. Returns each TTL in milliseconds, or 0 for a lease that no longer
+   * exists. Returns undefined if any lease has a proposed expiry with an unknown outcome; the other leases
+   * are still renewed. The renewal of a checkpointed lease is valid only in this term, so it must not be
+   * acknowledged until the checkpoint is cleared.
    */
   renew(ids: readonly LeaseId[], nowMs: number): number[] | undefined {
     const ttlsMs = ids.map((id) => {
@@ -300,25 +298,25 @@ export class LeaseTimers {
   }
 
   /**
-   * Milliseconds since the lease was last renewed, as far as this leader knows: at most since it began to
-   * lead.
+   * Returns the milliseconds since the lease was last renewed, counting at most from when this node became
+   * leader.
    */
   silentMs(id: LeaseId, nowMs: number): number {
     const timer = this.#timers.get(id);
     return timer === undefined ? 0 : Math.round(nowMs - timer.sinceMs);
   }
 
-  /** Milliseconds the lease still has, 0 when it is gone. */
+  /** Returns the lease's remaining time in milliseconds, or 0 if it no longer exists. */
   remaining(id: LeaseId, nowMs: number): number {
     const timer = this.#timerOf(id);
     return timer === undefined ? 0 : Math.max(1, Math.ceil(timer.deadlineMs - nowMs));
   }
 
   /**
-   * What should be proposed now, within bounds: the rest follows in later ticks, once the expiries and
-   * checkpoints returned before are settled. Without `checkpoints` it returns none of these. Renewals under
-   * way delay the expiry of a lease by at most `heldMsMax` milliseconds after its deadline, or after the
-   * first of them came in if that was later.
+   * Returns a bounded batch of expiries and checkpoints to propose. The rest follow in later ticks, once the
+   * previous batch has settled. Checkpoints are included only if `checkpoints` is set. Pending renewals delay
+   * an expiry by at most `heldMsMax` milliseconds from the deadline or from the arrival of the first renewal,
+   * whichever is later.
    */
   tick(tickMs: number, checkpoints: boolean, heldMsMax: number): DueLeases {
     if (!this.#running) return NOTHING_DUE;
@@ -334,9 +332,9 @@ export class LeaseTimers {
   }
 
   /**
-   * The time up to which keepalives count as read at a tick. After a stall they may still be in the sockets.
-   * If stalls follow each other, as on a slow disk, the sockets are read between them, so time advances with
-   * a delay of a few ticks. Undefined until that many have passed.
+   * Returns the time up to which all keepalives can be assumed to have been read. After a stall, some may
+   * still be in socket buffers. During consecutive stalls (a slow disk, for example) the sockets are read in
+   * between, so the result trails by a few ticks. Returns undefined until that many ticks have passed.
    */
   #readUpTo(tickMs: number): number | undefined {
     const stalled = tickMs - this.#lastTickMs > this.#stallMs;
@@ -419,7 +417,7 @@ export class LeaseTimers {
     }
   }
 
-  /** The proposal of checkpoints was applied or refused, or is lost. */
+  /** Called when a checkpoint proposal has been applied, rejected or lost. */
   checkpointSettled(term: number): void {
     if (term === this.#leaderTerm) this.#checkpointUnderWay = false;
   }

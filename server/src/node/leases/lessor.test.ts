@@ -129,7 +129,7 @@ test("a leader that stalled does not expire a lease with a received but unconfir
   vi.useFakeTimers({ toFake: ["performance"] });
   const t = new TestMachine();
   const lease = t.lease({ ttlMs: 1_000 });
-  // Confirmed by a round of heartbeats, that is after a round trip and a write to a follower's disk.
+  // Confirmation takes a round of heartbeats: a round trip plus a write to a follower's disk.
   const waiting: Fresh[] = [];
   const { keeper, proposed } = leading(t, (fresh) => waiting.push(fresh));
   const tick = (ms: number): void => {
@@ -180,7 +180,7 @@ test("an unconfirmed keepalive delays expiry by at most the read timeout", () =>
   }
 });
 
-/** A leader of many sessions with a TTL of 1 s, whose reads are confirmed at once. */
+/** Creates a leader that has many sessions with a 1 s TTL and confirms reads immediately. */
 function withManySessions() {
   vi.useFakeTimers({ toFake: ["performance", "setTimeout", "clearTimeout"] });
   const t = new TestMachine();

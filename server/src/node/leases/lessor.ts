@@ -19,9 +19,9 @@ import type { PendingRevocations } from "./pending-revocations.js";
 
 type Message = Extract<PeerMessage["message"], { case: "renewLeases" | "renewLeasesResult" }>;
 
-/** What the lessor needs. */
+/** The dependencies of `Lessor`. */
 export interface LessorParts {
-  /** Id of this node's member. */
+  /** This node's member ID. */
   readonly self: number;
   readonly raft: Pick<Raft, "leader" | "term" | "leadsUpToDate">;
   readonly state: Pick<StateKeeper, "machine">;
@@ -55,7 +55,7 @@ const CHECKPOINT_FORMAT = formatOf({ kind: "checkpoint", term: 0, leases: [], as
 /** Maximum number of leases listed in a log message. */
 const LOGGED_LEASES_MAX = 10;
 
-/** Times the leases while this node leads, and forwards renewals to the leader while it does not. */
+/** Tracks lease expiry on the leader. On a follower, forwards renewals to the leader. */
 export class Lessor implements Part {
   readonly #parts: LessorParts;
   readonly #clock: LeaseTimers;
@@ -70,8 +70,8 @@ export class Lessor implements Part {
   }
 
   /**
-   * Renews leases at the leader, or with `peek` only asks for their remaining time. Answered only once
-   * leadership has been confirmed after the call came in.
+   * Renews leases on the leader or, with `peek`, only queries their remaining time. Responds only after a
+   * leadership confirmation that started after this call.
    */
   renew(ids: readonly LeaseId[], peek: boolean, done: Renewed): void {
     if (peek || !this.#isOneOfManySessions(ids)) {
@@ -87,7 +87,10 @@ export class Lessor implements Part {
     });
   }
 
-  /** Only sessions are gathered: a client may renew other leases one after the other, and would be slowed. */
+  /**
+   * Only session keepalives are batched. A client may renew other leases sequentially, and batching would
+   * slow it down.
+   */
   #isOneOfManySessions(ids: readonly LeaseId[]): boolean {
     const { machine } = this.#parts.state;
     if (ids.length !== 1 || machine.roughLeaseCount < bounds.keepAlivesGatheredLeasesMin) return false;
@@ -170,9 +173,9 @@ export class Lessor implements Part {
   }
 
   /**
-   * The log has a checkpoint of some of the leases, so they are renewed by a log entry, which the next leader
-   * cannot miss, and answered once it is applied. The entry covers all of the leases, since others may get
-   * their first checkpoint meanwhile.
+   * Renews leases through a log entry, because some of them have a checkpoint and the next leader must see
+   * the renewal. Responds once the entry is applied. The entry covers all of the leases, since the others may
+   * be checkpointed in the meantime.
    */
   #resetAndRenew(ids: readonly LeaseId[], done: Renewed): void {
     const clock = this.#clock;
@@ -220,7 +223,9 @@ export class Lessor implements Part {
     for (const id of leasesEnded) if (machine.leaseInfo(id) === undefined) this.#clock.ended(id);
   }
 
-  /** This node leads and has applied all of its predecessors' entries: starts the clock. */
+  /**
+   * Starts the lease timers. Called once this node is leader and has applied all entries from earlier terms.
+   */
   lead(): void {
     if (!this.#clock.isRunning) {
       const { state, raft } = this.#parts;
@@ -265,8 +270,8 @@ export class Lessor implements Part {
   }
 
   /**
-   * An expired lease as the log line shows it: its owner, how many keys end with it, and how long nobody
-   * renewed it.
+   * Returns the log fields for an expired lease: its owner, its key count and the time since its last
+   * renewal.
    */
   #lost(lease: LeaseId, nowMs: number): object {
     const info = this.#parts.state.machine.leaseInfo(lease);

@@ -1,6 +1,6 @@
 import { IdTable, type LeaseId } from "../../state-machine/index.js";
 
-/** The renewals of one lease that are under way. */
+/** The pending renewals of one lease. */
 interface UnderWay {
   count: number;
   /** When the first of these renewals arrived. */
@@ -8,9 +8,8 @@ interface UnderWay {
 }
 
 /**
- * Renewals that a leader has received, and neither confirmed nor given up, by lease. They are tracked from
- * the start of a leadership, when the new leader may not have applied its predecessors' entries yet, and so
- * not know all leases.
+ * Renewals that the leader has received but not yet confirmed or failed, by lease. Tracking starts at the
+ * election, when the leader may not have applied earlier entries yet and so may not know every lease.
  */
 export class PendingRenewals {
   #term = 0;
@@ -40,7 +39,9 @@ export class PendingRenewals {
     }
   }
 
-  /** When the first of the lease's renewals under way in `term` came in; undefined when there is none. */
+  /**
+   * Returns the arrival time of the lease's first pending renewal in `term`, or undefined if there is none.
+   */
   since(id: LeaseId, term: number): number | undefined {
     return term === this.#term ? this.#leases.get(id)?.sinceMs : undefined;
   }

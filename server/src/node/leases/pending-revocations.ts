@@ -3,7 +3,7 @@ import { decodeBatch } from "../../codec/command-codec.js";
 import type { Raft } from "../../raft/index.js";
 import type { LeaseId } from "../../state-machine/index.js";
 
-/** The leases that committed entries revoke, as long as this node has not finished applying those entries. */
+/** Tracks the leases revoked by entries that are committed but not yet fully applied on this node. */
 export class PendingRevocations {
   readonly #raft: Pick<Raft, "status" | "unappliedEntries">;
   readonly #commandFormat: number;

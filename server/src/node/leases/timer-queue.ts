@@ -1,4 +1,4 @@
-/** Something that is due at a time. Only the queue changes it. */
+/** An item with a due time. Only the queue may modify these fields. */
 export interface Queued {
   /** Milliseconds. */
   dueMs: number;
@@ -20,7 +20,7 @@ export class TimerQueue<Item extends Queued> {
     return this.#heap[0];
   }
 
-  /** Puts an item into the queue, or moves it there: it is due at `dueMs` from now on. */
+  /** Schedules an item for `dueMs`, rescheduling it if it is already queued. */
   schedule(item: Item, dueMs: number): void {
     const isLater = dueMs > item.dueMs;
     item.dueMs = dueMs;
@@ -40,7 +40,7 @@ export class TimerQueue<Item extends Queued> {
     else this.#sink(last, at);
   }
 
-  /** Puts `item` at the position `from` or above it. */
+  /** Sifts `item` up from position `from`. */
   #rise(item: Item, from: number): void {
     let at = from;
     while (at > 0) {
@@ -53,7 +53,7 @@ export class TimerQueue<Item extends Queued> {
     this.#place(item, at);
   }
 
-  /** Puts `item` at the position `from` or below it. */
+  /** Sifts `item` down from position `from`. */
   #sink(item: Item, from: number): void {
     let at = from;
     for (;;) {

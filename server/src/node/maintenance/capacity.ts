@@ -1,6 +1,6 @@
 /** A resource that a node can run out of. */
 interface Supply {
-  /** Whether too little is left. */
+  /** Whether the resource is running low. */
   readonly isLow: boolean;
 }
 

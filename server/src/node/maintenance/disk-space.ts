@@ -4,8 +4,7 @@ import { freeBytesOf } from "../../storage/free-space.js";
 import type { Part } from "../part.js";
 
 /**
- * By what share the free space must exceed the minimum before a node is no longer low: otherwise it would
- * flap.
+ * The fraction by which free space must exceed the minimum to clear the low-space state. Prevents flapping.
  */
 const RECOVERY_SHARE = 0.25;
 
@@ -50,7 +49,7 @@ export class DiskSpace implements Part {
     return `low on disk space: ${this.freeBytes} bytes are free in ${this.#directory}, but ${this.minBytes} must stay free (--disk-space-min-bytes)`;
   }
 
-  /** Checks again, if the last check was long enough ago. */
+  /** Checks the free space if the check interval has elapsed. */
   tick(nowMs: number): void {
     if (this.minBytes === 0 || nowMs < this.#nextMs) return;
     this.#nextMs = nowMs + bounds.diskSpaceIntervalMs;

@@ -11,7 +11,7 @@ beforeEach(() => {
   held = new HeldHistory();
 });
 
-/** The revision as a heartbeat or heartbeat response reports it. */
+/** Converts a revision to the value sent in a heartbeat or heartbeat response. */
 function told(revision: number): number {
   return revision === none ? 0 : revision;
 }

@@ -7,13 +7,14 @@ interface ReportedHold {
 }
 
 /**
- * Which revisions are being read: the leader compacts those only when space runs out. Times are monotonic.
+ * Tracks the revisions that are being read. The leader compacts them only if space runs out. Times are
+ * monotonic.
  *
- * Invariant: a client that reads a list in pages as of one revision gets every page as of that revision,
- * whichever node it asks and whoever leads, if it asks for each page within `historyHeldMs` and while there
- * is room. For this, followers tell the leader which revisions are being read from them, and the leader tells
- * them what it keeps, so that the next leader keeps it until the reader's next request is due. {@link
- * HistoryCompaction} makes sure that history is not kept for ever.
+ * Invariant: a client that pages through a list at a fixed revision gets every page at that revision, from
+ * any node and across leader changes, provided that it requests each page within `historyHeldMs` and space
+ * does not run out. To ensure this, followers report the revisions being read to the leader, and the leader
+ * reports the revision it retains to them, so that the next leader retains it until the next page is due.
+ * {@link HistoryCompaction} ensures that history is not retained forever.
  */
 export class HeldHistory {
   /** The revisions held through `hold`, which stay until their readers release them. */
@@ -22,14 +23,17 @@ export class HeldHistory {
   readonly #readings = new Map<number, number>();
   readonly #reports = new Map<number | "leader", ReportedHold>();
 
-  /** Keeps `revision`, and all after it, while this node leads and until the returned function is called. */
+  /**
+   * Protects `revision` and all later ones from compaction while this node is leader. Returns a function that
+   * releases the hold.
+   */
   hold(revision: number): () => void {
     const hold = { revision };
     this.#holds.add(hold);
     return () => this.#holds.delete(hold);
   }
 
-  /** A page of a list as of `revision` was read, and more pages follow. */
+  /** Records that a page was read at `revision` and that more pages will follow. */
   readOn(revision: number, nowMs: number): void {
     this.#dropEnded(nowMs);
     this.#readings.set(revision, nowMs);
@@ -39,7 +43,7 @@ export class HeldHistory {
   }
 
   /**
-   * A follower reported the oldest revision being read from it, or the leader the oldest that it keeps; 0 for
+   * Records the oldest revision that a follower is serving reads at, or that the leader retains. 0 means
    * none.
    */
   heard(reporter: number | "leader", revision: number, nowMs: number): void {
@@ -47,7 +51,7 @@ export class HeldHistory {
     else this.#reports.set(reporter, { revision, loggedMs: nowMs });
   }
 
-  /** The oldest revision that is being read from this node; Infinity for none. */
+  /** Returns the oldest revision being read on this node, or Infinity if there is none. */
   own(nowMs: number): number {
     this.#dropEnded(nowMs);
     let oldest = Number.POSITIVE_INFINITY;
@@ -56,7 +60,7 @@ export class HeldHistory {
     return oldest;
   }
 
-  /** The oldest revision that is being read from any node, as far as this one knows; Infinity for none. */
+  /** Returns the oldest revision known to be in use by a read on any node, or Infinity if there is none. */
   oldest(nowMs: number): number {
     let oldest = this.own(nowMs);
     for (const { revision } of this.#reports.values()) oldest = Math.min(oldest, revision);

@@ -1,11 +1,11 @@
-/** How many samples are taken in the time for which history is kept. */
+/** Number of samples taken per history retention period. */
 const SAMPLES = 64;
 
 /**
- * Which revision was current when, by the leader's monotonic clock, since this node began to lead.
+ * Samples the current revision over time, on the monotonic clock, since this node became leader.
  *
- * Invariant: a revision that is reported as old enough had been reached at least that long ago. A new leader
- * knows nothing yet, so a change of leader makes history live longer, never shorter.
+ * Invariant: a revision reported as older than the retention period really is that old. A new leader starts
+ * without samples, so a leader change can extend retention but never shorten it.
  */
 export class HistoryAges {
   readonly #keptMs: number;
@@ -16,14 +16,14 @@ export class HistoryAges {
     this.#keptMs = keptMs;
   }
 
-  /** The revision that is current now. */
+  /** Records the current revision. */
   note(nowMs: number, revision: number): void {
     const last = this.#samples[this.#samples.length - 1];
     if (last !== undefined && nowMs - last.atMs < this.#keptMs / SAMPLES) return;
     this.#samples.push({ atMs: nowMs, revision });
   }
 
-  /** The newest revision known to have been reached at least `keptMs` ago; 0 when there is none. */
+  /** Returns the newest revision known to be at least `keptMs` old, or 0 if there is none. */
   oldRevision(nowMs: number): number {
     const isOld = ({ atMs }: { readonly atMs: number }): boolean => nowMs - atMs >= this.#keptMs;
     let revision = 0;
@@ -38,7 +38,7 @@ export class HistoryAges {
     return revision;
   }
 
-  /** Leader or term changed: drops all samples. */
+  /** Drops all samples. Called when the leader or term changes. */
   clear(): void {
     this.#samples = [];
   }

@@ -1,7 +1,7 @@
 import { bounds } from "../../bounds.js";
 import { HistoryAges } from "./history-ages.js";
 
-/** History is compacted once it is this many times as long as what is kept. */
+/** History is compacted once it exceeds the configured retention by this factor. */
 const SLACK = 1.1;
 
 /** The inputs of the compaction decision. */
@@ -14,7 +14,10 @@ export interface HistoryState {
   readonly historyBytes: number;
   /** The limit on `spaceBytes`; 0 for none. */
   readonly spaceBytesMax: number;
-  /** The revision at which a put was last refused because history took the space; 0 for none known. */
+  /**
+   * The revision at which a put was last rejected for lack of space that compaction could free, or 0 if none
+   * is known.
+   */
   readonly curableRefusalRevision: number;
   /** Whether memory is low. History uses memory as well as disk space. */
   readonly isMemoryLow: boolean;
@@ -30,14 +33,14 @@ export interface HistoryRetention {
 }
 
 /**
- * Decides, at the leader, up to which revision to compact history: whatever exceeds the number of revisions
- * or the time to keep, and more when space runs out, since history is worth less than writes. The decision is
- * only proposed: all nodes compact when they apply it, at the same index of the log.
+ * Decides, on the leader, up to which revision to compact. History beyond the retention count or period is
+ * compacted, and more if space runs low, because accepting writes matters more. The compaction is proposed
+ * through the log, so all nodes apply it at the same index.
  */
 export class HistoryCompaction {
   readonly #retention: HistoryRetention;
   readonly #ages: HistoryAges;
-  /** Since when readers have held back a compaction that is due. */
+  /** When readers first delayed the compaction that is now due. */
   #heldSinceMs: number | undefined;
 
   constructor(retention: HistoryRetention) {
@@ -45,7 +48,10 @@ export class HistoryCompaction {
     this.#ages = new HistoryAges(retention.historyKeptMs);
   }
 
-  /** The revision to compact at now; undefined when there is nothing to do. A leader calls this regularly. */
+  /**
+   * Returns the revision to compact at, or undefined if no compaction is due. Called periodically on the
+   * leader.
+   */
   due(nowMs: number, state: HistoryState): number | undefined {
     const { revision, compactedRevision } = state;
     let old = this.#byCount(state);
@@ -62,15 +68,15 @@ export class HistoryCompaction {
     return target > compactedRevision ? target : undefined;
   }
 
-  /** Leader or term changed. */
+  /** Called when the leader or term changes. */
   leaderChanged(): void {
     this.#ages.clear();
     this.#heldSinceMs = undefined;
   }
 
   /**
-   * The revision up to which readers allow compaction; they are ignored once they have held it back for too
-   * long.
+   * Returns the highest revision that can be compacted without affecting readers. Readers that have delayed
+   * compaction for too long are ignored.
    */
   #readUpTo(old: number, nowMs: number, { heldRevision }: HistoryState): number {
     if (heldRevision >= old) {
@@ -88,12 +94,11 @@ export class HistoryCompaction {
 }
 
 /**
- * Compacts all of the history when a put was refused because of it, however small its share: the next attempt
- * should succeed.
+ * Compacts all history, however small, if a put was rejected for the space that it takes, so that a retry can
+ * succeed.
  *
- * Invariant: this is due from the refusal until a compaction at its revision or a later one is applied,
- * whoever leads. So a lost compaction is proposed again, an applied one is not, and neither is one that would
- * free nothing.
+ * Invariant: this compaction stays due, across leader changes, until one at or after the rejection's revision
+ * is applied. A lost proposal is therefore repeated, but not an applied one or one that would free nothing.
  */
 function byRefusal({ revision, compactedRevision, curableRefusalRevision }: HistoryState): number {
   return curableRefusalRevision > compactedRevision ? revision : 0;

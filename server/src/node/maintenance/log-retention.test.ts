@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { cutIndex } from "./log-retention.js";
 
-/** A log in which each of the entries 1 to `last` has 100 bytes. */
+/** Creates a log with entries 1 to `last`, of 100 bytes each. */
 const logTo = (last: number) => ({
   startKeeping: (bytesMax: number) => Math.max(0, last - Math.floor(bytesMax / 100)),
 });

@@ -2,7 +2,7 @@ import { bounds } from "../../bounds.js";
 
 /** How much of the log to keep from before the durable index. */
 export interface LogRetention {
-  /** Entries to keep for followers that were away for a while. */
+  /** Number of entries to retain for followers that are temporarily down. */
   readonly logEntriesKept: number;
   /** Maximum bytes of entries to keep. */
   readonly logBytesKept: number;
@@ -11,11 +11,13 @@ export interface LogRetention {
 /** Which parts of the log are still needed. */
 export interface LogNeeds {
   /**
-   * The index up to which the state is durable: later entries are needed for a restart, whatever room they
-   * take.
+   * The index up to which the state is durable. Later entries are needed for a restart and are kept
+   * regardless of size.
    */
   readonly durableIndex: number;
-  /** Index of a snapshot whose follower needs the log from there; infinite when there is none. */
+  /**
+   * The index of a snapshot whose recipient still needs the entries after it, or Infinity if there is none.
+   */
   readonly heldIndex: number;
 }
 
@@ -23,11 +25,11 @@ export interface LogNeeds {
 const HELD_LOGS_MAX = 10;
 
 /**
- * The index up to which the log may be cut. Entries are kept for followers as the retention says, and longer
- * while a snapshot is on its way; but the limit on bytes holds even then, since a full disk stops the node. A
- * follower that is left behind gets a snapshot, or another one.
+ * Returns the index up to which the log may be trimmed. Entries are kept for followers according to the
+ * retention settings, and longer during a snapshot transfer. The byte limit always applies, because a full
+ * disk stops the node. A follower that needs trimmed entries is sent a new snapshot.
  *
- * Invariant: never past the durable index, or a restart would find a gap between state and log.
+ * Invariant: the result never exceeds the durable index, or a restart would find a gap between state and log.
  */
 export function cutIndex(
   log: { startKeeping(bytesMax: number): number },

@@ -5,7 +5,7 @@ import type { MemberList } from "../members/member-list.js";
 import type { Part } from "../part.js";
 import type { Capacity } from "./capacity.js";
 
-/** What detecting a lack of space needs. */
+/** The dependencies of the low-space control. */
 export interface LowSpaceParts {
   readonly self: number;
   readonly raft: Pick<Raft, "configuration" | "isSilent">;
@@ -15,18 +15,17 @@ export interface LowSpaceParts {
 }
 
 /**
- * What a leader does when disks or memory fill up: its own, or those of other members, which report with
- * every heartbeat response.
+ * Decides, on the leader, when to reject puts because members are low on disk space or memory. Followers
+ * report their status in every heartbeat response.
  *
- * Invariant: while any voter that takes part is low on space, puts are accepted only as long as a majority of
- * all voters takes part and is not low. So client writes never cost the cluster its majority by filling disks
- * or memory: a minority that is low may stop while the others go on; beyond that, puts are refused, and the
- * remaining room is for deletes, leases and administration. The leader's decision becomes a limit in the
- * replicated state, so every node refuses the same puts.
+ * Invariant: while any active voter is low on space, puts are accepted only if a majority of all voters is
+ * active and not low. Client writes therefore cannot cost the cluster its quorum: at most a minority fills up
+ * and stops. Otherwise puts are rejected, and the remaining space is left for deletes, leases and
+ * administration. The decision is replicated as a limit in the state, so every node rejects the same puts.
  */
 export class LowSpaceControl implements Part {
   readonly #parts: LowSpaceParts;
-  /** Whether each follower was low when it last answered this leader. */
+  /** Whether each follower was low on space in its last response to this leader. */
   readonly #reports = new Map<number, boolean>();
   #stopped = false;
 
@@ -34,7 +33,7 @@ export class LowSpaceControl implements Part {
     this.#parts = parts;
   }
 
-  /** A member answered a heartbeat. */
+  /** Records the space status from a member's heartbeat response. */
   heard(from: number, isLow: boolean): void {
     this.#reports.set(from, isLow);
   }
@@ -49,14 +48,14 @@ export class LowSpaceControl implements Part {
     );
   }
 
-  /** Leader or term changed: earlier reports may be out of date. */
+  /** Discards the reports, which may be stale after a leader or term change. */
   leaderChanged(): void {
     this.#reports.clear();
   }
 
   /**
-   * Whether to refuse puts from now on; `already` says whether they are refused now. A leader calls this
-   * regularly.
+   * Returns whether puts should be rejected. `already` says whether they currently are. Called periodically
+   * on the leader.
    */
   stopsGrowth(already: boolean): boolean {
     const stops = this.#judge() ?? already;
@@ -72,7 +71,7 @@ export class LowSpaceControl implements Part {
     return stops;
   }
 
-  /** Undefined until every voter that takes part has reported. */
+  /** Returns undefined until every active voter has reported. */
   #judge(): boolean | undefined {
     const { self, raft, capacity } = this.#parts;
     const voters = raft.configuration.members.filter(({ role }) => role === "voter");

@@ -29,7 +29,7 @@ beforeEach(() => {
 /** Whether disk space is so low that puts must be rejected. */
 let short: boolean;
 
-/** The maintenance of a node that leads. */
+/** Creates a `Maintenance` for a node that is leader. */
 function leader(parts: Partial<MaintenanceParts> = {}): Maintenance {
   return new Maintenance({
     options: {

@@ -16,7 +16,7 @@ import { cutIndex, type LogRetention } from "./log-retention.js";
 import type { MemorySpace } from "./memory-space.js";
 import { RepeatedProposal } from "./repeated-proposal.js";
 
-/** What maintenance needs. */
+/** The dependencies of `Maintenance`. */
 export interface MaintenanceParts {
   readonly options: Pick<NodeOptions, "spaceBytesMax" | keyof HistoryRetention | keyof LogRetention> &
     Partial<Pick<NodeOptions, "txnOperationsMax" | "valueBytesMax">>;
@@ -37,16 +37,16 @@ export interface MaintenanceParts {
   readonly submit: (body: CommandBody, ended: () => void) => void;
 }
 
-/** Periodic work: writes the state to disk, cuts the log and compacts history. */
+/** Runs periodic tasks: flushing the state to disk, trimming the log and compacting history. */
 export class Maintenance implements Part {
   readonly #parts: MaintenanceParts;
   #nextFlushMs = 0;
-  /** Where the log starts once the queued cuts are durable. */
+  /** The index at which the log will start once the queued trims are durable. */
   #cutIndex = 0;
   readonly #compaction: HistoryCompaction;
   /**
-   * Replicates the leader's limits to all nodes: what a node applies must not depend on its own options.
-   * Where nodes are started with different ones, those of the present leader apply.
+   * Replicates the leader's limits to all nodes, because applying an entry must not depend on local options.
+   * If nodes are configured differently, the current leader's limits apply.
    */
   readonly #limits: RepeatedProposal;
   /**
@@ -83,8 +83,8 @@ export class Maintenance implements Part {
   tick(nowMs: number): void {
     this.#parts.sender.tick(nowMs);
     if (this.#parts.raft.leadsUpToDate) {
-      // Checked on every tick: responses cannot name the history until it has an id, and clients can exceed
-      // the store's limits until those are replicated.
+      // Check on every tick. Until these proposals are applied, responses carry no history ID and the store's
+      // limits are not enforced.
       this.#historyId.tick();
       this.#limits.tick();
     }
@@ -102,7 +102,7 @@ export class Maintenance implements Part {
   compactEarlyIfDue(nowMs: number): void {
     if (this.#compactionProposed) return;
     const { machine } = this.#parts.state;
-    // A failed compaction is retried with the next interval, not in every turn.
+    // Retry a failed compaction at the next interval, not in every event-loop iteration.
     if (machine.compactedRevision < this.#compactionTarget) return;
     if (machine.compactedRevision < this.#compactionGoal && this.#parts.raft.leadsUpToDate) {
       this.#compact(nowMs);
@@ -119,7 +119,7 @@ export class Maintenance implements Part {
     if (isTight && isWorthIt && this.#parts.raft.leadsUpToDate) this.#compact(nowMs);
   }
 
-  /** Leader or term changed: proposals may be lost. */
+  /** Called when the leader or term changes, which may lose pending proposals. */
   leaderChanged(): void {
     this.#compactionProposed = false;
     this.#compactionGoal = 0;

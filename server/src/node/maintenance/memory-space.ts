@@ -5,13 +5,13 @@ import type { WatchedHeap } from "../node-options.js";
 import type { Part } from "../part.js";
 
 /**
- * The shares of the memory limit at which a node becomes low on memory, and below which it no longer is. The
- * rest is for work and garbage.
+ * Fractions of the memory limit at which a node enters and leaves the low-memory state. The remainder is
+ * headroom for requests and garbage.
  */
 const LOW_SHARE = 0.8;
 const AMPLE_SHARE = 0.7;
 
-/** By what share the state must shrink before a garbage collection is worthwhile. */
+/** The fraction by which the state must shrink to make a garbage collection worthwhile. */
 const SHRUNK_SHARE = 0.1;
 
 /** Dependencies of {@link MemorySpace}. */
@@ -23,9 +23,8 @@ export interface MemorySpaceParts {
 }
 
 /**
- * Watches how much memory is left for the state, to act before it runs out: the node would crash, and could
- * not load its state again either. The memory is measured because the counted bytes of the state do not tell
- * how much memory it takes.
+ * Monitors the memory available for the state. A node that ran out would crash and be unable to reload its
+ * state. Actual usage is measured, because the state's logical size does not predict it.
  */
 export class MemorySpace implements Part {
   readonly #parts: MemorySpaceParts;
@@ -49,7 +48,7 @@ export class MemorySpace implements Part {
     return this.#parts.heap?.share;
   }
 
-  /** Bytes left under the nearer memory limit; infinite when memory is not watched. */
+  /** Bytes left before the first memory limit is reached, or Infinity if memory is not monitored. */
   get freeBytes(): number {
     return this.#parts.heap?.freeBytes ?? Number.POSITIVE_INFINITY;
   }
@@ -61,19 +60,20 @@ export class MemorySpace implements Part {
       : undefined;
   }
 
-  /** Checks again, if the last check was long enough ago. */
+  /** Checks memory use if the check interval has elapsed. */
   tick(nowMs: number): void {
     const { heap, state, logger } = this.#parts;
     if (heap === undefined || nowMs < this.#nextMs) return;
     this.#nextMs = nowMs + bounds.memoryPollMs;
     const { share } = heap;
-    // The state was just loaded and may fill the memory already. A collection delays nobody yet.
+    // The state was just loaded and may already fill the memory. A garbage collection at startup delays no
+    // requests.
     if (share === undefined && !this.#hasPolled) heap.collect();
     this.#hasPolled = true;
     const { spaceBytes } = state.machine;
     this.#peakBytes = Math.max(this.#peakBytes, spaceBytes);
     if (share === undefined || share >= (this.#low ? AMPLE_SHARE : LOW_SHARE) === this.#low) {
-      // While puts are refused, V8 has no reason to collect what was deleted.
+      // While puts are rejected, little is allocated, so V8 would not collect deleted data on its own.
       if (this.#low && spaceBytes < this.#peakBytes * (1 - SHRUNK_SHARE)) {
         this.#peakBytes = spaceBytes;
         heap.collect();

@@ -23,7 +23,7 @@ export class RepeatedProposal {
     this.#parts = parts;
   }
 
-  /** A leader calls this regularly. */
+  /** Called periodically on the leader. */
   tick(): void {
     const { isMissing, command, format, understood, submit } = this.#parts;
     if (this.#isUnderWay || !isMissing() || !understood(format)) return;
@@ -33,7 +33,7 @@ export class RepeatedProposal {
     });
   }
 
-  /** Leader or term changed: the proposal may be lost. */
+  /** Called when the leader or term changes, which may lose the pending proposal. */
   leaderChanged(): void {
     this.#isUnderWay = false;
   }

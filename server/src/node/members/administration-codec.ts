@@ -4,9 +4,9 @@ import type { AdministeredChange } from "../../transport/administration.js";
 import { type Failure, membershipRefused } from "../failure.js";
 import { type Decision, type Missing, unsettled } from "./administrative-decision.js";
 
-/** A decision, and when it was made. */
+/** A decision and the term in which it was made. */
 export interface Decided extends Decision {
-  /** The term in which the leader decided; 0 if its version does not say. */
+  /** The term in which the leader decided, or 0 if an older leader did not report it. */
   readonly term: number;
 }
 
@@ -47,7 +47,7 @@ export function fromWire(
   }
 }
 
-/** The member that a change names. */
+/** Returns the member that a change refers to. */
 export function namedBy(change: AdministeredChange): string {
   return change.case === "add" ? change.value.name : change.value.member;
 }

@@ -32,7 +32,7 @@ interface World {
   readonly committed: Configuration;
 }
 
-/** Requests a change from such a node, and records the node's outgoing calls. */
+/** Requests a change from the node that `world` describes, and records the node's outgoing calls. */
 function asked(change: AdministeredChange, world: Partial<World> = {}) {
   const { self, leader, newest, committed, olderMember, unheard, formats } = {
     olderMember: undefined,
@@ -138,7 +138,7 @@ const unknownLeader = {
 };
 const noN3 = without("n3");
 
-/** Long enough for a forwarded request to complete. */
+/** Waits long enough for a forwarded request to complete. */
 const turn = () => new Promise((resolve) => setImmediate(resolve));
 
 describe("a removal", () => {

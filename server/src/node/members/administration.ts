@@ -18,18 +18,18 @@ export type AdministeredDone = (
   outcome: { readonly kind: "done"; readonly memberId: number } | Failure,
 ) => void;
 
-/** What administration needs from its node. */
+/** The dependencies of `Administration`. */
 export interface AdministrationParts {
   readonly self: number;
   readonly raft: Raft;
   readonly memberList: MemberList;
   readonly appliedIndex: () => number;
-  /** Calls back when this node has applied everything acknowledged anywhere before now. */
+  /** Calls `fresh` once this node has applied every write acknowledged before the call. */
   readonly read: (fresh: Fresh) => void;
   readonly link: (peer: number) => PeerLink | undefined;
   /** Called when Raft has work to do. */
   readonly schedule: () => void;
-  /** Milliseconds after which to stop waiting for a change that was begun. */
+  /** Timeout for a change that has been started, in milliseconds. */
   readonly timeoutMs: number;
 }
 
@@ -48,8 +48,8 @@ interface PendingChange {
 }
 
 /**
- * Membership changes and leadership transfers requested from this node. The leader decides them, here or on
- * another node, and they are answered once this node has applied the result.
+ * Handles requests for membership changes and leadership transfers. The leader, which may be another node,
+ * decides on each request. This node responds once it has applied the result.
  */
 export class Administration implements Part {
   readonly #parts: AdministrationParts;
@@ -62,9 +62,9 @@ export class Administration implements Part {
   }
 
   /**
-   * Makes a change, and calls `answer` when this node has applied it, or with the reason why it was not made.
-   * The leader decides, and it alone looks up the named member. That there is no such member is concluded
-   * from committed configurations only: a leader's newest one may never be committed.
+   * Requests a change, and calls `answer` once this node has applied it or it has failed. Only the leader
+   * decides on the change and looks up the member. A member is reported as missing only on the basis of a
+   * committed configuration, because the leader's latest one may never commit.
    */
   change(change: AdministeredChange, answer: AdministeredDone): void {
     const { self, memberList } = this.#parts;
@@ -109,7 +109,7 @@ export class Administration implements Part {
     if (leader === self) this.#decide(change, decided);
     else {
       const leaderLink = leader === 0 ? undefined : link(leader);
-      // A call that cannot reach the leader certainly changes nothing.
+      // Without a connection to the leader the request is never sent, so it is known to have had no effect.
       if (leaderLink === undefined || !leaderLink.isConnected) decided(noQuorum);
       else
         passOn(leaderLink, change, timeoutMs).then(
@@ -123,7 +123,7 @@ export class Administration implements Part {
     }
   }
 
-  /** A change that another node forwarded. */
+  /** Handles a change forwarded by another node. */
   passedOn(change: AdministeredChange, answer: (response: AdministerResponse) => void): void {
     this.#decide(change, (decision) => answer(toWire(decision)));
   }
@@ -277,7 +277,7 @@ const olderLeader = membershipRefused(
   "the leader runs a version that does not support this change: upgrade it first",
 );
 
-/** The call to the leader failed: whether it made the change is unknown. */
+/** Returns the failure to report when the RPC to the leader failed and the outcome is unknown. */
 function unanswered(error: unknown): Failure {
   const problem = error instanceof Error ? error.message : String(error);
   return {

@@ -11,7 +11,7 @@ import { type Failure, handingOver, leaderOverloaded, membershipRefused, noQuoru
 import { freshMemberId } from "./first-members.js";
 import { type PriorityOf, successorOf } from "./leadership/successor.js";
 
-/** A change that is under way, or was not necessary. */
+/** An accepted change, which is either in progress or a no-op. */
 export interface Decision {
   readonly kind: "decided";
   /** The member to change, or the next leader. */
@@ -21,15 +21,15 @@ export interface Decision {
 }
 
 /**
- * The leader's newest configuration lacks the named member. That configuration may never be committed, so
- * this means neither that there is no such member nor that it was removed.
+ * The member is not in the leader's latest configuration. That configuration may never commit, so this does
+ * not prove that the member is unknown or removed.
  */
 export interface Missing {
   readonly kind: "missing";
   readonly named: string;
 }
 
-/** What a decision needs from Raft. */
+/** The part of Raft that `decide` uses. */
 export type DecidingRaft = Pick<
   Raft,
   | "isLeader"
@@ -42,7 +42,8 @@ export type DecidingRaft = Pick<
 >;
 
 /**
- * Decides, as the leader, on a change of the membership or the leader: hands it to Raft, or returns why not.
+ * Validates a membership change or leadership transfer on the leader. Passes it to Raft, or returns the
+ * reason for rejecting it.
  */
 export function decide(
   raft: DecidingRaft,
@@ -107,9 +108,10 @@ function promote(raft: DecidingRaft, self: number, named: string): Decision | Mi
 }
 
 /**
- * Changing an address changes no voter and breaks no link. But once its node is restarted, a member with a
- * mistyped address is lost until the address is updated again, which takes a majority: so the other voters
- * must form one without it. With one or two voters they never can, and that is not checked.
+ * An address change does not affect the voter set or existing connections. But after a restart, a member with
+ * a mistyped address is unreachable until the address is corrected, which requires a quorum. The other voters
+ * must therefore form a majority on their own. The check is skipped with one or two voters, where they never
+ * can.
  */
 function update(
   raft: DecidingRaft,
@@ -283,7 +285,10 @@ function decided(
   }
 }
 
-/** The learner lacks entries that a voter must have, or this node has not applied its record yet. */
+/**
+ * Returns the failure for a learner that has not caught up, or whose member record this node has not applied
+ * yet.
+ */
 export function learnerBehind(name: string): Failure {
   return membershipRefused(
     `learner "${name}" has not caught up with the log yet, or is not running: retry once it has caught up`,

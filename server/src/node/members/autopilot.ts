@@ -6,7 +6,7 @@ import type { AdministeredChange, Administration } from "./administration.js";
 import type { MemberList } from "./member-list.js";
 import { SteadyMembers } from "./steady-members.js";
 
-/** What the autopilot needs. */
+/** The dependencies of `Autopilot`. */
 export interface AutopilotParts {
   readonly raft: Pick<Raft, "leadsUpToDate" | "followers" | "configuration">;
   readonly memberList: Pick<MemberList, "seeksVote">;
@@ -30,7 +30,7 @@ export interface AutopilotParts {
  */
 export class Autopilot implements Part {
   readonly #parts: AutopilotParts;
-  /** Learners that should get a vote and are ready for it. */
+  /** Learners that are meant to be promoted and are ready for promotion. */
   readonly #ready = new SteadyMembers();
   /** Voters that do not respond. */
   readonly #silent = new SteadyMembers();
@@ -96,7 +96,7 @@ export class Autopilot implements Part {
     return undefined;
   }
 
-  /** Whether the cluster tolerates as many failures with one voter fewer. */
+  /** Whether removing one voter would leave the cluster's fault tolerance unchanged. */
   get #isSpare(): boolean {
     const voters = this.#parts.raft.configuration.members.filter(({ role }) => role === "voter");
     return voters.length % 2 === 0;
@@ -120,7 +120,7 @@ export class Autopilot implements Part {
     });
   }
 
-  /** `done` counts the change, and returns what was done and why. */
+  /** Requests a change. On success, `done` increments its counter and returns the log message. */
   #ask(change: AdministeredChange, facts: object, nowMs: number, done: () => string): void {
     const { administration, logger } = this.#parts;
     this.#isRequestPending = true;

@@ -22,7 +22,7 @@ export interface ConfigurationFollowerParts {
  */
 export class ConfigurationFollower implements Part {
   readonly #parts: ConfigurationFollowerParts;
-  /** The configuration that the links were made for. */
+  /** The configuration that the current peer links reflect. */
   #linkedFor: Configuration | undefined;
   /** The applied configuration when the links were last updated. */
   #appliedThen: Configuration | undefined;
@@ -56,8 +56,8 @@ export class ConfigurationFollower implements Part {
   }
 
   /**
-   * The state has a new configuration. A node that catches up also applies configurations from before it was
-   * added, so one that lacks this node means its removal only if the previous one included it.
+   * Called when a new configuration is applied. A node that is catching up also applies configurations from
+   * before it was added, so its absence means removal only if the previous configuration included it.
    */
   installed(): void {
     const { memberList, roundTrips, decommission, logger } = this.#parts;

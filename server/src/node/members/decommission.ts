@@ -21,8 +21,8 @@ export interface DecommissionParts {
 }
 
 /**
- * Shuts down a node whose member was removed: marks its directory for good, and ends the process a little
- * later.
+ * Shuts down a node whose member was removed. Permanently marks its data directory, and exits after a short
+ * delay.
  */
 export class Decommission implements Part {
   readonly #identity: Identity;
@@ -41,7 +41,7 @@ export class Decommission implements Part {
     this.#ended = ended;
   }
 
-  /** The cluster has committed that this member is removed. */
+  /** Starts the shutdown. Called once this member's removal is committed. */
   begin(reason: string): void {
     if (this.#timer !== undefined) return;
     // Persist the removal first, so that a restart does not treat this directory as that of a lagging member.
@@ -53,23 +53,23 @@ export class Decommission implements Part {
   }
 
   /**
-   * The cause to report for an error that stops this node. The others may use formats that a removed node
-   * does not understand: then the removal is the cause.
+   * Returns the cause to report for a fatal error. A removed node may fail on a newer format that the
+   * remaining members have adopted; in that case the removal is reported.
    */
   causeOf(error: unknown): unknown {
     return error instanceof UnknownFormat ? (this.#removal ?? error) : error;
   }
 
-  /** This node's data are known to be wrong: no process may start on them again. */
+  /** Marks the data directory as invalid, so that no process starts from it again. */
   disqualify(reason: string): void {
     this.#logger.fatal({ reason }, "the state of this node differs from that of the majority");
     this.#directory.identityFile.write({ ...this.#identity, standing: "diverged" });
   }
 
   /**
-   * The cluster knows this member with a different data directory, or with a newer copy of this one. No
-   * process may start on it again: every start is counted, so the next one would make this copy look newer.
-   * Returns the error to stop with.
+   * Called when the cluster has recorded a different data directory for this member, or a newer copy of this
+   * one. Marks the directory as unusable, because another start would increment its start count and make it
+   * look newer. Returns the fatal error.
    */
   disown(reason: string): UnusableDataDirectory {
     const identity = this.#identity;

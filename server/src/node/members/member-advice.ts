@@ -1,17 +1,17 @@
 import { idText } from "../../raft/index.js";
 import type { Identity } from "../../storage/identity/identity-file.js";
 
-/** A member as `quorate member list` shows it. */
+/** Formats a member as `quorate member list` does. */
 export function memberLabel({ name, memberId }: Pick<Identity, "name" | "memberId">): string {
   return `member "${name}" (${idText(memberId)})`;
 }
 
-/** How to replace a member whose data are lost, command by command. */
+/** Returns step-by-step instructions for replacing a member that has lost its data. */
 export function replaceAdvice(name: string): string {
   return `replace the member (\`quorate member replace ${name}\`), and start it with --join and an empty --data-dir. With --auto-replace, only empty the directory`;
 }
 
-/** How to bring back a node that is no longer a member. */
+/** Returns instructions for re-adding a node that was removed. */
 export function addAdvice(name: string): string {
   return `add it again (\`quorate member add ${name} PEER_HOST:PORT\`), and start it with --join and an empty --data-dir`;
 }

@@ -26,12 +26,12 @@ import { formatInUse } from "./format-in-use.js";
  */
 const UNKNOWN_PEERS_MAX = 64;
 
-/** A member and the record that it published; undefined until it first joined. */
+/** A member and its published record, which is undefined until the member first joins. */
 export interface KnownMember extends Member {
   readonly record: SetMember | undefined;
 }
 
-/** What the member list needs. */
+/** The dependencies of `MemberList`. */
 export interface MemberListParts {
   readonly identity: Identity;
   readonly state: Pick<StateKeeper, "machine">;
@@ -44,7 +44,7 @@ export interface MemberListParts {
 export class MemberList {
   readonly #self: number;
   readonly #machine: () => StateMachine;
-  /** The cluster's first configuration; without members when this node was not one of them. */
+  /** The cluster's initial configuration. Empty if this node is not an initial member. */
   readonly #founding: Configuration;
   readonly #addressBook: ReadonlyMap<string, string>;
   readonly #notes: KnownPeers;
@@ -80,7 +80,7 @@ export class MemberList {
     return this.find(this.#self) !== undefined;
   }
 
-  /** The members as of the applied index, in name order. */
+  /** Returns the members as of the applied index, sorted by name. */
   members(): KnownMember[] {
     return this.applied.configuration.members
       .map((member) => ({ ...member, record: this.#machine().member(member.id) }))
@@ -110,7 +110,7 @@ export class MemberList {
     });
   }
 
-  /** Whether a first member may have taken part, as far as this node knows. */
+  /** Whether an initial member may already have participated in the cluster, as far as this node knows. */
   #mayTakePart(id: number): boolean {
     return !this.#isFirst(this.#self) || this.incarnationOf(id) !== undefined;
   }
@@ -146,22 +146,22 @@ export class MemberList {
     return told.length > 0 && told.every((voter) => this.formatOf(voter.id) > this.formatOf(id));
   }
 
-  /** The newest command format that the member understands; 0 until it first joined. */
+  /** Returns the newest command format that the member supports, or 0 if it has not joined yet. */
   formatOf(id: number): number {
     return this.#machine().member(id)?.format ?? 0;
   }
 
-  /** The member's leader priority, from 0 to 100. */
+  /** Returns the member's leader priority, from 0 to 100. */
   priorityOf(id: number): number {
     return this.#machine().member(id)?.placement?.leaderPriority ?? LEADER_PRIORITY_USUAL;
   }
 
-  /** Whether the member should get a vote as soon as it is ready. */
+  /** Whether the member should be promoted to voter as soon as it is ready. */
   seeksVote(id: number): boolean {
     return this.#machine().member(id)?.placement?.seeksVote === true;
   }
 
-  /** A member as of the applied index. */
+  /** Looks up a member in the applied configuration. */
   find(id: number): Member | undefined {
     return this.applied.configuration.members.find((member) => member.id === id);
   }
@@ -176,9 +176,7 @@ export class MemberList {
     return this.#isFirst(id) || this.incarnationOf(id) !== undefined;
   }
 
-  /**
-   * Whether it is one of the members that the cluster began with; always false on a node that joined later.
-   */
+  /** Whether the member is an initial member of the cluster. Always false on a node that joined later. */
   #isFirst(id: number): boolean {
     return this.#founding.members.some((founder) => founder.id === id);
   }
@@ -251,13 +249,13 @@ export class MemberList {
     return this.#machine().historyId;
   }
 
-  /** The IP address at which a member was last reached, by this process or an earlier one. */
+  /** Returns the IP address at which a member was last reached, possibly before a restart. */
   ipOf(id: number): string | undefined {
     return this.#notes.ipOf(id);
   }
 
   noteIp(id: number, ip: string): void {
-    // A node that is still catching up knows the other members only as callers.
+    // A node that is still catching up knows the other members only from their incoming connections.
     this.#notes.noteIp(
       id,
       ip,
@@ -271,26 +269,25 @@ export class MemberList {
     return this.knownName(id) ?? idText(id);
   }
 
-  /** The member's name; undefined when there never was a member with that id, as far as this node knows. */
+  /** Returns the member's name, or undefined if this node has never known a member with that ID. */
   knownName(id: number): string | undefined {
     return this.find(id)?.name ?? this.#machine().member(id)?.name;
   }
 
-  /** "" when unknown. */
+  /** Returns the member's client endpoint, or "" if it is unknown. */
   clientEndpointOf(id: number): string {
     return this.#machine().member(id)?.clientEndpoint ?? "";
   }
 
-  /** The client endpoints of the members, as far as they are known. */
+  /** Returns the known client endpoints of the members. */
   clientEndpoints(): string[] {
     const { members } = this.applied.configuration;
     return members.map(({ id }) => this.clientEndpointOf(id)).filter((endpoint) => endpoint !== "");
   }
 
   /**
-   * The other members of a configuration with the addresses at which this node dials them: the current one,
-   * and earlier ones. A member's process may still be at an earlier one, or be there again if a change that
-   * is not applied yet is rolled back.
+   * Returns the other members of a configuration, each with its current and previous addresses. A member may
+   * still be listening on a previous address, or return to it if an unapplied change is rolled back.
    */
   peersOf({ members }: Configuration): PeerAddress[] {
     return members
@@ -300,7 +297,7 @@ export class MemberList {
         const address = this.#addressOf(member);
         const applied = this.find(id);
         const until = applied === undefined ? address : this.#addressOf(applied);
-        // The address from before any change: this node's own list may have overridden the configuration.
+        // The member's original address, which this node's address book may override.
         const first = this.#addressOf({ id, name, address: member.address, role: member.role });
         const former = [until, first, ...(member.movedFrom ?? [])];
         const before = [...new Set(former)].filter((each) => each !== address);
@@ -309,8 +306,8 @@ export class MemberList {
   }
 
   /**
-   * The names that the member's certificate may be for: its own, and the hosts at which this node dials it.
-   * Undefined for a non-member.
+   * Returns the names accepted in the member's certificate: its member name and the hosts at which this node
+   * dials it. Returns undefined for a non-member.
    */
   certifiedNamesOf(id: number): string[] | undefined {
     const peer = this.peersOf(this.applied.configuration).find((each) => each.id === id);
@@ -319,7 +316,9 @@ export class MemberList {
     return [...new Set([name, ...[address, ...before].map(hostOf)])];
   }
 
-  /** The address at which peers dial this node; "" while its configuration does not say. */
+  /**
+   * Returns the address at which peers dial this node, or "" if the configuration does not contain it yet.
+   */
   ownAddress({ members }: Configuration): string {
     const own = members.find(({ id }) => id === this.#self);
     return own === undefined ? "" : this.#addressOf(own);

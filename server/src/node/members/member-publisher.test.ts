@@ -4,7 +4,7 @@ import { UnusableDataDirectory } from "../../storage/errors.js";
 import type { Done } from "../requests/proposals.js";
 import { MemberPublisher } from "./member-publisher.js";
 
-/** A node whose proposals are applied when the test says so. */
+/** A fake node whose proposals are applied manually by the test. */
 class FakeNode {
   readonly machine = new StateMachine({ change: () => undefined });
   peerAddress = "h:1";

@@ -8,10 +8,10 @@ import type { Turns } from "../turns.js";
 import type { Decommission } from "./decommission.js";
 import type { MemberList } from "./member-list.js";
 
-/** Milliseconds between two attempts to tell the cluster how to reach this node. */
+/** Retry interval for publishing this node's member record, in milliseconds. */
 const RETRY_INTERVAL_MS = 1_000;
 
-/** What the publisher needs. */
+/** The dependencies of `MemberPublisher`. */
 export interface MemberPublisherParts {
   /** What the node publishes about itself. */
   readonly about: Omit<SetMember, "kind" | "peerAddress">;
@@ -26,8 +26,8 @@ export interface MemberPublisherParts {
 }
 
 /**
- * Publishes this node's record, which says how to reach it: as soon as there is a leader, and again until the
- * cluster has it. Also records the feature level when it rises.
+ * Publishes this node's member record, which contains its addresses. Starts as soon as there is a leader and
+ * retries until the record is stored. Also records increases of the feature level.
  */
 export class MemberPublisher implements Part {
   readonly #parts: MemberPublisherParts;
@@ -59,7 +59,7 @@ export class MemberPublisher implements Part {
     });
   }
 
-  /** The cluster knows this member with another data directory: this node must stop. */
+  /** Stops this node because the cluster has recorded a different data directory for its member. */
   disowned(message: string): void {
     const { turns, decommission } = this.#parts;
     turns.guard(() => {
@@ -67,7 +67,7 @@ export class MemberPublisher implements Part {
     });
   }
 
-  /** There is another leader: publish at once, so that clients can be told where it is. */
+  /** Publishes immediately after a leader change, so that clients can be redirected to the new leader. */
   leaderChanged(): void {
     this.#nextMs = 0;
   }

@@ -1,4 +1,4 @@
-/** This node's member was removed from the cluster for good: the process has nothing left to do. */
+/** Signals that this node was permanently removed from the cluster and should exit. */
 export class MemberRemoved extends Error {
   override readonly name = "MemberRemoved";
 }

@@ -5,7 +5,7 @@ import { type Failure, membershipRefused } from "../failure.js";
 import { findMember, learnerBehind } from "./administrative-decision.js";
 import type { MemberList } from "./member-list.js";
 
-/** Why a change is not possible with the versions that members run; undefined when it is. */
+/** Returns the reason why the members' versions prevent a change, or undefined if they allow it. */
 export function versionProblem(
   raft: Raft,
   memberList: MemberList,
@@ -38,7 +38,8 @@ function unreadable(raft: Raft, memberList: MemberList, named: string): Failure 
 }
 
 /**
- * A learner that runs an older version gets no vote yet: it may stop at an entry that it does not understand.
+ * Rejects the promotion of a learner that runs an older version, because it might stop at an entry that it
+ * cannot decode.
  */
 function outdated(raft: Raft, memberList: MemberList, named: string): Failure | undefined {
   const member = findMember(raft.configuration, named);

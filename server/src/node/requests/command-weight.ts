@@ -9,7 +9,7 @@ export interface WeighedCommand extends Command {
   readonly bytes?: number;
 }
 
-/** The approximate size of a command in the log, in bytes. */
+/** Estimates the size of a command in the log, in bytes. */
 export function weight(body: CommandBody | Range): number {
   switch (body.kind) {
     case "put":

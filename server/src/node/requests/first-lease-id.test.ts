@@ -12,7 +12,7 @@ function proposed(body: Grant, level: number): Command | undefined {
   return asUnderstood(withFirstLeaseId(sessionless(body)), (format) => format <= level);
 }
 
-/** The id of the first lease of a new cluster at this feature level. */
+/** Returns the ID of the first lease in a new cluster at the given feature level. */
 function firstIdAt(level: number): number {
   const command = proposed(grant, level);
   const bytes = encodeBatch({ origin: 1n, batchId: 1, commands: command === undefined ? [] : [command] });

@@ -15,9 +15,9 @@ const HAND_OVER_MS = 250;
 
 type Refused = Extract<Proposal, { accepted: false }>["reason"];
 
-/** What the route of proposals needs. */
+/** The dependencies of `ProposalRoute`. */
 export interface ProposalRouteParts {
-  /** Id of this node's member. */
+  /** This node's member ID. */
   readonly self: number;
   readonly raft: Raft;
   readonly proposals: Proposals;
@@ -27,8 +27,8 @@ export interface ProposalRouteParts {
 }
 
 /**
- * Brings batches into the log: directly when this node leads, otherwise by a message to the leader, which may
- * refuse them.
+ * Proposes batches directly if this node is leader. Otherwise forwards them to the leader, which may reject
+ * them.
  */
 export class ProposalRoute {
   readonly #held: HeldProposals;
@@ -37,7 +37,9 @@ export class ProposalRoute {
   readonly #proposals: Proposals;
   readonly #outbox: ProposalRouteParts["outbox"];
   readonly #traced: TracedEntries | undefined;
-  /** When this node, as the leader, was first seen handing over; undefined once a leader is known again. */
+  /**
+   * When this node's outgoing leadership transfer was first observed. Cleared once a leader is known again.
+   */
   #handingOverSinceMs: number | undefined;
 
   constructor({ self, raft, proposals, outbox, traced }: ProposalRouteParts) {
@@ -79,8 +81,8 @@ export class ProposalRoute {
   }
 
   /**
-   * Whether this node is handing leadership over, or has done so and does not know the new leader yet; for a
-   * bounded time.
+   * Whether this node is transferring leadership, or has done so and does not know the new leader yet.
+   * Returns false after a timeout.
    */
   #isHandingOver(nowMs: number): boolean {
     const raft = this.#raft;
@@ -119,7 +121,7 @@ export class ProposalRoute {
     }
   }
 
-  /** The leader refused batches of this node: they were certainly not applied. */
+  /** Handles the leader's rejection of forwarded batches, which are known not to have been applied. */
   rejected({ value }: Extract<PeerMessage["message"], { case: "proposeRejected" }>): void {
     const reason = value.overloaded ? "overloaded" : value.transferring ? "transferring" : "notLeader";
     for (const id of value.batchIds) this.#proposals.fail(Number(id), failureOf(reason));

@@ -41,7 +41,7 @@ interface Collected {
   readonly traces?: readonly OperationTrace[] | undefined;
 }
 
-/** What proposals need. */
+/** The dependencies of `Proposals`. */
 export interface ProposalsParts {
   /**
    * Random ID of this process. Entries proposed before a restart have a different ID, and no waiting callers.
@@ -49,22 +49,22 @@ export interface ProposalsParts {
   readonly origin: bigint;
   /** The first batch ID. It is random, so that a rejection meant for an earlier process matches no batch. */
   readonly firstBatchId: number;
-  /** Milliseconds after which an unanswered batch is given up. */
+  /** Timeout for a pending batch, in milliseconds. */
   readonly timeoutMs: number;
-  /** Whether the last leader handed its leadership over, and with it its whole log. */
+  /** Whether the previous leader transferred leadership, in which case its successor has its whole log. */
   readonly wasHandedOver?: () => boolean;
 }
 
 /**
- * The mutations of this node's callers. Those of one turn of the event loop become one batch, which is one
- * log entry, and the callers get its results when this node applies it. No promise, timer or closure is
- * created per command.
+ * Batches the mutations submitted to this node. All mutations from one event-loop iteration become one log
+ * entry, and callers get their results when this node applies it. No promise, timer or closure is allocated
+ * per command.
  */
 export class Proposals implements Part {
   readonly #origin: bigint;
   readonly #timeoutMs: number;
   readonly #wasHandedOver: ProposalsParts["wasHandedOver"];
-  /** Ids of the batches that still wait although their leader has handed over. */
+  /** IDs of the batches that are still pending after a leadership transfer. */
   #inherited: number[] = [];
   #collected: Command[] = [];
   #callers: Done[] = [];
@@ -73,7 +73,10 @@ export class Proposals implements Part {
   #collectedBytes = 0;
   #valueReads = 0;
   #ready: Collected[] = [];
-  /** This turn's lease commands from the leader: a batch of their own, which is never refused for load. */
+  /**
+   * The leader's lease commands from this event-loop iteration. They form a separate batch that is exempt
+   * from load shedding.
+   */
   #ofLeases: Collected = { commands: [], callers: [] };
   /** Batches under way, by id, with the callers of their commands in order. */
   readonly #waiting = new Map<number, WaitingBatch>();
@@ -152,7 +155,7 @@ export class Proposals implements Part {
     this.#valueReads = 0;
   }
 
-  /** Takes this turn's batches, encoded. Their callers wait from now on. */
+  /** Encodes and returns the collected batches, and marks them as pending. */
   takeBatches(nowMs: number): Batch[] {
     const batches: Batch[] = [];
     const taken = this.#takeOfLeases();
@@ -175,8 +178,8 @@ export class Proposals implements Part {
   }
 
   /**
-   * A batch that cannot be encoded, or is too large to replicate, only fails itself: a bad command must not
-   * stop the node, or block the log.
+   * Encodes a batch. If that fails or the batch is too large to replicate, only this batch fails: a bad
+   * command must not stop the node or block the log.
    */
   #encode(id: number, commands: readonly Command[]): Uint8Array | undefined {
     try {
@@ -196,7 +199,7 @@ export class Proposals implements Part {
     return this.#settledBatch;
   }
 
-  /** A batch is about to be applied. Returns whether callers at this node wait for its results. */
+  /** Called before a batch is applied. Returns whether callers on this node are waiting for its results. */
   applying({ origin, batchId }: NonNullable<AppliedEntry["batch"]>): boolean {
     if (origin !== this.#origin) return false;
     this.#applyingMs = performance.now();
@@ -204,7 +207,7 @@ export class Proposals implements Part {
     return this.#waiting.has(batchId);
   }
 
-  /** Gives the results to the entry's callers, if they are here and still waiting. */
+  /** Delivers an entry's results to any local callers that are still waiting. */
   applied({ batch, results }: Pick<AppliedEntry, "batch" | "results">): void {
     // A new leader's first entry has no commands. Batches sent to its predecessor cannot be applied after it.
     if (batch === undefined) this.#failSome(this.#inherited.splice(0).values(), leaderLost);
@@ -285,7 +288,7 @@ export class Proposals implements Part {
     }
   }
 
-  /** Fails the commands that were collected but not sent: they certainly did not happen. */
+  /** Fails the commands that were collected but never sent, and so are known not to have been applied. */
   #refuseCollected(failure: Failure): void {
     this.#close();
     for (const { callers } of [...this.#takeOfLeases(), ...this.#ready.splice(0)]) {

@@ -20,7 +20,7 @@ interface ReadBatch {
   readonly contexts: number[];
 }
 
-/** What linearizable reads need. */
+/** The dependencies of `Reads`. */
 export interface ReadsParts {
   readonly raft: Pick<Raft, "readIndex" | "isDetached" | "isLed">;
   /**

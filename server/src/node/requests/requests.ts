@@ -10,10 +10,10 @@ import { type Done, type Proposals, sessionless } from "./proposals.js";
 import type { Confirmed, Fresh, Reads } from "./reads.js";
 import type { RevisionWaits } from "./revision-waits.js";
 
-/** How a proposal of the leader's own ended: `unknown` if it may still be applied. */
+/** The outcome of a proposal made by the leader itself. `unknown` means that it may still be applied. */
 export type Settlement = "applied" | "refused" | "unknown";
 
-/** What requests need. */
+/** The dependencies of `Requests`. */
 export interface RequestsParts {
   readonly turns: Turns;
   /** Tells whether every member understands commands of a format. */
@@ -30,7 +30,7 @@ export interface RequestsParts {
   readonly unsafeSkipReadIndex: boolean;
 }
 
-/** Mutations and fresh reads, requested by clients and by the node's own parts. */
+/** The entry point for mutations and linearizable reads, from clients and from the node's own components. */
 export class Requests {
   readonly #parts: RequestsParts;
 
@@ -40,7 +40,7 @@ export class Requests {
 
   /**
    * Submits a mutation to the cluster. `done` is called once, with the result when this node has applied it,
-   * or with a failure. The leader's own lease commands, `ofLeases`, are never refused for load.
+   * or with a failure. The leader's own lease commands set `ofLeases`, which exempts them from load shedding.
    */
   submit(command: Command, done: Done, ofLeases = false, trace?: OperationTrace): void {
     const { turns, memberList, proposals } = this.#parts;
@@ -57,12 +57,12 @@ export class Requests {
     turns.schedule();
   }
 
-  /** A mutation outside any session. */
+  /** Submits a mutation that belongs to no session. */
   submitBody(body: CommandBody, fence: Fence | undefined, done: Done): void {
     this.submit(sessionless(body, fence), done);
   }
 
-  /** Proposes a lease command, as the leader; `settled` is called once, with how it ended. */
+  /** Proposes a lease command on the leader. `settled` is called once with the outcome. */
   proposeOfLeases(command: Expire | Checkpoint, settled: (settlement: Settlement) => void): void {
     this.submit(
       sessionless(command),
@@ -75,8 +75,8 @@ export class Requests {
   }
 
   /**
-   * Calls `fresh` when this node's state reflects everything acknowledged anywhere before now. A read
-   * `ofLeases`, for a keepalive, is never refused for load. `confirmed` may be called before `fresh`.
+   * Calls `fresh` once this node has applied every write acknowledged before the call. Keepalive reads set
+   * `ofLeases`, which exempts them from load shedding. `confirmed` may be called before `fresh`.
    */
   read(fresh: Fresh, ofLeases = false, confirmed?: Confirmed): void {
     const { turns, reads, unsafeSkipReadIndex } = this.#parts;

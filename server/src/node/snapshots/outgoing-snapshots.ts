@@ -4,7 +4,7 @@ import type { PeerOutbox } from "../peer-outbox.js";
 import type { Turns } from "../turns.js";
 import type { SnapshotSender } from "./snapshot-sender.js";
 
-/** What outgoing snapshots need. */
+/** The dependencies of `OutgoingSnapshots`. */
 export interface OutgoingSnapshotsParts {
   readonly raft: Raft;
   readonly sender: SnapshotSender;

@@ -5,7 +5,7 @@ import { removeDatabase } from "../../storage/database-files.js";
 import { piecesOf } from "../../storage/file-pieces.js";
 import type { StateKeeper } from "../state/state-keeper.js";
 
-/** A copy of the state in its own file, made to be sent. */
+/** A copy of the state in a separate file, for sending as a snapshot. */
 export class SnapshotCopy {
   /** The metadata that is sent to receivers. */
   readonly snapshot: Snapshot;
@@ -46,7 +46,7 @@ export class SnapshotCopy {
     }
   }
 
-  /** The pieces from `offset` on. Each is valid until the next is requested. */
+  /** Yields the file's chunks, starting at `offset`. Each chunk is valid only until the next is requested. */
   pieces(offset: number): AsyncGenerator<Uint8Array> {
     return piecesOf(this.#file, this.#pieceBytesMax, offset);
   }

@@ -15,7 +15,7 @@ export interface SnapshotInstallationParts {
   readonly raft: Raft;
   readonly log: Pick<LogStore, "announceInstall" | "reset">;
   /**
-   * Its `machine` is not read before the installation: a reference in a running function would keep the old
+   * `state.machine` must not be read before the installation, because a live reference would keep the old
    * state in memory while the new one is built.
    */
   readonly state: Pick<StateKeeper, "appliedIndex" | "historyId" | "machine" | "verify" | "prepareInstall">;
@@ -56,8 +56,8 @@ export class SnapshotInstallation {
   }
 
   /**
-   * Takes a piece of a snapshot. For the last one, resolves when the snapshot is installed or no longer
-   * wanted.
+   * Receives a snapshot chunk. For the last chunk, resolves once the snapshot is installed or no longer
+   * needed.
    */
   receive(from: number, piece: SendSnapshotRequest): Promise<SnapshotProgress> {
     const { receiver, raft, logger } = this.#parts;
@@ -94,9 +94,8 @@ export class SnapshotInstallation {
   }
 
   /**
-   * Replaces state and log with the offered snapshot. The log announces it before the state is replaced: a
-   * crash in between leaves a log that ends before the state, and the next start must know that no entries
-   * were lost.
+   * Replaces the state and log with the offered snapshot. The snapshot is recorded in the log first, because
+   * a crash midway leaves a log that ends before the state, and recovery must know that no entries were lost.
    */
   install(snapshot: LogPosition): void {
     const { log, state, order, logger } = this.#parts;
@@ -117,9 +116,9 @@ export class SnapshotInstallation {
 }
 
 /**
- * The configuration in a received state.
- * @throws Error when it is not the state that was announced, or has no configuration: a leader's first
- * entries bring one.
+ * Returns the cluster configuration of a received state.
+ * @throws Error if the state is not the announced one, or has no configuration (a leader's first entries
+ * always set one).
  */
 function configurationOf(
   { appliedIndex, appliedTerm, configurationIndex, configuration }: StateMeta,
@@ -132,8 +131,9 @@ function configurationOf(
 }
 
 /**
- * A history keeps its id, so a snapshot with another one, or none, is from another cluster.
- * @throws Error in that case: it must not replace this node's data.
+ * Checks a snapshot's history ID. The ID never changes, so a different or missing one indicates another
+ * cluster.
+ * @throws Error on a mismatch, so that the snapshot does not replace this node's data.
  */
 function checkHistory(own: string, received: string): void {
   if (own === "" || own === received) return;

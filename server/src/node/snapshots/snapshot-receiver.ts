@@ -15,8 +15,8 @@ const SHA256_BYTES = 32;
 /** A snapshot that is whole, durable and verified. */
 export interface ReceivedSnapshot {
   /**
-   * The term of the call that completed the snapshot, even if other pieces came in a newer one: otherwise the
-   * caller would be taken for the leader of another node's term.
+   * The term of the request that completed the snapshot, even if other chunks arrived in a later term. Using
+   * the later term would make the sender look like that term's leader.
    */
   readonly term: number;
   readonly lastIndex: number;
@@ -25,7 +25,7 @@ export interface ReceivedSnapshot {
 
 /** Where received snapshots go. */
 export interface SnapshotTarget {
-  /** Everything up to here is known to be committed: a snapshot that ends here or before is not needed. */
+  /** Returns the known commit index. A snapshot at or below it is not needed. */
   committedIndex(): number;
   /**
    * Replaces the state with the file, if it is still wanted. Until this resolves, nothing else touches the
@@ -36,7 +36,7 @@ export interface SnapshotTarget {
 }
 
 interface Announced {
-  /** Equal only for pieces of the same file: it includes the checksum. */
+  /** Identifies the snapshot file. It includes the checksum, so different files have different IDs. */
   readonly id: string;
   readonly lastIndex: number;
   readonly lastTerm: number;
@@ -205,8 +205,8 @@ export class SnapshotReceiver {
 }
 
 /**
- * An equal index counts as newer: only the leader of a term sends snapshots in it, so the one it began last
- * is the one it wants.
+ * An equal index counts as newer, because all snapshots in a term come from one leader, whose latest transfer
+ * supersedes its earlier ones.
  */
 function isNewer({ lastIndex }: Announced, term: number, current: Transfer): boolean {
   if (term !== current.term) return term > current.term;

@@ -31,7 +31,7 @@ const limits: SnapshotLimits = {
 class Follower {
   readonly link: SnapshotLink;
   readonly receiver: SnapshotReceiver;
-  /** The calls that came in: the offset of each piece, or "ask". */
+  /** The requests received: the offset of each chunk, or "ask" for a progress query. */
   readonly calls: (number | "ask")[] = [];
   /** Injects a fault into a request. By default the request is accepted. */
   disturb: (piece: SendSnapshotRequest) => Promise<SnapshotProgress> | undefined = () => undefined;

@@ -25,7 +25,7 @@ const NOTHING = new Uint8Array(0);
 const OVERTAKEN =
   "the log entries that follow the snapshot were discarded: writes during the transfer exceeded --log-bytes-kept or --log-entries-kept";
 
-/** The bounds of a transfer, by their names in bounds.ts. */
+/** The limits on a snapshot transfer, named as in bounds.ts. */
 export type SnapshotLimits = Readonly<
   Record<
     | "snapshotChunkBytesMax"
@@ -84,7 +84,7 @@ export class SnapshotSender {
   #keptUntilMs = 0;
   /** The index that the copy covers, or a lower bound of it while the copy is being made. */
   #copyIndex = Number.POSITIVE_INFINITY;
-  /** The oldest snapshot that was installed lately: its follower needs the log from there to catch up. */
+  /** The oldest recently installed snapshot. Its recipient needs the entries after it to catch up. */
   #delivered = { index: Number.POSITIVE_INFINITY, untilMs: 0 };
   #logStart = 0;
 
@@ -97,8 +97,8 @@ export class SnapshotSender {
   }
 
   /**
-   * Index of a snapshot that is under way or was just installed, from which its follower needs the log;
-   * infinite for none.
+   * The index after which the log must be retained for a snapshot that is being sent or was just installed,
+   * or Infinity if there is none.
    */
   get heldIndex(): number {
     return Math.min(this.#copyIndex, this.#delivered.index);
@@ -141,7 +141,8 @@ export class SnapshotSender {
   }
 
   /**
-   * The log was cut: a copy from before its start is useless, since its follower would lack the next entries.
+   * Called when the log is trimmed. A copy older than the new start is useless, because the entries that
+   * follow it are gone.
    */
   logStartsAt(index: number): void {
     this.#logStart = index;
@@ -176,7 +177,7 @@ export class SnapshotSender {
       await this.#transfer(job, copy);
     } catch (error) {
       this.#keptUntilMs = performance.now() + this.#limits.snapshotKeptMs;
-      // If the follower found it damaged, another copy is needed. Making that verifies this node's state.
+      // If the follower reported corruption, make a new copy, which also verifies this node's state.
       if (isDamaged(error) || error instanceof NotEnoughSpace) this.#dropCopy();
       throw error;
     }
@@ -217,9 +218,9 @@ export class SnapshotSender {
   }
 
   /**
-   * One attempt, from where the follower got to until the end. Refuses a copy whose last entry is of a later
-   * term than the job's, as it may be if it was made after that term ended: a leader sends no entry of a
-   * later term than its own.
+   * Makes one transfer attempt, resuming at the follower's offset. Fails if the copy's last entry has a later
+   * term than the job, which happens if the copy was made after that term ended. A leader must never send an
+   * entry from a later term than its own.
    */
   async #transfer(job: Job, copy: SnapshotCopy): Promise<void> {
     const { lastTerm } = copy.snapshot;

@@ -9,7 +9,7 @@ import { type AgreementMessage, StateAgreement } from "./state-agreement.js";
 type Wire = PeerMessage["message"];
 type AgreementWire = Extract<Wire, { case: "stateSample" | "stateAnswer" | "stateVerdict" }>;
 
-/** What comparing states needs from a node. */
+/** The node components needed to set up state comparison. */
 export interface StateAgreementWiring {
   readonly options: NodeOptions;
   readonly raft: Raft;

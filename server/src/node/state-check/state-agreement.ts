@@ -8,12 +8,12 @@ export type AgreementMessage =
   | { readonly kind: "sample" | "answer"; readonly index: number; readonly hash: string }
   | { readonly kind: "verdict"; readonly index: number; readonly hash: string; readonly majority: boolean };
 
-/** What comparing states needs from its node. */
+/** The dependencies of `StateAgreement`. */
 export interface AgreementParts {
   readonly self: number;
-  /** The leader this node follows, itself included; 0 for none. */
+  /** Returns the current leader's ID, which may be this node's, or 0 if there is none. */
   readonly leader: () => number;
-  /** Members with a vote, as of the newest configuration. */
+  /** Returns the voters in the latest configuration. */
   readonly voters: () => readonly number[];
   /** The other members that understand these messages. */
   readonly others: () => readonly number[];
@@ -34,13 +34,13 @@ interface Round {
 }
 
 /**
- * Continuously compares the states of all nodes: the leader sends the hash of its state at an index, every
- * other node answers with its own hash once it has applied that index, and the leader counts.
+ * Continuously compares the states of all nodes. The leader sends its state hash at some index, each other
+ * node responds with its own hash once it has applied that index, and the leader tallies the results.
  *
- * Invariant: nodes that applied the same index have the same state. If they differ, every node that may be
- * wrong stops. If a majority of the voters has one hash, every node with another one stops, the leader
- * included. Without such a majority, the nodes that differ from the leader stop, and then too few are left to
- * serve anything but what they agree on.
+ * Invariant: nodes that applied the same index have the same state. On a mismatch, every node that may be
+ * wrong stops. If a majority of voters agrees on a hash, all nodes with a different hash stop, even the
+ * leader. Otherwise the nodes that differ from the leader stop, so that the remaining nodes can serve only a
+ * state that they agree on.
  */
 export class StateAgreement implements Part {
   readonly #parts: AgreementParts;
@@ -49,7 +49,7 @@ export class StateAgreement implements Part {
   readonly #awaited = new Map<number, number>();
   // The leader's newest rounds, by index.
   readonly #rounds = new Map<number, Round>();
-  /** A round with different hashes that no majority has decided yet, and since when. */
+  /** A round whose hashes differ and have no majority yet, and when the mismatch was detected. */
   #dispute: { readonly round: Round; readonly sinceMs: number } | undefined;
   #nextMs = 0;
 
@@ -57,7 +57,7 @@ export class StateAgreement implements Part {
     this.#parts = parts;
   }
 
-  /** This node's state has this hash at this index: it applied the entry, or started from there. */
+  /** Records this node's state hash at an index that it has applied or started from. */
   applied({ index, hash }: Pick<StatePosition, "index" | "hash">): void {
     this.#own.note(index, hash);
     if (this.#awaited.size === 0) return;
@@ -128,7 +128,8 @@ export class StateAgreement implements Part {
 
   #answer(to: number, index: number): void {
     const hash = this.#own.at(index);
-    // No hash: a snapshot skipped this index, or the sample came too late. The next one will do.
+    // The hash is missing if a snapshot skipped this index or the request came too late. In that case, wait
+    // for the next round.
     if (hash !== undefined) this.#parts.send(to, { kind: "answer", index, hash });
   }
 
@@ -179,7 +180,7 @@ export class StateAgreement implements Part {
   }
 }
 
-/** The hash that a majority of the voters has; undefined when none has. */
+/** Returns the hash shared by a majority of the voters, or undefined if there is none. */
 function majorityOf({ hashes }: Round, voters: readonly number[]): string | undefined {
   const counts = new Map<string, number>();
   for (const voter of voters) {

@@ -5,7 +5,7 @@ export class StateHashes {
   readonly #hashes: string[] = [];
   #newest = 0;
 
-  /** `kept`: how many to keep. */
+  /** `kept` is the number of hashes to retain. */
   constructor(kept: number) {
     this.#kept = kept;
   }
@@ -22,7 +22,9 @@ export class StateHashes {
     this.#newest = index;
   }
 
-  /** The hash at an index; undefined if the node skipped that index, or it was too long ago. */
+  /**
+   * Returns the hash at an index, or undefined if the node skipped that index or its hash has been evicted.
+   */
   at(index: number): string | undefined {
     const slot = index % this.#kept;
     return this.#indexes[slot] === index ? this.#hashes[slot] : undefined;

@@ -17,7 +17,7 @@ export class ChangeCache {
     this.#generationBytesMax = bytesMax / 2;
   }
 
-  /** The cached change, or else the one that `read` returns. */
+  /** Returns the cached change, calling `read` on a cache miss. */
   get(seq: number, read: () => Change): Change {
     const young = this.#young.get(seq);
     if (young !== undefined) return young;

@@ -2,7 +2,7 @@ import type { StateMachine } from "../../state-machine/index.js";
 import { CorruptData } from "../../storage/errors.js";
 import type { LogStore } from "../../storage/log/log-store.js";
 
-/** What the alignment needs from the log. */
+/** The part of the log store needed to align the log with the state. */
 export type AlignedLog = Pick<LogStore, "start" | "lastIndex" | "term" | "announcedInstall" | "reset">;
 
 /**

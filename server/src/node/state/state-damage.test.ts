@@ -10,7 +10,7 @@ import { StateFile } from "../../storage/state/state-file.js";
 import { alignLog } from "./log-alignment.js";
 
 const ENTRIES = 60;
-/** Bytes of a frame of SQLite's write-ahead log before its page, and of the file before its first frame. */
+/** Sizes in bytes of the frame header and the file header of SQLite's write-ahead log. */
 const FRAME_HEADER_BYTES = 24;
 const WAL_HEADER_BYTES = 32;
 const PAGE_BYTES = 8_192;
@@ -64,7 +64,7 @@ async function killedNode(): Promise<{ readonly path: string; readonly hash: Sta
   return { path, hash };
 }
 
-/** Starts on the data, and applies what the log holds beyond the state. */
+/** Opens the data directory and replays the log entries that follow the stored state. */
 function start(path: string): StateMachine {
   const directory = openDataDirectory(path);
   const log = new LogStore(directory.logFolder, { segmentBytes: 8_192 });

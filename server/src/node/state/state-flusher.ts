@@ -4,7 +4,7 @@ import type { Durations } from "../durations.js";
 import { nextTurn } from "../next-turn.js";
 import { during } from "../turn-shares.js";
 
-/** Whether so much is unwritten that no further entry should be applied. */
+/** Whether the unwritten changes have reached the limit at which applying entries must pause. */
 export function isDeltaFull({ deltaSize, deltaBytes }: StateMachine): boolean {
   return deltaSize >= bounds.unwrittenChangesMax || deltaBytes >= bounds.unwrittenBytesMax;
 }
@@ -14,7 +14,7 @@ export interface StateFlusherParts {
   readonly store: StateStorage;
   /** The state in `store`, and what was applied to it since. */
   readonly machine: () => StateMachine;
-  /** Gets the duration of each write. */
+  /** Records the duration of each write. */
   readonly writes: Durations;
   /** Called when the storage can take the next delta. */
   readonly onIdle: () => void;
@@ -33,7 +33,7 @@ export class StateFlusher {
   readonly #parts: StateFlusherParts;
   #written: number;
   #durable: number;
-  /** The work in progress; it is never rejected. */
+  /** The operation in progress. This promise never rejects. */
   #busy: Promise<void> | undefined;
   /** The remaining steps of the delta that is being handed over. */
   #steps: Steps<Promise<void>> | undefined;
@@ -50,12 +50,12 @@ export class StateFlusher {
     this.#durable = this.#written;
   }
 
-  /** The index up to which the storage survives a power failure: the log is needed from there on. */
+  /** The last index whose effects would survive a power failure. Later log entries must be retained. */
   get durableIndex(): number {
     return this.#durable;
   }
 
-  /** Whether so much waits for the storage that nothing more should be applied. */
+  /** Whether the write backlog is so large that applying entries must pause. */
   get isBehind(): boolean {
     if (this.#busy === undefined) return false;
     // Count the delta being written too: one entry can exceed the limit several times over, and two such
@@ -63,17 +63,20 @@ export class StateFlusher {
     return isDeltaFull(this.#parts.machine()) || this.#writingBytes >= 2 * bounds.unwrittenBytesMax;
   }
 
-  /** Makes the next flush due, and has a sync and a round of maintenance follow it. */
+  /** Requests a flush, followed by a sync and a round of storage maintenance. */
   requestSync(): void {
     this.#isSyncDue = true;
   }
 
-  /** Lets the next flush switch to the format with a table of large values. */
+  /** Allows the next flush to switch to the format that stores large values in a separate table. */
   separateValues(): void {
     if (this.#separation === "unwanted") this.#separation = "due";
   }
 
-  /** Begins a flush if a sync was requested or much has changed. No entry may be partly applied. */
+  /**
+   * Starts a flush if a sync was requested or enough changes have accumulated. Must not be called while an
+   * entry is partly applied.
+   */
   flushIfDue(): void {
     const { deltaSize, deltaBytes } = this.#parts.machine();
     if (this.#isSyncDue || deltaSize >= bounds.flushChangesMax || deltaBytes >= bounds.flushBytesMax)
@@ -81,9 +84,9 @@ export class StateFlusher {
   }
 
   /**
-   * Resolves when the storage has what is applied now. Later entries are not awaited: under load, that might
-   * never end.
-   * @throws Error when the storage was closed or has failed.
+   * Resolves once everything applied so far has been written. Does not wait for later entries, which under
+   * load could take forever.
+   * @throws Error if the storage is closed or has failed.
    */
   async flushed(): Promise<void> {
     const { appliedIndex } = this.#parts.machine();

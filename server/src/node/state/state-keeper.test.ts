@@ -71,7 +71,7 @@ it("rejects a snapshot file that contains no state", async () => {
   await expect(state.verify(directory.incomingFile)).rejects.toThrow("holds no state");
 });
 
-/** An entry that takes several steps, both to be applied and to be written. */
+/** Builds an entry that takes several steps to apply and several to write. */
 function largeEntry(): Command[] {
   return Array.from({ length: 3 * bounds.stateStepRowsMax }, (_, at) => ({
     sessionId: 0,

@@ -31,7 +31,7 @@ export interface ReceivedState {
   readonly meta: StateMeta;
   /** "" for none. */
   readonly historyId: string;
-  /** Undefined if there was no memory to build it beside the current state. */
+  /** Undefined if there was not enough memory to load it alongside the current state. */
   readonly machine: StateMachine | undefined;
 }
 
@@ -41,7 +41,7 @@ export interface StateKeeperParts {
   readonly storage: Pick<NodeStorage, "openState" | "upgradeState">;
   /** Undefined when memory is not watched. */
   readonly heap?: Pick<WatchedHeap, "freeBytes" | "collect"> | undefined;
-  /** Bytes that copies of the state leave free on the disk. Default 0. */
+  /** Disk space in bytes that must remain free when the state is copied. Defaults to 0. */
   readonly reserveBytes?: number;
   /** Called when data on the disk cannot be read or written; a reader gets the error as well. */
   readonly onDamage: (error: unknown) => void;
@@ -103,7 +103,7 @@ export class StateKeeper implements HistoryReader {
     return this.#current;
   }
 
-  /** Updates the copy on disk. A snapshot replaces it, as it does the machine. */
+  /** Writes the state to disk. Like `machine`, this object is replaced when a snapshot is installed. */
   get flusher(): Pick<
     StateFlusher,
     "durableIndex" | "isBehind" | "requestSync" | "separateValues" | "flushIfDue"
@@ -139,12 +139,15 @@ export class StateKeeper implements HistoryReader {
     return this.#current.compactedRevision;
   }
 
-  /** The state machine asks only for changes that it retains, so a missing one is damage. */
+  /**
+   * Reads a stored change. The state machine requests only retained changes, so a missing one indicates
+   * corruption.
+   */
   change(seq: number): Change {
     return this.#cache.get(seq, () => this.#stored(() => this.#store.change(seq) ?? this.#missing(seq)));
   }
 
-  /** Cached under the negated seq, apart from the change with its value. */
+  /** Caches the summary under `-seq`, so that it does not collide with the full change. */
   summarized(seq: number): ImageChange {
     return this.#cache.get(-seq, () => this.#stored(() => this.#store.summarized?.(seq)) ?? this.change(seq));
   }
@@ -201,17 +204,17 @@ export class StateKeeper implements HistoryReader {
     return meta;
   }
 
-  /** @throws NotEnoughSpace when a copy that is yet to be made, or one that exists, uses the disk reserve. */
+  /** @throws NotEnoughSpace if a planned or existing copy of the state would use the reserved disk space. */
   checkReserve(copy: "planned" | "made" = "made"): void {
     const bytes = copy === "planned" ? this.#stored(() => this.#store.copyBytes ?? 0) : 0;
     checkFreeSpace(this.#directory.path, "a copy of the state", bytes, this.#reserveBytes);
   }
 
   /**
-   * Reads and verifies the state in a received file, in steps: a large one takes seconds, and a node that was
-   * blocked for so long would seem dead to its peers, and could not vote. If memory does not hold that state
-   * beside the current one, its rows are only verified, and `install` builds it and checks its hash.
-   * @throws Error when the file does not hold a state, or a damaged one.
+   * Reads and verifies a received state file incrementally. A large file takes seconds, and a node blocked
+   * for that long would appear dead and could not vote. If the new state does not fit in memory alongside the
+   * current one, only its rows are verified here, and `install` loads it and checks its hash.
+   * @throws Error if the file is not a state file or is corrupt.
    */
   async verify(file: string): Promise<ReceivedState> {
     const store = this.#storage.openState(file);
@@ -234,8 +237,8 @@ export class StateKeeper implements HistoryReader {
   }
 
   /**
-   * Stops writing the current state, which can still be read. Resolves with the last step, which replaces the
-   * copy on disk with a received one, and the state machine with the one read from it.
+   * Stops writing the current state, which remains readable. Resolves to a function that completes the
+   * installation by replacing the state file and the state machine with the received ones.
    */
   async prepareInstall(file: string, received: ReceivedState): Promise<() => void> {
     this.#flusher.abandon();
@@ -250,8 +253,8 @@ export class StateKeeper implements HistoryReader {
   }
 
   /**
-   * Drops the current state from memory, then builds the one in a file. That blocks the node as long as a
-   * start does. If it throws, the node must stop; its copy on disk is unchanged.
+   * Drops the current state from memory and loads the state in a file, which blocks the node for as long as
+   * startup does. If this throws, the node must stop; its state on disk is unchanged.
    */
   #loadInstead(file: string): StateMachine {
     this.#current = new StateMachine(this);

@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from "node:crypto";
 import type { TokenRecord } from "../../state-machine/index.js";
 
-/** Random bytes in a token, and in the id that stands for it where the token itself must not be shown. */
+/** Number of random bytes in a token, and in the non-secret ID that is displayed in its place. */
 const TOKEN_BYTES = 32;
 const ID_BYTES = 6;
 /** Makes a leaked token recognizable in a log or a repository. */

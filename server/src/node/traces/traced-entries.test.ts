@@ -32,7 +32,7 @@ const append = (...indexes: number[]): PeerMessage =>
     },
   });
 
-/** The spans that a message has for each of its entries. */
+/** Returns the trace contexts that a message carries for each of its entries. */
 function contextsIn({ message }: PeerMessage): (string[] | undefined)[] {
   if (message.case !== "appendEntries") return [];
   return message.value.entries.map(({ traces }) => traces?.spans.map(({ traceparent }) => traceparent));

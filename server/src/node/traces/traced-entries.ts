@@ -12,9 +12,9 @@ interface TracedEntry {
 }
 
 /**
- * The recent log entries with traced commands. Their traces are sent from node to node along with them, but
- * are not in the log. A leader remembers them as long as there is room, so that slow followers show up in
- * them, too.
+ * Tracks recent log entries that contain traced commands. Trace contexts travel with the entries but are not
+ * stored in the log. The leader keeps them until the size limit is reached, so that slow followers also
+ * appear in the traces.
  */
 export class TracedEntries {
   readonly #tracer: Tracer;
@@ -25,17 +25,17 @@ export class TracedEntries {
     this.#tracer = tracer;
   }
 
-  /** This node, as the leader, appended commands of its own callers; `spans` are those of the commits. */
+  /** Records that this leader appended commands from its own clients. `spans` are their commit spans. */
   appended(index: number, spans: readonly Span[]): void {
     this.#add(index, { spans, endedBy: "others" });
   }
 
-  /** This node, as the leader, appended commands that another node sent. */
+  /** Records that this leader appended commands forwarded by another node. */
   appendedFor(index: number, traces: EntryTraces): void {
     this.#add(index, { spans: this.#follow("commit", traces), endedBy: "commit" });
   }
 
-  /** Adds the traces of entries to the message that takes them to a follower. */
+  /** Attaches the entries' trace contexts to an outgoing message for a follower. */
   addTo({ message }: PeerMessage): void {
     if (message.case !== "appendEntries" || this.#entries.size === 0) return;
     for (const entry of message.value.entries) {
@@ -44,7 +44,7 @@ export class TracedEntries {
     }
   }
 
-  /** This node, as a follower, received entries. */
+  /** Records the traces of entries that this follower received. */
   received({ message }: PeerMessage): void {
     if (message.case !== "appendEntries") return;
     for (const { index, traces } of message.value.entries) {
@@ -54,8 +54,8 @@ export class TracedEntries {
   }
 
   /**
-   * The log is about to be written. Returns a function to call afterwards; undefined when no traced entries
-   * are known.
+   * Called before entries are written to the log. Returns a function to call after the write, or undefined if
+   * there are no traced entries.
    */
   writing(entries: readonly LogEntry[]): (() => void) | undefined {
     if (this.#entries.size === 0) return undefined;
@@ -73,7 +73,7 @@ export class TracedEntries {
     };
   }
 
-  /** This node has learnt that an entry is committed. */
+  /** Called when this node learns that an entry is committed. */
   committed(index: number): void {
     const traced = this.#entries.get(index);
     if (traced?.endedBy !== "commit") return;
@@ -81,7 +81,7 @@ export class TracedEntries {
     this.#entries.set(index, { spans: traced.spans, endedBy: "others" });
   }
 
-  /** Another leader may replace the entries with others. */
+  /** Forgets the traced entries, because a new leader may overwrite them. */
   leaderChanged(): void {
     for (const { spans, endedBy } of this.#entries.values()) {
       if (endedBy !== "others") for (const span of spans) span.end("OUTCOME_UNKNOWN");
@@ -102,7 +102,7 @@ export class TracedEntries {
   }
 }
 
-/** The traces of spans, as they are sent to other nodes. */
+/** Converts spans to the trace contexts that are sent to other nodes. */
 export function tracesOf(spans: readonly Span[]): EntryTraces {
   return { $typeName: "quorate.v1.EntryTraces", spans: spans.map(({ context }) => context) };
 }

@@ -12,8 +12,8 @@ export interface LeaderlessWatchesParts {
 }
 
 /**
- * Ends the watches of a node that is cut off: they would stay silent, while their clients could watch another
- * node.
+ * Ends the watches on a partitioned node, so that their clients switch to another node instead of silently
+ * receiving nothing.
  */
 export class LeaderlessWatches implements Part {
   readonly #leadership: LeaderTracker;

@@ -21,7 +21,7 @@ describe("watches by range", () => {
   it("a key matches exactly the range watches that contain it, as watches are added and removed", () => {
     const watches = new RangeWatches<string>();
     const ranges = everyRange();
-    // Added and taken away in orders that are neither that of the ranges nor its reverse.
+    // Add and remove the ranges in an order that is neither ascending nor descending.
     const shuffled = (step: number): KeyRange[] =>
       ranges.map((_, i) => ranges[(i * step) % ranges.length]).filter((range) => range !== undefined);
     const present = new Set<KeyRange>();

@@ -17,7 +17,7 @@ interface Group<Watch> extends KeyRange {
   left: Tree<Watch>;
   right: Tree<Watch>;
   height: number;
-  /** The furthest end in this subtree; undefined when a range in it has none. */
+  /** The greatest range end in this subtree, or undefined if any range in it is unbounded. */
   reach: Key | undefined;
 }
 
@@ -42,7 +42,7 @@ export class RangeWatches<Watch> {
     this.#root = remove(this.#root, range, watch);
   }
 
-  /** The watches of every range that holds `key`. */
+  /** Returns the watches of every range that contains `key`. */
   holding(key: Key): Set<Watch>[] {
     const found: Set<Watch>[] = [];
     search(this.#root, key, found);

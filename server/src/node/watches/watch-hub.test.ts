@@ -24,7 +24,7 @@ function change(revision: number, key: string, bytes = value): Change {
   return { seq: 0, revision, key, entry, previous: undefined };
 }
 
-/** A revision of `count` changes. */
+/** Builds a revision with `count` changes. */
 function revisionOf(revision: number, count: number): Change[] {
   return Array.from({ length: count }, (_, i) => change(revision, `/${revision}/${i}`));
 }

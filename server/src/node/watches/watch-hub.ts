@@ -6,10 +6,13 @@ import { Sweeps } from "./sweeps.js";
 import { type PreviousOf, Watch, type WatchSink, type WatchSpec } from "./watch.js";
 import { WatchIndex } from "./watch-index.js";
 
-/** How many changes a watch that catches up fetches first; then more at a time, as long as they are small. */
+/**
+ * Size of the first fetch of a watch that is catching up. Later fetches grow as long as the changes are
+ * small.
+ */
 const CATCH_UP_FETCH_FIRST = 16;
 
-/** Milliseconds between two checks for watches that have been quiet for long. */
+/** Interval between checks for idle watches, in milliseconds. */
 const PROGRESS_INTERVAL_MS = 500;
 
 /** Where the hub reads the changes that lagging watches missed. */
@@ -19,8 +22,9 @@ export interface WatchHistory {
   readonly revision: number;
   readonly compactedRevision: number;
   /**
-   * Up to `limit` changes from a revision on, and none before `seq`; empty only when there are none. The last
-   * revision among them may have more. Changes of keys that `needsValue` rejects may lack their value.
+   * Returns up to `limit` changes, starting at `revision` and skipping those with a sequence number below
+   * `seq`. The result is empty only if no such change exists, and may end partway through a revision. Values
+   * may be omitted for keys for which `needsValue` returns false.
    */
   changesFrom(
     revision: number,
@@ -28,15 +32,15 @@ export interface WatchHistory {
     seq: number,
     needsValue: (key: Key) => boolean,
   ): readonly Change[];
-  /** The entry of `key` before its change at `revision`, if history still holds it. */
+  /** Returns the entry of `key` before its change at `revision`, unless it has been compacted. */
   previousOf(key: Key, revision: number): Change["previous"];
 }
 
 /**
- * All watches of this node. A watch that keeps up gets changes as they are applied, found by the changed key,
- * one of its ancestors, or a range that holds it. One that falls behind, because its client reads slowly, is
- * set aside and later catches up from history at its own pace: no more than the rest of one revision is
- * buffered for it, and no other watch waits for it.
+ * Manages all watches on this node. Live watches receive changes as they are applied, and are looked up by
+ * the changed key, its ancestors and the ranges that contain it. A watch whose client reads slowly is set
+ * aside and catches up from history at its own pace. At most the rest of one revision is buffered for it, and
+ * it never delays other watches.
  */
 export class WatchHub implements Part {
   readonly #history: WatchHistory;
@@ -95,7 +99,8 @@ export class WatchHub implements Part {
    * applied until the last step.
    */
   *changed(changes: readonly Change[]): Steps<void> {
-    // Not the revision of the last change: the revision can be raised without any changes.
+    // Use the store's revision rather than the last change's, because the revision can be raised without any
+    // changes.
     this.#offeredRevision = this.#history.revision;
     if (changes.length === 0 || this.#live.isEmpty) return;
     const budget = new StepBudget(bounds.watchCatchUpChangesMax);
@@ -132,7 +137,7 @@ export class WatchHub implements Part {
     if (this.#lagging.size > 0) this.#scheduleCatchUp();
   }
 
-  /** A snapshot replaced the state, or keys were imported: every watch continues from history. */
+  /** Makes every watch catch up from history. Called after a snapshot is installed or keys are imported. */
   installed(): void {
     const live = this.#live.all();
     this.#live = new WatchIndex();
@@ -161,7 +166,7 @@ export class WatchHub implements Part {
   #catchUp(): void {
     for (const watch of this.#lagging) {
       if (watch.blocked) continue;
-      // To the end of the queue, so that every watch gets its share.
+      // Move the watch to the back of the queue, so that lagging watches are served round-robin.
       this.#lagging.delete(watch);
       this.#lagging.add(watch);
       this.#advance(watch);
@@ -236,7 +241,7 @@ export class WatchHub implements Part {
     }
   }
 
-  /** Regularly sends a progress mark to every live watch that wants one and was quiet. */
+  /** Periodically sends a progress notification to each idle live watch that requested them. */
   tick(nowMs: number): void {
     if (nowMs < this.#nextProgressMs) return;
     this.#nextProgressMs = nowMs + PROGRESS_INTERVAL_MS;

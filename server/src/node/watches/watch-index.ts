@@ -43,8 +43,8 @@ export class WatchIndex {
   }
 
   /**
-   * Offers a change to the watches of each key, subtree and range that holds its key, and adds those that
-   * take it to `touched`.
+   * Offers a change to all key, subtree and range watches that cover its key. Adds the watches that accept it
+   * to `touched`.
    */
   offer(change: Change, touched: Set<Watch>): void {
     const { key } = change;

@@ -31,33 +31,33 @@ export type WatchSpec = PathWatchSpec | RangeWatchSpec;
 
 export type WatchEndCode = "COMPACTED" | "UNAVAILABLE" | "NO_QUORUM" | "CANCELLED";
 
-/** Where a watch's deliveries go. */
+/** The receiver of a watch's events. */
 export interface WatchSink {
   /** Whether its client reads too slowly to be sent more. */
   readonly blocked: boolean;
   /** Whether the watch stays open while the node has no leader. It continues when the node catches up. */
   readonly outlivesLeader?: boolean;
   /**
-   * Delivers changes, up to about `bounds.watchReplyBytesMax` bytes, after which everything up to `revision`
-   * is delivered. With `more`, all of them belong to the revision after that one, and the next call continues
-   * it.
+   * Delivers up to about `bounds.watchReplyBytesMax` bytes of changes, which complete the watch up to
+   * `revision`. If `more` is set, the changes all belong to the following revision, which continues in the
+   * next call.
    */
   events(changes: readonly Change[], revision: number, more: boolean): void;
   progress(revision: number): void;
   end(code: WatchEndCode, message: string, revision: number): void;
 }
 
-/** Finds the entry before a change that does not include it. */
+/** Looks up the previous entry for a change that does not carry it. */
 export type PreviousOf = (key: Key, revision: number) => Change["previous"] | "compacted";
 
-/** The size of an event on the wire, in bytes, without values and keys, which may be included twice. */
+/** Per-event overhead on the wire, in bytes. Excludes keys and values, which may appear twice in an event. */
 const EVENT_OVERHEAD_BYTES = 128;
 const SLASH = 0x2f;
 
 /**
- * One watch. Invariant: every matching change below nextRevision was delivered exactly once, in order, and
- * none at or above it was; but while `pending`, the rest of the last revision below it has yet to be
- * delivered.
+ * One watch. Invariant: every matching change below `nextRevision` has been delivered exactly once and in
+ * order, and no later change has. The exception is that while `pending` is true, the last of those revisions
+ * is only partly delivered.
  */
 export class Watch {
   readonly spec: WatchSpec;
@@ -113,7 +113,7 @@ export class Watch {
     return true;
   }
 
-  /** Whether it delivers the puts of this key. */
+  /** Whether the watch delivers puts of this key, and so needs their values. */
   needsValue(key: Key): boolean {
     return this.spec.puts && this.#matches(key);
   }
@@ -125,16 +125,18 @@ export class Watch {
     return spec.recursive && key.startsWith(spec.key) && key.charCodeAt(spec.key.length) === SLASH;
   }
 
-  /** Everything up to `revision` was offered, whether it matched or not. */
+  /**
+   * Records that all changes up to `revision` have been offered to this watch, whether or not they matched.
+   */
   seenTo(revision: number): void {
     this.#seenRevision = Math.max(this.#seenRevision, revision);
   }
 
   /**
-   * Delivers the collected changes, in parts, for as long as the client can take them. Returns false when it
-   * can take no more for now, or the rest of a large revision is left to later turns. What was not delivered
-   * is dropped, and read again from history, from `nextRevision` on; only the rest of a partly delivered
-   * revision is kept.
+   * Delivers the collected changes in parts until the client is blocked. Returns false if the client is
+   * blocked or the rest of a large revision is deferred to a later event-loop iteration. Undelivered changes
+   * are dropped and later re-read from history, starting at `nextRevision`. Only the rest of a partly
+   * delivered revision is kept.
    */
   flush(): boolean {
     if (!this.pending) {
@@ -178,8 +180,8 @@ export class Watch {
   }
 
   /**
-   * The next delivery: whole revisions up to the limits, or a part of one that is larger. Undefined if a
-   * previous value that it needs was compacted while the client was slow.
+   * Builds the next delivery, which contains whole revisions up to the limits, or part of an oversized
+   * revision. Returns undefined if a required previous value was compacted while the client was slow.
    */
   #partFrom(start: number, untilMs: number | undefined): Part | undefined {
     const batch = this.#batch;
@@ -196,7 +198,7 @@ export class Watch {
       if (full === undefined) return undefined;
       bytes += weight(full, this.spec.previous);
       const isFull = bytes > bounds.watchReplyBytesMax || end - start >= bounds.watchReplyChangesMax;
-      // Previous values may come from a slow disk.
+      // Check the time limit, because previous values may have to be read from a slow disk.
       const isLate = full !== change && untilMs !== undefined && performance.now() > untilMs;
       if ((isFull || isLate) && end > start) return { ...this.#cut(changes, start, boundary, end), isLate };
       changes.push(full);
@@ -266,7 +268,7 @@ interface Part {
   readonly revision: number;
   /** The revision of the last change continues in the next part. */
   readonly more: boolean;
-  /** The time for this turn is used up. */
+  /** Whether the time budget for this event-loop iteration is exhausted. */
   readonly isLate?: boolean;
 }
 
@@ -276,7 +278,7 @@ function restOfRevision(batch: readonly Change[], start: number): readonly Chang
   return batch.slice(start, batch.findLastIndex((change) => change.revision === revision) + 1);
 }
 
-/** The size of a change as an event, in bytes. */
+/** Returns the size in bytes of the event for a change. */
 function weight({ key, entry, previous }: Change, withPrevious: boolean): number {
   const previousBytes = withPrevious ? (previous?.value.length ?? 0) : 0;
   return EVENT_OVERHEAD_BYTES + 2 * key.length + (entry?.value.length ?? 0) + previousBytes;

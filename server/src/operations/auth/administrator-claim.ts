@@ -6,8 +6,8 @@ import type { Audit } from "../observers/audit.js";
 import { AuthStore, putOf } from "./auth-store.js";
 
 /**
- * A request to make a user an administrator, with the token of this hash. It was made by somebody with access
- * to a node's machine.
+ * A request to make a user an administrator and register a token for them. Creating one requires access to a
+ * node's machine.
  */
 export interface Claim {
   readonly user: string;

@@ -35,8 +35,8 @@ const TOKENS_WITH_USER_MAX = 100;
 const USERS_AT_A_TIME = 100;
 
 /**
- * Changes users, roles and tokens. The state machine refuses each change unless its caller is an
- * administrator by then.
+ * Changes users, roles and tokens. The state machine rejects a change unless its caller is an administrator
+ * when it is applied.
  */
 export class AuthAdministration {
   readonly #store: AuthStore;
@@ -85,8 +85,8 @@ export class AuthAdministration {
   }
 
   /**
-   * `rate` is the user's own limit of requests in a second; 0 for the general one. `ifModRevision` and the
-   * result are as in `setRole`.
+   * Creates or updates a user. `rate` is the user's limit in requests per second, or 0 for the default.
+   * `ifModRevision` and the result are as in `setRole`.
    */
   async setUser(
     caller: Caller,
@@ -163,7 +163,7 @@ export class AuthAdministration {
     const name = checkedName(role, "a role");
     await this.#changing(async () => {
       await checkAdministratorIsLeft(this.#store, caller, { role: name });
-      // The caller comes last: the role may be what makes them an administrator.
+      // Update the caller last, because this role may be what makes them an administrator.
       const holders = (await this.#store.all("user"))
         .filter(({ record }) => record.roles.includes(name))
         .sort((a, b) => Number(a.name === caller.user) - Number(b.name === caller.user));
@@ -215,8 +215,8 @@ export class AuthAdministration {
   }
 
   /**
-   * Replaces a record, unless it is of another revision than `ifModRevision`, and resolves with whether it
-   * did. `replace` must write only while the record is still `before`.
+   * Replaces a record unless its revision differs from `ifModRevision`, and resolves to whether it did.
+   * `replace` must make its write conditional on the record still being `before`.
    */
   async #replacing<Kind extends "user" | "role">(
     kind: Kind,
@@ -233,7 +233,7 @@ export class AuthAdministration {
     return isExpected;
   }
 
-  /** Makes a change that depends on what was read, and retries if others changed the same meanwhile. */
+  /** Runs a read-modify-write operation, retrying after a concurrent modification. */
   async #changing(change: () => Promise<boolean>): Promise<void> {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
       await this.#store.fresh();

@@ -7,7 +7,7 @@ import { put, TestMachine } from "../../state-machine/machine.test-support.js";
 import { type AuthNode, AuthStore } from "./auth-store.js";
 import { nobody } from "./callers.js";
 
-/** A store, and how many turns of the event loop a piece of work takes. */
+/** Creates a store, and a helper that counts the event-loop iterations that an operation takes. */
 function storeOf(t: TestMachine) {
   const submit = ({ body }: Command, done: (outcome: unknown) => void) => done(t.run(body));
   const whole = () => Promise.resolve();

@@ -37,7 +37,7 @@ const ADMINISTRATOR_ROLE = "administrator";
 /** Maximum number of a deleted user's leases revoked at a time. */
 const LEASES_AT_A_TIME = 100;
 
-/** The parts of a node that changing users, roles and tokens needs. */
+/** The node interface needed to change users, roles and tokens. */
 export type AuthNode = Pick<Node, "machine" | "read" | "afterApply" | "whole" | "submit" | "memberList">;
 
 /** A record with its name, and the revision that last changed it. */
@@ -47,16 +47,16 @@ export interface Named<Kind extends AuthKind> {
   readonly modRevision: number;
 }
 
-/** A random name of this many bytes, in hexadecimal digits. */
+/** Returns `bytes` random bytes as a hexadecimal string. */
 export function randomName(bytes: number): string {
   return randomBytes(bytes).toString("hex");
 }
 
 /**
- * The records of users, roles and tokens in the replicated state.
+ * Accesses the user, role and token records in the replicated state.
  *
- * Invariant: its promises resolve while no entry is applied in part, so that callers may read on at once.
- * A read at another time would stop the node until that entry is done.
+ * Invariant: its promises never resolve while an entry is partly applied, so callers may read the state
+ * immediately. A read during an entry would block the node until the entry is complete.
  */
 export class AuthStore {
   readonly #node: AuthNode;
@@ -103,7 +103,7 @@ export class AuthStore {
     }
   }
 
-  /** How many records of a kind there are. */
+  /** Returns the number of records of a kind. */
   count(kind: AuthKind): number {
     const { first, end } = rangeOf(kind);
     return this.#read({ key: first, end, limit: 0, countOnly: true }).count;
@@ -128,8 +128,8 @@ export class AuthStore {
   }
 
   /**
-   * The writes that make a user an administrator, by that role. An existing user keeps their id, and so their
-   * tokens, and their other roles.
+   * Returns the writes that give a user the administrator role. An existing user keeps their ID (and
+   * therefore their tokens) and their other roles.
    */
   administratorNamed(
     name: string,
@@ -200,7 +200,7 @@ export class AuthStore {
     }
   }
 
-  /** Applies writes together, if all compares hold. Resolves with whether they did. */
+  /** Applies the writes atomically if all comparisons succeed. Resolves to whether they did. */
   async write(
     { user }: Caller,
     compares: readonly Compare[],
@@ -225,8 +225,8 @@ export class AuthStore {
   }
 
   /**
-   * Like `write`, but needs no permission: for somebody with access to a node's machine, or whose right to
-   * this change this node has checked.
+   * Like `write`, but skips the permission check. Used for operators with access to a node's machine, and for
+   * changes that this node has already authorized.
    */
   async writeByOperator(
     compares: readonly Compare[],
@@ -269,7 +269,7 @@ function needsEtcdAuthFormat(write: Put | DeleteRange): boolean {
   return isEtcdRole(authRecord("role", write.value));
 }
 
-/** Why a change was not made. */
+/** Returns the error for a change that was rejected. */
 function refusalIn(outcome: Result | Failure): RequestError {
   return outcome.kind === "error" || outcome.kind === "failure"
     ? new RequestError(outcome.code, outcome.message)

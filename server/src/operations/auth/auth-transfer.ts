@@ -33,7 +33,7 @@ export interface Restoration {
   readonly records: readonly string[];
   /** Whether authentication was enabled in the cluster that the records were saved from. */
   readonly enabled: boolean;
-  /** Whether the records come in addition to those that were restored before. */
+  /** Whether to add these records to those already restored instead of replacing them. */
   readonly add: boolean;
 }
 
@@ -55,8 +55,7 @@ export class AuthTransfer {
     await this.#store.fresh();
     const first = authRange.key + next;
     const { entries, more } = this.#read({ key: first, end: authRange.end }, asOf);
-    // This holds while authentication is off, too: whoever has password hashes can guess the passwords
-    // offline.
+    // Enforced even while authentication is off, because password hashes allow offline guessing.
     if (entries.length > 0 && this.#node.machine.auth.person(user)?.isAdministrator !== true) {
       throw new RequestError("PERMISSION_DENIED", "only an authenticated administrator can back up users");
     }
@@ -81,12 +80,12 @@ export class AuthTransfer {
   }
 
   /**
-   * Invariant: at no moment does anybody have a permission that they did not have in the backup. So the first
-   * records replace all existing ones in the same step that turns authentication on, and a user comes only
-   * after their roles.
+   * Restores records from a backup. Returns a token for the remaining requests, if the caller needs one.
+   * `certified` is the name in the caller's certificate, which may match a restored user.
    *
-   * `certified` is the name in the caller's certificate. After the restore it may be the name of a user.
-   * Returns a token to go on with, if the caller needs one.
+   * Invariant: nobody ever has a permission that they lacked in the backup. The first batch therefore
+   * replaces all existing records atomically with enabling authentication, and users are restored after their
+   * roles.
    */
   async restore(
     caller: Caller,
@@ -132,14 +131,14 @@ export class AuthTransfer {
   }
 }
 
-/** A record's key without the common prefix. */
+/** Strips the common prefix from a record's key. */
 function placeOf(key: Key): string {
   return key.slice(authRange.key.length);
 }
 
 /**
- * The user as whom to continue: the caller, if the backup has that user as an administrator, or else another
- * administrator.
+ * Chooses the user that continues the restore: the caller if it is an administrator in the backup, otherwise
+ * another administrator.
  */
 function administratorFor(
   [certified, caller]: readonly [string | undefined, string],
@@ -148,7 +147,7 @@ function administratorFor(
   const administrators = administratorsIn(saved);
   const users = saved.flatMap((each) => (each.kind === "user" ? [each] : []));
   if (users.some(({ name }) => name === certified) && !administrators.has(certified ?? "")) {
-    // A call with a token and a certificate of different users would be refused.
+    // Later calls would be rejected, because their token and certificate would identify different users.
     throw new RequestError(
       "PERMISSION_DENIED",
       `your certificate identifies ${certified}, who is not an administrator in the backup: use another certificate`,
@@ -172,7 +171,7 @@ function restored(saved: SavedRecord): Put {
   return putOf(key, authValue<"password">({ ...saved.record, tokenKey }));
 }
 
-/** Writes that leave only these records: everything between them is deleted. */
+/** Returns writes that store these records and delete all others. */
 function replacing(puts: readonly Put[]): (Put | DeleteRange)[] {
   const keys = puts.map(({ key }) => key).sort();
   const firsts = [authRange.key, ...keys.map((key) => `${key}\0`)];

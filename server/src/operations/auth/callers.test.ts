@@ -48,7 +48,7 @@ beforeEach(() => {
 
 const turnOn = (): void => change(put(authOnKey, "1"));
 
-/** The credentials of a call that shows a token, or nothing. */
+/** Builds call credentials with an optional token. */
 const showing = (
   token?: string,
   certificateName: () => string | undefined = () => undefined,

@@ -11,7 +11,9 @@ import { TokenRenewals } from "./token-renewals.js";
 export interface Caller {
   /** Name of the user; "" for none. */
   readonly user: string;
-  /** SHA-256 of a token that the cluster stores; undefined for other credentials, and for nobody. */
+  /**
+   * SHA-256 hash of a token stored in the cluster. Undefined for other credentials and for anonymous callers.
+   */
   readonly tokenHash: string | undefined;
   /**
    * For a caller with a login token or an issued token: whether a stream that was opened with it may
@@ -60,7 +62,7 @@ export class DifferentUsers extends RequestError {
   }
 }
 
-/** The parts of a node that identifying callers needs. */
+/** The node interface needed to identify callers. */
 export type IdentifyingNode = Pick<Node, "machine" | "read">;
 
 /** The contents of a token that an external issuer signed. */
@@ -72,28 +74,23 @@ export interface IssuedToken {
 
 /** Verifies tokens that an external issuer signs for users. */
 export interface Issuer {
-  /** The contents of a token that was checked recently; undefined if it must be checked first. */
+  /** Returns the contents of a recently verified token, or undefined if it must be verified first. */
   known(token: string): IssuedToken | undefined;
-  /**
-   * Checks a token, so that it becomes known. Rejects with a RequestError that says why it is not accepted.
-   */
+  /** Verifies a token and caches it for `known`. Rejects with a RequestError that gives the reason. */
   check(token: string): Promise<void>;
   /**
-   * For a stream: returns a function that tells whether the token that opened it was still valid a moment
-   * ago.
+   * Returns a function that reports whether the token used to open a stream was still valid at its last
+   * check.
    */
   following(token: string, issued: IssuedToken): () => boolean;
 }
 
-/** A JWT: three parts in base64url. The cluster's own tokens differ. */
+/** Matches a JWT (three base64url parts). The cluster's own tokens never match. */
 const issuedForm = /^[\w-]+\.[\w-]+\.[\w-]*$/;
 
 const unlimited: LimiterBounds = { userRequestsPerSecondMax: 0, userRequestsInFlightMax: 0 };
 
-/**
- * Identifies callers by the token that a call shows, or else by the name in the certificate of the
- * connection.
- */
+/** Identifies callers by their token or, failing that, by the name in their client certificate. */
 export class Callers {
   /** The limits of each caller. */
   readonly limiters: Limiters;
@@ -112,9 +109,9 @@ export class Callers {
   }
 
   /**
-   * Calls `done` once, with the caller or the reason why the call is refused. The certificate is read before
-   * anything is waited for. `lasts` is set for streams: one that presents unknown credentials is treated as
-   * anonymous only after this node has confirmed that its state is fresh.
+   * Calls `done` once, with the caller or the reason for rejecting the call. The certificate is read
+   * synchronously. `lasts` is set for streams: a stream with unknown credentials is treated as anonymous only
+   * after this node has confirmed that its state is current.
    */
   identify(credentials: Credentials, done: (caller: Caller | Problem) => void, lasts = false): void {
     const shown = remembered(credentials);
@@ -132,8 +129,8 @@ export class Callers {
   }
 
   /**
-   * The caller of a call that needs no authentication, by what this node knows without asking others;
-   * `nobody` if it does not know.
+   * Identifies the caller of an RPC that needs no authentication, using only local state. Returns `nobody` if
+   * the caller is unknown.
    */
   async recognize(credentials: Credentials): Promise<Caller> {
     const shown = remembered(credentials);
@@ -162,9 +159,9 @@ export class Callers {
   }
 
   /**
-   * The error for a call that was refused as anonymous although its caller is known by now: while the call
-   * was served, this node learned of the user, or that authentication is on. Undefined if the caller is still
-   * unknown.
+   * Returns the error for a call that was rejected as anonymous but whose caller can now be identified,
+   * because this node has since learned of the user or that authentication is on. Returns undefined if the
+   * caller is still unknown.
    */
   problemOfAnonymous(credentials: Credentials): RequestError | undefined {
     return isShown(credentials) && this.#find(credentials) !== nobody ? knownByNow : undefined;
@@ -225,7 +222,10 @@ export class Callers {
     return auth.person(token.user) === undefined ? undefined : { user: token.user, tokenHash };
   }
 
-  /** Why a caller that was admitted would be refused now; undefined if it would not. */
+  /**
+   * Returns the reason why a previously admitted caller would now be rejected, or undefined if it is still
+   * valid.
+   */
   problemOf({ user, tokenHash, isGood, byNow }: Caller): RequestError | undefined {
     const { auth } = this.#node.machine;
     const known = byNow?.();
@@ -264,8 +264,8 @@ export class Callers {
   }
 
   /**
-   * There may be thousands of streams, each with thousands of watches, so some are looked at in each turn of
-   * the event loop.
+   * Spreads the rechecks over several event-loop iterations, because there may be thousands of streams with
+   * thousands of watches each.
    */
   #recheckFrom(rechecks: readonly (() => void)[], first: number): void {
     const untilMs = performance.now() + bounds.readsTurnMs;

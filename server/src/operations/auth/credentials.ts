@@ -3,13 +3,13 @@ export interface Credentials {
   /** Undefined if no token was sent; "" if it is malformed. */
   readonly token: string | undefined;
   /**
-   * The common name in the certificate of the client's connection; undefined without one. It may fail once
-   * the connection has ended.
+   * Returns the common name from the client's certificate, or undefined if there is none. May fail after the
+   * connection has closed.
    */
   readonly certificateName: () => string | undefined;
 }
 
-/** The token in an `authorization` header. */
+/** Extracts the token from an `authorization` header. */
 export function bearerToken(authorization: string | undefined): string | undefined {
   if (authorization === undefined) return undefined;
   return /^Bearer (\S+)$/i.exec(authorization)?.[1] ?? "";

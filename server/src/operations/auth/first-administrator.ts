@@ -14,7 +14,7 @@ import { type AuthNode, AuthStore } from "./auth-store.js";
  */
 const tokenForm = /^[\w+/=-]{32,256}$/;
 
-/** The hash of the token in `--root-token-file`. @throws ConfigurationError */
+/** Reads the token in `--root-token-file` and returns its hash. @throws ConfigurationError */
 export function readRootToken(file: string): string {
   let token: string;
   try {

@@ -10,8 +10,8 @@ import type { Credentials } from "./credentials.js";
 export type EndCall = (code: string | undefined, response?: unknown) => void;
 
 /**
- * Admits calls: identifies the caller and checks the call's policy. Also counts and audits the calls that are
- * not operations, for every API.
+ * Identifies callers and enforces each RPC's access policy, for every API. Also counts and audits the RPCs
+ * that `Operations` does not serve.
  */
 export class Guard {
   readonly callers: Callers;
@@ -62,7 +62,10 @@ export class Guard {
     );
   }
 
-  /** Begins an admitted call that is not an operation. Returns a problem if the user's limits reject it. */
+  /**
+   * Starts tracking an admitted call that `Operations` does not serve. Returns a problem if the user's limits
+   * reject it.
+   */
   track(call: Call, client: Client, request: object): EndCall | Problem {
     const refusal = call.isLimited ? client.limiter.begin() : undefined;
     if (refusal !== undefined) return refusal;
@@ -77,7 +80,10 @@ export class Guard {
     };
   }
 
-  /** Serves an admitted call, and tracks it unless it is an operation. `codeOf` names its error. */
+  /**
+   * Serves an admitted call, and tracks it unless `Operations` does. `codeOf` maps a thrown error to its
+   * code.
+   */
   async serve<Response>(
     call: Call,
     client: Client,

@@ -45,7 +45,7 @@ async function issuer(jwtKeys: string): Promise<IssuedTokens> {
 
 const claims = { iss: "https://login", aud: "quorate", sub: "anna", exp: seconds(60) };
 
-/** The user of a token, or why it has none. */
+/** Returns the token's user, or the reason why the token was rejected. */
 async function userOf(tokens: IssuedTokens, token: string): Promise<string | undefined> {
   return await tokens.check(token).then(
     () => tokens.known(token)?.user,

@@ -8,8 +8,8 @@ import type { IssuedToken, Issuer } from "./callers.js";
 import { IssuerKeys } from "./issuer-keys.js";
 
 /**
- * Only algorithms that sign with a private key. With a shared secret, or none, anybody who knows the public
- * keys could sign.
+ * Only asymmetric algorithms are allowed. With HMAC or "none", anybody who knows the public keys could forge
+ * a token.
  */
 const algorithms = [
   ...["RS256", "RS384", "RS512", "PS256", "PS384", "PS512"],
@@ -73,9 +73,9 @@ export class IssuedTokens implements Issuer {
   }
 
   /**
-   * The signing key may be revoked while a stream that was opened with the token is still open, and whoever
-   * stole the key could choose the token's expiry. So the signature is verified again and again, as it is for
-   * unary calls.
+   * Periodically re-verifies the signature of an open stream's token, as for unary calls. The signing key may
+   * be revoked in the meantime, and the token's expiry is no protection because an attacker with the key
+   * could choose it.
    */
   following(token: string, { expiresMs }: IssuedToken): () => boolean {
     let isGood = true;

@@ -7,10 +7,13 @@ import { ConfigurationError } from "../../options/configuration-error.js";
 
 /** The source of an issuer's keys. */
 interface KeySource {
-  /** Milliseconds after which the keys are read again: in general, and when a token names an unknown key. */
+  /**
+   * Key refresh intervals in milliseconds: the regular one, and the one used when a token refers to an
+   * unknown key.
+   */
   readonly pollMs: number;
   readonly unknownKeyPollMs: number;
-  /** The keys as JSON; undefined if they have not changed since the last read. */
+  /** Returns the keys as JSON, or undefined if they have not changed since the last read. */
   read(): Promise<string | undefined>;
 }
 
@@ -57,7 +60,10 @@ export class IssuerKeys {
     return keys;
   }
 
-  /** The key that a token names. Rejects with an error of jose, or if no keys could be read yet. */
+  /**
+   * Looks up a token's signing key. Rejects with a `jose` error if the lookup fails, and also rejects if no
+   * keys have been loaded yet.
+   */
   readonly keyOf: JWTVerifyGetKey = async (header, token) => {
     if (this.#ageMs >= this.#source.pollMs) await this.#refresh();
     try {

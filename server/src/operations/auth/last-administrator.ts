@@ -8,9 +8,9 @@ export type Loss =
   | { readonly user: string; readonly roles: readonly string[] }
   /** The role no longer grants administrator rights. */
   | { readonly role: string }
-  /** The token of this hash is deleted. */
+  /** The token with this hash is deleted. */
   | { readonly tokenHash: string }
-  /** The user has no password any more. */
+  /** The user's password is removed. */
   | { readonly passwordOf: string };
 
 /**
@@ -47,7 +47,7 @@ export async function checkAdministratorIsLeft(store: AuthStore, caller: Caller,
   );
 }
 
-/** The users that are administrators after the change, with their ids. */
+/** Returns the users that would be administrators after the change, with their IDs. */
 async function administratorsAfter(store: AuthStore, loss: Loss): Promise<ReadonlyMap<string, string>> {
   const roles = new Set(
     (await store.all("role"))

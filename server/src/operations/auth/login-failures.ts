@@ -11,19 +11,22 @@ interface Failures {
 }
 
 /**
- * Slows down password guessing. An attempt counts as failed until it has succeeded, so making several at once
- * does not get around the limit. Names that no user has are counted alike, so that a refusal reveals nothing
- * about them. An attempt without an address comes from the user, who is already authenticated: the failures
- * of strangers do not count for it. At an address from which a user has logged in before, only the attempts
- * in that user's name count; otherwise anybody could lock the user out.
+ * Throttles password guessing. An attempt counts as failed until it succeeds, so concurrent attempts cannot
+ * bypass the limit. Unknown user names are counted the same way, so a rejection does not reveal whether a
+ * user exists. An attempt without an address comes from an already authenticated user and is unaffected by
+ * other clients' failures. At an address from which a user has logged in before, only attempts for that user
+ * count; otherwise anybody could lock the user out.
  */
 export class LoginFailures {
   /** Failure counts, in order of expiry. */
   readonly #failures = new Map<string, Failures>();
-  /** Users with the addresses from which they logged in, the latest last. */
+  /** The (user, address) pairs of successful logins, oldest first. */
   readonly #familiar = new Set<string>();
 
-  /** @throws RequestError (UNAUTHENTICATED) that says how long to wait, when there were too many. */
+  /**
+   * Counts a login attempt. @throws RequestError (UNAUTHENTICATED) with the time to wait, after too many
+   * failures.
+   */
   begin(user: string, address: string | undefined): void {
     const nowMs = performance.now();
     const counted = countedFor(user, address);
@@ -37,7 +40,7 @@ export class LoginFailures {
     for (const [key] of counted) this.#count(key, nowMs);
   }
 
-  /** Gives the user the full number of attempts again. */
+  /** Resets the user's failure count. */
   succeeded(user: string, address: string | undefined): void {
     const [[own], ...others] = countedFor(user, address);
     this.#failures.delete(own);

@@ -13,7 +13,7 @@ export interface LoginToken {
   readonly user: string;
   /** Milliseconds since 1970. */
   readonly expiresMs: number;
-  /** Whether each use extends its life: see `TokenRenewals`. */
+  /** Whether each use extends the token's lifetime. See `TokenRenewals`. */
   readonly isRenewable: boolean;
   readonly signature: string;
 }
@@ -29,7 +29,7 @@ export function newLoginToken(
   return [isRenewable ? RENEWABLE : FIXED, escapedName(user), expiresMs, signature].join("~");
 }
 
-/** Undefined for a token of another kind. */
+/** Parses a login token. Returns undefined for any other kind of token. */
 export function readLoginToken(token: string): LoginToken | undefined {
   const [kind, user = "", expires = "", signature = "", ...others] = token.split("~");
   const isRenewable = kind === RENEWABLE;

@@ -25,17 +25,17 @@ export interface LoginClient {
   readonly isGivenUp: () => boolean;
 }
 
-/** A password that a user logs in with. */
+/** A password login request. */
 export interface Login {
   readonly user: string;
   readonly password: string;
-  /** How long the token is to last, in milliseconds; 0 for the usual time. */
+  /** The token's lifetime in milliseconds, or 0 for the default. */
   readonly ttlMs: number;
   /** Whether each use of the token extends its life, as in etcd. */
   readonly isRenewed?: true;
 }
 
-/** A password to set, "" for none, and the present one, if that is given. */
+/** The new password ("" to remove it) and, optionally, the current one. */
 export interface NewPassword {
   readonly user: string;
   readonly password: string;
@@ -70,13 +70,12 @@ export class Logins {
         `a login token's lifetime is limited to ${bounds.loginTtlMaxMs} ms`,
       );
     }
-    // A partitioned node uses the state that it has, as it does for tokens.
+    // A partitioned node falls back to its local state, as it does when verifying tokens.
     await this.#store.fresh().catch(() => undefined);
     if (!this.#store.isOn) return { token: "", ttlMs: 0 };
     const address = known === name ? undefined : networkOf(addressOf(peer));
     const kept = this.#node.machine.auth.password(name);
-    // A password that is too long is checked against no record, so that its rejection takes as long as any
-    // other.
+    // An overlong password is checked against the dummy record, so that rejecting it takes the usual time.
     const isTooLong = Buffer.byteLength(password) > bounds.passwordBytesMax;
     const record = await this.#checked(
       { user: name, address, password: isTooLong ? "" : password, salt: isTooLong ? undefined : kept?.salt },
@@ -89,8 +88,8 @@ export class Logins {
   }
 
   /**
-   * The stored record of the password, if the given one is right. Rejects with UNAUTHENTICATED if not, or
-   * after too many wrong ones.
+   * Verifies a password and returns its stored record. Rejects with UNAUTHENTICATED if it is wrong or there
+   * were too many failed attempts.
    */
   async #checked(
     attempt: Attempt,
@@ -99,7 +98,7 @@ export class Logins {
   ): Promise<PasswordRecord> {
     const { user, address, password } = attempt;
     const isRight = await this.#checks.isRight(password, kept, () => {
-      // The check may have waited for long, and its client may have retried.
+      // The check may have been queued for so long that the client has given up and retried.
       if (isGivenUp()) throw new RequestError("CANCELLED", "the client cancelled the login");
       if (this.#wrong.has(attempt)) throw wrongPassword();
       this.#failures.begin(user, address);
@@ -143,8 +142,8 @@ export class Logins {
       );
       await this.#store.understoodByAll("users changing their own passwords");
       const record = await this.#checks.recordOf(found.record.id, password);
-      // The state machine has no permission to check for this write, so the write is made conditional on what
-      // was checked here.
+      // The state machine does not check permissions for this write, so make it conditional on the records
+      // that were checked here.
       const isSame = [
         isOfRevision(key, before?.modRevision ?? 0),
         isOfRevision(authKey("user", name), found.modRevision),
@@ -163,7 +162,10 @@ export class Logins {
     checkNewPassword(password, this.#passwordBytesMin);
   }
 
-  /** Sets a user's password as an administrator; undefined removes it. The empty password is a password. */
+  /**
+   * Sets a user's password as an administrator. Undefined removes the password, whereas "" is stored as a
+   * valid password.
+   */
   async storePassword(caller: Caller, name: string, password: string | undefined): Promise<void> {
     if (password !== undefined) this.checkLength(password);
     await this.#store.fresh();

@@ -12,7 +12,7 @@ const HASH_BYTES = 32;
 const SALT_BYTES = 16;
 
 /**
- * A hash that no password has. It is used where there is no password, so that the check takes just as long.
+ * A hash that matches no password. Used when the user has no password, so that the check takes the same time.
  */
 const dummyRecord = { ...parameters, salt: "00".repeat(SALT_BYTES), hash: "00".repeat(HASH_BYTES) };
 
@@ -42,7 +42,7 @@ export class PasswordChecks {
   /** Digests of verified passwords, each with its stored hash; the oldest first. */
   readonly #verified = new Set<string>();
 
-  /** The record to store for a user's password. Rejects with OVERLOADED. */
+  /** Hashes a password and returns the record to store. May reject with OVERLOADED. */
   async recordOf(userId: string, password: string): Promise<PasswordRecord> {
     const salt = randomBytes(SALT_BYTES).toString("hex");
     const hash = await this.#inTurn(() => hashOf(password, { ...parameters, salt }));
@@ -51,8 +51,8 @@ export class PasswordChecks {
   }
 
   /**
-   * Whether the password matches the stored record; false if there is no record. Calls `begin` when it is
-   * this check's turn. Rejects with OVERLOADED, and with what `begin` throws.
+   * Returns whether the password matches the stored record, or false if there is none. Calls `begin` when the
+   * check leaves the queue. May reject with OVERLOADED or with an error thrown by `begin`.
    */
   isRight(password: string, kept: PasswordRecord | undefined, begin: () => void): Promise<boolean> {
     return this.#inTurn(async () => {
@@ -76,12 +76,12 @@ export class PasswordChecks {
     } finally {
       const next = this.#waiting.shift();
       if (next === undefined) this.#running -= 1;
-      // In a later turn of the event loop: thousands of quick checks in a row would delay keepalives.
+      // Yield to the event loop, because thousands of consecutive fast checks would delay keepalives.
       else setImmediate(next);
     }
   }
 
-  /** Resolves when another check may run. A check that ends hands over its place. */
+  /** Waits for a free slot. A finished check passes its slot to the next waiter. */
   async #turn(): Promise<void> {
     if (this.#running < bounds.passwordChecksMax) {
       this.#running += 1;

@@ -12,12 +12,12 @@ export type Place = Pick<Rule, "key" | "recursive" | "end">;
 const PREFIX = "prefix:";
 const RANGE = "range:";
 
-/** The smallest key of a client: one zero byte. */
+/** The smallest possible client key: a single zero byte. */
 const smallestKey = keyOfBytes("\0");
 
 /**
- * The place that a rule's path names. `recursive` has no effect on a prefix or range.
- * @throws RequestError for an invalid path, or an empty range.
+ * Parses a rule's path into the keys that it covers. `recursive` has no effect on a prefix or range.
+ * @throws RequestError for an invalid path or an empty range.
  */
 export function placeOfPath(path: string, recursive: boolean): Place {
   if (path.startsWith(PREFIX)) {
@@ -42,7 +42,7 @@ export function pathOfPlace({ key, end }: Place): string {
   return RANGE + [key, end].map((bound) => escapedKey(bound).replaceAll(",", "%2c")).join(",");
 }
 
-/** The first key after all that have this prefix; "" if there is none. */
+/** Returns the smallest key greater than all keys with this prefix, or "" if there is none. */
 function prefixEnd(prefix: Key): Key {
   const bytes = bytesOfKey(prefix);
   let last = bytes.length - 1;

@@ -12,7 +12,7 @@ import { put, TestMachine } from "../../state-machine/machine.test-support.js";
 
 const hash = "ab".repeat(32);
 
-/** A state with an administrator whose name comes last, and somebody else. */
+/** Creates a state with an administrator whose name sorts last, and one other user. */
 function populated(): TestMachine {
   const t = new TestMachine();
   const rule = { deny: true, rights: ["read"], key: "/caf\xc3\xa9", recursive: true } as const;

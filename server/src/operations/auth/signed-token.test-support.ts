@@ -14,7 +14,7 @@ export function signingKey(kid: string): SigningKey {
 
 const encoded = (part: object): string => Buffer.from(JSON.stringify(part)).toString("base64url");
 
-/** A JWT as an issuer makes it; with another `alg`, a forged one. */
+/** Creates a signed JWT. Overriding `alg` produces a forged token. */
 export function signedToken(
   { kid, privateKey, shown }: SigningKey,
   claims: object,

@@ -7,7 +7,7 @@ import { keepAlive } from "./keep-alive.js";
 
 type Node = Parameters<typeof keepAlive>[0];
 
-/** Renews leases of "ann" at a node where every lease with an odd id is somebody else's. */
+/** Renews leases as "ann" on a node where all odd lease IDs belong to another user. */
 async function renewed(ids: readonly number[]) {
   const parts: number[] = [];
   const refused = { kind: "error", code: "PERMISSION_DENIED", message: "not yours" } as const;

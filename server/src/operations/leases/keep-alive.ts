@@ -5,7 +5,7 @@ import { type Problem, RequestError } from "../errors.js";
 import type { Origin } from "../origin.js";
 import { noSecret, refusalOfSecret, whenKnown } from "../session-secret.js";
 
-/** The parts of a node that keeping leases alive needs. */
+/** The node interface needed to renew leases. */
 type RenewingNode = Pick<Node, "machine" | "read" | "renewLeases">;
 
 /** Leases that were renewed. */
@@ -26,9 +26,9 @@ interface Renewal {
 }
 
 /**
- * Renews leases to their full TTL. If the caller may renew none of them, the call is refused. If it may renew
- * some, the others are reported as if they did not exist: clients batch their keepalives, and one lease that
- * is not theirs must not cost them the rest. Very many are renewed in parts, one after the other.
+ * Renews leases to their full TTL. The call is rejected only if the caller may renew none of them. Otherwise,
+ * leases that it may not renew are reported as nonexistent, because clients batch keepalives and one such
+ * lease must not cause the rest to expire. Large batches are renewed in sequential chunks.
  * @throws RequestError for an invalid request.
  */
 export function keepAlive(

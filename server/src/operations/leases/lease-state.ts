@@ -5,7 +5,7 @@ import type { LeaseRequest } from "../operation-request.js";
 import { ResponseBudget } from "../reads/response-budget.js";
 import { isOwnerless, refusalOfKeys } from "./ownerless-leases.js";
 
-/** Bytes that a path takes in a message besides its own, for its tag and length. */
+/** Encoding overhead per path (tag and length), in bytes. */
 const PATH_OVERHEAD_BYTES = 8;
 
 /** The remaining time and keys of a lease. */
@@ -16,7 +16,7 @@ export interface LeaseState {
   readonly lease: LeaseInfo | undefined;
   /** The keys that were asked for, as many as fit in one response. */
   readonly keys: readonly Key[];
-  /** Whether there are more of them. */
+  /** Whether the lease has more keys than were returned. */
   readonly more: boolean;
 }
 

@@ -10,7 +10,7 @@ import type { ReadPace } from "../reads/read-pace.js";
 /** Maximum number of keys whose permissions are checked per event-loop iteration (about a millisecond). */
 const STEP_KEYS = 1_024;
 
-/** Why a user lacks a right to one of these keys; undefined if it has the right to all. */
+/** Returns an error if the user lacks the permission for any of these keys, otherwise undefined. */
 export function refusalOfKeys(
   { auth }: Pick<StateMachine, "auth">,
   user: string,
@@ -24,7 +24,10 @@ export function refusalOfKeys(
   return undefined;
 }
 
-/** Whether a lease's keys must be looked at before this user may end it, or see them. */
+/**
+ * Whether the user's permissions on a lease's keys must be checked before the user may revoke the lease or
+ * list its keys.
+ */
 export function isOwnerless({ auth }: Pick<StateMachine, "auth">, user: string, lease: LeaseInfo): boolean {
   return auth.isOn && lease.owner === "" && !lease.isShared && auth.person(user)?.isAdministrator !== true;
 }

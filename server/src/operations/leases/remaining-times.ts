@@ -3,7 +3,8 @@ import type { LeaseId } from "../../state-machine/index.js";
 import { errorOf } from "../errors.js";
 
 /**
- * The milliseconds that each lease has left by the leader's clock: at least 1, also for one that is expiring.
+ * Returns each lease's remaining time in milliseconds, by the leader's clock. The minimum is 1, even for a
+ * lease that is expiring.
  * @throws RequestError if no leader responds.
  */
 export async function remainingTimes(

@@ -27,8 +27,8 @@ export class CallMemory {
   }
 
   /**
-   * Calls `ready` once `bytes` are reserved, or the call has ended. A call that has a reservation resizes it
-   * and does not wait: two calls that waited for each other's memory would never end.
+   * Calls `ready` once `bytes` are reserved or the call has ended. An existing reservation is resized without
+   * waiting, because two calls waiting for each other's memory would deadlock.
    */
   reserve(bytes: number, ready: () => void): void {
     if (this.#reservation !== undefined) {

@@ -3,7 +3,7 @@ interface Link<Item> {
   next: Link<Item> | undefined;
 }
 
-/** The items of one client, and the lane that is served after it. */
+/** One client's queued items, with a link to the next client in round-robin order. */
 interface Lane<Item> {
   readonly client: string;
   first: Link<Item>;
@@ -36,7 +36,7 @@ export class FairQueue<Item> {
     }
   }
 
-  /** The item of a client that has waited longest. */
+  /** Returns a client's oldest queued item. */
   oldestOf(client: string): Item | undefined {
     return this.#lanes.get(client)?.first.item;
   }

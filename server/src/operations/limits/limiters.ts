@@ -6,7 +6,7 @@ import { type Reservation, ResponseMemory } from "./response-memory.js";
 
 /** The limits of each user at a node; 0 for none. Callers without a user are limited by address. */
 export interface LimiterBounds {
-  /** Requests per second. After an idle second, as many may come at once. */
+  /** Maximum requests per second. This is also the burst size. */
   readonly userRequestsPerSecondMax: number;
   /** Requests that wait for a response, or whose response is unread. */
   readonly userRequestsInFlightMax: number;
@@ -17,7 +17,7 @@ export type LimitedBy = "rate" | "in flight" | "answers";
 /** Bytes of responses that clients have yet to read. */
 interface UnreadResponses {
   bytes: number;
-  /** Large responses are counted here instead. */
+  /** Separate accounting for large responses. */
   readonly large: ResponseMemory;
 }
 
@@ -48,8 +48,8 @@ export class Limiters {
   }
 
   /**
-   * The limiter of a user or, for "", of the address in `peer` (host:port). An IPv6 network counts as one
-   * address.
+   * Returns the limiter for a user or, if `user` is "", for the address in `peer` (host:port). An IPv6
+   * network counts as one address.
    */
   of(user: string, peer: string): Limiter {
     const name = user === "" ? networkOf(addressOf(peer)) : user;
@@ -78,7 +78,7 @@ export class Limiters {
   }
 }
 
-/** The host in host:port. */
+/** Returns the host part of host:port. */
 export function addressOf(peer: string): string {
   return peer.slice(0, Math.max(0, peer.lastIndexOf(":")));
 }
@@ -119,7 +119,9 @@ export class Limiter {
     this.#unread = unread;
   }
 
-  /** Admits a request, after which `end` must be called; or returns why it is refused. */
+  /**
+   * Admits a request or returns the reason for rejecting it. `end` must be called for each admitted request.
+   */
   begin(): Failure | undefined {
     if (this.#inFlightMax !== 0 && this.#inFlight >= this.#inFlightMax) {
       return this.#refusal("in flight", `${this.#inFlightMax} requests in flight at this node`);
@@ -228,5 +230,5 @@ export class Limiter {
   }
 }
 
-/** For a client that no limits apply to. */
+/** The limiter for clients that are exempt from limits. */
 export const unlimited = new Limiter("", () => 0, 0, new Map(), { bytes: 0, large: new ResponseMemory() });

@@ -14,8 +14,8 @@ import { keyOf, pathOf } from "../path.js";
 import type { MutationLimits, RequestLimits } from "./mutation-limits.js";
 
 /**
- * Checks a mutation before it is submitted, and raises a TTL that is too short. What is refused here changes
- * nothing.
+ * Validates a mutation before it is submitted, and raises a TTL that is too short. A rejected mutation has no
+ * effect.
  * @throws RequestError if it is invalid or too large.
  */
 export function checked(
@@ -65,7 +65,7 @@ function checkSequential(path: string): void {
   keyOf(`${path}/${"0".repeat(SEQUENTIAL_DIGITS)}`);
 }
 
-/** @throws RequestError for a TTL that is too long, or none. */
+/** @throws RequestError if the TTL is missing or too long. */
 export function checkedGrant(grant: Grant, limits: MutationLimits = bounds): Grant {
   const { ttlMs, restored } = grant;
   const leaseTtlMaxMs = restored === undefined ? limits.leaseTtlMaxMs : bounds.etcdLeaseTtlMaxMs;

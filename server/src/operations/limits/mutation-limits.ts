@@ -5,7 +5,7 @@ import type { Limits } from "../../state-machine/index.js";
 export interface RequestLimits {
   readonly txnOperationsMax: number;
   readonly valueBytesMax: number;
-  /** Bytes of all keys and values. */
+  /** Maximum total size of a request's keys and values, in bytes. */
   readonly requestBytesMax: number;
 }
 
@@ -20,9 +20,14 @@ export function requestLimitsOf({
 
 /** A protocol's limits on mutations. */
 export interface MutationLimits {
-  /** Operations of a transaction, nested ones included; absent for the limit that the cluster agreed on. */
+  /**
+   * Maximum number of operations in a transaction, including nested ones. If absent, the cluster-wide limit
+   * applies.
+   */
   readonly txnOperationsMax?: number;
   readonly leaseTtlMaxMs: number;
-  /** Whether the protocol has no pages, so that the reads of a transaction are complete or fail. */
+  /**
+   * Set for protocols without pagination, where a transaction's reads must either return everything or fail.
+   */
   readonly readsWhole?: true;
 }

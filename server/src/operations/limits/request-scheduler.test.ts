@@ -19,7 +19,7 @@ afterEach(() => {
 
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-/** The first letter of a name is its connection. */
+/** Submits a request. The first letter of `name` identifies its connection. */
 function offer(kind: RequestKind, name: string, { bytes = 0, isGone = false } = {}): void {
   const client = { address: name.charAt(0), isGone };
   if (scheduler.admits(kind)) outcomes.push(name);

@@ -50,13 +50,16 @@ export class RequestScheduler {
   /** The cost of those proposed writes that mostly read stored values. */
   #storedCost = 0;
   readonly #clock = { queueMs: 0, readAtMs: performance.now() };
-  /** Connections accepted since requests were last started, and whether one came in this turn. */
+  /**
+   * Number of connections accepted since requests were last started, and whether one was accepted in this
+   * event-loop iteration.
+   */
   #accepted = 0;
   #isAccepting = false;
   #isScheduled = false;
   #shed = 0;
 
-  /** Requests that wait to start. */
+  /** Number of queued requests. */
   get queued(): number {
     return this.#queues.read.size + this.#queues.write.size;
   }
@@ -85,7 +88,10 @@ export class RequestScheduler {
     } else this.append(kind, client, bytes, start, nowMs);
   }
 
-  /** Queues a request behind its connection's backlog, however long. The caller must limit their number. */
+  /**
+   * Appends a request to its connection's queue, regardless of the queue's length. The caller must limit the
+   * number of requests.
+   */
   append(
     kind: RequestKind,
     client: QueuedClient,
@@ -101,7 +107,7 @@ export class RequestScheduler {
     backlog?.added(held, this.#queuedBytes >= bounds.queuedBytesMax * BACKPRESSURE_SHARE);
   }
 
-  /** A write was submitted to the log. `settled` must follow. */
+  /** Records that a write was proposed. The caller must call `settled` when it completes. */
   proposed(cost: number, isMostlyStored = false): void {
     if (isMostlyStored) this.#addStoredCost(cost);
     this.#proposedCost += cost;
@@ -114,8 +120,8 @@ export class RequestScheduler {
   }
 
   /**
-   * A client has connected. Node.js accepts one connection in each turn of the event loop, so requests pause
-   * while connections keep arriving: the turns then become short, and the listen queue drains.
+   * Called when a client connects. Node.js accepts one connection per event-loop iteration, so requests are
+   * paused while connections keep arriving. That keeps iterations short and drains the listen queue.
    */
   connectionAccepted(): void {
     this.#accepted += 1;

@@ -15,11 +15,12 @@ interface Claim {
 }
 
 /**
- * The memory of a node for responses that are not paged. A request reserves its share before it allocates
- * anything, and waits while there is none.
+ * A node's memory budget for unpaginated responses. A request reserves memory before allocating anything, and
+ * waits if not enough is free.
  *
- * Invariant: a reservation is granted only if its owner then has no more than was free, so a user who does
- * not read responses leaves memory for the others. Only a response that grows after that exceeds the limit.
+ * Invariant: a reservation is granted only if its owner's new total does not exceed the memory that was free,
+ * so a user who does not read responses cannot starve the others. The limit is exceeded only if a response
+ * grows after its reservation.
  */
 export class ResponseMemory {
   #freeBytes: number = bounds.largeResponsesBytesMax;
@@ -28,7 +29,7 @@ export class ResponseMemory {
   readonly #waiting = new Set<Claim>();
   #isScheduled = false;
 
-  /** Calls `granted`, never before this returns, once `bytes` are reserved; at most the whole limit. */
+  /** Reserves `bytes`, capped at the total limit, and then calls `granted` asynchronously. */
   reserve(owner: object, bytes: number, granted: () => void): Reservation {
     const claim = { owner, bytes: Math.min(bytes, bounds.largeResponsesBytesMax), granted };
     this.#waiting.add(claim);

@@ -3,16 +3,16 @@ import { overloaded } from "../../node/failure.js";
 import { type Problem, RequestError } from "../errors.js";
 
 /**
- * Limits how many keys the transactions in flight at this node make all nodes scan. One request can ask for a
- * hundred compares, each of a whole tree. A few of those would keep every node from applying anything, and
- * from being heard, for minutes.
+ * Limits the number of keys scanned by the transactions in flight at this node, which every node must
+ * execute. One request can contain a hundred comparisons over whole subtrees, and a few such requests would
+ * block every node for minutes.
  */
 export class TxnScanBudget {
   #keys = 0;
 
   /**
-   * Admits a transaction that scans `keys` keys, after which `end` must be called; or returns why it is
-   * refused.
+   * Admits a transaction that scans `keys` keys, or returns the reason for rejecting it. `end` must be called
+   * for each admitted transaction.
    */
   begin(keys: number): Problem | undefined {
     if (keys > bounds.txnKeysMax) {

@@ -26,8 +26,8 @@ export interface AuditRecord {
   readonly session?: number;
   readonly sequence?: number;
   /**
-   * The keys that it names, up to 32 for a transaction; keys that it only reads are included only if it was
-   * refused. For other calls: the user, role, token or member concerned.
+   * The keys in the request, up to 32 for a transaction. Keys that are only read are included only if the
+   * call was rejected. For other calls, the affected user, role, token or member.
    */
   readonly subjects: readonly string[];
   /** "ok", or the error's code. */
@@ -45,7 +45,7 @@ export interface AuditRecord {
   readonly roles?: readonly string[];
   /** For a role update: whether the role grants administrator rights. */
   readonly administrator?: boolean;
-  /** How many calls without a known user were left out since the last recorded one. */
+  /** Number of unauthenticated calls omitted from the audit log since the last one that was recorded. */
   readonly leftOut?: number;
 }
 
@@ -62,9 +62,9 @@ export interface AuditSink {
 const refusals: ReadonlySet<string> = new Set(["UNAUTHENTICATED", "PERMISSION_DENIED"]);
 
 /**
- * Records every change that clients request, and every refusal for lack of permission. Failed calls and joins
- * without a known user are limited per minute: space is limited, and anybody who can reach a port could
- * otherwise push out the records of others.
+ * Records every change that clients request and every permission denial. Records of failed calls and joins
+ * without a known user are rate-limited per minute, because anybody who can reach a port could otherwise
+ * flood the log and rotate other records out.
  */
 export class Audit {
   readonly #sink: AuditSink;
@@ -117,7 +117,9 @@ export class Audit {
     else this.#note(record);
   }
 
-  /** Records a refused call or stream request, if authentication or permission was lacking. */
+  /**
+   * Records a call or stream request that failed authentication or authorization. Ignores other rejections.
+   */
   refused(
     call: string,
     user: string,

@@ -1,6 +1,6 @@
 import type { GivenRights } from "./audit.js";
 
-/** The names in a request: of a path, user, role, token or member. */
+/** Returns the paths, users, roles, tokens and members that a request refers to. */
 export function namesIn(request: object): string[] {
   const fields = ["path", "name", "member", "id", "ID", "targetID", "user", "role"] as const;
   return fields.flatMap((field) => {
@@ -12,7 +12,7 @@ export function namesIn(request: object): string[] {
   });
 }
 
-/** The rights in a request that sets a whole user or role. */
+/** Extracts the permissions from a request that replaces a user or role. */
 export function rightsIn(request: object): GivenRights {
   const { user, role } = request as Readonly<Record<string, GivenRights | string | undefined>>;
   if (typeof user === "object") return { roles: [...new Set(user.roles)] };

@@ -4,7 +4,7 @@ import type { WireErrorCode } from "../errors.js";
 /** Only one operation in this many is timed, since recording a duration costs more than some operations. */
 const TIMED_EVERY = 16;
 
-/** Counts a server's operations, and its failures by error code, and times some operations. */
+/** Counts operations and failures (by error code), and times a sample of the operations. */
 export class OperationMeter {
   /** Counts by operation name. */
   readonly counts = new Map<string, number>();
@@ -16,7 +16,10 @@ export class OperationMeter {
   readonly stages = new Map<string, Durations>();
   #begun = 0;
 
-  /** An operation has begun. Returns whether `took` is to be called when it is answered. */
+  /**
+   * Records the start of an operation. Returns whether it is timed, in which case the caller must call `took`
+   * when it completes.
+   */
   begin(name: string): boolean {
     this.counts.set(name, (this.counts.get(name) ?? 0) + 1);
     this.#begun += 1;
@@ -29,7 +32,7 @@ export class OperationMeter {
     for (const [stage, stageMs] of Object.entries(stages)) timesOf(this.stages, stage).add(stageMs);
   }
 
-  /** An operation was answered, with the error `code` if it failed. */
+  /** Records the completion of an operation. `code` is its error code, if it failed. */
   answered(code: WireErrorCode | undefined): void {
     if (code === undefined) this.succeeded += 1;
     else this.failures.set(code, (this.failures.get(code) ?? 0) + 1);

@@ -4,24 +4,24 @@ import type { SettledBatch } from "../../node/requests/proposals.js";
 import { pathIn, type RequestInfo } from "../operation-request.js";
 import type { Origin } from "../origin.js";
 
-/** What a request log needs. */
+/** The dependencies and settings of `RequestLog`. */
 export interface RequestLogParts {
-  /** From this many milliseconds on, a request is slow. */
+  /** The slow-request threshold, in milliseconds. */
   readonly thresholdMs: number;
   readonly logger: Logger;
-  /** The batch whose callers are being answered; undefined while there is none. */
+  /** Returns the batch whose results are currently being delivered, if any. */
   readonly settling: () => SettledBatch | undefined;
 }
 
 /**
- * Logs slow requests, with what they waited for, and requests that met a defect of the server. Logging very
- * many would make them slower yet, so only a few per second are logged, and then how many more there were.
+ * Logs slow requests, with a breakdown of their time, and requests that hit an internal error. To avoid
+ * adding load, only a few are logged per second, followed by a count of the rest.
  */
 export class RequestLog {
   readonly #thresholdMs: number;
   readonly #logger: Logger;
   readonly #settling: RequestLogParts["settling"];
-  /** When the read that is being answered began, after its state was known to be fresh. */
+  /** When the current read started executing, after the state was confirmed to be current. */
   #readingMs: number | undefined;
   #secondBeganMs = Number.NEGATIVE_INFINITY;
   #inSecond = 0;
@@ -32,7 +32,7 @@ export class RequestLog {
     this.#logger = logger;
   }
 
-  /** An operation is answered. Logs it if it was slow. */
+  /** Called when an operation completes. Logs it if it was slow. */
   ended(info: RequestInfo, code: string | undefined, beganMs: number, nowMs: number): void {
     if (nowMs - beganMs < this.#thresholdMs || !this.#mayLog()) return;
     const stagesMs = Object.fromEntries(
@@ -53,7 +53,7 @@ export class RequestLog {
     }
   }
 
-  /** A request failed with an unexpected error. Its client is told, but can do nothing about it. */
+  /** Logs an internal error. The client also receives the error, but cannot act on it. */
   defect(err: unknown, { call, origin }: RequestInfo): void {
     if (!this.#mayLog()) return;
     this.#logger.error(
@@ -62,7 +62,7 @@ export class RequestLog {
     );
   }
 
-  /** Counts a line before it is built: under overload, every request is slow. */
+  /** Applies the rate limit before a log line is built, because under overload every request is slow. */
   #mayLog(): boolean {
     const nowMs = performance.now();
     if (nowMs - this.#secondBeganMs >= 1_000) {
@@ -77,8 +77,8 @@ export class RequestLog {
   }
 
   /**
-   * Milliseconds that the request being answered, which began at `beganMs`, spent in each stage. One that is
-   * answered at once, such as a refused one, has no stages.
+   * Returns the milliseconds that the current request, started at `beganMs`, spent in each stage. A request
+   * that completes immediately, such as a rejected one, has no stages.
    */
   stages(beganMs: number, nowMs: number): Readonly<Record<string, number>> {
     const readingMs = this.#readingMs;
@@ -106,7 +106,7 @@ function factsOf({ call, request, origin: { parent } }: RequestInfo, code: strin
   };
 }
 
-/** The session of a request, its number there, and its user. */
+/** Returns a request's session ID, sequence number and user. */
 function requesterOf({ client, sessionId = 0, sequence }: Origin): object {
   return {
     ...(sessionId === 0 ? {} : { session: sessionId, request: sequence }),

@@ -15,7 +15,7 @@ import { ENTRY_OVERHEAD_BYTES } from "./response-budget.js";
 
 /** The number of entries in the first fetch. They fit in memory even if all have the maximum size. */
 const FIRST_FETCH = 16;
-/** Growth factor of the fetches, as long as the ones before did not use up the bytes. */
+/** The factor by which each fetch grows while the byte budget is not exhausted. */
 const FETCH_GROWTH = 4;
 /** When counting a directory's children, visiting this many keys costs as much as reading one entry. */
 const VISITS_PER_ENTRY = 4;
@@ -33,11 +33,11 @@ export function readBounded(machine: Read, range: Range, bytesMax: number): Rang
 }
 
 /**
- * Like readBounded(), but in steps, between which the state may change. `machine` is called in each, since a
- * snapshot may have replaced it.
+ * An incremental version of readBounded(). The state may change between steps, and `machine` is called in
+ * each step because a snapshot may have replaced the state machine.
  *
- * Invariant: all that is read is as of one revision, which for a read of the current state is no older than
- * the call. If that revision is compacted meanwhile, the read begins anew.
+ * Invariant: all entries are read at one revision. For a read of the current state, that revision is no older
+ * than the call. If it is compacted midway, the read restarts.
  */
 export function* readingBounded(machine: () => Read, range: Range, bytesMax: number): Reading<RangeResult> {
   const step = new ReadStep();
@@ -111,7 +111,7 @@ function* countingChildren(machine: () => Read, key: Key, revision: number, step
   }
 }
 
-/** Bytes of an entry or child in a message. */
+/** Returns the size of an entry or child in a response, in bytes. */
 export function bytesOf({ key, entry }: RangeEntry): number {
   return 2 * key.length + (entry?.value.length ?? 0) + ENTRY_OVERHEAD_BYTES;
 }

@@ -12,9 +12,8 @@ import { readInSteps } from "./reserved-steps.js";
 import { readingWhole, type Selection } from "./whole-read.js";
 
 /**
- * How new the state must be that a read is answered from. `linearizable`: it has everything that was
- * acknowledged anywhere before. A number: the state of this node, as soon as it has reached that revision; 0
- * for the present one.
+ * The consistency level of a read. `linearizable` sees every previously acknowledged write. A number reads
+ * this node's local state once it has reached that revision; 0 does not wait.
  */
 export type Freshness = "linearizable" | number;
 
@@ -63,7 +62,7 @@ export class KeyReads {
     });
   }
 
-  /** Reads a list in steps: as much as fits in one response, unless it is to be `whole`. */
+  /** Reads a list incrementally. Returns as much as fits in one response, or everything if `whole` is set. */
   list(
     operation: InFlightOperation<RangeResult>,
     range: Range,
@@ -126,7 +125,10 @@ export class KeyReads {
   }
 }
 
-/** Without a read index, a revision that seems to lie ahead may have been acknowledged by another node. */
+/**
+ * In a serializable read, a revision that appears to be in the future may already have been acknowledged by
+ * another node.
+ */
 function advised(outcome: RangeResult | Problem, freshness: Freshness): RangeResult | Problem {
   if (freshness === "linearizable" || outcome.kind !== "error" || outcome.code !== "FUTURE_REVISION")
     return outcome;

@@ -2,7 +2,7 @@ import { bounds } from "../../bounds.js";
 import type { Range, RangeResult, StateMachine } from "../../state-machine/index.js";
 import { bytesOf } from "./bounded-read.js";
 
-/** What a list takes besides its key in the cache and its entries, in bytes. */
+/** Fixed memory overhead of a cached list, in bytes, excluding its cache key and entries. */
 const OVERHEAD_BYTES = 1_024;
 
 /**

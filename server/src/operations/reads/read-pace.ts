@@ -4,7 +4,7 @@ import type { Node } from "../../node/node.js";
 import { during } from "../../node/turn-shares.js";
 import type { Client } from "../origin.js";
 
-/** A read that may take long. */
+/** A potentially long-running read. */
 interface PacedRead {
   readonly make: () => void;
   /** Called instead of `make` if the node stops first, or the client no longer waits. */
@@ -13,32 +13,31 @@ interface PacedRead {
 }
 
 /**
- * Runs reads that may take long, and yields to other work every few milliseconds. All reads that wait for one
- * read index become due in the same turn of the event loop, and a leader that ran thousands of lists in it
- * would be silent until they are done.
+ * Runs potentially long reads, yielding to other work every few milliseconds. All reads that wait for one
+ * read index become runnable in the same event-loop iteration, and a leader that ran thousands of them at
+ * once would stop sending heartbeats.
  *
- * A read whose client has given up is not run when its turn comes: otherwise an overloaded node would fall
- * further and further behind.
+ * Reads whose clients have given up are skipped, so that an overloaded node can recover.
  *
- * Invariant: no read runs once the node has stopped. Its history is closed by then, and a failed read would
- * be taken for damaged data.
+ * Invariant: no read runs after the node has stopped. Its storage is closed by then, and a failed read would
+ * be mistaken for corruption.
  */
 export class ReadPace {
   readonly #afterApply: Node["afterApply"];
   readonly #waiting: PacedRead[] = [];
-  /** Milliseconds that reads took in this turn. */
+  /** Milliseconds spent on reads in this event-loop iteration. */
   #tookMs = 0;
   #isScheduled = false;
   #isOver = false;
 
-  /** `afterApply` makes a read of the state once no entry is applied in part. */
+  /** `afterApply` defers a read until no entry is partly applied. */
   constructor(afterApply: Node["afterApply"] = (read) => read()) {
     this.#afterApply = afterApply;
   }
 
   /**
-   * Runs a read now, or in a later turn after those that wait already; or calls `refuse` with the reason why
-   * it is not run.
+   * Runs a read now, or queues it behind the reads already waiting. If it cannot run, calls `refuse` with the
+   * reason.
    */
   make(make: () => void, refuse: PacedRead["refuse"], client?: Client): void {
     if (this.#isOver) {
@@ -53,12 +52,12 @@ export class ReadPace {
     setImmediate(() => this.#turn());
   }
 
-  /** Runs a part of a longer read in a later turn. */
+  /** Schedules the next step of a long read for a later event-loop iteration. */
   makeLater(read: () => void, refuse: PacedRead["refuse"], client?: Client): void {
     setImmediate(() => this.make(read, refuse, client));
   }
 
-  /** The node stops. */
+  /** Called when the node stops. */
   stop(): void {
     this.#isOver = true;
     for (const { refuse } of this.#waiting.splice(0)) refuse(stopping);

@@ -1,15 +1,15 @@
 import { bounds } from "../../bounds.js";
 import type { Steps } from "../../state-machine/index.js";
 
-/** Entries read in one step: some milliseconds, if their values are in memory. */
+/** Number of entries read per step, which takes a few milliseconds if their values are in memory. */
 export const STEP_ENTRIES = 1_024;
 
-/** Bytes that count as much towards a step as one entry. */
+/** The number of bytes that cost as much of a step's budget as one entry. */
 const ENTRY_BYTES = bounds.unreservedBytesMax / STEP_ENTRIES;
 
 /** Divides a long read into steps, by size and by time: values may have to come from a slow disk. */
 export class ReadStep {
-  /** The entries that this step may still read. */
+  /** Number of entries left in this step's budget. */
   left = STEP_ENTRIES;
   #beganMs = performance.now();
 

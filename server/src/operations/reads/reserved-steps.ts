@@ -6,22 +6,22 @@ import type { Client } from "../origin.js";
 import type { ReadPace } from "./read-pace.js";
 import { ResponseTooLarge } from "./whole-read.js";
 
-/** A read in steps, of which the first reads little. */
+/** An incremental read whose first step reads only a small amount. */
 export interface SteppedRead<Found> {
   readonly client: Client;
-  /** The most bytes that it reads. */
+  /** Maximum number of bytes to read. */
   readonly bytesMax: number;
   readonly canGrow?: boolean;
-  /** Begins the read with a limit of bytes; may be called several times. */
+  /** Starts the read with the given byte limit. May be called again to restart it. */
   readonly begin: (bytesMax: number) => Steps<Found | Problem>;
   readonly done: (outcome: Found | Problem) => void;
 }
 
 /**
- * Takes the first step of a read at once, and the others in later turns. An unpaged read that needs more than
- * one step drops what it has, waits until `bytesMax` is reserved, and begins again. So a waiting read holds
- * no data, and a small one never waits for large ones. A read that `canGrow` and needs more than `bytesMax`
- * does the same once more, with all the memory that a node has for responses.
+ * Runs the first step of a read immediately and the rest in later event-loop iterations. An unpaginated read
+ * that needs more than one step discards its partial result, waits until `bytesMax` is reserved, and
+ * restarts. This way waiting reads hold no data, and small reads never wait for large ones. If `canGrow` is
+ * set and `bytesMax` is not enough, the read restarts once more with the node's entire response memory.
  */
 export function readInSteps<Found extends RangeResult | TxnResult>(
   pace: Pick<ReadPace, "makeLater">,

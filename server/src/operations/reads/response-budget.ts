@@ -1,6 +1,6 @@
 import { bounds } from "../../bounds.js";
 
-/** Bytes that an entry takes in a message besides its key and value, for numbers, tags and lengths. */
+/** Encoding overhead per entry (numbers, tags and lengths), in bytes. */
 export const ENTRY_OVERHEAD_BYTES = 64;
 
 /** The remaining size budget of a response. The results of a transaction share one. */

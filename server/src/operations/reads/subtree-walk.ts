@@ -15,11 +15,11 @@ export interface SubtreeStat extends Usage {
 type Counted = Pick<StateMachine, "measure" | "quota" | "revision">;
 
 /**
- * Counts a subtree as of one revision, which is no older than the call: at once if the subtree has a quota,
- * which keeps count, otherwise by a scan that yields to other work after every few thousand keys, and to
- * other long reads. If the revision is compacted meanwhile, the scan starts again at the current one, a
- * limited number of times; then the answer is COMPACTED. `machine` is called again after every pause, since a
- * snapshot may have replaced the state machine.
+ * Measures a subtree at a single revision that is no older than the call. A subtree with a quota has running
+ * totals, which are returned immediately. Otherwise it is scanned, yielding to other work and other long
+ * reads every few thousand keys. If the revision is compacted midway, the scan restarts at the current
+ * revision, and fails with COMPACTED after a limited number of restarts. `machine` is called again after
+ * every pause, since a snapshot may have replaced the state machine.
  */
 export function statSubtree(
   machine: () => Counted,

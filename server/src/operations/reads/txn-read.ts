@@ -25,17 +25,20 @@ import { ResponseTooLarge, readingWhole } from "./whole-read.js";
 
 type Read = Pick<StateMachine, "read" | "revision" | "countChildren">;
 
-/** The most bytes that a read-only transaction returns, in a protocol without pages or with them. */
+/**
+ * Returns the maximum response size of a read-only transaction, which depends on whether the protocol
+ * supports pagination.
+ */
 export function txnBytesMax(readsWhole: boolean): number {
   return readsWhole ? bounds.unpagedResponseBytesMax : bounds.responseBytesMax;
 }
 
 /**
- * Evaluates a read-only transaction in steps, between which the state may change. Beyond its limit of bytes,
- * it fails if `readsWhole`, and is otherwise cut as any response of Quorate's own API.
+ * Evaluates a read-only transaction incrementally. The state may change between steps. If the byte limit is
+ * exceeded, it fails when `readsWhole` is set, and is otherwise truncated like any native API response.
  *
- * Invariant: the result is what applying the transaction would have returned at the revision of the first
- * step. Returns undefined if that revision was compacted meanwhile.
+ * Invariant: the result equals that of applying the transaction at the revision of the first step. Returns
+ * undefined if that revision is compacted midway.
  */
 export function* readingTxn(
   machine: () => Read,
@@ -142,7 +145,7 @@ class TxnRead {
     );
   }
 
-  /** Counts what was read towards the step. */
+  /** Charges a read's result against the current step's budget. */
   *#counting(read: RangeResult, bytes = resultBytes(read)): Steps<void> {
     // Revision 0 stands for the current one in a read, so an empty store is read in a single step.
     if (this.revision > 0) yield* this.#step.spending(Math.max(1, read.entries.length), bytes);

@@ -11,7 +11,7 @@ function machineOf(count: number): TestMachine {
   return test;
 }
 
-/** Reads in steps, with `between` after each. */
+/** Runs an incremental read, calling `between` after each step. */
 function read(
   test: TestMachine,
   wanted: Parameters<typeof readingWhole>[1],

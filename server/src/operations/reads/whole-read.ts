@@ -30,7 +30,7 @@ export interface Selection {
   readonly matches: (entry: Entry) => boolean;
   /** How many entries `best` keeps; 0 for all. */
   readonly limit: number;
-  /** The `limit` entries that can still be in the response. Entries that sort as equal keep their order. */
+  /** Returns the best `limit` entries so far. Entries that compare equal keep their order. */
   readonly best: (entries: RangeEntry[]) => Steps<RangeEntry[]>;
 }
 
@@ -38,15 +38,15 @@ type Read = Pick<StateMachine, "read" | "revision">;
 type Reading<Result> = Steps<Result | Problem>;
 
 /**
- * Reads a flat range up to its limit, however large, and counts all of it. In steps, between which the state
- * may change; `machine` is called in each, since a snapshot may have replaced it.
+ * Reads a flat range up to its limit, however large, and counts all keys in the range. The state may change
+ * between steps, and `machine` is called in each step because a snapshot may have replaced the state machine.
  *
- * Invariant: everything is as of one revision, which for a read of the current state is no older than the
- * call. If that revision is compacted meanwhile, the read begins anew.
+ * Invariant: all entries are read at one revision. For a read of the current state, that revision is no older
+ * than the call. If it is compacted midway, the read restarts.
  *
- * Returns a problem if the result needs more than `bytesMax` bytes of memory: nobody could catch an error
- * that is thrown in a later turn. Small current values need none, since the result shares them with the
- * state.
+ * If the result needs more than `bytesMax` bytes of memory, an error is returned rather than thrown, because
+ * nothing could catch it in a later event-loop iteration. Small current values do not count, since the result
+ * shares them with the state.
  */
 export function* readingWhole(
   machine: () => Read,
@@ -82,7 +82,8 @@ function* readingAt(
   let readCount = 0;
   let key: Key = range.key;
   let more = true;
-  // A selection with a limit keeps only some entries, so the size of the range says nothing.
+  // A selection with a limit keeps only some entries, so the size of the range does not predict its memory
+  // use.
   let mustMeasure = (selection?.limit ?? 0) === 0;
   while (more && readCount < limit) {
     const wanted = Math.min(STEP_ENTRIES, limit - readCount);
@@ -172,7 +173,7 @@ function isCopy(machine: Read, { key, entry }: RangeEntry, isPast: boolean): boo
   return now.kind === "error" || now.entries[0]?.entry?.modRevision !== entry.modRevision;
 }
 
-/** How many keys a range had at its revision. */
+/** Counts the keys in a range at the range's revision. */
 function* counting(machine: () => Read, range: Range): Reading<number> {
   const keys = { ...range, limit: STEP_KEYS, keysOnly: true, countOnly: false, uncounted: true } as const;
   let count = 0;
@@ -187,7 +188,7 @@ function* counting(machine: () => Read, range: Range): Reading<number> {
   }
 }
 
-/** A read needs more memory than a response without pages may take. */
+/** The error for a read that exceeds the memory limit for unpaginated responses. */
 export class ResponseTooLarge extends RequestError {
   constructor(bytesMax: number) {
     super(

@@ -16,13 +16,13 @@ export interface OutcomeQuery {
 type QueriedNode = Pick<Node, "machine" | "read" | "submit">;
 
 /**
- * Finds the outcome of a mutation. The query goes through the log as a withdrawal with the mutation's
- * sequence number. It returns the result of the mutation to `done` or, if there is none, takes its place.
- * `rejected` is called instead if the query is not submitted.
+ * Determines the outcome of a mutation by proposing a withdrawal with the same sequence number. If the
+ * mutation has a result, `done` receives it; otherwise the withdrawal takes the mutation's place. `rejected`
+ * is called instead if the query is not submitted.
  *
- * Invariant: once the query has a result, the outcome of the mutation cannot change. A copy of the mutation
- * that is still in transit comes later in the log, and finds a result there. Reading the stored results could
- * not guarantee that.
+ * Invariant: once the query has a result, the mutation's outcome cannot change. A delayed copy of the
+ * mutation comes later in the log and is treated as a duplicate. Merely reading the stored results would not
+ * guarantee this.
  */
 export function queryOutcome(
   node: QueriedNode,
@@ -31,8 +31,8 @@ export function queryOutcome(
   rejected: (problem: Problem) => void,
 ): void {
   checkSession(node, sessionId, secret, refusalOfQuestion, (refusal) => {
-    // To other users the state machine treats the session as non-existent. They would conclude that the
-    // mutation will never be applied.
+    // Reject other users here. The state machine would tell them that the session does not exist, which would
+    // wrongly imply that the mutation will never be applied.
     const stranger = node.machine.auth.refusalOfLease(user, sessionId);
     const problem = refusal ?? stranger ?? problemOfDistance(node, sessionId, sequence);
     if (problem !== undefined) {

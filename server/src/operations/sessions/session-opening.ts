@@ -12,7 +12,7 @@ import type { LostRevisions } from "./lost-revisions.js";
 
 const CONNECT_PATH = "/quorate.v1.SessionService/Connect";
 
-/** The parts of a node that opening a session needs. */
+/** The node interface needed to open a session. */
 export type OpeningNode = Pick<Node, "machine" | "read" | "renewLeases" | "submit">;
 
 /** Dependencies of {@link SessionOpening}. */
@@ -26,7 +26,7 @@ export interface SessionOpeningParts {
   readonly lostRevisions: LostRevisions;
   /** Whether the client still waits for the session. */
   readonly isWanted: () => boolean;
-  /** The stream carries this session from now on. `ttlMs` is its TTL, in milliseconds. */
+  /** Called when the session has been attached to the stream. `ttlMs` is the session's TTL. */
   readonly opened: (id: number, ttlMs: number) => void;
   readonly failed: (problem: Problem) => void;
 }
@@ -107,7 +107,7 @@ export class SessionOpening {
     }, true);
   }
 
-  /** To be called once this node's state is as new as the request. */
+  /** Must be called only after this node has applied everything acknowledged before the request. */
   #problemOfRevisions(): Problem | undefined {
     const { node, lostRevisions } = this.#parts;
     return lostRevisions.problemOf(node.machine, this.#parts.seenRevision);
@@ -130,9 +130,9 @@ export class SessionOpening {
   }
 
   /**
-   * During an election nobody can tell whether the session is still alive. The client waits here and is
-   * served as soon as there is a leader, instead of asking all nodes over and over. It does not wait for
-   * long, since other nodes may have a leader.
+   * During an election, no node can confirm that the session is alive. Holding the request until there is a
+   * leader saves the client from polling all nodes. The wait is short, because other nodes may already have a
+   * leader.
    */
   #resumeLater(id: number, failure: Failure): void {
     const { isWanted, failed } = this.#parts;
@@ -148,7 +148,7 @@ export class SessionOpening {
   }
 }
 
-/** Truncates the texts, and replaces control characters, since terminals display them. */
+/** Truncates the strings and replaces control characters, because they are printed to terminals. */
 function bounded({ host, pid, application }: ClientInfo): ClientInfo {
   const { clientInfoCharactersMax: max } = bounds;
   const printable = (text: string): string =>

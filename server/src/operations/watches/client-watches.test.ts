@@ -7,7 +7,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-/** Opens a watch that outlives the leader, on a node that has none and is at revision 5. */
+/** Opens a watch with `outlivesLeader` set, on a leaderless node at revision 5. */
 function watchWithoutLeader(startRevision: number) {
   vi.useFakeTimers();
   const machine = { isWhole: true, revision: 5, compactedRevision: 0, historyId: "1" };

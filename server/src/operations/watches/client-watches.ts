@@ -20,21 +20,24 @@ export interface WatchRequest {
   readonly startRevision: number;
   /** Whether to send the existing entries first. Only for a path watch without a start revision. */
   readonly initial: boolean;
-  /** Whether a watch from a later revision waits for it; otherwise it is refused. */
+  /** Whether a future start revision is accepted and waited for, instead of being rejected. */
   readonly takesFuture?: true;
   /** Set if the watched key is an entry in the queue of a lock, whose client waits for its turn. */
   readonly onTurn?: TurnListener | undefined;
-  /** Why this node cannot serve the watch, once its state is known to be fresh; undefined if it can. */
+  /**
+   * Called once this node's state is confirmed to be current. Returns an error if the node cannot serve the
+   * watch.
+   */
   readonly problem?: () => Problem | undefined;
 }
 
-/** Where one watch's deliveries go. */
+/** The receiver of one watch's events. */
 export interface ClientWatchSink {
-  /** Whether this watch must wait, although its stream is not blocked. `drained` ends that. */
+  /** Whether this watch is paused even though its stream is not blocked. Call `drained` to resume it. */
   readonly blocked?: boolean;
-  /** The watch begins; the store is at this revision. */
+  /** Called when the watch starts, with the store's current revision. */
   created(revision: number): void;
-  /** A page of the entries as of `revision`. */
+  /** Delivers a page of the initial entries, read at `revision`. */
   initial(entries: readonly Entry[], revision: number, more: boolean): void;
   /** See `WatchSink.events`. */
   events(changes: readonly Change[], revision: number, more: boolean): void;
@@ -43,22 +46,22 @@ export interface ClientWatchSink {
   ended(problem: Problem): void;
 }
 
-/** The stream that some watches belong to. */
+/** A stream that carries a group of watches. */
 export interface WatchStream {
   /**
-   * Whether its client has so much to read that it should get no more for now. When that ends, `drained` is
-   * to be called.
+   * Whether the client's unread backlog is too large to send more. The stream must call `drained` when this
+   * becomes false.
    */
   readonly blocked: boolean;
   /** Whether its watches wait for a leader, instead of ending, while the node has none. */
   readonly outlivesLeader?: boolean;
-  /** The most watches that it may have; `bounds.watchesPerStreamMax` if absent. */
+  /** Maximum number of watches on the stream. Defaults to `bounds.watchesPerStreamMax`. */
   readonly watchesMax?: number;
   /** Fails the whole stream. The implementation must end it and call `close`. */
   fail(problem: Problem): void;
 }
 
-/** What the watches of a stream need. */
+/** The dependencies of `ClientWatches`. */
 export interface ClientWatchesParts {
   readonly node: WatchNode;
   readonly access: WatchAccess;
@@ -76,14 +79,14 @@ export class ClientWatches {
   readonly #parts: ClientWatchesParts;
   #watches = new Set<ClientWatch>();
   readonly #unsubscribe: () => void;
-  /** Raised whenever permissions may have changed. */
+  /** Incremented whenever permissions may have changed. */
   #accessVersion = 0;
   /** The version that all watches were checked against, or are being checked against. */
   #sweptVersion = 0;
   #isSweeping = false;
   /** Whether a watch may be waiting for a fresh state, without having been checked. */
   #hasUnchecked = false;
-  /** Pages of initial entries that are due: one is sent at a time, while the client reads them. */
+  /** Pending pages of initial entries. They are sent one at a time, as the client reads them. */
   #pages: (() => void)[] = [];
   #isPageScheduled = false;
 
@@ -179,9 +182,9 @@ export class ClientWatches {
   }
 
   /**
-   * Whether a watch that resumes from a revision can begin without asking the leader: this node has reached
-   * that revision, knows its history and, as far as it knows, is not partitioned. If it is, its watches end
-   * as soon as it notices.
+   * Whether a resumed watch can start without contacting the leader. This node must have reached the start
+   * revision, know its history ID, and not be aware of a partition. If it later detects one, it ends its
+   * watches.
    */
   #isServedFrom(startRevision: number): boolean {
     const { machine, isHeard } = this.#parts.node;
@@ -276,7 +279,7 @@ export class ClientWatches {
     else this.#pageDue(() => this.#sendInitial(watch, at, next));
   }
 
-  /** Ends watches that the caller may no longer have. */
+  /** Ends the watches for which the caller no longer has permission. */
   #endUnallowed(): void {
     const { access, stream, node } = this.#parts;
     if (access.isOutdated) this.#accessVersion += 1;
@@ -320,7 +323,7 @@ export class ClientWatches {
     this.#parts.node.watches.sweeps.run(watches, (watch) => this.#ended(watch, problem), done);
   }
 
-  /** Ends a watch, unless it has ended. */
+  /** Ends a watch. Does nothing if it has already ended. */
   end(watch: ClientWatch, problem: Problem): void {
     if (this.#watches.delete(watch)) this.#ended(watch, problem);
   }
@@ -336,7 +339,7 @@ export class ClientWatches {
     forgetTurn?.();
   }
 
-  /** The stream has ended: nothing more is delivered. */
+  /** Stops all deliveries. Called when the stream has ended. */
   close(): void {
     this.#unsubscribe();
     const watches = this.#watches;
@@ -355,7 +358,7 @@ export class ClientWatch implements WatchSink {
   /** The version of the permissions that it was last checked against; undefined until it begins. */
   accessVersion: number | undefined;
   readonly sink: ClientWatchSink;
-  /** Undefined until changes are delivered as they are made. */
+  /** The watch in the hub. Undefined until it starts receiving changes. */
   attached: Watch | undefined;
   /** Cancels the notification that the watched queue entry has acquired its lock. */
   forgetTurn: (() => void) | undefined;

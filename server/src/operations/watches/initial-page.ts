@@ -11,9 +11,7 @@ export interface InitialPage {
   readonly next: Key | undefined;
 }
 
-/**
- * The initial entries of a watch as of revision `at`, from the key `from` on: as many as fit in one reply.
- */
+/** Reads one reply's worth of a watch's initial entries at revision `at`, starting at the key `from`. */
 export function initialPage(
   machine: Pick<StateMachine, "read" | "countChildren">,
   spec: WatchSpec,

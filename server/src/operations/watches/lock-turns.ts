@@ -15,7 +15,7 @@ interface Waiting {
   readonly watch: Watch;
 }
 
-/** A watch of everything in the queue of a lock. */
+/** Returns a watch spec that covers a lock's whole queue. */
 export function queueSpec(lock: Key): WatchSpec {
   const changes = { previous: false, puts: true, deletes: true, progress: false };
   return { kind: "path", key: lock, recursive: true, ...changes };

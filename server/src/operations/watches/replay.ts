@@ -4,8 +4,8 @@ import type { Change } from "../../state-machine/index.js";
 import { errorOf, RequestError } from "../errors.js";
 
 /**
- * Passes the changes from revision `from` on to `each`, over several turns, and resolves at the current
- * revision, or once a change after `to` comes. It checks no permissions: the caller must have done so.
+ * Passes the changes starting at revision `from` to `each`, over several event-loop iterations. Resolves on
+ * reaching the current revision or a change after `to`. The caller must check permissions.
  */
 export function replay(
   node: Pick<Node, "read" | "watches">,

@@ -48,8 +48,8 @@ export class WatchAccess {
   }
 
   /**
-   * To be called before all watches are checked against the current permissions. Returns why the caller would
-   * be refused now, if so.
+   * Must be called before rechecking all watches against the current permissions. Returns an error if the
+   * caller itself would now be rejected.
    */
   renew(): Problem | undefined {
     const { auth } = this.#state;
@@ -57,21 +57,21 @@ export class WatchAccess {
     return this.#guard.callers.problemOf(this.#client.caller);
   }
 
-  /** A watch without the root of its subtree, if the caller may watch everything but that key. */
+  /** Excludes the subtree's root key from a watch if the caller may watch everything except that key. */
   narrowed(spec: WatchSpec): WatchSpec {
     if (spec.kind !== "path" || !spec.recursive) return spec;
     if (!isRootHidden(this.#state.auth, this.#client.caller.user, "watch", spec.key)) return spec;
     return { ...spec, kind: "range", key: subtreeStart(spec.key), end: subtreeEnd(spec.key) };
   }
 
-  /** Why the caller may not watch something; undefined if it may. */
+  /** Returns an error if the caller lacks permission for the watch. */
   refusalOf(spec: WatchSpec): Problem | undefined {
     return this.#state.auth.refusalOfScope(this.#client.caller.user, "watch", scopeOfWatch(spec));
   }
 
   /**
-   * A watch with initial entries counts as a read. Resuming from a revision does not: after a lost connection
-   * all watches do that.
+   * Charges a watch with initial entries as a read. Resumed watches are not charged, because all watches
+   * resume after a lost connection.
    */
   refusalOfRead(): Problem | undefined {
     const refusal = this.#limiter.begin();

@@ -1,6 +1,6 @@
 import { RequestError } from "../errors.js";
 
-/** Why a watch cannot begin at a revision, 0 for the next one; undefined when it can. */
+/** Returns an error if a watch cannot start at revision `start`, where 0 means the next revision. */
 export function problemOfStart(start: number, current: number, compacted: number): RequestError | undefined {
   if (start > current + 1) {
     return new RequestError(

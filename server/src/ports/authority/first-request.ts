@@ -8,7 +8,7 @@ import { repairedConnection } from "./repaired-connection.js";
 const SETTINGS = Buffer.from([0, 0, 0, frameTypes.settings, 0, 0, 0, 0, 0]);
 /** Idle milliseconds before TCP keepalive probes start. */
 const ALIVE_MS = 60_000;
-/** Bytes that a client may send before it accepts the settings. */
+/** Maximum number of bytes that a client may send before it acknowledges the server's HTTP/2 settings. */
 const BYTES_MAX = 131_072;
 
 /**

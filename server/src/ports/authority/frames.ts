@@ -8,7 +8,7 @@ export const frameTypes = { headers: 1, settings: 4, windowUpdate: 8 } as const;
 /** The ACK flag of a SETTINGS frame. */
 export const ACKNOWLEDGED = 1;
 
-/** A frame of HTTP/2, by its place in the bytes that hold it. */
+/** An HTTP/2 frame, described by its position in a buffer. */
 export interface Frame {
   readonly type: number;
   readonly flags: number;

@@ -4,7 +4,7 @@ import { Duplex, pipeline, Transform, type TransformCallback } from "node:stream
 import { repairAuthority } from "./authority.js";
 import { framesIn, PREFACE } from "./frames.js";
 
-/** Repairs the authority of each request that passes. */
+/** Repairs the `:authority` header of each request in the stream. */
 class Repair extends Transform {
   #rest = Buffer.alloc(0);
   #hasBegun = false;
@@ -40,7 +40,7 @@ export function repairedConnection(socket: Socket, read: Buffer): Duplex {
   return connection;
 }
 
-/** The client addresses of repaired connections, until their sessions have them. */
+/** Holds the client address of each repaired connection until it is copied to the HTTP/2 session. */
 const callers = new WeakMap<object, Pick<Socket, "remoteAddress" | "remotePort">>();
 
 /**
@@ -49,7 +49,7 @@ const callers = new WeakMap<object, Pick<Socket, "remoteAddress" | "remotePort">
  * closed, with a warning.
  */
 export function tellCaller(session: ServerHttp2Session): void {
-  // The session shows a guarded view of its socket, whose methods return the socket itself.
+  // `session.socket` is a proxy, but its chainable methods return the underlying socket.
   const socket = session.socket.on("error", () => undefined);
   const connection: object = Object(Reflect.get(socket, "stream"));
   const caller = callers.get(connection);

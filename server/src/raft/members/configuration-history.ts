@@ -34,7 +34,9 @@ export class ConfigurationHistory {
     return newest;
   }
 
-  /** The configuration in effect at a log index, which must not be before the oldest one known. */
+  /**
+   * Returns the configuration in effect at `index`, which must not precede the oldest known configuration.
+   */
   asOf(index: number): ConfigurationAt {
     const found = this.#known.findLast((configuration) => configuration.index <= index);
     invariant(found !== undefined, `the configuration at ${index} is not known any more`);
@@ -46,7 +48,7 @@ export class ConfigurationHistory {
     return this.#known[this.#known.length - 2]?.configuration;
   }
 
-  /** An entry of kind "configuration" was appended to the log. */
+  /** Records a configuration entry that was appended to the log. */
   appended(entry: LogEntry): void {
     const { newest } = this;
     const next = toConfigurationAt(entry);
@@ -56,7 +58,7 @@ export class ConfigurationHistory {
     this.#known.push(unchanged ? { index: next.index, configuration: newest.configuration } : next);
   }
 
-  /** The log was truncated from `index` on: rolls back the configurations that were there. */
+  /** Rolls back the configurations at or after `index` when the log is truncated. */
   truncatedFrom(index: number): void {
     while (this.newest.index >= index) {
       this.#known.pop();
@@ -64,13 +66,16 @@ export class ConfigurationHistory {
     }
   }
 
-  /** The log now begins after `index`: drops all configurations before the one in effect there. */
+  /**
+   * Drops the configurations older than the one in effect at `index`, when the log is trimmed up to that
+   * index.
+   */
   cutTo(index: number): void {
     const first = this.#known.findLastIndex((configuration) => configuration.index <= index);
     if (first > 0) this.#known.splice(0, first);
   }
 
-  /** A snapshot replaced the log. */
+  /** Resets the history to a snapshot's configuration. */
   restored(configuration: ConfigurationAt): void {
     this.#known = [configuration];
   }

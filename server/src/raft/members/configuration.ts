@@ -62,18 +62,20 @@ export class InvalidConfiguration extends Error {
   override readonly name = "InvalidConfiguration";
 }
 
-/** The newest version of the encoding; a node that meets a newer one stops rather than guess who votes. */
+/**
+ * The newest encoding version. A node that reads a newer one stops, because it cannot determine the voters.
+ */
 const CONFIGURATION_FORMAT = 2;
 
 /**
- * The oldest format that can express the configuration: without changed addresses, the encoding is the
- * original one.
+ * Returns the oldest format that can represent the configuration. The original format suffices unless an
+ * address was changed.
  */
 function formatOf(members: readonly Member[]): number {
   return members.some(({ readdressed }) => readdressed === true) ? 2 : 1;
 }
 
-/** Encodes a configuration for the log: ASCII JSON, equal bytes for equal configurations. */
+/** Encodes a configuration for the log as deterministic ASCII JSON. */
 export function encodeConfiguration({ members }: Configuration): Uint8Array {
   invariant(areMembersValid(members), "a configuration is not sorted by id, or a member has no name");
   const text = JSON.stringify({
@@ -179,7 +181,7 @@ function movedFrom(member: Member, former: readonly string[], taken: string): Me
   return left.length === 0 ? rest : { ...rest, movedFrom: left };
 }
 
-/** The configuration after a change, or why the change is impossible. */
+/** Returns the configuration that results from a change, or the reason why the change is invalid. */
 export function applyChange(
   { members }: Configuration,
   change: MembershipChange,

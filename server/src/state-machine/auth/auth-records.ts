@@ -29,14 +29,14 @@ export function isAuthKey(key: Key): boolean {
 /** The kinds of records. */
 export type AuthKind = "user" | "role" | "token" | "password";
 
-/** The key of a record. The name of a token is its SHA-256, in hexadecimal digits. */
+/** Returns the key of a record. For a token, `name` is its SHA-256 hash in hexadecimal. */
 export function authKey(kind: AuthKind, name: string): Key {
   return `${prefix}${kind}/${escapedName(name)}`;
 }
 
 /**
- * The name of a user or role in ASCII, for keys and tokens. Letters, digits, "_", "." and "-" are unchanged;
- * any other UTF-16 code unit becomes %XXXX.
+ * Escapes a user or role name to ASCII, for use in keys and tokens. Letters, digits, "_", "." and "-" are
+ * unchanged; any other UTF-16 code unit becomes %XXXX.
  */
 export function escapedName(name: string): string {
   return name.replace(/[^\w.-]/g, (unit) => `%${hexOf(unit)}`);
@@ -129,12 +129,12 @@ export interface AuthRecords {
   readonly password: PasswordRecord;
 }
 
-/** A record as a value: JSON with one byte per code unit, since keys are such strings. */
+/** Encodes a record as JSON with one byte per code unit, which matches how the keys in it are represented. */
 export function authValue<Kind extends AuthKind>(record: AuthRecords[Kind]): Value {
   return JSON.stringify(record).replace(/[\u0100-\uffff]/g, (unit) => `\\u${hexOf(unit)}`);
 }
 
-/** The record in a value that {@link authValue} made. */
+/** Decodes a record encoded by {@link authValue}. */
 export function authRecord<Kind extends AuthKind>(_kind: Kind, value: Value): AuthRecords[Kind] {
   return JSON.parse(textOf(value)) as AuthRecords[Kind];
 }

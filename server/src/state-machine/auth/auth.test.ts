@@ -10,7 +10,7 @@ function allow(key: string, given: Partial<Rule> = {}): Rule {
   return { deny: false, rights, key, recursive: true, ...given };
 }
 
-/** A state in which authentication is on, and the user "anna" has a role of these rules. */
+/** Creates a state with authentication on, in which the user "anna" has a role with the given rules. */
 function guarded(rules: readonly Rule[], record: Partial<RoleRecord> = {}): TestMachine {
   const machine = new TestMachine();
   machine.run(put("/held/x", "x"));

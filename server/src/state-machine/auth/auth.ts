@@ -42,7 +42,7 @@ export class Auth {
     this.#leases = leases;
   }
 
-  /** Raised by every change of a user, role or token that this object saw. */
+  /** Incremented whenever this object sees a change to a user, role or token. */
   get version(): number {
     return this.#version;
   }
@@ -60,7 +60,7 @@ export class Auth {
     return this.#hasUsers;
   }
 
-  /** One of the records was written or deleted: clears the caches. */
+  /** Clears the caches. Called when an auth record is written or deleted. */
   changed(): void {
     this.#version += 1;
     this.#on = undefined;
@@ -70,7 +70,7 @@ export class Auth {
     this.#passwords.clear();
   }
 
-  /** What a user may do; undefined for an unknown user. */
+  /** Returns a user's permissions, or undefined for an unknown user. */
   person(name: string): UserPermissions | undefined {
     const known = this.#permissionsByUser.get(name);
     if (known !== undefined) return known;
@@ -84,8 +84,8 @@ export class Auth {
   }
 
   /**
-   * The token with that SHA-256, if its user exists. The caller checks whether it has expired: there is no
-   * clock here.
+   * Returns the token with this SHA-256 hash, if its user exists. The caller must check the expiry, because
+   * the state machine has no clock.
    */
   token(hash: string): TokenRecord | undefined {
     const known = this.#tokens.get(hash);
@@ -96,7 +96,7 @@ export class Auth {
     return token;
   }
 
-  /** The record of a user's password; undefined if the user has none, or does not exist. */
+  /** Returns a user's password record, or undefined if the user has no password or does not exist. */
   password(user: string): PasswordRecord | undefined {
     const known = this.#passwords.get(user);
     if (known !== undefined) return known;
@@ -111,7 +111,7 @@ export class Auth {
     return entry === undefined ? undefined : authRecord(kind, entry.value);
   }
 
-  /** Why this user, "" for none, may not execute a command or a read; undefined if allowed. */
+  /** Returns an error if `user` ("" for anonymous) may not execute the command or read. */
   refusalOf(user: string, body: CommandBody | Range, fence?: Fence): ErrorResult | undefined {
     if (!this.isOn || (user === "" && isOfCluster(body))) return undefined;
     const person = this.person(user);

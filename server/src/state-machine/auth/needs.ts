@@ -10,8 +10,8 @@ export interface Need {
 }
 
 /**
- * All rights that an operation needs, for both branches of a transaction: which branch is taken would reveal
- * what is in the store.
+ * Yields all permissions that an operation requires. Both branches of a transaction are included, because
+ * checking only the one taken would reveal the store's contents.
  */
 export function* needsOf(operation: TxnOperation): Generator<Need> {
   switch (operation.kind) {
@@ -46,7 +46,7 @@ function needOf(compare: Compare): Need {
   return { right, scope: scopeOf(compare, compare.subtree) };
 }
 
-/** The scope of an operation that touches the keys below a key, but not the key itself. */
+/** Returns the scope that covers the keys below `key`, but not `key` itself. */
 export function scopeBelow(key: Key): Scope {
   return { key, recursive: true, range: { key: subtreeStart(key), end: subtreeEnd(key) } };
 }

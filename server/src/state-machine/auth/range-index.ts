@@ -16,10 +16,10 @@ const CLIENT_KEYS: Key = "\x01";
 const SMALLEST_KEY: Key = "\x01\x01";
 
 /**
- * A user's rules about one right, as sorted intervals. Adjacent and overlapping rules add up, as permissions
- * do in etcd.
+ * A user's rules for one permission, as sorted intervals. Adjacent and overlapping rules are merged, as in
+ * etcd.
  *
- * Invariant: no rule allows a key of the cluster itself.
+ * Invariant: no rule grants access to the cluster's internal keys.
  */
 export class RangeIndex {
   readonly #allowed: readonly Interval[];
@@ -36,9 +36,7 @@ export class RangeIndex {
     return intervalsOfScope(scope).every(({ from, to }) => to <= this.allowedUntil(from));
   }
 
-  /**
-   * The first key from `key` on that is not allowed: `key` itself, or the end of the allowed keys after it.
-   */
+  /** Returns the first key at or after `key` that is not allowed. */
   allowedUntil(key: Key): Key {
     const allowed = firstEndingAfter(this.#allowed, key);
     if (allowed === undefined || allowed.from > key) return key;
@@ -48,12 +46,15 @@ export class RangeIndex {
   }
 }
 
-/** The keys that a rule covers. */
+/** Returns the key intervals that a rule covers. */
 export function intervalsOfRule({ key, recursive, end }: Rule): Interval[] {
   return end === undefined ? intervalsOfPath(key, recursive) : [intervalOfRange(key, end)];
 }
 
-/** The keys that an operation touches. As in etcd, an empty range needs the right to its first key. */
+/**
+ * Returns the key intervals that an operation touches. As in etcd, an empty range requires permission for its
+ * start key.
+ */
 export function intervalsOfScope({ key, recursive, range }: Scope): Interval[] {
   if (range === undefined) return intervalsOfPath(key, recursive);
   const interval = intervalOfRange(range.key, range.end);
@@ -72,7 +73,7 @@ function intervalsOfPath(key: Key, recursive: boolean): Interval[] {
   return key === "" ? [below] : [itself, below];
 }
 
-/** The same keys as disjoint intervals, in order. */
+/** Merges intervals into a sorted list of disjoint ones. */
 function merged(intervals: Interval[]): Interval[] {
   const result: Interval[] = [];
   for (const next of intervals.sort((a, b) => Number(a.from > b.from) - Number(a.from < b.from))) {

@@ -24,7 +24,7 @@ const SLASH = 0x2f;
  */
 export class RuleIndex {
   readonly #rules = new Map<Key, Rule[]>();
-  /** The keys of rules that deny. */
+  /** The keys of the deny rules. */
   readonly #denied = new OrderedKeys();
   /**
    * Length of the longest key in any rule. It bounds the ancestor lookups, since a client's key can be far

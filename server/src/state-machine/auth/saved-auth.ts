@@ -16,7 +16,10 @@ type SavedRecords = Omit<AuthRecords, "password"> & {
 
 const kinds = ["role", "user", "password", "token"] as const satisfies readonly AuthKind[];
 
-/** The saved form of a user, role, password or token; undefined for any other entry of {@link authRange}. */
+/**
+ * Serializes a user, role, password or token for a backup. Returns undefined for any other entry in {@link
+ * authRange}.
+ */
 export function savedLine({ key, value }: Entry): string | undefined {
   const [found = "", escaped = ""] = key.slice(authRange.key.length).split("/");
   const name = unescapedName(escaped);

@@ -6,7 +6,7 @@ import { RuleIndex, type Scope } from "./rule-index.js";
 
 const SLASH = 0x2f;
 
-/** What a user may do, by the rules of all the user's roles. */
+/** A user's effective permissions, combined from all of the user's roles. */
 export class UserPermissions {
   readonly name: string;
   readonly isAdministrator: boolean;
@@ -66,7 +66,10 @@ export class UserPermissions {
     return true;
   }
 
-  /** The rule that decides: the one that denies, else the first that allows; undefined when none does. */
+  /**
+   * Returns the matching deny rule or, failing that, the first matching allow rule. Returns undefined if no
+   * rule matches.
+   */
   deciding(right: Right, scope: Scope): Rule | undefined {
     const about = this.#rulesAbout(right);
     if (!this.#hasRanges) {
@@ -103,8 +106,8 @@ function ruleOf(rule: Rule, user: string): Rule {
 }
 
 /**
- * A user's name as one path segment, in UTF-8. "/" and "%" stay escaped: otherwise the subtree of the user
- * "ann/x" would lie in that of "ann".
+ * Converts a user name to a single UTF-8 path segment. "/" and "%" stay escaped, or the subtree of the user
+ * "ann/x" would be inside that of "ann".
  */
 function segmentOf(user: string): Key {
   return encodeURIComponent(user).replace(/%(?!2F|25)(..)/g, (_, hex: string) =>

@@ -7,8 +7,8 @@ import { StoredEntry } from "./stored-entry.js";
 const OVERHEAD_BYTES = 200;
 
 /**
- * The recent changes, in memory. They serve watches, and hold the versions that are not on disk yet. A window
- * over the history without gaps; it exceeds its limits only by changes that are not on disk yet.
+ * A contiguous in-memory window of recent changes. It serves watches and holds the versions that are not on
+ * disk yet. Only such unwritten changes can make it exceed its limits.
  */
 export class ChangeLog {
   readonly #countMax: number;
@@ -77,20 +77,23 @@ export class ChangeLog {
     this.#firstRevision = firstRevision;
   }
 
-  /** Changes up to `flushedSeq` are on disk: drops those that exceed the limits, oldest first. */
+  /**
+   * Evicts the oldest changes until the window is within its limits. Only changes up to `flushedSeq`, which
+   * are on disk, are evicted.
+   */
   trim(flushedSeq: number): void {
     this.#flushedSeq = Math.max(this.#flushedSeq, flushedSeq);
     this.#enforce();
   }
 
-  /** The change of that seq; undefined when the window does not hold it. */
+  /** Returns the change with this sequence number, or undefined if it is outside the window. */
   bySeq(seq: number): Change | undefined {
     const first = this.#changes[this.#head];
     if (first === undefined || seq < first.seq) return undefined;
     return this.#changes[this.#head + seq - first.seq];
   }
 
-  /** The changes of `seq` and later. */
+  /** Returns the changes with sequence number `seq` or higher. */
   since(seq: number): Change[] {
     const first = this.#changes[this.#head];
     if (first === undefined) return [];
@@ -98,9 +101,10 @@ export class ChangeLog {
   }
 
   /**
-   * Up to `limit` changes from `revision` on, in order, and none before `seq`.
-   * @throws Error when the window begins later: check `firstRevision` first, and read older changes from
-   * disk.
+   * Returns up to `limit` changes in order, starting at `revision` and skipping those with a sequence number
+   * below `seq`.
+   * @throws Error if the window starts after `revision`. Check `firstRevision` first, and read older changes
+   * from disk.
    */
   from(revision: number, limit: number, seq = 0): Change[] {
     invariant(

@@ -28,8 +28,8 @@ export function listed({ key, createRevision, modRevision, version, lease }: Ent
 }
 
 /**
- * The entry attributed to a user, "" for none. A separate object literal, so that the many versions without a
- * user take no room for a name.
+ * Returns the entry with its `user` set, unless that is "". Using a separate object literal saves the field's
+ * memory in the many versions without a user.
  */
 export function attributed(entry: Entry, user: string): Entry {
   if (user === "") return entry;
@@ -39,7 +39,7 @@ export function attributed(entry: Entry, user: string): Entry {
 
 /** One change of one key: a row of the history. */
 export interface Change {
-  /** Number of the change, from 1: one more for each change of each key, without gaps. */
+  /** The change's sequence number. It starts at 1 and increases by one for every key change in the store. */
   readonly seq: number;
   readonly revision: number;
   readonly key: Key;
@@ -54,7 +54,7 @@ export interface Change {
   readonly previous: Entry | undefined;
 }
 
-/** What the state machine must know about a value that stays in the storage. */
+/** The metadata that the state machine keeps for a value that is not loaded into memory. */
 export interface ValueSummary {
   readonly length: number;
   /** The digest of the entry, value included. */
@@ -69,7 +69,7 @@ export interface ImageChange extends Change {
 
 /** Reads versions that are no longer in memory. Declared here, implemented by the storage. */
 export interface HistoryReader {
-  /** The change of that number; undefined when it was compacted. */
+  /** Returns the change with this sequence number, or undefined if it was compacted. */
   change(seq: number): Change | undefined;
   /** Like `change`, but does not read a large value if the storage keeps those separately. */
   summarized?(seq: number): ImageChange | undefined;

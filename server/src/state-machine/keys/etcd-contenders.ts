@@ -40,7 +40,9 @@ export class EtcdContenders {
     if (entered !== undefined) this.#positions.add(entered);
   }
 
-  /** The key of the oldest entry in the queue of `lock`; undefined if no etcd client is in it. */
+  /**
+   * Returns the key of the oldest etcd client entry in the queue of `lock`, or undefined if there is none.
+   */
   first(lock: Key): Key | undefined {
     const start = `${queueOf(lock)}/`;
     const [position] = [this.#positions.ceiling(start), this.#marked.ceiling(start)]
@@ -55,7 +57,7 @@ export function isNamedAfterLease({ key, lease }: Pick<Entry, "key" | "lease">):
   return lease !== 0 && key.endsWith(`/${leaseIdHex(lease)}`);
 }
 
-/** The key of an entry's marker; undefined if its name cannot be a lease id. */
+/** Returns the key of an entry's marker, or undefined if the entry's name cannot be a lease ID. */
 export function markerOf(entry: Pick<Entry, "key" | "createRevision">): Key | undefined {
   const name = entry.key.slice(entry.key.lastIndexOf("/"));
   return /^\/-?[1-9a-f][0-9a-f]{0,15}$/.test(name) ? markers + positionOf(entry) : undefined;
@@ -69,7 +71,10 @@ function queueOf(lock: Key): Key {
   return `${lock.length}:${lock}`;
 }
 
-/** A string that sorts by lock, then by create revision, and ends with the last segment of the key. */
+/**
+ * Returns a sort key that orders entries by lock, then by create revision, and ends with the key's last
+ * segment.
+ */
 function positionOf({ key, createRevision }: Pick<Entry, "key" | "createRevision">): Key {
   const slash = key.lastIndexOf("/");
   return sequentialKey(queueOf(key.slice(0, slash)), createRevision) + key.slice(slash);

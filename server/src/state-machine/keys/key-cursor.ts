@@ -5,7 +5,7 @@ import type { OrderedCursor } from "./ordered-keys.js";
 
 /** Walks, in order, the keys that exist at one revision. Any change of the store invalidates it. */
 export interface KeyCursor {
-  /** The key it is on; undefined past the last one. */
+  /** The current key, or undefined once the cursor is exhausted. */
   readonly key: Key | undefined;
   /** Moves to the first key at or after `from`. */
   seek(from: Key): void;
@@ -13,11 +13,11 @@ export interface KeyCursor {
   next(): void;
   /** Whether `key` exists at the cursor's revision. */
   exists(key: Key): boolean;
-  /** The entry of `key` at the cursor's revision. */
+  /** Returns the entry of `key` at the cursor's revision. */
   entry(key: Key): Entry | undefined;
 }
 
-/** A cursor over the store at `revision`, which must be readable; it is on no key until it seeks. */
+/** Returns a cursor over the store at `revision`, which must be readable. Call `seek` to position it. */
 export function cursorAt(mvcc: Mvcc, revision: number): KeyCursor {
   return revision === mvcc.revision ? new CurrentCursor(mvcc) : new PastCursor(mvcc, revision);
 }

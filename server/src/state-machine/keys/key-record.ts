@@ -6,12 +6,12 @@ import { StoredEntry, type ValueSource } from "./stored-entry.js";
 import type { Value } from "./value.js";
 
 /**
- * Records in a block: few enough that a small store wastes little, and that creating one causes no noticeable
- * pause.
+ * Number of records per block. Small enough to waste little memory in a small store and to allocate without a
+ * noticeable pause.
  */
 export const BLOCK_RECORDS = 512;
 
-// Position of each field among the numbers of a record.
+// Offsets of a record's numeric fields.
 const SEQ = 0;
 const REVISION = 1;
 const CREATE_REVISION = 2;
@@ -25,9 +25,9 @@ const NUMBERS = 7;
 const LARGE_LEASE = -1;
 
 /**
- * The records of some keys, stored by column. An object for each record and another for its current version
- * took 90 bytes more per key, and gave the garbage collector millions of objects to move and mark. Not typed
- * arrays: those are outside V8's heap, whose size tells a node that it is low on memory.
+ * A block of key records, stored by column. Using objects for each record and its current version would cost
+ * 90 more bytes per key and give the garbage collector millions of objects to trace. Typed arrays are avoided
+ * because they live outside V8's heap, which is what the low-memory check measures.
  */
 export class RecordBlock {
   readonly numbers = new Array<number>(BLOCK_RECORDS * NUMBERS).fill(0);
@@ -69,7 +69,7 @@ export class KeyRecord {
     return this.#block.values[this.#row] !== undefined;
   }
 
-  /** The current version; undefined when the key is deleted. */
+  /** Returns the current version, or undefined if the key is deleted. */
   current(source: ValueSource): Entry | undefined {
     const value = this.#block.values[this.#row];
     if (value === undefined) return undefined;
@@ -125,7 +125,7 @@ export class KeyRecord {
     return this.#block.older[this.#row];
   }
 
-  /** Applies the key's next change, undefined for a delete, with the digest of the new version. */
+  /** Applies the key's next change and stores the new version's digest. `entry` is undefined for a delete. */
   change(seq: number, revision: number, entry: Entry | undefined, hashA: number, hashB: number): void {
     const { numbers, values, users, largeLeases } = this.#block;
     const at = this.#row * NUMBERS;
@@ -149,7 +149,7 @@ export class KeyRecord {
     else this.older.push(this.revision, seq);
   }
 
-  /** Forgets the oldest of the older versions and returns its seq; undefined when there is none. */
+  /** Drops the oldest superseded version and returns its sequence number, or undefined if there is none. */
   forgetOldest(): number | undefined {
     const { older } = this;
     const seq = older?.forgetOldest();

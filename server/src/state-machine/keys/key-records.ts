@@ -16,7 +16,7 @@ export class KeyRecords {
     return id === undefined ? undefined : this.at(id);
   }
 
-  /** The record of that id. */
+  /** Returns the record with the given ID. */
   at(id: number): KeyRecord {
     const block = this.#blocks[Math.floor(id / BLOCK_RECORDS)];
     invariant(block !== undefined, `there is no record ${id}`);

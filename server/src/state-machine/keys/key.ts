@@ -6,17 +6,17 @@ import { SEQUENTIAL_DIGITS } from "../limits.js";
  */
 export type Key = string;
 
-/** The first key of the subtree below `key`: everything from here to `subtreeEnd(key)` is below it. */
+/** Returns the inclusive lower bound of the keys below `key`. `subtreeEnd` returns the upper bound. */
 export function subtreeStart(key: Key): Key {
   return `${key}/`;
 }
 
-/** The first key past the subtree below `key`: "0" is the byte after "/". */
+/** Returns the exclusive upper bound of the keys below `key`. "0" is the byte after "/". */
 export function subtreeEnd(key: Key): Key {
   return `${key}0`;
 }
 
-/** The key as messages show it: decoded, if its bytes are valid UTF-8. */
+/** Formats a key for messages, decoding it if it is valid UTF-8. */
 export function shownKey(key: Key): string {
   // `escape` writes bytes from 0x80 on as %XX, and is fast enough for a key of a megabyte.
   const escaped = escape(key);
@@ -27,12 +27,12 @@ export function shownKey(key: Key): string {
   }
 }
 
-/** The key of a sequential put of `prefix` made at `revision`. */
+/** Returns the key that a sequential put under `prefix` creates at `revision`. */
 export function sequentialKey(prefix: Key, revision: number): Key {
   return `${prefix}/${String(revision).padStart(SEQUENTIAL_DIGITS, "0")}`;
 }
 
-/** No sequential key of `prefix` sorts after this one. */
+/** Returns an upper bound for the sequential keys under `prefix`. */
 export function lastSequentialKey(prefix: Key): Key {
   return `${prefix}/${"9".repeat(SEQUENTIAL_DIGITS)}`;
 }

@@ -20,7 +20,10 @@ import { UserNames } from "./user-names.js";
 import type { Value } from "./value.js";
 import { Versions } from "./versions.js";
 
-/** Bytes that a retained version counts towards the store's space; a delete is a version without a value. */
+/**
+ * Returns the bytes that a retained version counts towards the store's size. A delete counts as a version
+ * without a value.
+ */
 export function versionBytes(key: Key, valueBytes = 0): number {
   return key.length + valueBytes + VERSION_OVERHEAD_BYTES;
 }
@@ -32,14 +35,13 @@ interface KeyOnLease {
 }
 
 /**
- * The flat multi-version store. Current versions are in memory, except for large values; these and older
- * versions are found by their seq, in the change log or through the history reader. Two indexes are kept in
- * key order, of the keys that exist and of the deleted ones whose history is retained, so that current reads
- * never wade through deleted keys.
+ * The flat multi-version store. Current versions are in memory, except for large values. Large values and
+ * older versions are looked up by sequence number, in the change log or through the history reader. Live keys
+ * and deleted keys with retained history have separate sorted indexes, so current reads never scan deleted
+ * keys.
  *
- * Retained are the current versions, and every version or delete that was superseded, or made, at or after
- * the compacted revision. So a read at the compacted revision works, and every change from it on can still be
- * streamed.
+ * The store retains all current versions, plus every version superseded and every delete made at or after the
+ * compacted revision. Reads at the compacted revision therefore work, and watches can start from it.
  */
 export class Mvcc {
   readonly live = new OrderedKeys();
@@ -55,7 +57,7 @@ export class Mvcc {
   #revision = 0;
   #compactedRevision = 0;
   #lastSeq = 0;
-  // Whether the command being applied has changed something, and so has its revision already.
+  // Whether the current command has made a change, and so has already incremented the revision.
   #changed = false;
   // The user its changes are attributed to, "" for none.
   #user = "";
@@ -75,7 +77,7 @@ export class Mvcc {
     this.#hash = hash;
   }
 
-  /** The current revision. During a command it is the command's own, from its first change on. */
+  /** The current revision. It is incremented by the first change that a command makes. */
   get revision(): number {
     return this.#revision;
   }
@@ -92,7 +94,7 @@ export class Mvcc {
     return (this.#superseded.revisionAt(versions - 1) ?? Number.POSITIVE_INFINITY) + 1;
   }
 
-  /** Number of the last change. */
+  /** Sequence number of the last change. */
   get lastSeq(): number {
     return this.#lastSeq;
   }
@@ -102,7 +104,10 @@ export class Mvcc {
     return this.live.size + this.#superseded.size;
   }
 
-  /** The seq of the first change at or after a readable revision, even if it has yet to be made. */
+  /**
+   * Returns the sequence number of the first change at or after a readable revision. That change may not
+   * exist yet.
+   */
   firstSeqFrom(revision: number): number {
     return this.#revisions.firstSeqFrom(revision) ?? this.#lastSeq + 1;
   }
@@ -141,7 +146,7 @@ export class Mvcc {
     this.#user = this.#names.shared(user);
   }
 
-  /** The current entry of `key`. */
+  /** Returns the current entry of `key`. */
   get(key: Key): Entry | undefined {
     return this.#records.get(key)?.current(this.versions);
   }
@@ -157,8 +162,8 @@ export class Mvcc {
   }
 
   /**
-   * The entry of `key` as of `revision`, which must be readable.
-   * @throws Error when the history has lost the version.
+   * Returns the entry of `key` at `revision`, which must be readable.
+   * @throws Error if the version is missing from the history.
    */
   getAt(key: Key, revision: number): Entry | undefined {
     const record = this.#records.get(key);
@@ -169,9 +174,9 @@ export class Mvcc {
   }
 
   /**
-   * The retained changes of `key` from revision `from` to `to`, oldest first, without `previous`; fetched
-   * lazily.
-   * @throws Error when the history has lost a version.
+   * Lazily yields the retained changes of `key` from revision `from` to `to`, oldest first, without
+   * `previous`.
+   * @throws Error if a version is missing from the history.
    */
   *changesOf(key: Key, from: number, to: number): Generator<Change> {
     const record = this.#records.get(key);
@@ -194,7 +199,7 @@ export class Mvcc {
     return { ...this.versions.change(seq), previous: undefined };
   }
 
-  /** Writes a key; returns the entry before. At most one change of a key in one command. */
+  /** Writes a key and returns its previous entry. A command may change each key at most once. */
   put(key: Key, value: Value, lease: LeaseId): Entry | undefined {
     const revision = this.#raise();
     const known = this.#records.get(key);
@@ -213,8 +218,8 @@ export class Mvcc {
   }
 
   /**
-   * Begins a command that imports at a later revision. It must end by `raising` the store beyond it, because
-   * imported changes have revisions of their own, in any order.
+   * Starts an import command at a later revision. The command must finish by calling `raising` with a higher
+   * revision, because imported changes keep their original revisions, which may be in any order.
    */
   beginImport(revision: number): void {
     invariant(revision > this.#revision, `an import at revision ${revision}, after ${this.#revision}`);
@@ -223,7 +228,7 @@ export class Mvcc {
     this.#changeLog.skipTo(revision + 1);
   }
 
-  /** Writes an entry of another store as it is; returns the entry before. */
+  /** Writes an imported entry unchanged, and returns the key's previous entry. */
   import(entry: Entry): Entry | undefined {
     const known = this.#records.get(entry.key);
     const previous = known?.current(this.versions);
@@ -245,7 +250,10 @@ export class Mvcc {
     this.#liveBytes += versionBytes(key, value.length);
   }
 
-  /** Deletes a key; returns the entry before, undefined when there was none: then nothing changes. */
+  /**
+   * Deletes a key and returns its previous entry. Does nothing and returns undefined if the key does not
+   * exist.
+   */
   delete(key: Key): Entry | undefined {
     const record = this.#records.get(key);
     const previous = record?.current(this.versions);
@@ -263,10 +271,7 @@ export class Mvcc {
     return previous;
   }
 
-  /**
-   * Makes revisions below `revision` unreadable, in a step for each thousand or so of the versions that it
-   * forgets.
-   */
+  /** Compacts the revisions below `revision`, yielding after about every thousand versions. */
   *compacting(revision: number, budget: StepBudget): Steps<void> {
     invariant(revision > this.#compactedRevision && revision <= this.#revision, `compaction at ${revision}`);
     this.#compactedRevision = revision;
@@ -304,9 +309,9 @@ export class Mvcc {
   }
 
   /**
-   * Restores the retained changes of a saved state, in seq order and in steps, then sets the given revisions.
-   * Changes from the compacted revision on enter the change log as far as it has room. Returns the keys that
-   * are on leases.
+   * Incrementally restores a saved state's retained changes in sequence order, then sets the given revisions.
+   * Changes at or after the compacted revision are added to the change log, up to its capacity. Returns the
+   * keys that are attached to leases.
    */
   *restoring(
     changes: Iterable<ImageChange>,
@@ -315,7 +320,7 @@ export class Mvcc {
   ): Generator<undefined, Iterable<KeyOnLease>> {
     let firstRevision = Math.max(1, compactedRevision);
     let logging = false;
-    // Ids of the records whose keys were attached to a lease, if only for a while.
+    // IDs of the records whose keys were attached to a lease at any point.
     const onLease = new Set<number>();
     for (const change of changes) {
       // Charge each KiB of a value as one small change, which takes about as long.
@@ -371,8 +376,8 @@ export class Mvcc {
   }
 
   /**
-   * Restores one change, except in the indexes. Adds its record's id to `onLease` if the key is attached to a
-   * lease. Returns the entry before.
+   * Restores one change without updating the indexes, and returns the previous entry. Adds the record's ID to
+   * `onLease` if the key is attached to a lease.
    */
   #restoreChange(
     { key, seq, revision, entry, summary }: ImageChange,
@@ -391,7 +396,7 @@ export class Mvcc {
     return previous;
   }
 
-  /** The current version of a key becomes history at `revision`. */
+  /** Marks a key's current version as superseded at `revision`. */
   #supersede(revision: number, record: KeyRecord, version: Entry): void {
     const bytes = versionBytes(record.key, valueLength(version));
     this.#liveBytes -= bytes;
@@ -400,7 +405,7 @@ export class Mvcc {
   }
 
   /**
-   * A delete counts as history at once: it never needs to be kept longer than the version that it deleted.
+   * Queues a tombstone for compaction immediately, because it need not outlive the version that it deleted.
    */
   #bury(revision: number, record: KeyRecord): void {
     this.#end(revision, record, versionBytes(record.key));
@@ -422,7 +427,7 @@ export class Mvcc {
     return this.#revision;
   }
 
-  /** Records the next change of a key, whose last one is already superseded. */
+  /** Records a key's next change. Its previous version must already be marked as superseded. */
   #change(record: KeyRecord, revision: number, entry: Entry | undefined, previous: Entry | undefined): void {
     this.#lastSeq += 1;
     const seq = this.#lastSeq;

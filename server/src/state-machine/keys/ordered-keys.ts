@@ -7,7 +7,10 @@ import type { Key } from "./key.js";
  * round period.
  */
 const SAMPLE_STRIDE = 61;
-/** Samples per part: a part has some 8,000 keys, which are sorted within some milliseconds. */
+/**
+ * Number of samples per partition. A partition then has about 8,000 keys, which take a few milliseconds to
+ * sort.
+ */
 const SAMPLES_PER_PART = 128;
 /**
  * Number of keys per chunk in a bulk load. Chunks are not filled completely, or the first insertion would
@@ -16,8 +19,8 @@ const SAMPLES_PER_PART = 128;
 const FILLED_CHUNK_KEYS = (ORDERED_CHUNK_KEYS_MAX * 3) / 4;
 
 /**
- * A sorted set of keys, as a list of sorted chunks. A B-tree of two levels: with a million keys a chunk is
- * found by some 12 comparisons and searched by 9, and inserting moves a few hundred references.
+ * A sorted set of keys, stored as a list of sorted chunks (a two-level B-tree). With a million keys, finding
+ * a chunk takes about 12 comparisons, searching it takes 9, and an insert moves a few hundred references.
  */
 export class OrderedKeys {
   // Invariant: no chunk is empty, and #firsts[i] is the first key of #chunks[i].
@@ -66,8 +69,8 @@ export class OrderedKeys {
    * Fills the empty set with distinct `keys`, in steps. Takes a third of the time of adding them one by one.
    */
   *filling(keys: readonly Key[], budget: StepBudget): Generator<undefined, void> {
-    // Sorted in parts, divided by a sample of the keys: sorting a million at once would stop the node for
-    // half a second.
+    // Partition the keys by sampling and sort each partition separately. Sorting a million keys at once would
+    // block the node for half a second.
     const few: Key[] = [];
     for (let at = 0; at < keys.length; at += SAMPLE_STRIDE) few.push(keys[at] ?? "");
     const firsts = few.sort().filter((_, at) => at % SAMPLES_PER_PART === 0);
@@ -115,8 +118,8 @@ export class OrderedKeys {
   }
 
   /**
-   * How many keys k there are with from <= k < to; "" for `to` is no end. Costs a step for each chunk
-   * between.
+   * Counts the keys k with from <= k < to. An empty `to` means no upper bound. Takes time linear in the
+   * number of chunks spanned.
    */
   count(from: Key, to: Key): number {
     if (to !== "" && to <= from) return 0;
@@ -131,14 +134,14 @@ export class OrderedKeys {
     return count + (to === "" ? last.length : lowerBound(last, to));
   }
 
-  /** A cursor on the first key at or after `from`. Any change of the set invalidates it. */
+  /** Returns a cursor at the first key at or after `from`. Modifying the set invalidates it. */
   seek(from: Key): OrderedCursor {
     const cursor = new OrderedCursor(this);
     cursor.seek(from);
     return cursor;
   }
 
-  /** All keys from `from` on, in order. Any change of the set ends the walk. */
+  /** Yields the keys in order, starting at `from`. Modifying the set invalidates the iteration. */
   *from(from: Key): Generator<Key, void, undefined> {
     const cursor = this.seek(from);
     for (let key = cursor.key; key !== undefined; key = cursor.key) {
@@ -147,7 +150,7 @@ export class OrderedKeys {
     }
   }
 
-  /** The first key at or after `from`; undefined when there is none. */
+  /** Returns the first key at or after `from`, or undefined if there is none. */
   ceiling(from: Key): Key | undefined {
     const at = this.#chunkOf(from);
     const chunk = this.#chunks[at];
@@ -155,17 +158,17 @@ export class OrderedKeys {
     return chunk[lowerBound(chunk, from)] ?? this.#firsts[at + 1];
   }
 
-  /** For cursors: the number of the chunk in which `key` is or belongs, 0 when the set is empty. */
+  /** Returns the index of the chunk where `key` belongs, or 0 if the set is empty. Used by cursors. */
   chunkFor(key: Key): number {
     return this.#chunkOf(key);
   }
 
-  /** For cursors: the chunk of that number. */
+  /** Returns the chunk at the given index. Used by cursors. */
   chunk(at: number): readonly Key[] | undefined {
     return this.#chunks[at];
   }
 
-  /** The last chunk whose first key is at or before `key`, or the first chunk. */
+  /** Returns the index of the last chunk whose first key is at or before `key`, or 0 if there is none. */
   #chunkOf(key: Key): number {
     const firsts = this.#firsts;
     const hint = this.#hint;
@@ -191,7 +194,7 @@ export class OrderedCursor {
   #at = 0;
   #chunk: readonly Key[] = [];
   #offset = 0;
-  /** The key it is on; undefined past the last one. */
+  /** The current key, or undefined once the cursor is exhausted. */
   key: Key | undefined;
 
   constructor(keys: OrderedKeys) {
@@ -234,7 +237,10 @@ function lowerBound(chunk: readonly Key[], key: Key): number {
   return low;
 }
 
-/** Index of the last of the sorted `firsts` that is at or before `key`; -1 when all are after it. */
+/**
+ * Returns the index of the last key in the sorted `firsts` that is at or before `key`, or -1 if there is
+ * none.
+ */
 function lastUpTo(firsts: readonly Key[], key: Key): number {
   let low = 0;
   let high = firsts.length;

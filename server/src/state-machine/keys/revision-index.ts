@@ -1,6 +1,6 @@
 /**
- * The seq of the first change of each readable revision. Most revisions have one change, so it stores only
- * the revisions at which the difference between seq and revision changes.
+ * Maps each readable revision to the sequence number of its first change. Most revisions have one change, so
+ * only the revisions at which `seq - revision` changes are stored.
  */
 export class RevisionIndex {
   readonly #revisions: number[] = [];
@@ -16,7 +16,9 @@ export class RevisionIndex {
     this.#offsets.push(seq - revision);
   }
 
-  /** The seq of the first change at or after `revision`; undefined if there is none. */
+  /**
+   * Returns the sequence number of the first change at or after `revision`, or undefined if there is none.
+   */
   firstSeqFrom(revision: number): number | undefined {
     const [first] = this.#revisions;
     if (first === undefined || revision > this.#lastRevision) return undefined;
@@ -30,7 +32,7 @@ export class RevisionIndex {
     this.#offsets.splice(0, count);
   }
 
-  /** The position of the last stored revision that is not above this one, or 0. */
+  /** Returns the position of the last stored revision at or below `revision`, or 0 if there is none. */
   #positionOf(revision: number): number {
     let [low, high] = [1, this.#revisions.length];
     while (low < high) {

@@ -4,7 +4,7 @@ import { attributed, type Entry } from "./entry.js";
 import type { Key } from "./key.js";
 import type { Value } from "./value.js";
 
-/** Reads the value that a change put. */
+/** Reads the value written by a change. */
 export interface ValueSource {
   value(seq: number): Value;
 }
@@ -49,17 +49,17 @@ export function staysInStorage(key: Key, length: number, inlineBytesMax: number)
   return length > inlineBytesMax && !isAuthKey(key);
 }
 
-/** Bytes of an entry's value, without reading it; 0 for no entry. */
+/** Returns the size of an entry's value without reading it, or 0 if there is no entry. */
 export function valueLength(entry: Entry | undefined): number {
   return entry instanceof StoredEntry ? entry.valueLength : (entry?.value.length ?? 0);
 }
 
-/** The entry with its value in memory. */
+/** Returns the entry with its value loaded into memory. */
 export function loaded(entry: Entry): Entry {
   return entry instanceof StoredEntry ? withValue(entry, entry.value) : entry;
 }
 
-/** A plain copy of an entry, with another value. */
+/** Returns a plain copy of an entry with a different value. */
 export function withValue(entry: Entry, value: Value): Entry {
   const { key, createRevision, modRevision, version, lease, user = "" } = entry;
   return attributed({ key, value, createRevision, modRevision, version, lease }, user);

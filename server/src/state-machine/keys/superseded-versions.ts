@@ -9,15 +9,15 @@ class Block {
 }
 
 /**
- * The versions that stopped being current, in that order. Compaction takes them from the front, so it only
- * visits what it forgets. They are in blocks, since there may be many millions, and an array of these is
- * moved as a whole when it grows.
+ * A queue of versions in the order in which they were superseded. Compaction pops from the front, so it
+ * visits only the versions that it removes. The queue is split into blocks, because a single array with
+ * millions of items would be copied whenever it grew.
  */
 export class SupersededVersions {
   // Invariant: all blocks but the last are full; items of the first one before #head were taken.
   #blocks: Block[] = [new Block()];
   #head = 0;
-  /** Bytes of the version that was taken last. */
+  /** Size in bytes of the most recently dequeued version. */
   takenBytes = 0;
   /** The number of queued versions. */
   size = 0;

@@ -1,16 +1,16 @@
-/** Maximum number of names kept. Beyond it all are forgotten, and later versions get new strings. */
+/** Maximum number of interned names. The table is cleared when it is full. */
 const NAMES_MAX = 10_000;
 
 /** Keeps one string per user name, so that a million versions by the same user share it. */
 export class UserNames {
   readonly #names = new Map<string, string>();
 
-  /** How many names it remembers. */
+  /** Number of interned names. */
   get count(): number {
     return this.#names.size;
   }
 
-  /** The shared string for this name. */
+  /** Returns the interned string for a name. */
   shared(name: string): string {
     if (name === "") return "";
     const known = this.#names.get(name);

@@ -5,7 +5,7 @@
  */
 export type Value = string | Uint8Array;
 
-/** Compares two values byte by byte: returns a number below 0, 0 or one above. */
+/** Compares two values bytewise. Returns a negative number, zero or a positive number. */
 export function compareValues(left: Value, right: Value): number {
   const length = Math.min(left.length, right.length);
   for (let at = 0; at < length; at += 1) {

@@ -25,12 +25,12 @@ export class Versions implements ValueSource {
     this.#budget = budget;
   }
 
-  /** @throws Error when the history has lost the change. */
+  /** @throws Error if the change is missing from the history. */
   change(seq: number): Change {
     return this.#changeLog.bySeq(seq) ?? this.#counted(seq, this.#history.change(seq));
   }
 
-  /** The entry of a change. A large value is read only when it is used. */
+  /** Returns the entry written by a change. Large values are loaded lazily. */
   entry(seq: number): Entry | undefined {
     if (this.#history.summarized === undefined || this.#changeLog.bySeq(seq)) return this.change(seq).entry;
     const { entry, summary } = this.#counted(seq, this.#history.summarized(seq));

@@ -44,7 +44,7 @@ export class LeaseAliases {
     if (typeof id === "string") this.#pairs.delete(`${leaseAliasOf(id)}/${id}`);
   }
 
-  /** The id that an alias stands for; any other id is returned as it is. */
+  /** Resolves an alias to its lease ID. Any other ID is returned unchanged. */
   resolve(id: LeaseId): LeaseId {
     if (this.#pairs.size === 0 || typeof id !== "number" || id < ALIAS_MIN || this.#exists(id)) return id;
     const prefix = `${id}/`;
@@ -53,7 +53,7 @@ export class LeaseAliases {
     return isUnique ? leaseIdOf(BigInt(first.slice(prefix.length))) : id;
   }
 
-  /** A command with ids in place of aliases. */
+  /** Returns the command with its lease aliases resolved to IDs. */
   resolveIn<Body extends CommandBody | TxnOperation>(body: Body): Body {
     if (this.#pairs.size === 0) return body;
     if (body.kind === "put" || body.kind === "revoke") {

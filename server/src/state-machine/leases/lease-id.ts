@@ -8,22 +8,25 @@ export type LeaseId = number | `${bigint}`;
 
 const NUMBER_MAX = BigInt(Number.MAX_SAFE_INTEGER);
 
-/** The id that a 64-bit field holds. */
+/** Converts a 64-bit wire value to a lease ID. */
 export function leaseIdOf(value: bigint): LeaseId {
   return value >= 0n && value <= NUMBER_MAX ? Number(value) : `${value}`;
 }
 
-/** An id for a 64-bit field of a response. The writer accepts numbers, which saves a bigint for most ids. */
+/**
+ * Converts a lease ID for a 64-bit response field. The encoder accepts numbers, which avoids allocating a
+ * bigint for most IDs.
+ */
 export function leaseIdField(id: LeaseId): number | bigint {
   return typeof id === "number" ? id : BigInt(id);
 }
 
-/** An id as etcd clients write it in the key of a lock: in hexadecimal, with a sign if it is negative. */
+/** Formats a lease ID as etcd clients do in lock keys: in hexadecimal, with a sign if it is negative. */
 export function leaseIdHex(id: LeaseId): string {
   return leaseIdField(id).toString(16);
 }
 
-/** Negative if `left` is the smaller signed integer, 0 if the ids are equal. */
+/** Compares two lease IDs as signed integers. */
 export function compareLeaseIds(left: LeaseId, right: LeaseId): number {
   return Number(BigInt(left) - BigInt(right));
 }

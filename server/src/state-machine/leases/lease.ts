@@ -160,12 +160,12 @@ export class LeaseTable {
     return this.#leases.get(id);
   }
 
-  /** In no particular order; see {@link IdTable.values}. */
+  /** Iterates over all leases in no particular order. See {@link IdTable.values}. */
   all(): Iterable<Lease> {
     return this.#leases.values();
   }
 
-  /** Up to `max` leases with an id above `id`, in the order of their ids; negative ids come last. */
+  /** Returns up to `max` leases after `id`, in ID order. Negative IDs sort last. */
   after(id: LeaseId, max: number): Lease[] {
     const found: Lease[] = [];
     for (const key of this.#ids.from(`${idKey(id)}\0`)) {
@@ -197,8 +197,8 @@ export class LeaseTable {
   }
 
   /**
-   * Creates a lease. INVALID_ARGUMENT for a bad TTL or id, LEASE_EXISTS for an id in use, LEASES_EXCEEDED
-   * when the maximum is reached.
+   * Creates a lease. Fails with INVALID_ARGUMENT for a bad TTL or ID, LEASE_EXISTS if the ID is in use, and
+   * LEASES_EXCEEDED at the lease limit.
    */
   grant(command: Grant, index: number, user = ""): Lease | ErrorResult {
     const { ttlMs, lease: wished, session, restored } = command;
@@ -239,7 +239,7 @@ export class LeaseTable {
     return lease;
   }
 
-  /** Why these leases cannot all be imported; undefined if they can. */
+  /** Returns an error unless all of these leases can be imported. */
   checkImport(leases: readonly ImportedLease[]): ErrorResult | undefined {
     let added = 0;
     for (const { id, ttlMs } of leases) {
@@ -287,7 +287,7 @@ export class LeaseTable {
     this.#removed.push(lease.id);
   }
 
-  /** Moves a key from the lease it had to the one it gets; 0 for none. */
+  /** Moves a key from lease `from` to lease `to`. 0 means no lease. */
   move(key: Key, from: LeaseId, to: LeaseId): void {
     if (from === to) return;
     if (from !== 0) this.#leases.get(from)?.attached?.delete(key);
@@ -339,7 +339,7 @@ export class LeaseTable {
     return this.#dirty.length + this.#removed.length;
   }
 
-  /** The records that changed and the ids that ended since the last call. */
+  /** Returns the leases that changed and the IDs of those removed since the last call. */
   takeDelta(): { changed: LeaseImage[]; removed: LeaseId[] } {
     const changed: LeaseImage[] = [];
     for (const lease of this.#dirty) {
@@ -354,8 +354,8 @@ export class LeaseTable {
   }
 
   /**
-   * Restores the leases of a saved state, in steps, with results that share `entries`. Their keys are
-   * attached afterwards.
+   * Incrementally restores the leases of a saved state. Their stored results share entry objects through
+   * `entries`. Keys are attached afterwards.
    */
   *restoring(
     images: Iterable<LeaseImage>,
@@ -446,7 +446,7 @@ export class LeaseTable {
   }
 }
 
-/** An id as a key that sorts as the ids do when they are read as unsigned. */
+/** Converts a lease ID to a key that sorts in unsigned numeric order. */
 function idKey(id: LeaseId): Key {
   return String(typeof id === "number" ? id : BigInt.asUintN(64, BigInt(id))).padStart(ID_DIGITS, "0");
 }

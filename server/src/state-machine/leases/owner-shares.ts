@@ -8,7 +8,10 @@ interface OwnerShare {
 
 const none: Readonly<OwnerShare> = { leases: 0, resultBytes: 0 };
 
-/** Counts the leases and bytes of results of each user. Derived from the leases, not state of its own. */
+/**
+ * Tracks each user's lease count and stored result bytes. These totals are derived from the leases and are
+ * not persisted.
+ */
 export class OwnerShares {
   readonly #shares = new Map<string, OwnerShare>();
 

@@ -3,10 +3,7 @@ import { isWithdrawn } from "../mutation-withdrawal.js";
 import type { Result } from "../results/result.js";
 import { resultBytes } from "../results/result-bytes.js";
 
-/**
- * What a session remembers so that each of its mutations is applied once: the results its client may still
- * ask for.
- */
+/** A session's deduplication state: the results of the mutations that its client may still retry or query. */
 export class Session {
   /** Results of mutations by sequence; all at or above `lowestPending`. */
   readonly results = new Map<number, Result>();
@@ -15,7 +12,7 @@ export class Session {
   // Invariant: the sum of resultBytes over the results kept.
   #resultBytes = 0;
 
-  /** The lowest sequence whose result is kept. Never falls. */
+  /** The lowest sequence number whose result is retained. Never decreases. */
   get lowestPending(): number {
     return this.#lowestPending;
   }
@@ -34,8 +31,8 @@ export class Session {
   }
 
   /**
-   * Which limit on kept results the session has reached; undefined when there is room. `resultBytesMax` 0
-   * means no byte limit.
+   * Describes the limit on stored results that the session has reached, or returns undefined if there is
+   * none. A `resultBytesMax` of 0 means no byte limit.
    */
   fullness(resultBytesMax: number): string | undefined {
     if (this.results.size >= SESSION_RESULTS_MAX) return `${SESSION_RESULTS_MAX} results`;
@@ -44,7 +41,7 @@ export class Session {
     return undefined;
   }
 
-  /** Keeps a result. */
+  /** Stores the result of the mutation with this sequence number. */
   keep(sequence: number, result: Result): void {
     this.results.set(sequence, result);
     if (sequence > this.#highestExecuted && !isWithdrawn(result)) this.#highestExecuted = sequence;
@@ -52,8 +49,8 @@ export class Session {
   }
 
   /**
-   * Raises the lowest pending sequence and forgets the results below it, telling `forget` of each. Costs a
-   * step for each sequence passed, or for each result kept, whichever is less.
+   * Advances the lowest pending sequence number and drops the results below it, calling `forget` for each.
+   * The cost is linear in the distance advanced or the number of stored results, whichever is smaller.
    */
   acknowledge(lowestPending: number, forget: (sequence: number, result: Result) => void): void {
     const from = this.#lowestPending;

@@ -13,8 +13,8 @@ export interface ChildCount {
 }
 
 /**
- * Counts direct children of `parent` as of a readable revision, visiting up to `visitsMax` keys: from the
- * beginning, or from where the previous part ended.
+ * Counts the direct children of `parent` at a readable revision, visiting at most `visitsMax` keys. Can
+ * resume where a previous call stopped.
  */
 export function countChildren(
   mvcc: Mvcc,

@@ -64,7 +64,7 @@ class Children {
   readonly #cursor: KeyCursor;
   readonly #directory: Key;
   readonly #end: Key;
-  // Names below this one are done: they were returned, or belong to an earlier page.
+  // Names that sort before this one have already been returned, in this page or an earlier one.
   #lowest: string;
   #atLeaf = false;
   /**
@@ -105,8 +105,8 @@ class Children {
           cursor.next();
           this.#atLeaf = isPastSubtree(cursor.key, key);
         }
-        // Returns the store's own string if there is one: looking it up and encoding it takes a fraction of
-        // the time.
+        // Prefer the store's existing string, which is much faster to look up and encode than a newly built
+        // one.
         return hidden === undefined && end < 0 ? key : this.#directory + (hidden ?? name);
       }
       cursor.seek(subtreeEnd(this.#directory + name));
@@ -149,7 +149,7 @@ function isPastSubtree(next: Key | undefined, key: Key): boolean {
   return next.charCodeAt(key.length) > SLASH;
 }
 
-/** How many direct children `key` has, counted in steps. */
+/** Counts the direct children of `key` incrementally. */
 function* countingChildren(mvcc: Mvcc, key: Key, revision: number, budget: StepBudget): Steps<number> {
   let count = 0;
   let from: Key | undefined;

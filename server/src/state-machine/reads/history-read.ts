@@ -15,8 +15,9 @@ export interface HistoryRange {
 }
 
 /**
- * The changes of one key, oldest first, without `previous`. They are fetched lazily: iterate before the store
- * changes again. COMPACTED when part of the range is compacted, FUTURE_REVISION when it ends in the future.
+ * Returns a key's changes, oldest first, without `previous`. They are fetched lazily, so iterate before the
+ * store changes again. Fails with COMPACTED if part of the range is compacted, or FUTURE_REVISION if it ends
+ * after the current revision.
  */
 export function readHistory(mvcc: Mvcc, { key, from, to }: HistoryRange): Iterable<Change> | ErrorResult {
   const last = to === 0 ? mvcc.revision : to;

@@ -12,15 +12,15 @@ import { nodeBytes } from "../results/result-bytes.js";
  */
 export type ReadPlace = "outsideLog" | "inLog";
 
-/** An entry as a range returns it. */
+/** Converts an entry to the form that a range read returns. */
 export function returned(entry: Entry, { keysOnly, defersValues }: Range, place: ReadPlace): Entry {
   if (keysOnly) return listed(entry);
   return place === "outsideLog" && defersValues !== true ? loaded(entry) : entry;
 }
 
 /**
- * The entries that a range returns. Outside the log, a page with `bytesMax` also ends after a few reads from
- * the storage, so that its caller can yield if the disk is slow.
+ * Collects the entries of a range read. For reads that are not part of a log entry, a page with `bytesMax`
+ * also ends after a few storage reads, so that the caller can yield if the disk is slow.
  */
 export class Page {
   readonly entries: RangeEntry[] = [];

@@ -11,8 +11,9 @@ import { readingChildren } from "./children-read.js";
 import { Page, type ReadPlace, returned } from "./page.js";
 
 /**
- * Whether `revision` can be read: INVALID_ARGUMENT below 0, COMPACTED below the compacted revision,
- * FUTURE_REVISION above the current one. 0 stands for the current one.
+ * Checks that `revision` is readable (0 means the current revision). Returns INVALID_ARGUMENT if it is
+ * negative, COMPACTED if it is below the compacted revision, and FUTURE_REVISION if it is above the current
+ * one.
  */
 export function checkRevision(mvcc: Mvcc, revision: number): ErrorResult | undefined {
   if (revision === 0) return undefined;
@@ -30,7 +31,10 @@ export function checkRevision(mvcc: Mvcc, revision: number): ErrorResult | undef
   return undefined;
 }
 
-/** Reads a range whose revision was checked: a single key at once, all others in steps. */
+/**
+ * Reads a range whose revision has been validated. A single key is read immediately, and other ranges
+ * incrementally.
+ */
 export function readRange(
   mvcc: Mvcc,
   range: Range,
@@ -90,12 +94,12 @@ function* readingFlat(
   return { kind: "range", revision: mvcc.revision, entries, more, count };
 }
 
-/** An entry as a flat range returns it. */
+/** Converts an entry to a result item of a flat range read. */
 function rangeEntry(entry: Entry, range: Range, place: ReadPlace): RangeEntry {
   return { key: entry.key, entry: returned(entry, range, place), childCount: 0 };
 }
 
-/** The keys that exist now in a range, in order, up to `max`. */
+/** Returns up to `max` existing keys of a range, in order. */
 export function keysIn(mvcc: Mvcc, range: KeyRange, max: number): Key[] {
   const keys: Key[] = [];
   for (const key of walkKeys(mvcc, range)) {

@@ -18,7 +18,7 @@ export interface Measured {
 /** The number of keys counted per batch, which takes a fraction of a millisecond. */
 const MEASURED_KEYS = 256;
 
-/** Counts the subtree of `root`, itself included, as it is now, in steps. */
+/** Incrementally measures the current subtree of `root`, including `root` itself. */
 export function* measuringSubtree(mvcc: Mvcc, root: Key, budget: StepBudget): Steps<Usage> {
   let keys = 0;
   let bytes = 0;
@@ -34,8 +34,8 @@ export function* measuringSubtree(mvcc: Mvcc, root: Key, budget: StepBudget): St
 }
 
 /**
- * Counts up to `keysMax` keys of the subtree of `root`, itself included, as of a readable revision: from the
- * beginning, or from where the previous part ended.
+ * Measures up to `keysMax` keys of the subtree of `root`, including `root` itself, at a readable revision.
+ * Can resume where a previous call stopped.
  */
 export function measureSubtree(
   mvcc: Mvcc,

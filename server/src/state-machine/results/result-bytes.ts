@@ -88,7 +88,7 @@ function cutEntry(entry: Entry, byteBudget: ByteBudget): Entry {
   return take(byteBudget, entryBytes(entry)) ? entry : omitted(entry);
 }
 
-/** The entry without its value, and marked as such. */
+/** Returns the entry with its value removed and marked as omitted. */
 export function omitted(entry: Entry): Entry {
   return valueLength(entry) === 0 ? entry : { ...withValue(entry, ""), valueOmitted: true };
 }

@@ -6,7 +6,7 @@ import type { Steps } from "../steps.js";
 import type { RangeEntry, Result } from "./result.js";
 import { type ByteBudget, omitted } from "./result-bytes.js";
 
-/** Bytes of the values in a result that are still in the storage. */
+/** Returns the total size of a result's values that have not been loaded from storage. */
 export function storedBytes(result: Result): number {
   switch (result.kind) {
     case "put":

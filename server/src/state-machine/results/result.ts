@@ -12,7 +12,7 @@ export type Result =
   | GrantResult
   | DoneResult;
 
-/** The error codes of the state machine's refusals. Nothing was changed. */
+/** The error codes that the state machine returns. A rejected command changes nothing. */
 export const refusalCodes = [
   "INVALID_ARGUMENT",
   "LEASE_NOT_FOUND",
@@ -33,7 +33,7 @@ export const refusalCodes = [
   "OVERLOADED",
 ] as const;
 
-/** Why the state machine refused. */
+/** An error code returned by the state machine. */
 export type RefusalCode = (typeof refusalCodes)[number];
 
 export interface ErrorResult {
@@ -56,7 +56,7 @@ export interface DeleteResult {
   readonly kind: "delete";
   readonly revision: number;
   readonly deleted: number;
-  /** The entries deleted, when asked for. */
+  /** The deleted entries, if they were requested. */
   readonly previous: readonly Entry[];
 }
 
@@ -101,7 +101,7 @@ export interface GrantResult {
   readonly ttlMs: number;
 }
 
-/** The result of every other command. */
+/** The result of commands that have no specific result type. */
 export interface DoneResult {
   readonly kind: "done";
   readonly revision: number;

@@ -1,8 +1,8 @@
 import { Digest, LIMITS_TAG, type StateHash } from "../hash.js";
 
 /**
- * Limits that every node must apply alike, so they are part of the state and set through the log, not read
- * from a node's own options. 0 for none, for example while some member's version does not know them.
+ * Limits that all nodes must enforce identically, and that are therefore replicated through the log instead
+ * of read from local options. 0 means no limit, for example while a member's version does not support it.
  */
 export interface Limits {
   /** Maximum bytes of everything retained, history included. */
@@ -44,7 +44,7 @@ export class AgreedLimits {
     this.#changed = true;
   }
 
-  /** The limits if they were set since the last call. */
+  /** Returns the limits if they have been set since the last call. */
   takeChanged(): Limits | undefined {
     if (!this.#changed) return undefined;
     this.#changed = false;
@@ -58,7 +58,7 @@ export class AgreedLimits {
   }
 
   /**
-   * Digests the limits; false if there are none: they are then left out, so that states from before limits
+   * Feeds the limits to the digest. Returns false if none are set, so that states created before limits
    * existed keep their hash.
    */
   #feed(): boolean {

@@ -5,7 +5,7 @@ import { refuse } from "../results/refusal.js";
 import type { ErrorResult } from "../results/result.js";
 import type { Limits } from "./agreed-limits.js";
 
-/** The limits after an alarm was raised or cleared. */
+/** Returns the limits with an alarm raised or cleared. */
 export function withAlarm(
   { alarms = [], ...limits }: Limits,
   { member, isRaised }: SetAlarm,

@@ -85,7 +85,7 @@ describe("quotas of subtrees", () => {
     expect(t.run(txn([], [put("/x"), put("/a/3")]))).toMatchObject(exceeded);
     expect(t.machine.revision).toBe(revision);
     expect(t.text("/x")).toBeUndefined();
-    // Two deletes of one key free it once.
+    // A key covered by two deletes frees its quota only once.
     const overlapping = txn([], [del("/a/1"), del("/a/1", { end: "/a/2" }), put("/a/3"), put("/a/4")]);
     expect(t.run(overlapping)).toMatchObject(exceeded);
     expect(t.run(txn([], [put("/a/3"), del("/a/1")]))).toMatchObject({ kind: "txn" });

@@ -5,7 +5,7 @@ import { refuse } from "../results/refusal.js";
 import type { ErrorResult } from "../results/result.js";
 import type { Steps } from "../steps.js";
 
-/** How much a subtree, that is a key and everything below it, may hold. */
+/** The limits on a subtree (a key and everything below it). */
 export interface Quota {
   /** The root of the subtree; "" for everything below "/". */
   readonly key: Key;
@@ -22,7 +22,7 @@ export interface Usage {
   readonly bytes: number;
 }
 
-/** A quota, and what its subtree holds now. */
+/** A quota and its subtree's current usage. */
 export interface QuotaUsage extends Quota, Usage {}
 
 /**
@@ -61,10 +61,7 @@ export class QuotaRecord implements QuotaUsage {
   }
 }
 
-/**
- * The quotas of subtrees. What the subtrees hold is kept up to date with every change, in O(depth) of the
- * key.
- */
+/** The subtree quotas. Their usage is updated on every change, in time proportional to the key's depth. */
 export class QuotaTable {
   readonly #quotas = new Map<Key, QuotaRecord>();
   readonly #hash: StateHash;
@@ -84,14 +81,14 @@ export class QuotaTable {
     return this.#quotas.get(key);
   }
 
-  /** All quotas, in key order. */
+  /** Returns all quotas, in key order. */
   all(): QuotaUsage[] {
     return [...this.#quotas.values()].sort((left, right) => (left.key < right.key ? -1 : 1));
   }
 
   /**
-   * Sets or replaces a quota; both maxima 0 remove it. `measure` counts the subtree. It may hold more than
-   * the quota allows: then it can only shrink.
+   * Sets or replaces a quota, or removes it if both limits are 0. `measure` computes the subtree's usage. A
+   * subtree that already exceeds its new quota can only shrink.
    */
   *setting(quota: Quota, measure: () => Steps<Usage>): Steps<ErrorResult | undefined> {
     const { key, keysMax, bytesMax } = quota;
@@ -116,7 +113,7 @@ export class QuotaTable {
     return undefined;
   }
 
-  /** The quotas of the subtrees that `key` is in, outermost first. */
+  /** Returns the quotas of the subtrees that contain `key`, outermost first. */
   enclosing(key: Key): QuotaRecord[] {
     const found: QuotaRecord[] = [];
     for (let slash = key.indexOf("/"); slash !== -1; slash = key.indexOf("/", slash + 1)) {
@@ -128,7 +125,7 @@ export class QuotaTable {
     return found;
   }
 
-  /** A change of `key` added `keys` (1, 0 or -1) and `bytes`. */
+  /** Updates the usage after a change to `key` that added `keys` keys (1, 0 or -1) and `bytes` bytes. */
   changed(key: Key, keys: number, bytes: number): void {
     for (const quota of this.enclosing(key)) {
       quota.keys += keys;
@@ -144,7 +141,7 @@ export class QuotaTable {
     return this.all().map(({ key, keysMax, bytesMax }) => ({ key, keysMax, bytesMax }));
   }
 
-  /** Restores the quotas of a saved state. What the subtrees hold is counted afterwards. */
+  /** Restores the quotas of a saved state. Their usage is computed afterwards. */
   restore(quotas: Iterable<Quota>): void {
     for (const quota of quotas) this.#add(new QuotaRecord(quota, { keys: 0, bytes: 0 }, this.#digest));
   }

@@ -17,12 +17,12 @@ import { growthStopped } from "./stopped-growth.js";
 const NO_RESERVE: Usage = { keys: 0, bytes: 0 };
 
 /**
- * Decides whether there is room for what a command writes, before anything of it is applied: in every subtree
- * with a quota that it writes to, and in the whole store.
+ * Checks a command against the subtree quotas and the store's space limit before any of it is applied.
  *
- * Invariant: no subtree grows beyond its quota, or at all while it exceeds it; no put makes the store exceed
- * its space limit. Only puts of empty values that ask for the reserve go further, and never beyond that.
- * Commands that only shrink always pass. A pure function of the state, so all nodes decide alike.
+ * Invariant: no subtree grows beyond its quota, or grows at all while over it, and no put takes the store
+ * over its space limit. The exception is empty-valued puts that request the reserve, which may use up to that
+ * reserve. Commands that only free space always pass. The check depends only on the state, so all nodes
+ * agree.
  */
 export class SpaceGuard {
   readonly #mvcc: Mvcc;
@@ -36,7 +36,7 @@ export class SpaceGuard {
     this.#limits = limits;
   }
 
-  /** Whether anything is limited at all. */
+  /** Whether any quota or space limit is in effect. */
   get isLimited(): boolean {
     return !this.#quotas.isEmpty || this.#limits.current.spaceBytesMax !== 0;
   }
@@ -70,7 +70,7 @@ export class SpaceGuard {
     usesReserve: boolean,
     budget: StepBudget,
   ): Steps<ErrorResult | undefined> {
-    // Without a put nothing grows.
+    // Only puts can increase usage.
     if (!writes.some(({ kind }) => kind === "put")) return undefined;
     const reserve = usesReserve && !writes.some(putsValue) ? RESERVE : NO_RESERVE;
     return (
@@ -131,7 +131,7 @@ export class SpaceGuard {
     );
   }
 
-  /** The key of a put, and how many keys and bytes the put adds. */
+  /** Returns a put's key, and the number of keys and bytes that it adds. */
   #effectOf(put: Put): { readonly key: Key; readonly keys: number; readonly bytes: number } {
     const key = this.#keyOf(put);
     const before = this.#mvcc.get(key);
@@ -154,7 +154,7 @@ export class SpaceGuard {
   }
 }
 
-/** The keys that a delete would delete now. */
+/** Yields the existing keys that a delete covers. */
 function* keysOf(mvcc: Mvcc, command: DeleteRange): Generator<Key> {
   for (const range of rangesOf(command)) yield* walkKeys(mvcc, range);
 }

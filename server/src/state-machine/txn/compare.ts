@@ -92,7 +92,10 @@ export class Comparer {
     );
   }
 
-  /** Whether a compare holds for one entry; undefined stands for a missing key. False beyond the limit. */
+  /**
+   * Evaluates a comparison for one entry, where undefined means a missing key. Returns false once the byte
+   * limit is exceeded.
+   */
   holdsFor(entry: Entry | undefined, compare: Compare): boolean {
     this.readBytes += comparedBytes(valueLength(entry), compare);
     return this.refusal === undefined && holdsFor(entry, compare);

@@ -10,10 +10,10 @@ export type TxnDefect =
   | { readonly kind: "duplicateKey"; readonly key: Key };
 
 /**
- * Checks a transaction by itself: that it keeps within `operationsMax`, does not nest too deep, and changes
- * no key twice. A transaction counts as many operations as the longest of its three lists has, plus those of
- * nested transactions. The two branches of one transaction exclude each other and may change the same keys;
- * deletes may overlap deletes.
+ * Validates a transaction without reading the state: it must stay within `operationsMax` and the nesting
+ * limit, and change no key twice. Its operation count is the length of the longest of its three lists, plus
+ * the counts of nested transactions. The two branches are mutually exclusive and may change the same keys,
+ * and deletes may overlap each other.
  */
 export function checkTxn(
   txn: Txn,
@@ -25,7 +25,7 @@ export function checkTxn(
   return key === undefined ? undefined : { kind: "duplicateKey", key };
 }
 
-/** A key that the transaction might change twice at one revision; undefined when there is none. */
+/** Returns a key that the transaction might change twice, or undefined if there is none. */
 export function duplicateKey(txn: Txn): Key | undefined {
   if (isPlain(txn.then) && isPlain(txn.otherwise)) return undefined;
   const then = writesOf(txn.then);
@@ -39,7 +39,10 @@ function tooDeep(txn: Txn, depthLeft: number): boolean {
   return txn.then.some(nested) || txn.otherwise.some(nested);
 }
 
-/** What is left of the budget: negative when it is overspent. */
+/**
+ * Subtracts a transaction's operation count from `budget`. A negative result means that the limit is
+ * exceeded.
+ */
 function spend(txn: Txn, budget: number): number {
   let left = budget - Math.max(txn.compares.length, txn.then.length, txn.otherwise.length);
   for (const operations of [txn.then, txn.otherwise]) {
@@ -52,8 +55,8 @@ function spend(txn: Txn, budget: number): number {
 }
 
 /**
- * Nothing nested, and either at most one write or only puts of different keys, as in most transactions:
- * nothing can overlap.
+ * Detects the common case in which writes cannot overlap: no nesting, and either at most one write or only
+ * puts of distinct keys.
  */
 function isPlain(operations: readonly TxnOperation[]): boolean {
   let writes = 0;
@@ -172,7 +175,7 @@ function deletedRanges(operation: DeleteRange): (readonly [Key, Key])[] {
   return operation.subtree ? [own, [subtreeStart(key), subtreeEnd(key)]] : [own];
 }
 
-/** The prefix whose sequential put could create `key`; undefined when there is none. */
+/** Returns the prefix under which a sequential put could create `key`, or undefined if there is none. */
 function sequencePrefix(key: Key): Key | undefined {
   const slash = key.length - SEQUENTIAL_DIGITS - 1;
   if (slash < 0 || key[slash] !== "/") return undefined;

@@ -5,7 +5,7 @@ export function isReadOnly(txn: Txn): boolean {
   return !has(txn, ({ kind }) => kind === "put" || kind === "delete");
 }
 
-/** Whether some branch of a transaction reads at a given revision. */
+/** Whether any branch of a transaction reads at an explicit revision. */
 export function readsPast(txn: Txn): boolean {
   return has(txn, (operation) => operation.kind === "range" && operation.revision !== 0);
 }

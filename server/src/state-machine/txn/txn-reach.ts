@@ -3,9 +3,9 @@ import { subtreeEnd, subtreeStart } from "../keys/key.js";
 import type { Mvcc } from "../keys/mvcc.js";
 
 /**
- * The maximum number of keys that the compares and reads of a transaction visit, in both branches: every node
- * visits them in one step, while nothing else is applied. This estimate itself is cheap, and need not count
- * beyond `max`.
+ * Returns an upper bound on the keys visited by a transaction's comparisons and reads, in both branches.
+ * Every node must visit them before it can apply anything else. The estimate is cheap, and may stop counting
+ * above `max`.
  */
 export function reachOf(mvcc: Mvcc, txn: Txn, max: number): number {
   let keys = 0;

@@ -14,9 +14,9 @@ import { Comparer, holds } from "./compare.js";
 import { duplicateKey } from "./txn-check.js";
 
 /**
- * Applies a transaction, in steps, but whole or not at all: every compare, nested ones included, is decided
- * on the state before it; then everything that can fail on the chosen path is checked; only then is it
- * applied, each operation seeing the ones before it.
+ * Applies a transaction incrementally but atomically. First, all comparisons, including nested ones, are
+ * evaluated against the initial state. Next, everything that could fail in the chosen branches is checked.
+ * Only then are the operations applied, each seeing the effects of the earlier ones.
  */
 export function* applyingTxn(
   mvcc: Mvcc,
@@ -131,7 +131,7 @@ class TxnRun {
     return undefined;
   }
 
-  /** What the transaction writes, in order. */
+  /** Returns the transaction's writes, in order. */
   writes(txn: Txn, into: (Put | DeleteRange)[] = []): readonly (Put | DeleteRange)[] {
     for (const operation of this.#branch(this.#decision(), txn)) {
       if (operation.kind === "txn") this.writes(operation, into);

@@ -15,7 +15,8 @@ export interface AdministratorClaim {
 }
 
 /**
- * The file `administrator.json` of a data directory: what `quorate auth regain` leaves for the next start.
+ * The file `administrator.json`, which `quorate auth regain` writes to the data directory for the node's next
+ * start.
  */
 export class ClaimFile {
   readonly path: string;
@@ -27,8 +28,9 @@ export class ClaimFile {
   }
 
   /**
-   * Undefined if there is none.
-   * @throws UnusableDataDirectory if it is no valid claim; errors of the operating system unchanged.
+   * Reads the file, or returns undefined if it does not exist. Operating system errors are rethrown
+   * unchanged.
+   * @throws UnusableDataDirectory if its content is invalid.
    */
   read(): AdministratorClaim | undefined {
     if (!existsSync(this.path)) return undefined;
@@ -38,12 +40,12 @@ export class ClaimFile {
     return claim;
   }
 
-  /** Durable when it returns. */
+  /** The change is durable when this returns. */
   write(claim: AdministratorClaim): void {
     writeDurably(this.path, `${JSON.stringify({ format: FORMAT, ...claim }, undefined, 2)}\n`);
   }
 
-  /** Durable when it returns. */
+  /** The change is durable when this returns. */
   remove(): void {
     rmSync(this.path, { force: true });
     syncDirectory(this.#directory);

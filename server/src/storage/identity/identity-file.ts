@@ -28,7 +28,7 @@ const standings: readonly unknown[] = [
   "disowned",
 ] satisfies MemberState[];
 
-/** One of the members that a cluster began with. */
+/** An initial member of a cluster. */
 export interface Founder {
   readonly id: number;
   readonly name: string;
@@ -51,7 +51,7 @@ export interface Identity {
    * Random hexadecimal IDs of the most recent starts, newest first. They distinguish copies of the directory.
    */
   readonly nonces: readonly string[];
-  /** The members that the cluster began with, when this is one of them; otherwise none. */
+  /** The cluster's initial members. Empty if this node joined later. */
   readonly founders: readonly Founder[];
 }
 
@@ -102,19 +102,21 @@ export class IdentityFile {
   }
 
   /**
-   * Durably marks the directory as one of the current format, so that older versions refuse it instead of
-   * finding no log that they know.
+   * Durably upgrades the directory's format marker, so that older versions refuse to start instead of
+   * concluding that the log is missing.
    */
   modernize(): void {
     if (this.exists && this.#parse().format < DATA_FORMAT) this.write(this.read());
   }
 
-  /** Durable when it returns. */
+  /** Writes the identity durably. */
   write(identity: Identity): void {
     writeDurably(this.#file, `${JSON.stringify({ format: DATA_FORMAT, ...identity }, undefined, 2)}\n`);
   }
 
-  /** For a directory that no longer belongs to a member; not durable by itself. */
+  /**
+   * Removes the identity file of a directory that no longer belongs to a member. Does not sync the removal.
+   */
   remove(): void {
     for (const file of [`${this.#file}.new`, this.#file]) rmSync(file, { force: true });
   }

@@ -19,7 +19,9 @@ export class KnownPeers {
   readonly #lives = new Map<number, string>();
   readonly #ips = new Map<number, string>();
 
-  /** @throws UnusableDataDirectory when the file cannot be read: what it said must not be forgotten. */
+  /**
+   * @throws UnusableDataDirectory if the file is unreadable, because ignoring its contents would be unsafe.
+   */
   constructor(file: string) {
     this.#file = file;
     if (!existsSync(file)) return;
@@ -72,7 +74,7 @@ export class KnownPeers {
     for (const [each, text] of lives) this.#lives.set(each, text);
   }
 
-  /** The IP address at which a member was last reached. */
+  /** Returns the IP address at which a member was last reached. */
   ipOf(id: number): string | undefined {
     return this.#ips.get(id);
   }
@@ -115,7 +117,7 @@ function notesOf(found: unknown): Record<"peers" | "lives" | "ips", [number, str
   };
 }
 
-/** Texts by member id. */
+/** Parses an object that maps member IDs to strings. */
 function textsOf(found: unknown): [number, string][] {
   if (typeof found !== "object" || found === null) throw new Error("it is not a list of peers");
   return Object.entries(found).map(([id, text]) => {

@@ -5,10 +5,13 @@ export interface DiskWait {
   start(done: (error: unknown) => void): void;
 }
 
-/** A change of the log. It yields wherever it must wait for the disk, and is abandoned if a wait fails. */
+/**
+ * A log operation, written as a generator that yields whenever it must wait for the disk. It is abandoned if
+ * a disk operation fails.
+ */
 export type DiskWork<Result = void> = Generator<DiskWait, Result, void>;
 
-/** Does the work on this thread, as a starting node and offline tools do. */
+/** Runs the work synchronously. Used during startup and by offline tools. */
 export function runBlocking(work: DiskWork): void {
   for (const wait of work) wait.block();
 }

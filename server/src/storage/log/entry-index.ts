@@ -15,7 +15,7 @@ export interface EntryPlace {
 }
 
 /**
- * Terms and places of the entries of a log, in memory.
+ * An in-memory index of each log entry's term and location on disk.
  *
  * Invariant: the entries are contiguous, and their segment numbers never decrease.
  */
@@ -26,7 +26,7 @@ export class EntryIndex {
   #segments: number[] = [];
   #offsets: number[] = [];
   #bytes: number[] = [];
-  /** Masks that are not 0, by index: few groups have one. */
+  /** The non-zero XOR masks, by entry index. Most groups are not masked. */
   readonly #masks = new Map<number, number>();
   readonly #configurations = new Set<number>();
   #dataBytes = 0;
@@ -45,7 +45,7 @@ export class EntryIndex {
     return [...this.#configurations];
   }
 
-  /** Bytes of data of all entries. */
+  /** Total data size of all entries, in bytes. */
   get dataBytes(): number {
     return this.#dataBytes;
   }
@@ -102,7 +102,7 @@ export class EntryIndex {
     this.#base = base;
   }
 
-  /** @throws CorruptData when it is missing. */
+  /** @throws CorruptData if the entry is missing. */
   term(index: number): number {
     return this.#column(this.#terms, index);
   }
@@ -116,7 +116,7 @@ export class EntryIndex {
     return this.#column(this.#bytes, index) - ENTRY_HEADER_BYTES;
   }
 
-  /** @throws CorruptData when it is missing. */
+  /** @throws CorruptData if the entry is missing. */
   place(index: number): EntryPlace {
     return {
       segment: this.#column(this.#segments, index),

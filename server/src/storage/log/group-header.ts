@@ -3,7 +3,7 @@ import { crc32 } from "node:zlib";
 /** Bytes that a disk writes atomically. Groups begin at multiples of it. */
 export const SECTOR_BYTES = 512;
 
-/** Bytes of the random number that distinguishes the groups of one log from those of all others. */
+/** Size in bytes of the random salt that distinguishes one log's groups from those of other logs. */
 export const SALT_BYTES = 8;
 
 /** Names the format; the last character is its version. No byte is zero. */
@@ -16,9 +16,7 @@ const MASK_AT = BODY_BYTES_AT + 4;
 const BODY_CHECKSUM_AT = MASK_AT + 4;
 const CHECKSUM_AT = BODY_CHECKSUM_AT + 4;
 
-/**
- * Bytes before the body of a group, all in its first sector: a torn write leaves either all of them or none.
- */
+/** Size of a group's header in bytes. It fits in the first sector, so it is written atomically. */
 export const HEADER_BYTES = CHECKSUM_AT + 4;
 
 /**
@@ -33,18 +31,18 @@ export interface GroupHeader {
   readonly salt: string;
   /** Rises by one with every group. */
   readonly sequence: number;
-  /** Bytes of the records, which are followed by zeros up to the next whole sector. */
+  /** Total size of the records in bytes, excluding the zero padding up to the sector boundary. */
   readonly bodyBytes: number;
   /**
-   * XORed, four bytes at a time, with everything after the header, so that no sector is all zero; 0 if none
-   * would be.
+   * A 32-bit word XORed with everything after the header, so that no sector is all zeros. 0 if no masking is
+   * needed.
    */
   readonly mask: number;
   /** CRC-32 of everything after the header up to the end of the last sector, as it is stored. */
   readonly bodyChecksum: number;
 }
 
-/** Bytes that a group with `bodyBytes` of records takes on disk: whole sectors. */
+/** Returns the on-disk size of a group with `bodyBytes` of records, rounded up to whole sectors. */
 export function extentOf(bodyBytes: number): number {
   return Math.ceil((HEADER_BYTES + bodyBytes) / SECTOR_BYTES) * SECTOR_BYTES;
 }
@@ -60,7 +58,7 @@ export function writeHeader(group: Buffer, header: GroupHeader): void {
   group.writeUInt32LE(crc32(group.subarray(0, CHECKSUM_AT)), CHECKSUM_AT);
 }
 
-/** The header at `at`; undefined when there is none, or a damaged one. */
+/** Reads the header at offset `at`. Returns undefined if it is absent or corrupt. */
 export function readHeader(bytes: Buffer, at: number): GroupHeader | undefined {
   if (at + SECTOR_BYTES > bytes.length || MAGIC.compare(bytes, at, at + MAGIC.length) !== 0) return undefined;
   const checksum = bytes.readUInt32LE(at + CHECKSUM_AT);

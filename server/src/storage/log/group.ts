@@ -11,11 +11,16 @@ import {
 import { ENTRY_HEADER_BYTES, encodeRemark, type Remark, writeEntry } from "./log-record.js";
 import { applyMask, isZeroSector, maskBody, maskFor } from "./mask.js";
 
-/** Initial size of the buffer in which groups are built, and its maximum size between two groups. */
+/**
+ * Initial size of the buffer in which groups are built, and the largest size that is retained between groups.
+ */
 const BUFFER_BYTES = 4_096;
 const BUFFER_BYTES_MAX = 4_194_304;
 
-/** Builds groups. One write makes a group durable, and a crash keeps or loses it as a whole. */
+/**
+ * Builds groups of log records. Each group is written with one write, and survives a crash entirely or not at
+ * all.
+ */
 export class GroupWriter {
   #buffer = Buffer.alloc(BUFFER_BYTES);
   #end = HEADER_BYTES;
@@ -48,7 +53,7 @@ export class GroupWriter {
     return extentOf(this.#end - HEADER_BYTES);
   }
 
-  /** The group as it is stored, valid until the next one is begun, and its mask. */
+  /** Returns the encoded group and its mask. The bytes are valid until the next group is started. */
   finish(salt: string, sequence: number): { readonly bytes: Buffer; readonly mask: number } {
     const bytes = this.#buffer.subarray(0, this.extent).fill(0, this.#end);
     const mask = maskFor(bytes);
@@ -70,7 +75,7 @@ export class GroupWriter {
 /** The content of a sector at which a group may begin. */
 export type Found =
   | { readonly kind: "group"; readonly header: GroupHeader; readonly extent: number; readonly body: Buffer }
-  /** A sound header whose body does not match it. */
+  /** A valid header whose body fails verification. */
   | { readonly kind: "broken"; readonly header: GroupHeader; readonly unwritten: boolean }
   /** A sector that is all zero. */
   | { readonly kind: "blank" }
@@ -78,8 +83,8 @@ export type Found =
   | { readonly kind: "noise"; readonly bytes: number };
 
 /**
- * Looks at a sector of a segment. `unwritten` tells whether a sector of the group is still all zero, so was
- * never written.
+ * Classifies the data at a sector of a segment. `unwritten` is set if any sector of the group is all zeros,
+ * meaning that it was never written.
  */
 export function lookAt(segment: Buffer, at: number): Found {
   const header = readHeader(segment, at);

@@ -17,8 +17,7 @@ const BATCH_BYTES = 4_194_304;
  */
 export function convertLog({ path, identityFile, logFolder, oldLogFile }: DataDirectory): void {
   const unfinished = `${logFolder}.new`;
-  // First of all, so that an older version refuses the directory: it would begin an empty log, and vote
-  // again.
+  // Update the format marker first. Otherwise an older version could start with an empty log and vote twice.
   identityFile.modernize();
   if (!existsSync(oldLogFile)) return;
   if (!existsSync(logFolder)) {

@@ -5,7 +5,7 @@ import type { Checkpoint, LogRecord } from "./log-record.js";
 
 const nothing: LogPosition = { index: 0, term: 0 };
 
-/** The content of a log up to its last group, except for the data of its entries, which stay on disk. */
+/** The in-memory metadata of a log, as of its last group. Entry data stays on disk. */
 export class LogImage {
   readonly entries = new EntryIndex();
   hardState: HardState = { term: 0, vote: 0 };
@@ -17,7 +17,7 @@ export class LogImage {
   /** Whether the first segment was begun. */
   #begun = false;
 
-  /** Index of the last entry; that of the start when there is none. */
+  /** Index of the last entry, or the start index if the log is empty. */
   get last(): number {
     return Math.max(this.start.index, this.entries.last);
   }
@@ -75,8 +75,8 @@ export class LogImage {
   }
 
   /**
-   * A gap would be taken for a shorter log, and acknowledged entries would be lost.
-   * @throws CorruptData unless every entry after the start is there.
+   * Checks that the log has no gaps. A gap would look like a shorter log, losing acknowledged entries.
+   * @throws CorruptData if an entry after the start is missing.
    */
   check(): void {
     const { start, entries } = this;

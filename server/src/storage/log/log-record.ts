@@ -22,8 +22,8 @@ export type LogRecord =
   | { readonly kind: "entry"; readonly entry: LogEntry; readonly at: number; readonly bytes: number }
   | { readonly kind: "hardState"; readonly hardState: HardState }
   /**
-   * The first record of a segment. With `isReset` the log starts over there; otherwise it repeats what
-   * earlier segments say.
+   * The first record of a segment. If `isReset` is set, the log restarts here; otherwise the record repeats
+   * the metadata of earlier segments.
    */
   | {
       readonly kind: "checkpoint";
@@ -42,7 +42,7 @@ export type LogRecord =
   /** The log was closed cleanly: no write was in progress. */
   | { readonly kind: "closed" };
 
-/** Any record but an entry. */
+/** Any log record other than an entry. */
 export type Remark = Exclude<LogRecord, { readonly kind: "entry" }>;
 
 /** The first byte of a stored record. Never reuse a number for another kind. */
@@ -71,15 +71,15 @@ export function writeEntry(target: Buffer, at: number, entry: LogEntry): void {
   target.writeUInt32LE(entryChecksum(target.subarray(at, at + ENTRY_HEADER_BYTES), entry.data), at + 6);
 }
 
-/** The checksum of everything in an entry but itself. */
+/** Computes an entry's checksum, which covers everything except the checksum field. */
 function entryChecksum(header: Buffer, data: Uint8Array): number {
   const length = crc32(header.subarray(0, 6));
   return extended(crc32(header.subarray(10), length), data);
 }
 
 /**
- * The entry at `at`; its data share the memory of `bytes`.
- * @throws CorruptData when it does not match its checksum.
+ * Reads the entry at offset `at`. Its data is a view of `bytes`.
+ * @throws CorruptData on a checksum mismatch.
  */
 export function readEntry(bytes: Buffer, at: number): LogEntry {
   const dataAt = at + ENTRY_HEADER_BYTES;
@@ -93,7 +93,7 @@ export function readEntry(bytes: Buffer, at: number): LogEntry {
   return { index: bytes.readDoubleLE(at + 10), term: bytes.readDoubleLE(at + 18), kind, data };
 }
 
-/** Encodes any record but an entry: its type, numbers of eight bytes, and a text, which may be empty. */
+/** Encodes a non-entry record as its type, a series of 8-byte numbers, and a possibly empty string. */
 export function encodeRemark(remark: Remark): Buffer {
   switch (remark.kind) {
     case "hardState":
@@ -131,8 +131,8 @@ function encode(type: number, numbers: readonly number[], text = ""): Buffer {
 }
 
 /**
- * The records of a group's body, which has been verified. `at` of an entry is where it begins in the body.
- * @throws CorruptData when it holds what this version does not know.
+ * Parses the records in a group's verified body. An entry's `at` is its offset in the body.
+ * @throws CorruptData if a record is unknown to this version.
  */
 export function* readRecords(body: Buffer): Generator<LogRecord> {
   for (let at = 0; at < body.length; ) {

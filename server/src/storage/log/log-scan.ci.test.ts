@@ -16,8 +16,8 @@ import {
 vi.setConfig({ testTimeout: 120_000 });
 
 /**
- * A log of several segments, with values of zeros and entries that were replaced; left as by SIGKILL, or
- * closed.
+ * Builds a multi-segment log with all-zero values and overwritten entries. It is either closed cleanly or
+ * left as after SIGKILL.
  */
 async function filesOf(end: "killed" | "closed"): Promise<Files> {
   await using folder = new TemporaryFolder();
@@ -30,7 +30,7 @@ async function filesOf(end: "killed" | "closed"): Promise<Files> {
   log.announceInstall({ index: 4, term: 2 });
   log.write(undefined, [entry(6, 2, 300)]);
   log.write({ term: 3, vote: 1 }, [{ ...entry(7, 3), data: new Uint8Array(1_100) }]);
-  // A last write of three sectors.
+  // The last write spans three sectors.
   log.write({ term: 4, vote: 3 }, [entry(8, 4, 500), entry(9, 4, 600)]);
   if (end === "closed") log.close();
   return readFiles(join(folder.path, "log"));
@@ -45,7 +45,7 @@ function after(files: Files, damage: (files: Files) => void): ReturnType<typeof 
   return foundIn(changed(files, damage));
 }
 
-/** A copy in which something was changed. */
+/** Returns a copy of the files with `change` applied. */
 function changed(files: Files, change: (files: Files) => void): Files {
   const copy = new Map([...files].map(([number, bytes]) => [number, Buffer.from(bytes)] as const));
   change(copy);

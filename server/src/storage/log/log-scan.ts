@@ -7,11 +7,11 @@ import { dirtyTo } from "./mask.js";
 
 /** The files of a log, by number. */
 export interface Segments {
-  /** In rising order. */
+  /** The segment numbers, in ascending order. */
   readonly numbers: readonly number[];
-  /** Its name in messages. */
+  /** Returns a segment's name for use in messages. */
   name(number: number): string;
-  /** May overwrite and return `spare`, an earlier result that is no longer needed. */
+  /** Reads a whole segment. May reuse `spare`, a buffer from an earlier call that is no longer needed. */
   read(number: number, spare?: Buffer): Buffer;
 }
 
@@ -161,7 +161,7 @@ class LogScan {
     this.#checkLength(bytes);
   }
 
-  /** Decides whether what was found instead of a next group is the end of the log, or damage. */
+  /** Decides whether the data after the last valid group is the end of the log or corruption. */
   #judge(found: Found): void {
     const at = this.#at;
     if (this.#salt === undefined) throw this.#damage(at, "does not begin with a valid group");
@@ -180,7 +180,10 @@ class LogScan {
     }
   }
 
-  /** Where the header of a later group is found, if any: it proves that everything before it was synced. */
+  /**
+   * Returns the location of a later group's header, if any. Such a header proves that everything before it
+   * was synced.
+   */
   #findLater(): string | undefined {
     const { numbers, name, read } = this.#segments;
     for (const number of numbers.filter((each) => each >= this.#number)) {

@@ -15,9 +15,12 @@ import { type LogChange, SegmentWriter } from "./segment-writer.js";
 
 /** How a log is opened. */
 export interface LogStoreOptions {
-  /** Bytes of a segment, unless a single write needs a larger one. */
+  /** Segment size in bytes. A larger segment is created if a single write needs it. */
   readonly segmentBytes?: number;
-  /** Whether `commit` blocks as well: a virtual clock would not wait for a sync in the background. */
+  /**
+   * Whether `commit` syncs synchronously. Needed with a virtual clock, which would not wait for a background
+   * sync.
+   */
   readonly blocks?: boolean;
   /** Called when the log is closed. */
   readonly onClose?: () => void;
@@ -45,8 +48,8 @@ export class LogStore implements LogStorage {
   #failure: { readonly cause: unknown } | undefined;
 
   /**
-   * Opens the log in a folder, or begins one there.
-   * @throws CorruptData when it is not what was written.
+   * Opens the log in a folder, creating it if necessary.
+   * @throws CorruptData if the log is corrupt.
    */
   constructor(path: string, options: LogStoreOptions = {}) {
     const { segmentBytes = bounds.logSegmentBytes, onClose = () => undefined } = options;
@@ -61,9 +64,10 @@ export class LogStore implements LogStorage {
   }
 
   /**
-   * Records which data directory the log belongs to, or verifies it: an empty log in place of the real one
+   * Records or verifies which data directory the log belongs to. Otherwise a log replaced with an empty one
    * would look like that of a node that never voted.
-   * @throws CorruptData when the log is another directory's, or is empty although this one took part already.
+   * @throws CorruptData if the log belongs to another directory, or is empty although this node has
+   * participated in the cluster.
    */
   belongTo(incarnation: string, tookPart: boolean): void {
     const { owner } = this.#image;
@@ -78,7 +82,7 @@ export class LogStore implements LogStorage {
     this.#change(this.#writer.remarking({ kind: "announced", position: { index, term } }));
   }
 
-  /** The snapshot that was announced, if no reset has followed. */
+  /** Returns the position recorded by `announceInstall`, unless the log has been reset since. */
   announcedInstall(): LogPosition | undefined {
     return this.#image.announced;
   }
@@ -100,7 +104,7 @@ export class LogStore implements LogStorage {
     return this.#image.entries.term(index);
   }
 
-  /** @throws CorruptData when one is missing, or not what was written. */
+  /** @throws CorruptData if an entry is missing or corrupt. */
   entries(low: number, high: number, bytesMax: number): LogEntry[] {
     this.#enter();
     const entries: LogEntry[] = [];
@@ -130,15 +134,15 @@ export class LogStore implements LogStorage {
     return entry;
   }
 
-  /** Every stored entry of kind "configuration", in order. Read once, when Raft starts. */
+  /** Returns all stored configuration entries, in order. Called once, when Raft starts. */
   configurations(): LogEntry[] {
     this.#enter();
     return this.#image.entries.configurations.map((index) => this.#read(index));
   }
 
   /**
-   * Makes hard state and entries durable together; entries replace whatever the log holds from the first one
-   * on.
+   * Atomically persists the hard state and entries. Existing entries at or after the first new index are
+   * replaced.
    */
   write(hardState: HardState | undefined, entries: readonly LogEntry[]): void {
     if (hardState === undefined && entries.length === 0) return;
@@ -181,14 +185,14 @@ export class LogStore implements LogStorage {
     if (change.cut !== undefined) this.#drop();
   }
 
-  /** Bytes of data of all entries in the log. */
+  /** Total data size of all entries in the log, in bytes. */
   get bytes(): number {
     return this.#image.entries.dataBytes;
   }
 
   /**
-   * The index at which to cut the log so that at most `bytesMax` of entries stay: its current start if that
-   * is so already.
+   * Returns the index to trim the log to so that at most `bytesMax` bytes of entries remain, or the current
+   * start if it already fits.
    */
   startKeeping(bytesMax: number): number {
     const { start, last, entries } = this.#image;
@@ -199,7 +203,7 @@ export class LogStore implements LogStorage {
     return index;
   }
 
-  /** Forgets entries up to `index`, or all when there are fewer. Returns the new start. */
+  /** Trims the entries up to `index`, or all entries if the log ends earlier. Returns the new start. */
   cutTo(index: number): LogPosition {
     const { start, last, entries } = this.#image;
     const to = Math.min(index, last);
@@ -222,9 +226,7 @@ export class LogStore implements LogStorage {
     this.#writer.drop();
   }
 
-  /**
-   * Resolves when nothing is under way in the background: the folder may be removed once the log is closed.
-   */
+  /** Resolves when all background work has finished. The folder of a closed log can then be removed. */
   get idle(): Promise<void> {
     return this.#writer.idle;
   }

@@ -7,7 +7,7 @@ import type { LogRecord } from "./log-record.js";
 import { type Scanned, type Segments, scanLog } from "./log-scan.js";
 import { LogStore } from "./log-store.js";
 
-/** Bytes of a segment in tests: a few groups. */
+/** Segment size in tests, large enough for a few groups. */
 export const SMALL_SEGMENT_BYTES = 3_072;
 
 /** A temporary folder for logs, which is removed with its content. */
@@ -21,7 +21,7 @@ export class TemporaryFolder {
     return log;
   }
 
-  /** Closes its logs, and removes it. */
+  /** Closes the folder's logs and removes the folder. */
   async [Symbol.asyncDispose](): Promise<void> {
     for (const log of this.#logs) log.close();
     // Wait for background preallocation, which would otherwise recreate a segment.
@@ -30,13 +30,13 @@ export class TemporaryFolder {
   }
 }
 
-/** An entry whose data distinguish it from all others. */
+/** Builds an entry with unique data. */
 export function entry(index: number, term = 1, bytes = 8, kind: LogEntry["kind"] = "commands"): LogEntry {
   const data = Uint8Array.from({ length: bytes }, (_, at) => (index * 31 + term * 7 + at) % 251);
   return { index, term, kind, data };
 }
 
-/** The files of a log by number, as copies. */
+/** In-memory copies of a log's segment files, by segment number. */
 export type Files = Map<number, Buffer>;
 
 export function readFiles(folder: string): Files {

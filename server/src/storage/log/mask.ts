@@ -11,10 +11,11 @@ export function isZeroSector(bytes: Buffer, at: number): boolean {
   return bytes[at] === 0 && bytes.compare(ZEROS, 0, SECTOR_BYTES, at, at + SECTOR_BYTES) === 0;
 }
 
-/** The end of the last sector from `at` on that is not all zero; `at` if there is none. */
+/** Returns the end offset of the last non-zero sector at or after `at`, or `at` if there is none. */
 export function dirtyTo(bytes: Buffer, at: number): number {
   let end = bytes.length;
-  // Most of a new segment is empty: a comparison for each of its sectors would delay a start.
+  // Skip zeros in large blocks. A new segment is mostly empty, and checking each sector would slow down
+  // startup.
   while (end - ZEROS.length >= at && ZEROS.equals(bytes.subarray(end - ZEROS.length, end)))
     end -= ZEROS.length;
   while (end > at && isZeroSector(bytes, end - SECTOR_BYTES)) end -= SECTOR_BYTES;
@@ -22,8 +23,8 @@ export function dirtyTo(bytes: Buffer, at: number): number {
 }
 
 /**
- * The word to mask a group with: 0 when no sector after its first is all zero, and otherwise one that leaves
- * no sector all zero.
+ * Chooses a mask that leaves no sector of the group all zeros. Returns 0 if no sector after the first is all
+ * zeros.
  */
 export function maskFor(group: Buffer): number {
   let at = SECTOR_BYTES;
@@ -40,7 +41,9 @@ export function maskFor(group: Buffer): number {
   return mask;
 }
 
-/** Whether a sector repeats its first four bytes throughout: only such a sector can become all zero. */
+/**
+ * Whether a sector consists of one repeated 4-byte word. Only such a sector can become all zeros when masked.
+ */
 function repeatsOneWord(bytes: Buffer, at: number): boolean {
   return bytes.compare(bytes, at, at + SECTOR_BYTES - 4, at + 4, at + SECTOR_BYTES) === 0;
 }

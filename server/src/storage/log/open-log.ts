@@ -4,9 +4,8 @@ import { convertLog } from "./log-conversion.js";
 import { LogStore } from "./log-store.js";
 
 /**
- * Opens the log of a data directory, which belongs to this process until the log is closed.
- * @throws UnusableDataDirectory when another process uses it, CorruptData when the log is not what was
- * written.
+ * Opens the log of a data directory, and locks the directory until the log is closed.
+ * @throws UnusableDataDirectory if another process is using it; CorruptData if the log is corrupt.
  */
 export function openLog(directory: DataDirectory, lockFile = lockDirectory): LogStore {
   const lock = lockFile(directory.lockFile);

@@ -19,7 +19,7 @@ import { syncDirectory } from "../durable-file.js";
 import type { DiskWork } from "./disk-work.js";
 import type { Segments } from "./log-scan.js";
 
-/** Bytes of zeros written at once: few enough that other writes get their turn in between. */
+/** Chunk size for zero-filling a segment. Small enough to let other writes proceed in between. */
 const ZEROS_BYTES = 1_048_576;
 const zeros = Buffer.alloc(ZEROS_BYTES);
 
@@ -41,7 +41,10 @@ export class SegmentFolder {
     return join(this.path, `${String(number).padStart(12, "0")}.log`);
   }
 
-  /** The file in which a segment is made. Its name is unique: an earlier attempt may still be running. */
+  /**
+   * Returns the temporary path for a new segment. The name is unique, because an earlier attempt may still be
+   * running.
+   */
   temporaryFile(number: number, unique: string): string {
     return join(this.path, `${String(number).padStart(12, "0")}.${unique}.new`);
   }
@@ -78,15 +81,16 @@ export class SegmentFolder {
     for (const name of readdirSync(this.path)) if (TEMPORARY.test(name)) rmSync(join(this.path, name));
   }
 
-  /**
-   * Removes a segment that is not needed any more. Should it come back after a crash, it is still not needed.
-   */
+  /** Removes an obsolete segment. It is harmless if the file reappears after a crash. */
   remove(number: number): void {
     const file = this.file(number);
     freeingInBackground([file], () => rmSync(file, { force: true }));
   }
 
-  /** Durably makes a segment of `bytes` bytes, whole sectors: `begin`, and then zeros. */
+  /**
+   * Durably creates a segment of `bytes` bytes (a whole number of sectors) that contains `begin` followed by
+   * zeros.
+   */
   make(number: number, bytes: number, unique: string, begin: Buffer = Buffer.alloc(0)): void {
     const temporary = this.temporaryFile(number, unique);
     try {
@@ -101,7 +105,7 @@ export class SegmentFolder {
         closeSync(descriptor);
       }
     } catch (error) {
-      // Frees the space, which a full disk needs.
+      // Remove the partial file, in case the disk is full.
       rmSync(temporary, { force: true });
       throw error;
     }
@@ -171,7 +175,7 @@ export class SegmentFile {
     };
   }
 
-  /** Returns fewer bytes if the file ends before that. */
+  /** Reads `length` bytes at `offset`, or fewer if the file ends first. */
   read(offset: number, length: number, bytes: Buffer = Buffer.allocUnsafeSlow(length)): Buffer {
     let read = 0;
     while (read < length) {

@@ -3,19 +3,19 @@ import type { DiskWork } from "./disk-work.js";
 import type { Need, SegmentFolder } from "./segment-file.js";
 
 /**
- * Prepares the next segment before it is needed: making one takes some ten milliseconds, in which nothing
- * could be written.
+ * Preallocates the next segment in the background. Creating it on demand would block writes for tens of
+ * milliseconds.
  */
 export class SegmentSupply {
   readonly #folder: SegmentFolder;
   readonly #segmentBytes: number;
-  /** Number of the segment that is being made, or could not be. */
+  /** Number of the segment that is being created, or whose creation failed. */
   #making: number | undefined;
-  /** Number of the one that is ready. */
+  /** Number of the preallocated segment that is ready for use. */
   #ready: number | undefined;
   /** Whether a write waits for the segment that is being made. */
   #isAwaited = false;
-  /** Resolves when nothing is under way in the background. */
+  /** Resolves when all background work has finished. */
   idle: Promise<void> = Promise.resolve();
 
   constructor(folder: SegmentFolder, segmentBytes: number) {
@@ -23,7 +23,7 @@ export class SegmentSupply {
     this.#segmentBytes = segmentBytes;
   }
 
-  /** Begins to make a segment, unless that was done before. If it fails, `taking` tries again. */
+  /** Starts creating a segment in the background, unless already started. If that fails, `taking` retries. */
   prepare(number: number): void {
     if (this.#making === number || this.#ready === number) return;
     this.#making = number;
@@ -47,7 +47,7 @@ export class SegmentSupply {
     const fits = bytesMin <= this.#segmentBytes;
     if (fits && this.#making === number) {
       this.#isAwaited = true;
-      // A blocked thread cannot wait for the event loop, so it makes the segment itself.
+      // A synchronous caller cannot wait for the background work, so it creates the segment itself.
       yield { block: () => undefined, start: (done) => void this.idle.then(() => done(null)) };
     }
     const isReady = fits && this.#ready === number;
@@ -71,7 +71,7 @@ export class SegmentSupply {
   }
 }
 
-/** Part of a file name that no other attempt uses. */
+/** Returns a unique suffix for a temporary file name. */
 export function unique(): string {
   return randomBytes(8).toString("hex");
 }

@@ -10,12 +10,12 @@ import { type StoredGroup, scanLog } from "./log-scan.js";
 import { SegmentFile, type SegmentFolder } from "./segment-file.js";
 import { SegmentSupply, unique } from "./segment-supply.js";
 
-/** Bytes at the end of each segment for the group that says where the log continues. */
+/** Space reserved at the end of each segment for the record that points to the next segment. */
 const END_BYTES = SECTOR_BYTES;
-/** Bytes of the group that a segment begins with. */
+/** Size of the checkpoint group at the start of each segment. */
 const CHECKPOINT_BYTES = SECTOR_BYTES;
 
-/** What one sync makes durable. */
+/** The changes that are persisted by one sync. */
 export interface LogChange {
   readonly hardState?: HardState | undefined;
   /** Entries to append. They overwrite the log from the first one's index on. */
@@ -33,7 +33,7 @@ interface End {
   readonly file: SegmentFile;
   readonly bytes: number;
   readonly offset: number;
-  /** Whether non-zero bytes follow it. */
+  /** Whether there are non-zero bytes after the end of the log. */
   readonly isDirty: boolean;
 }
 
@@ -53,16 +53,16 @@ export class SegmentWriter {
   readonly #salt: string;
   #sequence: number;
   #file: SegmentFile;
-  /** Bytes of the present segment, and where its next group goes. */
+  /** The size of the current segment, and the offset of its next group. */
   #bytes: number;
   #offset: number;
   /** Number of the oldest segment. */
   #first: number;
 
   /**
-   * Opens the log in a folder, or begins one there. What an earlier process left behind is durable
-   * afterwards.
-   * @throws CorruptData when it is not what was written.
+   * Opens the log in a folder, creating it if necessary, and syncs anything that a previous process left
+   * unsynced.
+   * @throws CorruptData if the log is corrupt.
    */
   static open(folder: SegmentFolder, segmentBytes: number): SegmentWriter {
     folder.removeTemporaries();
@@ -87,11 +87,10 @@ export class SegmentWriter {
   }
 
   /**
-   * Cleans up after a crash: begins the segment in which the log goes on if it is still empty, and removes
-   * those that are not needed. The remains of an unfinished write stay, and the log goes on in the next
-   * segment. If they were overwritten with zeros and that sync failed, the next process would read zeros from
-   * memory while the disk still has the remains, and a power failure would bring them back behind a later
-   * group.
+   * Recovers after a crash: initializes the current segment if it is still empty, and removes obsolete
+   * segments. A torn write is left in place, and the log continues in the next segment. Zeroing it would be
+   * unsafe: if that sync failed, the next process would read zeros from the page cache while the disk still
+   * held the torn data, which would reappear after a later group following a power failure.
    */
   *#tidying(isDirty: boolean): DiskWork {
     for (const number of this.#folder.numbers) {
@@ -188,7 +187,7 @@ export class SegmentWriter {
     yield* this.#putting(this.#small);
   }
 
-  /** Returns the mask of the group. */
+  /** Writes a group and returns its mask. */
   *#putting(group: GroupWriter): DiskWork<number> {
     const { bytes, mask } = group.finish(this.#salt, this.#sequence + 1);
     yield* this.#file.writing(bytes, this.#offset);
@@ -197,7 +196,7 @@ export class SegmentWriter {
     return mask;
   }
 
-  /** The oldest segment that is still needed; everything but entries is in the newest one. */
+  /** The oldest segment that still holds needed entries. All other log data is in the newest segment. */
   get needed(): number {
     const { start, entries } = this.image;
     return entries.last > start.index ? entries.segment(start.index + 1) : this.#file.number;
@@ -208,7 +207,7 @@ export class SegmentWriter {
     for (const { needed } = this; this.#first < needed; this.#first += 1) this.#folder.remove(this.#first);
   }
 
-  /** Resolves when nothing is under way in the background. */
+  /** Resolves when all background work has finished. */
   get idle(): Promise<void> {
     return this.#supply.idle;
   }
@@ -240,8 +239,8 @@ function findEnd(folder: SegmentFolder): End {
   );
   const file = new SegmentFile(folder, segment, "r+");
   try {
-    // Durable before anything acts on it. The last group is written again, since a failed sync may have left
-    // it in memory only.
+    // Make the log durable before using it. Rewrite the last group, because a failed sync may have left it
+    // only in the page cache.
     writeAgain(folder, file, lastGroup);
     syncDirectory(folder.path);
   } catch (error) {

@@ -33,14 +33,14 @@ const TABLES = `
   INSERT OR IGNORE INTO log_start VALUES (1, 0, 0, ${checksumOf([0, 0])});
 `;
 
-/** The log of a data directory of format 2, one SQLite file, to be read once. */
+/** Reads the SQLite log of data format 2, for conversion to the current format. */
 export class SqliteLog {
   readonly #db: Database;
   readonly hardState: HardState;
   readonly start: LogPosition;
   /** The incarnation of the data directory that it belongs to. */
   readonly owner: string | undefined;
-  /** The snapshot that was announced, if no reset has followed. */
+  /** The position of a snapshot whose installation was started but has not yet reset the log. */
   readonly announced: LogPosition | undefined;
 
   /** @throws CorruptData when it is damaged, UnusableDataDirectory when another process uses it. */
@@ -81,7 +81,7 @@ export class SqliteLog {
     return [first, second];
   }
 
-  /** A gap would be taken for a shorter log, and acknowledged entries would be lost. */
+  /** Checks that the log has no gaps. A gap would look like a shorter log, losing acknowledged entries. */
   #checkContinuity(): void {
     const { index } = this.start;
     const last = this.#db.prepare<[], number | null>("SELECT max(idx) FROM entry").pluck().get() ?? index;
@@ -97,8 +97,8 @@ export class SqliteLog {
   }
 
   /**
-   * Every entry, in order.
-   * @throws CorruptData at one that is damaged.
+   * Yields all entries in order.
+   * @throws CorruptData on reaching a corrupt entry.
    */
   *entries(): Generator<LogEntry> {
     const select = this.#db.prepare<[number], EntryRow>(

@@ -19,7 +19,7 @@ const PAGED_VALUE_BYTES_MAX = 4_096;
 
 interface PageRow {
   readonly numbers: string;
-  /** Keys and values, one after the other. */
+  /** The concatenated keys and values. */
   readonly bytes: Buffer | null;
 }
 
@@ -27,10 +27,10 @@ interface PageRow {
 type Numbers = [...ChangeNumbers, valueBytes: number, checksum: number, user?: string];
 
 /**
- * Reads stored changes in order, without `previous`. Each page of them is read as one row: a start reads
- * millions of changes, and most of the cost is per row. Numbers as JSON take a third of the time of whole
- * rows; by column, or in a text format of our own, they would be a fifth quicker. `changeOf` reads a single
- * change whose value is too large for a page.
+ * Reads stored changes in order, without `previous`. Each page of changes is aggregated into one result row,
+ * because startup reads millions of changes and most of the cost is per row. Returning the numbers as JSON
+ * takes a third of the time of separate rows; a columnar or custom text format would save only another fifth.
+ * `changeOf` reads a single change whose value is too large for a page.
  */
 export class ChangePages {
   readonly #select: Statement<[{ next: number; count: number }], PageRow>;
@@ -65,8 +65,8 @@ export class ChangePages {
   }
 
   /**
-   * The changes from `seq` on, read lazily and at most `count` at a time.
-   * @throws CorruptData when one is not what was written.
+   * Lazily yields the changes starting at `seq`, fetching at most `count` at a time.
+   * @throws CorruptData if a change is corrupt.
    */
   *from(seq: number, count = PAGE_CHANGES): Generator<ImageChange> {
     for (let next = seq; ; ) {

@@ -14,7 +14,7 @@ export const DELETE = 0;
 export const PUT = 1;
 export const LARGE_PUT = 2;
 
-/** A change as its row holds it. */
+/** The stored form of a change. */
 export interface RowContent {
   readonly seq: number;
   readonly revision: number;
@@ -33,9 +33,9 @@ export interface ChangeRow extends RowContent {
 }
 
 /**
- * The numbers of a change's row, in the order in which its checksum covers them. The key follows, then the
- * value of a put, and the name of the user if there is one. The state hash covers only current versions: the
- * checksum finds damage in older ones, and in deletes.
+ * The numeric columns of a change's row, in checksum order. The checksum then covers the key, a put's value,
+ * and the user name if any. It detects corruption in older versions and deletes, which the state hash does
+ * not cover.
  */
 export type ChangeNumbers = readonly [
   seq: number,
@@ -47,7 +47,7 @@ export type ChangeNumbers = readonly [
   keyBytes: number,
 ];
 
-/** The error for a change whose row is not what was written. */
+/** Returns the error for a corrupt change row. */
 export function damagedChange(seq: number, file: string): CorruptData {
   return new CorruptData(`${file}: change ${seq} does not match its checksum`);
 }
@@ -58,7 +58,10 @@ export function rowChecksum(row: RowContent): number {
   return checksumOf(numbers, key, row.value ?? noBytes, user === "" ? noBytes : Buffer.from(user));
 }
 
-/** The change in a verified row, without `previous`. A `LARGE_PUT` needs its value. */
+/**
+ * Converts a verified row to a change, without `previous`. For a `LARGE_PUT`, the caller must supply the
+ * value.
+ */
 export function toChange(row: RowContent, names: UserNames, largeValue: Uint8Array | undefined): Change {
   const { seq, revision, put, createRevision, version, lease, user = "" } = row;
   const key = keyFromBytes(row.key);
@@ -68,7 +71,7 @@ export function toChange(row: RowContent, names: UserNames, largeValue: Uint8Arr
   return { seq, revision, key, entry: attributed(entry, names.shared(user)), previous: undefined };
 }
 
-/** A delete by that user, "" for nobody. */
+/** Builds the change for a delete. `user` is "" if none was recorded. */
 export function deletion(seq: number, revision: number, key: Key, user: string, names: UserNames): Change {
   const change = { seq, revision, key, entry: undefined, previous: undefined };
   return user === "" ? change : { ...change, deletedBy: names.shared(user) };

@@ -27,8 +27,8 @@ export function hasUsersColumn(db: Database): boolean {
 }
 
 /**
- * The history on disk, by change number. The constructor finds out whether the table has a column for users:
- * once that is added, make a new instance.
+ * The on-disk history, keyed by sequence number. The constructor detects whether the table has a user column,
+ * so create a new instance after adding that column.
  */
 export class ChangeTable {
   /** Whether the table has a column for users. */
@@ -69,7 +69,7 @@ export class ChangeTable {
     return this.#preparedValues;
   }
 
-  /** The number of the last row; 0 for none. */
+  /** The sequence number of the last row, or 0 if the table is empty. */
   get lastSeq(): number {
     return this.#db.prepare<[], number | null>("SELECT max(seq) FROM change").pluck().get() ?? 0;
   }
@@ -95,8 +95,8 @@ export class ChangeTable {
   }
 
   /**
-   * The change of that number, without `previous`; undefined when it is not on disk.
-   * @throws CorruptData when it is not what was written.
+   * Returns the change with this sequence number, without `previous`, or undefined if it is not on disk.
+   * @throws CorruptData if it is corrupt.
    */
   get(seq: number): Change | undefined {
     const row = this.#select.get(seq);
@@ -112,16 +112,16 @@ export class ChangeTable {
     return { ...toChange(row, this.#names, noBytes), summary: summaryAt(asBuffer(row.value ?? noBytes), 0) };
   }
 
-  /** Every change, in order and without `previous`, read lazily. */
+  /** Lazily yields all changes in order, without `previous`. */
   all(): Generator<ImageChange> {
     return this.#pages.from(0);
   }
 
   /**
-   * Up to `limit` changes from `revision` on, in order and without `previous`, and none before `seq`.
-   * None are after `lastSeq`, and they are fewer if their values are large. A large value is empty
-   * unless `needsValue` accepts its key.
-   * @throws CorruptData when one is not what was written.
+   * Returns up to `limit` changes in order, without `previous`, starting at `revision` and limited to the
+   * sequence numbers from `seq` to `lastSeq`. Returns fewer if their values are large. A large value is left
+   * empty unless `needsValue` returns true for its key.
+   * @throws CorruptData if a change is corrupt.
    */
   from(
     revision: number,
@@ -147,8 +147,8 @@ export class ChangeTable {
   }
 
   /**
-   * The rows from `seq` on, in order.
-   * @throws CorruptData when one is not what was written.
+   * Yields the rows in order, starting at `seq`.
+   * @throws CorruptData if a row is corrupt.
    */
   *rows(seq: number): Generator<RowContent> {
     let lowest = seq;
@@ -181,14 +181,15 @@ export class ChangeTable {
   }
 
   /**
-   * The lowest number of a change at `revision` or later, by binary search: revisions rise with the number.
+   * Finds the sequence number of the first change at or after `revision`. Binary search works because
+   * revisions increase with sequence numbers.
    */
   #firstSeqOf(revision: number, lastSeq: number): number {
     let low = 0;
     let high = lastSeq + 1;
     while (low < high) {
       const middle = Math.floor((low + high) / 2);
-      // Numbers have gaps where history was compacted, so a probe finds the next existing one.
+      // Compaction leaves gaps in the sequence numbers, so each probe finds the next existing row.
       const found = this.#selectPosition.get(middle);
       if (found === undefined || found.revision >= revision) high = middle;
       else low = Math.max(middle, found.seq) + 1;

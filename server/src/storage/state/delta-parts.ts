@@ -7,7 +7,7 @@ import { packChanges } from "./packed-changes.js";
 import { encodeLease, encodeMember } from "./state-records.js";
 import type { DeltaPart } from "./state-writer.js";
 
-/** Changes that are examined in one step, before any is written: some milliseconds. */
+/** Number of changes examined per step before writing starts, which takes a few milliseconds. */
 const EXAMINED_CHANGES = 32_768;
 /** Copying this many sequence numbers or lease IDs costs as much as encoding one change. */
 const IDS_PER_ROW = 8;
@@ -37,7 +37,7 @@ export function* partsOf(delta: StateDelta): Generator<DeltaPart | undefined, vo
     id: member.memberId,
     record: Uint8Array.from(encodeMember(member)),
   }));
-  // A view would take its whole buffer to the other thread.
+  // Copy the bytes, because sending a view to the other thread would clone its whole buffer.
   const configuration = new Uint8Array(meta.configuration);
   yield { kind: "commit", members, quotas, limits, historyId, inventory, meta: { ...meta, configuration } };
 }

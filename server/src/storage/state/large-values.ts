@@ -17,7 +17,7 @@ const DIGEST_B_AT = 8;
 const CRC_AT = 12;
 const REFERENCE_BYTES = 16;
 
-/** The summary in the reference at `at`. */
+/** Reads the value summary from the large-value reference at offset `at`. */
 export function summaryAt(bytes: Buffer, at: number): ValueSummary {
   return {
     length: bytes.readUInt32LE(at + LENGTH_AT),
@@ -29,7 +29,7 @@ export function summaryAt(bytes: Buffer, at: number): ValueSummary {
 /** Whether a row holds a value that belongs in the table of large values. */
 export function hasLargeValue({ put, key, value }: RowContent): boolean {
   const { inlineValueBytesMax } = bounds;
-  // The length comes first, because it decides for most rows without decoding the key.
+  // Check the length first, which rules out most rows without decoding the key.
   if (put !== PUT || value === null || value.length <= inlineValueBytesMax) return false;
   return staysInStorage(keyFromBytes(key), value.length, inlineValueBytesMax);
 }
@@ -71,8 +71,8 @@ export class LargeValues {
   }
 
   /**
-   * The value that a verified row refers to.
-   * @throws CorruptData when it is missing, or not what was written.
+   * Loads the large value that a verified row refers to.
+   * @throws CorruptData if it is missing or corrupt.
    */
   load({ seq, value: reference }: RowContent): Uint8Array {
     const value = this.#select.get(seq);

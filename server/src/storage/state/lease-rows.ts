@@ -13,8 +13,8 @@ interface LeaseRow {
 }
 
 /**
- * The rows of the leases from an id on, in order.
- * @throws CorruptData when one is not what was written.
+ * Yields the lease rows in order, starting at the given ID.
+ * @throws CorruptData if a row is corrupt.
  */
 export function* leaseRows(db: Database, file: string, from = LOWEST_LEASE_ID): Generator<LeaseRow> {
   const rows = db.prepare<[bigint], LeaseRow>(

@@ -11,8 +11,8 @@ interface NewerRow {
 }
 
 /**
- * Writes the agreed limits, in the transaction of a delta. Those of feature level 13 get a table when first
- * set.
+ * Writes the replicated limits within a delta's transaction. The table for the limits added in feature level
+ * 13 is created on first use.
  */
 export function writeLimits(db: Database, limits: Limits): void {
   const {
@@ -37,7 +37,7 @@ export function writeLimits(db: Database, limits: Limits): void {
   );
 }
 
-/** The agreed limits; undefined if none were written. */
+/** Reads the replicated limits. Returns undefined if none were written. */
 export function readLimits(db: Database): Limits | undefined {
   const limits = db
     .prepare<[], Limits>(

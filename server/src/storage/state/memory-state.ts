@@ -8,11 +8,11 @@ import { StepBudget } from "../../state-machine/step-budget.js";
 import type { Steps } from "../../state-machine/steps.js";
 
 /**
- * The state of servers inside a program's tests, where nothing has to outlive the process. It has no file, so
- * snapshots can be neither made nor received: clusters of such servers are formed at once, and do not grow.
+ * Non-persistent state storage for in-process test servers. It has no file, so it cannot send or receive
+ * snapshots. A cluster of such servers must start with all of its members.
  */
 export class MemoryState implements StateStorage {
-  /** By change number, ascending. */
+  /** The changes by sequence number, in ascending order. */
   readonly #changes = new Map<number, Change>();
   readonly #leases = new Map<LeaseId, LeaseImage>();
   #members: readonly SetMember[] = [];

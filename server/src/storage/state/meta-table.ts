@@ -26,8 +26,8 @@ export class MetaTable {
   }
 
   /**
-   * Returns undefined when nothing was written yet.
-   * @throws CorruptData when the row is not what was written.
+   * Returns undefined if nothing has been written yet.
+   * @throws CorruptData if the row is corrupt.
    */
   read(): StateMeta | undefined {
     const row = this.#select.get();

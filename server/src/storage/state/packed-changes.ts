@@ -5,7 +5,7 @@ import { DELETE, PUT, type RowContent } from "./change-row.js";
 /** Changes in one buffer, which moves to another thread without a copy. */
 export interface PackedChanges {
   readonly count: number;
-  /** The numbers of all changes, and then their keys and values. */
+  /** The numeric fields of all changes, followed by their keys and values. */
   readonly buffer: ArrayBuffer;
   /** User names and large lease IDs, indexed by the change's position; undefined for a change without one. */
   readonly users: readonly (string | undefined)[];
@@ -45,7 +45,7 @@ export function packChanges(changes: readonly Change[]): PackedChanges {
   return { count, buffer: bytes.buffer, users, largeLeases };
 }
 
-/** The rows of packed changes. Their keys and values are views of the buffer. */
+/** Unpacks changes into rows, whose keys and values are views of the buffer. */
 export function* unpackChanges({ count, buffer, users, largeLeases }: PackedChanges): Generator<RowContent> {
   const numbers = new Float64Array(buffer, 0, count * NUMBERS);
   let at = 0;

@@ -21,7 +21,10 @@ const KEYS = 600;
 /** The allowed size of the write-ahead log: a quarter of the state file. */
 const LOG_BYTES_MAX = 600_000;
 
-/** A file in which every second value was just compacted, so that their deletion touches every page. */
+/**
+ * Creates a file in which every second value has just been compacted, so that deleting them touches every
+ * page.
+ */
 function compacted() {
   vi.spyOn(bounds, "deletedChangesMax", "get").mockReturnValue(8);
   vi.spyOn(bounds, "stateCheckpointBytes", "get").mockReturnValue(LOG_BYTES_MAX / 2);

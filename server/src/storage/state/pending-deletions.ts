@@ -5,7 +5,7 @@ import { CorruptData } from "../errors.js";
 import { hasTable } from "../sqlite.js";
 import { markDeleting } from "./state-tables.js";
 
-/** A batch of seqs, as the differences between them in ascending order: about two bytes each. */
+/** A batch of sorted, delta-encoded sequence numbers, which take about two bytes each. */
 interface Row {
   readonly gaps: string;
   readonly checksum: number;
@@ -28,7 +28,7 @@ export class PendingDeletions {
     this.#schema = schema;
   }
 
-  /** To be called in the transaction of the delta. */
+  /** Queues changes for deletion. Must be called within the delta's transaction. */
   add(seqs: readonly number[]): void {
     this.#db.exec(`CREATE TABLE IF NOT EXISTS pending_deletion (
       id INTEGER PRIMARY KEY, gaps TEXT NOT NULL, checksum INTEGER NOT NULL) STRICT`);
@@ -55,7 +55,7 @@ export class PendingDeletions {
     return batch;
   }
 
-  /** @throws CorruptData when one is not what was written. */
+  /** @throws CorruptData if a batch is corrupt. */
   *batches(): Generator<number[]> {
     for (const { gaps, checksum } of this.#rows()) {
       if (typeof gaps !== "string" || crc32(gaps) !== checksum) {

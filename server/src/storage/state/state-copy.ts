@@ -10,10 +10,11 @@ import { formatOf } from "./state-tables.js";
 import { detectingDamage, verifyState } from "./state-verification.js";
 
 /**
- * Copies the rows of a state, as of one transaction, into a new file: so the copy has no free pages, and has
- * the same format. It is not synced. `checkWanted` is called for each row and may throw, which is why this is
- * not SQLite's `VACUUM INTO`: a stopping node could not interrupt that.
- * @throws CorruptData when a row is damaged or missing: a backup must not fail only when it is restored.
+ * Copies a consistent snapshot of a state's rows into a new file, which has the same format and no free
+ * pages. The copy is not synced. `checkWanted` is called for each row and may throw to abort. SQLite's
+ * `VACUUM INTO` is not used because a stopping node could not interrupt it.
+ * @throws CorruptData if a row is corrupt or missing, so that the problem is found at backup time rather than
+ * at restore time.
  */
 export function copyState(
   from: string,

@@ -282,7 +282,7 @@ describe("state store", () => {
   it("loaded session results share equal values in memory", () => {
     const t = new TestMachine();
     const read = txn([], [range("/", { end: "0" }), range("/a")]);
-    // Long enough to be an object, whose identity can be seen.
+    // The value is long enough to be held as an object, so the test can compare it by identity.
     t.run(put("/a", new Uint8Array(2_000).fill(1)));
     t.run(put("/b", new Uint8Array(2_000).fill(2)));
     const sessions = [t.session(), t.session()];
@@ -424,10 +424,7 @@ describe("state store", () => {
   });
 
   describe("corruption on disk", () => {
-    /**
-     * Changes of one key, of which only the last is current, a delete among them, and one too large for a
-     * page.
-     */
+    /** Writes several versions of one key, including a delete and a value too large for a page. */
     function write(): TestMachine {
       const t = new TestMachine();
       const session = t.session();

@@ -12,12 +12,12 @@ import { decodeLease } from "./state-records.js";
 import { StateWriter } from "./state-writer.js";
 
 /**
- * Reads the state on disk: one SQLite file, `state.db`. The history is one table by change number,
- * append-only but for compaction, so a write touches the end of one tree; there is no index on revisions,
- * since they rise with the number.
+ * Reads the on-disk state from the SQLite file `state.db`. The history is one table keyed by sequence number.
+ * It is append-only except for compaction, so writes touch only the end of one B-tree. Revisions increase
+ * with sequence numbers and need no index.
  *
- * Invariant: only what was written is ever returned. The state hash covers what is current, and checksums
- * cover the rest: large values, older versions, the results that sessions keep, and the numbers of the state.
+ * Invariant: corrupt data is never returned. The state hash covers the current data, and checksums cover the
+ * rest: large values, older versions, stored session results and the state's metadata.
  */
 export class StateReader implements HistoryReader {
   readonly inlineValueBytesMax = bounds.inlineValueBytesMax;
@@ -59,8 +59,8 @@ export class StateReader implements HistoryReader {
   }
 
   /**
-   * The state without its large values; undefined when nothing was written yet. Its changes and records are
-   * read lazily, and nothing may be written meanwhile.
+   * Loads the state without its large values. Returns undefined if nothing has been written yet. Changes and
+   * records are read lazily, so do not write until they have been consumed.
    */
   load(): StateImage | undefined {
     const meta = this.meta();
@@ -74,8 +74,8 @@ export class StateReader implements HistoryReader {
   }
 
   /**
-   * The change of that number, without `previous`; undefined when it is not on disk.
-   * @throws CorruptData when it is not what was written.
+   * Returns the change with this sequence number, without `previous`, or undefined if it is not on disk.
+   * @throws CorruptData if it is corrupt.
    */
   change(seq: number): Change | undefined {
     return this.reading(() => this.#changes.get(seq));
@@ -87,8 +87,9 @@ export class StateReader implements HistoryReader {
   }
 
   /**
-   * Up to `limit` changes on disk from `revision` on, in order and without `previous`, and none before `seq`.
-   * @throws CorruptData when one is not what was written.
+   * Returns up to `limit` stored changes in order, without `previous`, starting at `revision` and skipping
+   * those with a sequence number below `seq`.
+   * @throws CorruptData if a change is corrupt.
    */
   changesFrom(
     revision: number,
@@ -99,7 +100,7 @@ export class StateReader implements HistoryReader {
     return this.reading(() => this.#changes.from(revision, limit, seq, this.#lastSeq, needsValue));
   }
 
-  /** Reads; if SQLite finds the file damaged, the error names it. */
+  /** Runs `read`, adding the file name to any corruption error from SQLite. */
   protected reading<T>(read: () => T): T {
     try {
       return read();

@@ -11,7 +11,7 @@ import { CorruptData } from "../errors.js";
 const leases = codecOf(LeaseRecordSchema);
 const members = codecOf(MemberCommandSchema);
 
-/** The bytes of a lease's record; its id is in the row. */
+/** Encodes a lease record. The ID is stored in a separate column. */
 export function encodeLease(lease: LeaseImage): Uint8Array {
   const { session } = lease;
   return leases.encode({
@@ -34,8 +34,8 @@ export function encodeLease(lease: LeaseImage): Uint8Array {
 }
 
 /**
- * The lease of that id and record.
- * @throws CorruptData when the record is invalid.
+ * Decodes a lease record.
+ * @throws CorruptData if the record is invalid.
  */
 export function decodeLease(id: LeaseId, bytes: Uint8Array): LeaseImage {
   const record = leases.decode(asBuffer(bytes));
@@ -57,12 +57,12 @@ export function decodeLease(id: LeaseId, bytes: Uint8Array): LeaseImage {
   };
 }
 
-/** The bytes of a member's record. */
+/** Encodes a member record. */
 export function encodeMember(member: SetMember): Uint8Array {
   return members.encode(memberToMessage(member));
 }
 
-/** The member of these bytes. */
+/** Decodes a member record. */
 export function decodeMember(bytes: Uint8Array): SetMember {
   return memberFromMessage(members.decode(asBuffer(bytes)));
 }

@@ -3,16 +3,15 @@ import { bounds } from "../../bounds.js";
 import { UnusableDataDirectory } from "../errors.js";
 import { connect, damageOf, openDatabase } from "../sqlite.js";
 
-/** Format of the tables and of the records in them, in a state whose history has no id. */
+/** The base format of the tables and their records, used until a history ID is assigned. */
 export const STATE_FORMAT = 4;
 /**
- * Adds the table of the history's id. Used once there is an id, which is given once all members read this
- * format.
+ * Adds the history ID table. Used once an ID is assigned, which happens when all members support this format.
  */
 export const HISTORY_ID_STATE_FORMAT = 5;
 /**
- * Adds users to the history. Used from the first change that names its user, once all members read this
- * format.
+ * Adds user names to the history. Used once a change records its user, which requires all members to support
+ * this format.
  */
 export const USERS_STATE_FORMAT = 6;
 /**
@@ -21,8 +20,8 @@ export const USERS_STATE_FORMAT = 6;
  */
 export const SECRETS_STATE_FORMAT = 7;
 /**
- * Adds lease ids that are negative or above 2^53, shared leases, clients of sessions, limits of requests, and
- * alarms. Used from the first one on, once all members read this format.
+ * Adds negative lease IDs and those above 2^53, shared leases, session client descriptions, request limits
+ * and alarms. Used once any of these is stored, which requires all members to support this format.
  */
 export const LEVEL_13_STATE_FORMAT = 8;
 /** Adds the table of large values. Used once all members read this format. */
@@ -58,14 +57,14 @@ export function openStateDatabase(file: string): Database {
   }
 }
 
-/** Another connection to a state that this process has opened. */
+/** Opens an additional connection to a state file that this process already has open. */
 export function connectWriter(file: string): Database {
   return connect(file).exec(SETTINGS);
 }
 
 /**
- * SQL that reads a column as a `LeaseId`. Writing needs nothing of the kind: SQLite converts the text of an
- * id to an integer.
+ * Returns a SQL expression that reads a column as a `LeaseId`. Writes need no conversion, because SQLite
+ * converts a decimal string to an integer.
  */
 export function leaseIdIn(column: string): string {
   return `iif(${column} BETWEEN 0 AND ${Number.MAX_SAFE_INTEGER}, ${column}, CAST(${column} AS TEXT))`;
@@ -113,7 +112,7 @@ export function prepareTables(db: Database, file: string): void {
   }
 }
 
-/** The format of a file. */
+/** Returns the format version of a state file. */
 export function formatOf(db: Database, schema = "main"): number {
   return versionOf(db, schema) & ~DELETING;
 }
@@ -122,7 +121,10 @@ function versionOf(db: Database, schema = "main"): number {
   return Number(db.pragma(`${schema}.user_version`, { simple: true }));
 }
 
-/** Records whether compacted changes wait to be deleted, in the transaction that changes that. */
+/**
+ * Records whether any compacted changes are awaiting deletion. Call it in the transaction that adds or
+ * deletes them.
+ */
 export function markDeleting(db: Database, isDeleting: boolean): void {
   db.pragma(`user_version = ${formatOf(db) | (isDeleting ? DELETING : 0)}`);
 }
@@ -131,10 +133,7 @@ const historyTable = `
   CREATE TABLE IF NOT EXISTS history (id INTEGER PRIMARY KEY CHECK (id = 0), history_id TEXT NOT NULL) STRICT;
 `;
 
-/**
- * Writes the history's id, in the transaction of its delta: a file gets the newer format together with its
- * id, not before.
- */
+/** Writes the history ID within its delta's transaction, so that the format is raised atomically with it. */
 export function addHistoryId(db: Database, id: string): void {
   db.exec(historyTable);
   raiseFormat(db, HISTORY_ID_STATE_FORMAT);
@@ -170,8 +169,8 @@ export function addUsers(db: Database): void {
 }
 
 /**
- * Raises the format, in the transaction of a delta: an older version would skip the fields that it does not
- * know, and take the state for damaged.
+ * Raises the format within a delta's transaction. An older version would otherwise skip the unknown fields
+ * and report the state as corrupt.
  */
 export function addSecrets(db: Database): void {
   if (formatOf(db) >= SECRETS_STATE_FORMAT) return;
@@ -180,8 +179,8 @@ export function addSecrets(db: Database): void {
 }
 
 /**
- * Raises the format, in the transaction of a delta: an older version would round large lease ids or miss
- * limits, and take the state for damaged.
+ * Raises the format within a delta's transaction. An older version would otherwise round large lease IDs or
+ * miss limits, and report the state as corrupt.
  */
 export function raiseToLevel13(db: Database): void {
   if (formatOf(db) >= LEVEL_13_STATE_FORMAT) return;
@@ -200,8 +199,8 @@ export function addLargeValues(db: Database): void {
 }
 
 /**
- * Raises the format of a file that has the table of large values: an older version would skip the recorded
- * feature level, and take the state for damaged.
+ * Raises the format of a file that already has the large-value table. An older version would otherwise skip
+ * the recorded feature level and report the state as corrupt.
  */
 export function raiseToLevel14(db: Database): void {
   raiseFormat(db, LEVEL_14_STATE_FORMAT);

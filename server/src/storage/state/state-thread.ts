@@ -8,10 +8,10 @@ const CLOSE_MS_MAX = 30_000;
 /** A small young generation frees the buffers of written values early. */
 const YOUNG_GENERATION_MB = 3;
 
-/** The phases of a thread. Long calls end as soon as it is closing. */
+/** The lifecycle phases of a state thread. Long-running calls abort once it is closing. */
 export const RUNNING = 0;
 const CLOSING = 1;
-/** The process exits: the thread begins no further call. */
+/** The process is exiting, so the thread must not start another call. */
 export const EXITING = 2;
 
 export interface ThreadData {
@@ -53,7 +53,8 @@ const PROGRAM = new URL(
 const running = new Set<ThreadData>();
 
 /**
- * An exit terminates all threads, and better-sqlite3 aborts the process if one of them then gets an error.
+ * Makes process exit wait for running calls. Exiting terminates all threads, and better-sqlite3 aborts the
+ * process if a terminated thread gets an error.
  */
 function awaitCallsAtExit(): void {
   for (const { phase } of running) Atomics.store(phase, 0, EXITING);
@@ -102,8 +103,8 @@ export class StateThread {
   }
 
   /**
-   * The buffers in `moved` belong to the thread afterwards.
-   * @throws CorruptData, or an Error with the code of SQLite, if this call or an earlier one failed.
+   * Runs a call on the thread. Ownership of the buffers in `moved` is transferred to it.
+   * @throws CorruptData, or an Error with a SQLite code, if this call or an earlier one failed.
    */
   async call<Name extends keyof StateCalls>(
     name: Name,

@@ -11,7 +11,7 @@ export function canShrink(db: Database): boolean {
   return db.pragma("auto_vacuum", { simple: true }) === INCREMENTAL;
 }
 
-/** The size of a database. */
+/** Returns the size of a database. */
 export function sizeOf(db: Database): { usedBytes: number; freeBytes: number; pageBytes: number } {
   const read = (name: string): number => Number(db.pragma(name, { simple: true }));
   const [pageBytes, free] = [read("page_size"), read("freelist_count")];
@@ -26,7 +26,7 @@ export function sizeOf(db: Database): { usedBytes: number; freeBytes: number; pa
 export class StateUpkeep {
   readonly #db: Database;
   readonly #writer: StateWriter;
-  /** Undefined between two passes. */
+  /** The current scrub pass, or undefined between passes. */
   #pass: StateVerification | undefined;
   #nextPassMs = 0;
   #isShrinking = false;
@@ -37,7 +37,7 @@ export class StateUpkeep {
     writer.onDeleted = (seqs) => this.#pass?.deleted(seqs);
   }
 
-  /** Begins another pass with the next round. */
+  /** Makes the next round start a new scrub pass. */
   restartScrub(): void {
     this.#pass = undefined;
     this.#nextPassMs = 0;

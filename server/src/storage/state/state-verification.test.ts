@@ -8,7 +8,7 @@ import { StateUpkeep } from "./state-upkeep.js";
 import { verifyState } from "./state-verification.js";
 import { StateWriter } from "./state-writer.js";
 
-/** A state with a row in every table, and the three ways to verify it. */
+/** Creates a state with a row in every table, and three functions that verify it in different ways. */
 function filled() {
   const { stateFile: file, outgoingFile } = temporaryDirectory();
   const t = withLargeValues(3);

@@ -20,12 +20,13 @@ const ROW_NUMBERS_BYTES = 24;
 /** Reads and checks the large value that a row refers to. */
 type LoadValue = (row: RowContent) => Uint8Array;
 
-/** Ends a verification or a copy that is no longer needed. */
+/** Thrown to abort a verification or copy that is no longer needed. */
 export class Interrupted extends Error {}
 
 /**
- * One pass over every table of a state, in rounds between which deltas may be written. Checksums find the
- * rows that have changed, and the inventory those that are missing. Run it within `detectingDamage`.
+ * One verification pass over all state tables. It runs in rounds, and deltas may be written between them.
+ * Checksums detect corrupt rows, and the stored inventory detects missing ones. Run it within
+ * `detectingDamage`.
  */
 export class StateVerification {
   /** Bytes of the verified changes without their large values. */
@@ -36,7 +37,7 @@ export class StateVerification {
   /** Where the next round continues; undefined at the end of the table. */
   #nextSeq: number | undefined = 0;
   #nextLease: bigint | undefined = LOWEST_LEASE_ID;
-  /** The rows that `change` must have up to `#lastSeq`; undefined without an inventory. */
+  /** The expected number of rows in `change` up to `#lastSeq`. Undefined if the file has no inventory. */
   #expectedChanges: number | undefined;
   #countedChanges = 0;
 
@@ -124,8 +125,8 @@ export function verifyState(db: Database, file: string, checkWanted?: () => void
 }
 
 /**
- * Runs work that succeeds on every intact file, unless the system fails. Damage also shows as a violated
- * constraint, an unknown column or a record that cannot be decoded: all of these become CorruptData.
+ * Runs work that can fail only because of corruption or a system error. Constraint violations, unknown
+ * columns and undecodable records are all reported as CorruptData.
  */
 export function detectingDamage<Result>(file: string, work: () => Result): Result {
   try {

@@ -1,4 +1,4 @@
-// The program of the threads that `state-thread.ts` starts. Everything here may block on the disk.
+// The entry point of the worker threads started by `state-thread.ts`. Code here may block on disk I/O.
 
 import { dirname } from "node:path";
 import { parentPort, workerData } from "node:worker_threads";

@@ -29,7 +29,7 @@ interface Begin {
   readonly isOfLevel14: boolean;
 }
 
-/** Records of leases, one after the other. */
+/** Concatenated lease records. */
 interface Leases {
   readonly kind: "leases";
   readonly ids: readonly LeaseId[];
@@ -78,7 +78,7 @@ export class StateWriter {
     return this.#changes;
   }
 
-  /** Raises the format, so that large values get their own table. Only between two deltas. */
+  /** Raises the format so that large values are stored in their own table. Must be called between deltas. */
   separateValues(): void {
     addLargeValues(this.#db);
     this.#changes = new ChangeTable(this.#db, this.#file);
@@ -95,8 +95,8 @@ export class StateWriter {
   }
 
   /**
-   * Makes the committed deltas durable, by a checkpoint. Returns false if a reader of an older version of the
-   * file kept it from finishing.
+   * Runs a WAL checkpoint to make the committed deltas durable. Returns false if an open read transaction
+   * kept it from completing.
    */
   sync(): boolean {
     const row = this.#db

@@ -9,19 +9,19 @@ import { connect } from "../sqlite.js";
 import { StateFile } from "./state-file.js";
 import { addLargeValues, openStateDatabase } from "./state-tables.js";
 
-/** A data directory that is removed after the test. */
+/** Creates a data directory that is removed after the test. */
 export function temporaryDirectory(): DataDirectory {
   const path = mkdtempSync(join(tmpdir(), "quorate-state-"));
   onTestFinished(() => rmSync(path, { recursive: true, force: true }));
   return openDataDirectory(path);
 }
 
-/** A value of 10,000 bytes that differs for each number. */
+/** Returns a 10,000-byte value that is unique to `at`. */
 export function largeValue(at: number): string {
   return `${at} `.padEnd(10_000, "v");
 }
 
-/** A machine in which `/k/N` has `largeValue(N)`, by change N. N begins at 1. */
+/** Creates a state in which change N sets `/k/N` to `largeValue(N)`, for N from 1 to `count`. */
 export function withLargeValues(count: number): TestMachine {
   const t = new TestMachine();
   for (let at = 1; at <= count; at += 1) t.run(put(`/k/${at}`, new TextEncoder().encode(largeValue(at))));
@@ -53,7 +53,7 @@ export function sql(file: string, text: string): unknown {
   }
 }
 
-/** The hash and the current entries of a machine, in a form that is quick to compare. */
+/** Returns a state machine's hash and current entries, in a form that is fast to compare. */
 export function contentOf(machine: StateMachine): unknown {
   const all = machine.read(range("/", { end: "" }));
   if (all.kind === "error") throw new Error(all.message);

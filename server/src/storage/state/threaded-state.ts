@@ -77,7 +77,7 @@ export class ThreadedState extends StateReader implements StateStorage {
     }
   }
 
-  /** The copies end first: they would keep the writer's last checkpoint from completing. */
+  /** Stops running copies first, because they would block the writer's final checkpoint. */
   async stopWriting(): Promise<void> {
     await Promise.all([...this.#copiers].map((copier) => copier.close()));
     await this.#writer.close();

@@ -27,7 +27,7 @@ export class FramedService {
     this.#logger = logger;
   }
 
-  /** Takes over a connection, from its first byte on. */
+  /** Serves a connection from which no bytes have been consumed yet. */
   serve(socket: Socket): void {
     const reader = new FrameReader();
     const caller = `${socket.remoteAddress}:${socket.remotePort}`;
@@ -109,7 +109,7 @@ function incoming(socket: Socket | TLSSocket, caller: string, metadata: Metadata
   };
 }
 
-/** @throws Error unless the frame is a JSON object that gRPC takes as metadata. */
+/** Parses a metadata frame. @throws Error unless it is a JSON object of valid gRPC metadata. */
 function metadataOf(frame: Buffer): Metadata {
   const metadata = new Metadata();
   for (const [key, value] of Object.entries(JSON.parse(frame.toString()))) metadata.set(key, String(value));

@@ -1,9 +1,10 @@
-// Exchange without gRPC and HTTP/2, which cost a node more than its own work on a small message.
+// A framed protocol for the Exchange RPC. It bypasses gRPC and HTTP/2, whose overhead exceeds the cost of
+// processing a small message.
 //
-// A connection to the peer port begins with PREFACE. Then the caller sends frames: a length in four bytes,
-// big-endian, and that many bytes. The first frame is the call's metadata, as a JSON object of strings. An
-// empty frame is a ping, and any other an ExchangeRequest. The called node sends HEARD when it accepts the
-// call, for each ping, and every second while bytes arrive. It refuses or ends a call by closing the
+// A connection to the peer port begins with PREFACE. The caller then sends frames, each a 4-byte big-endian
+// length followed by the payload. The first frame is the call's metadata, as a JSON object of strings. An
+// empty frame is a ping, and any other is an ExchangeRequest. The receiver sends HEARD when it accepts the
+// call, for each ping, and every second while bytes arrive. It rejects or ends a call by closing the
 // connection.
 
 /** The preface of a framed connection. Its first byte distinguishes it from HTTP/2 and TLS. */
@@ -17,7 +18,7 @@ export const FRAMES_KEY = "quorate-frames";
 
 const LENGTH_BYTES = 4;
 
-/** A copy of these bytes as a frame. */
+/** Copies a payload into a length-prefixed frame. */
 export function frameOf(payload: Uint8Array): Buffer {
   const frame = Buffer.allocUnsafe(LENGTH_BYTES + payload.length);
   frame.writeUInt32BE(payload.length);
@@ -38,8 +39,8 @@ export class FrameReader {
   }
 
   /**
-   * The payload of the next frame; undefined until all of it has come.
-   * @throws RangeError as soon as it is known to be longer than `bytesMax`.
+   * Returns the payload of the next frame, or undefined if it is incomplete.
+   * @throws RangeError as soon as its length is known to exceed `bytesMax`.
    */
   next(bytesMax: number): Buffer | undefined {
     this.#length ??= this.take(LENGTH_BYTES)?.readUInt32BE();

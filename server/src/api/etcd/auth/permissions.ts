@@ -13,7 +13,9 @@ import { endFromEtcd, keyFromEtcd, keyToEtcd } from "../keys.js";
 const reading: readonly Right[] = ["read", "watch"];
 const writing: readonly Right[] = ["write", "delete"];
 
-/** The keys of a permission; undefined for an empty key or an empty range, which etcd rejects. */
+/**
+ * Returns the key range that a permission covers, or undefined for an empty key or range, which etcd rejects.
+ */
 export function placeOf({ key, rangeEnd }: Pick<Permission, "key" | "rangeEnd">): Place | undefined {
   if (key.length === 0) return undefined;
   const first = keyFromEtcd(key);
@@ -40,14 +42,14 @@ export function isPermissionFor(place: Place, rule: Rule): boolean {
   return !rule.deny && wanted.key === found.key && wanted.rangeEnd === found.rangeEnd;
 }
 
-/** The rights of a type of permission; none for an unknown type. */
+/** Returns the rights that a permission type grants. An unknown type grants none. */
 export function rightsOf(type: Type): readonly Right[] {
   if (type === Type.READ) return reading;
   if (type === Type.WRITE) return writing;
   return type === Type.READWRITE ? [...reading, ...writing] : [];
 }
 
-/** What a role allows, in the order of the keys. */
+/** Returns a role's permissions, sorted by key. */
 export function permissionsOf({ administrator, rules }: RoleRecord): Written<Permission>[] {
   if (administrator)
     return [{ $typeName: "authpb.Permission", permType: Type.READWRITE, key: "\0", rangeEnd: "\0" }];
@@ -56,7 +58,7 @@ export function permissionsOf({ administrator, rules }: RoleRecord): Written<Per
     .sort((a, b) => Number(a.key > b.key) - Number(a.key < b.key));
 }
 
-/** A rule as a permission; undefined for one that etcd cannot express. */
+/** Converts a rule to an etcd permission. Returns undefined if etcd cannot express it. */
 function toPermission(rule: Rule): Written<Permission> | undefined {
   const reads = rule.rights.includes("read");
   const writes = rule.rights.includes("write");

@@ -35,7 +35,7 @@ export async function changeRecord<Of extends Kind>(
   throw etcdError("tooManyRequests");
 }
 
-/** The roles of a user. A record that an older version wrote may name a role that was deleted. */
+/** Returns a user's roles. A record written by an older version may still list a deleted role. */
 export function rolesOf(store: AuthStore, user: string): string[] {
   const roles = store.find("user", user)?.record.roles ?? [];
   return roles.filter((role) => store.find("role", role) !== undefined).sort();

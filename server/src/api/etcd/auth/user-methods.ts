@@ -150,7 +150,7 @@ export function userMethods(
       ): Promise<Written<AuthUserChangePasswordResponse>> => {
         rejectHash(hashedPassword);
         await found(name);
-        // As in etcd, a change to the empty password leaves the user without one.
+        // As in etcd, setting an empty password removes the user's password.
         await logins.storePassword(callerOf(client), name, password === "" ? undefined : password);
         return { $typeName: "etcdserverpb.AuthUserChangePasswordResponse", header: headers.now() };
       },
@@ -191,7 +191,7 @@ export function userMethods(
   ];
 }
 
-/** etcd's hashes are bcrypt, which no node can verify. */
+/** Rejects pre-hashed passwords: etcd uses bcrypt, which Quorate cannot verify. */
 function rejectHash(hashedPassword: string): void {
   if (hashedPassword !== "") throw unimplemented("hashed passwords are not supported: send the password");
 }

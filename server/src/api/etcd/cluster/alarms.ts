@@ -25,7 +25,7 @@ export class Alarms {
     this.#operations = operations;
   }
 
-  /** The members that have the alarm, as decimal ids, as far as this node knows. */
+  /** Decimal IDs of the members for which the alarm is raised, as known to this node. */
   get members(): readonly string[] {
     const { disk, memory, status } = this.#node;
     const { raisedAlarms, isFull } = this.#operations.state;

@@ -2,8 +2,9 @@ const wildcard = /^(?:0\.0\.0\.0|\[[0:]+\])$/;
 const loopback = /^(?:localhost|127\.[\d.]+|\[::1\])$/;
 
 /**
- * The URL of a member as clients can dial it; undefined if there is none. A wildcard host is replaced by a
- * host from the member's other `addresses` (host:port): the first that other machines can reach, if any.
+ * Returns a URL at which clients can reach a member, or undefined if there is none. A wildcard host is
+ * replaced with a host from the member's other `addresses` (host:port), preferring the first one that other
+ * machines can reach.
  */
 export function dialableUrl(url: string, addresses: readonly string[]): string | undefined {
   const [, scheme, host = "", port = "0"] = /^(\w+):\/\/(.+):(\d+)$/.exec(url) ?? [];

@@ -27,7 +27,7 @@ const { method } = Maintenance;
 /** Monitoring requests must succeed under any load. */
 const probe = { ...reads("user"), isLimited: false };
 
-/** The calls of etcd's Maintenance service. */
+/** Implements etcd's Maintenance service. */
 export function maintenanceMethods(
   node: NodeInfo,
   { state, cluster }: Pick<Operations, "state" | "cluster">,

@@ -24,7 +24,7 @@ export class MemberEndpoints {
     this.#own = own;
   }
 
-  /** The URL of a member; undefined if it has published none. */
+  /** Returns a member's URL, or undefined if it has not published one. */
   of(view: StateView, memberId: number): string | undefined {
     return (memberId === this.#node.status.id ? this.#own : stored(view, keyFor(memberId))) || undefined;
   }

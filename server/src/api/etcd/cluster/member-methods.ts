@@ -23,7 +23,7 @@ import { type UnaryMethod, unary } from "../method.js";
 import { dialableUrl } from "./client-url.js";
 import type { MemberEndpoints } from "./member-endpoints.js";
 
-/** The member with this ID. */
+/** Returns the member with the given ID. */
 export function memberOf(node: Pick<NodeInfo, "memberList">, id: bigint): KnownMember | undefined {
   return node.memberList.members().find((known) => BigInt(known.id) === id);
 }
@@ -35,7 +35,7 @@ function nameOf(node: Pick<NodeInfo, "memberList">, id: bigint): string {
   return member.name;
 }
 
-/** The calls of etcd's Cluster service. `peerScheme`: "https" if nodes speak TLS with each other. */
+/** Implements etcd's Cluster service. `peerScheme` is "https" if peer connections use TLS. */
 export function memberMethods(
   node: NodeInfo,
   { state, cluster }: Pick<Operations, "state" | "cluster">,
@@ -61,7 +61,7 @@ export function memberMethods(
     });
   const changed = async (change: AdministeredChange): Promise<Written<Member>[]> => {
     await cluster.changeMembers(change);
-    // The change was made, so the call must not fail for lack of the client URLs.
+    // The change has been applied, so the call must succeed even if the client URLs cannot be read.
     return await state.afterApply(members).catch(() => members());
   };
   return [

@@ -16,14 +16,14 @@ const PIECE_BYTES = 65_536;
 const PAGE_BYTES = 512;
 const SUM_BYTES = 32;
 
-/** Sends a backup as of the present revision, which `quorate backup restore` reads. */
+/** Streams a backup of the current revision, in the format that `quorate backup restore` reads. */
 export class SnapshotStream implements StreamHandler<unknown> {
   readonly #stream: EtcdStream<Written<SnapshotResponse>>;
   readonly #beginBackup: BeginBackup;
   readonly #headers: Headers;
   #isBegun = false;
   #isOver = false;
-  /** Ends the wait for the client to read a piece. */
+  /** Interrupts the wait for the client to read a chunk. */
   #interrupt: (() => void) | undefined;
 
   constructor(stream: EtcdStream<Written<SnapshotResponse>>, beginBackup: BeginBackup, headers: Headers) {
@@ -70,8 +70,8 @@ export class SnapshotStream implements StreamHandler<unknown> {
   }
 
   /**
-   * Resolves when the client can have read the piece. Rejects when the client disconnects or stops reading,
-   * so that the held revision is released. `left`: about how many bytes follow.
+   * Sends a chunk and waits for the client to accept it. Rejects if the client disconnects or stops reading,
+   * so that the held revision is released. `left` is the approximate number of bytes remaining.
    */
   async #sendPiece(blob: Buffer, left: number): Promise<void> {
     if (this.#isOver) throw gone();

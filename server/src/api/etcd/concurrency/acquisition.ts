@@ -18,14 +18,16 @@ import { EtcdError } from "../errors.js";
 import { originOf } from "../limits.js";
 import { createdAt, deleteOf, type OwnerQueue, putOf } from "./owner-queue.js";
 
-/** TTL of the lease that a call without one gets, as in etcd. Nothing renews it unless the client does. */
+/** TTL of the lease granted to a call that specifies none, as in etcd. Only the client can renew it. */
 const DEFAULT_LEASE_TTL_MS = 60_000;
 
-/** Attempts at removing the entry of a failed call, and the pause between them: enough for an election. */
+/**
+ * Retry limit and delay for removing a failed call's queue entry. Together they outlast a leader election.
+ */
 const CLEANUP_ATTEMPTS_MAX = 20;
 const CLEANUP_PAUSE_MS = 500;
 
-/** Mean pause before a waiter repeats a request that was rejected for load. */
+/** Mean delay before a waiter retries a request that was rejected because of overload. */
 const OVERLOAD_PAUSE_MS = 250;
 
 /** A `Lock` or `Campaign` call. */
@@ -33,7 +35,7 @@ export interface AcquireRequest {
   readonly name: Key;
   /** 0 for a new lease. */
   readonly lease: LeaseId;
-  /** The value of a campaign; undefined keeps that of an existing entry. */
+  /** The campaign value. If undefined, an existing entry keeps its value. */
   readonly value: Value | undefined;
   readonly client: Client;
 }
@@ -151,7 +153,7 @@ class Acquisition {
     }
   }
 
-  /** The error for a call whose entry was deleted. */
+  /** Returns the error to report when this call's queue entry has been deleted. */
   async #lossOfEntry(): Promise<Error> {
     const { lease, client } = this.#request;
     if (client.isGone) return cancelled();
@@ -199,8 +201,8 @@ function writtenAt(key: Key, revision: number): Compare {
 }
 
 /**
- * Repeats a request while it is rejected for load, and so was not applied: a waiter that failed would lose
- * its place in the queue.
+ * Retries a request that was rejected because of overload (and so was not applied). Failing instead would
+ * cost the waiter its place in the queue.
  */
 async function despiteOverload<Result>(client: Client, request: () => Promise<Result>): Promise<Result> {
   for (;;) {

@@ -31,7 +31,7 @@ import { createdAt, deleteOf, type OwnerQueue, putOf } from "./owner-queue.js";
 
 const UNKNOWN = 2;
 
-/** The calls of etcd's Election service. */
+/** Implements etcd's Election service. */
 export function electionMethods(
   operations: Operations,
   headers: Headers,

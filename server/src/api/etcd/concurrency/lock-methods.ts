@@ -12,7 +12,7 @@ import { type UnaryMethod, unary } from "../method.js";
 import { acquire } from "./acquisition.js";
 import { deleteOf, type OwnerQueue } from "./owner-queue.js";
 
-/** The calls of etcd's Lock service. */
+/** Implements etcd's Lock service. */
 export function lockMethods(operations: Operations, headers: Headers, queue: OwnerQueue): UnaryMethod[] {
   return [
     unary(

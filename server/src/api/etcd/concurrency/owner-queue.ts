@@ -49,7 +49,7 @@ export class OwnerQueue {
     await this.#operations.nextChange({ kind: "range", ...range, ...all }, revision + 1, client);
   }
 
-  /** The entries of a queue, the owner's first, and the revision at which they were read. */
+  /** Returns a queue's entries, starting with the owner, and the revision at which they were read. */
   async read(
     name: Key,
     client: Client,
@@ -66,7 +66,7 @@ export class OwnerQueue {
     return { entries: sorted, revision };
   }
 
-  /** The entry that leads an election, if any, and the revision at which it was read. */
+  /** Returns the entry of the election's leader, if any, and the revision at which it was read. */
   async leader(
     name: Key,
     client: Client,
@@ -86,7 +86,7 @@ export class OwnerQueue {
     return state.lease !== undefined;
   }
 
-  /** Returns whether the compares held. */
+  /** Runs a transaction and returns whether its comparisons succeeded. */
   async transact(
     client: Client,
     compares: readonly Compare[],

@@ -2,7 +2,7 @@ import { STATUS_CODES } from "node:http";
 import { status } from "@grpc/grpc-js";
 import type { EtcdError } from "../errors.js";
 
-/** The HTTP statuses of errors, as etcd's gateway has them. */
+/** Maps gRPC status codes to HTTP statuses, as etcd's gateway does. */
 const httpStatuses: Readonly<Partial<Record<status, number>>> = {
   [status.CANCELLED]: 408,
   [status.INVALID_ARGUMENT]: 400,
@@ -23,7 +23,7 @@ export function httpStatusOf({ code }: EtcdError): number {
   return httpStatuses[code] ?? 500;
 }
 
-/** The body of a call that failed: older clients read `error`, newer ones `message`. */
+/** Builds the body of an error response. Older clients read `error` and newer ones read `message`. */
 export function errorBody({ code, message }: EtcdError): object {
   return { error: message, code, message };
 }

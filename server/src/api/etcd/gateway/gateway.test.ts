@@ -31,7 +31,7 @@ afterEach(() => {
   server?.close();
 });
 
-/** Connects to a gateway with this method. */
+/** Connects to a gateway that serves `method`. */
 async function gatewayWith(method: UnaryMethod | StreamMethod, audit?: Audit): Promise<Socket> {
   const serving = new Serving({ leader: 1 }, { hasBegun: true } as never, new ReadPace());
   const guard = new Guard({ limiters: { of: () => unlimited } } as never, {} as never, audit as never);

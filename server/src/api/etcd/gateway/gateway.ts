@@ -19,7 +19,7 @@ import { Documents, requestOf, responseJson } from "./json.js";
 import type { Reports } from "./reports.js";
 import { Routes } from "./routes.js";
 
-/** Milliseconds that a request's head may take to arrive. */
+/** Timeout for receiving a request's headers, in milliseconds. */
 const HEAD_MAX_MS = 10_000;
 
 /**
@@ -28,8 +28,8 @@ const HEAD_MAX_MS = 10_000;
 const STALLED_MS = 30_000;
 
 /**
- * The JSON gateway: the same calls as by gRPC, one POST each, and a few reports for GET. Its "request" event
- * also accepts the requests and responses of HTTP/2's compatibility API.
+ * Creates the JSON gateway, which serves each gRPC method as a POST endpoint, plus a few GET status
+ * endpoints. Its "request" event also accepts requests and responses from the HTTP/2 compatibility API.
  */
 export function createGateway(
   methods: readonly (UnaryMethod | StreamMethod)[],
@@ -63,7 +63,7 @@ export function createGateway(
   });
   server.headersTimeout = HEAD_MAX_MS;
   server.keepAliveTimeout = bounds.gatewayIdleMs;
-  // The body of a watch may stay open for as long as the watch.
+  // A watch's request body may stay open for the lifetime of the watch.
   server.requestTimeout = 0;
   return server;
 }
@@ -204,7 +204,7 @@ interface Admitted {
   readonly client: RequestClient;
 }
 
-/** Admits the calls of the gateway. */
+/** Authorizes gateway requests. */
 class GatewayAuthorizer {
   readonly serving: Serving;
   readonly guard: Guard;

@@ -49,7 +49,7 @@ export class Documents {
     return this.#text.length;
   }
 
-  /** Adds a piece, and returns the documents that it completes. */
+  /** Appends a chunk of input and returns the JSON documents that are now complete. */
   add(piece: string): string[] {
     this.#text += piece;
     const found: string[] = [];

@@ -1,6 +1,6 @@
 import type { DescMethod } from "@bufbuild/protobuf";
 
-/** The paths of the gateway below `/v3`, by the full names of the calls. */
+/** Maps each full method name to its gateway paths below `/v3`. */
 const paths: Readonly<Record<string, readonly string[]>> = {
   "etcdserverpb.KV.Range": ["/kv/range"],
   "etcdserverpb.KV.Put": ["/kv/put"],
@@ -52,10 +52,10 @@ const paths: Readonly<Record<string, readonly string[]>> = {
   "v3electionpb.Election.Resign": ["/election/resign"],
 };
 
-/** Clients of older versions say `v3beta` or `v3alpha`. */
+/** Older clients use the prefix `v3beta` or `v3alpha`. */
 const VERSION = /^\/v3(?:alpha|beta)?(?=\/)/;
 
-/** The calls by their paths. */
+/** Maps URL paths to methods. */
 export class Routes<Method extends { readonly desc: DescMethod }> {
   readonly #methods = new Map<string, Method>();
 

@@ -4,7 +4,7 @@ import { type Entry, leaseIdField } from "../../../state-machine/index.js";
 import { keyToEtcd } from "../keys.js";
 import type { ListOf } from "../responses/long-response.js";
 
-/** An entry as etcd's clients see it. */
+/** Converts an entry to etcd's KeyValue message. */
 export function toKeyValue(entry: Entry, keysOnly = false): Written<KeyValue> {
   return {
     $typeName: "mvccpb.KeyValue",

@@ -29,7 +29,7 @@ import { buildingRangeResponse, selectionOf, toRange } from "./ranges.js";
 import { buildingTxnResponse, toTxn } from "./transactions.js";
 import { toDelete, toDeleteResponse, toPut, toPutResponse } from "./writes.js";
 
-/** The calls of etcd's KV service. */
+/** Implements etcd's KV service. */
 export function kvMethods(operations: Operations, headers: Headers): UnaryMethod[] {
   return [
     unary(KV.method.range, operationCalls.list, async (request, client) => {

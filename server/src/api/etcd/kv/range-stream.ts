@@ -13,7 +13,7 @@ import { translated } from "../translated.js";
 import { toKeyValue } from "./key-value.js";
 import { isPlain, toRange } from "./ranges.js";
 
-/** etcd 3.7's RangeStream: the response to a Range in chunks, all of one revision. */
+/** Implements etcd 3.7's RangeStream, which returns a Range response in chunks read at a single revision. */
 export function rangeStreamMethod(operations: Operations, headers: Headers): StreamMethod {
   return streaming(
     KV.method.rangeStream,

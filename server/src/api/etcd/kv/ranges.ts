@@ -129,7 +129,7 @@ function isWithin(revision: number, min: bigint, max: bigint): boolean {
   return (min === 0n || revision >= numberOf(min)) && (max === 0n || revision <= numberOf(max));
 }
 
-/** Sorts entries that are in the order of their keys. */
+/** Sorts entries as the request specifies. The input must be in key order. */
 function* inOrder(entries: Entry[], { sortOrder, sortTarget }: RangeRequest): Steps<Entry[]> {
   if (sortTarget === Target.KEY) return sortOrder === Order.DESCEND ? entries.reverse() : entries;
   const sign = sortOrder === Order.DESCEND ? -1 : 1;

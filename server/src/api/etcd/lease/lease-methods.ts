@@ -246,7 +246,7 @@ class KeepAlives implements StreamHandler<LeaseKeepAliveRequest> {
         this.#isRenewing = false;
         if (this.#isOver) return;
         this.#answer(ids, renewed);
-        // Requests are not read while the client does not read the responses.
+        // Resume reading requests only if the client is keeping up with the responses.
         if (!this.#outflow.blocked) this.#stream.resume();
         this.#renew();
       },

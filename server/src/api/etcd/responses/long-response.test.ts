@@ -28,7 +28,7 @@ function entriesOf(count: number, value = "1"): Entry[] {
   }));
 }
 
-/** Does the work, and counts its steps. */
+/** Runs `steps` to completion and counts them. */
 function counted<Done>(steps: Steps<Done>): readonly [Done, number] {
   for (let count = 1; ; count += 1) {
     const step = steps.next();

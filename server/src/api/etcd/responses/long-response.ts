@@ -43,7 +43,7 @@ export interface NestedResponse {
   readonly nested: LongResponse;
 }
 
-/** How to make the items of a list. */
+/** Describes how to produce the items of a list. */
 export interface ListOf<Item> {
   readonly items: readonly Item[];
   /** The approximate size of an item in bytes. */

@@ -6,7 +6,7 @@ import type { Steps } from "../../../state-machine/index.js";
 import { responseJson } from "../gateway/json.js";
 import type { LongResponse, Slice } from "./long-response.js";
 
-/** Bytes copied at once: about a millisecond. */
+/** Number of bytes copied per step, which takes about a millisecond. */
 const COPIED_BYTES = 4_194_304;
 
 /** Encodes a long response in steps, in the encoding `form`. */
@@ -102,7 +102,7 @@ function nameOf({ field }: DescMessage, localName: string): string {
   return field[localName]?.name ?? localName;
 }
 
-/** The tag and the length of a message in a field. */
+/** Encodes the tag and length prefix of an embedded message. */
 function beginning({ field }: DescMessage, localName: string, length: number): Buffer {
   const number = field[localName]?.number ?? 0;
   return Buffer.from(new BinaryWriter().tag(number, WireType.LengthDelimited).uint32(length).finish());

@@ -34,7 +34,7 @@ export class OrderedResponses {
     this.#add({ response: undefined, send: end });
   }
 
-  /** The stream is gone: nothing more is sent. */
+  /** Stops sending. Called when the stream has closed. */
   close(): void {
     this.#waiting = [];
   }

@@ -9,9 +9,9 @@ export async function reserved({ memory }: Client, bytes: number): Promise<void>
 }
 
 /**
- * Waits for the memory that the response with this result takes, unless it is small.
- * @throws EtcdError if a node never has that much, or if values were omitted, which etcd's protocol cannot
- * express. Only a write returns such a result, and it was applied.
+ * Reserves memory for the response to this result, waiting if necessary. Small responses need no reservation.
+ * @throws EtcdError if the response can never fit, or if values were omitted from the result, which etcd's
+ * protocol cannot express. Only a write returns such a result, and that write has been applied.
  */
 export async function reservedFor(client: Client, result: Result): Promise<void> {
   const bytes = resultBytes(result);

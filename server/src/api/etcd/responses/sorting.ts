@@ -1,6 +1,6 @@
 import type { Steps } from "../../../state-machine/index.js";
 
-/** Items sorted, or merged, in one step: about a millisecond. */
+/** Number of items sorted or merged per step, which takes about a millisecond. */
 const STEP_ITEMS = 4_096;
 
 /**

@@ -4,12 +4,12 @@ import { bounds } from "../../../bounds.js";
 import { responseTooLarge } from "../errors.js";
 
 /**
- * Begins the response to a unary call, a message of `length` bytes, and returns the stream to write those to.
- * The call is then to be ended with a status, and without a message.
+ * Starts a unary response of `length` bytes and returns the stream to write them to. The caller must then end
+ * the call with a status and no message.
  *
- * grpc-js sends only messages that exist as a whole, and copies them. So this writes to the HTTP/2 stream of
- * the call, which is private. If another version of grpc-js keeps it elsewhere, tests fail.
- * @throws EtcdError if no gRPC client accepts such a message.
+ * grpc-js can only send complete messages, and it copies them, so this writes directly to the call's private
+ * HTTP/2 stream. Tests fail if a grpc-js update moves that stream.
+ * @throws EtcdError if the message is too large for any gRPC client.
  */
 export function beginMessage(
   call: Pick<ServerUnaryCall<unknown, unknown>, "sendMetadata">,

@@ -54,7 +54,7 @@ export function toWatchResponse(
   };
 }
 
-/** A change as an event. A delete tells only the key and its revision. */
+/** Converts a change to a watch event. A delete event contains only the key and revision. */
 function toEvent({ key, revision, entry, previous }: Change, withPrevious: boolean): Written<Event> {
   return {
     $typeName: "mvccpb.Event",

@@ -15,7 +15,7 @@ export type Sent = Pick<Written<WatchResponse>, "watchId" | "fragment" | "cancel
   readonly count: number;
 };
 
-/** A state machine and a watch hub, which serve watch streams of the etcd API. */
+/** Creates a state machine and a watch hub that serve etcd watch streams. */
 export function watchedStore() {
   const t = new TestMachine();
   const { machine } = t;

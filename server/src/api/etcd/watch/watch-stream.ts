@@ -172,7 +172,10 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
     watch.watch = this.#watches.add({ spec, startRevision: start, initial: false, takesFuture: true }, watch);
   }
 
-  /** The id that a client asks for, or one that is free; undefined if it is in use. */
+  /**
+   * Returns the watch ID that the client requested, or a free one if it requested none. Returns undefined if
+   * the requested ID is in use.
+   */
   #idFor(wanted: bigint): bigint | undefined {
     if (wanted !== 0n) return this.#byId.has(wanted) ? undefined : wanted;
     while (this.#byId.has(this.#nextId)) this.#nextId += 1n;

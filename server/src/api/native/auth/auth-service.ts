@@ -15,7 +15,7 @@ import { fromRole, rightOf, toRole, toRule, toToken, toUser } from "./rules.js";
 
 const calls = AuthService.method;
 
-/** Adds the calls about users, roles and tokens to a gRPC server. */
+/** Registers the user, role and token RPCs on a gRPC server. */
 export function addAuthService(
   server: ServiceServer,
   state: StateReader,
@@ -119,7 +119,7 @@ function expected(ifModRevision: bigint | undefined): number | undefined {
   return ifModRevision === undefined ? undefined : revision(ifModRevision);
 }
 
-/** For calls that change nothing unless a record is of the expected revision. */
+/** Wraps a conditional change, which applies only if the record has the expected revision. */
 async function unlessOutdated(change: Promise<boolean>): Promise<{ outdated?: true }> {
   return (await change) ? {} : { outdated: true };
 }

@@ -60,7 +60,7 @@ export function toRule({ deny, rights, ...place }: Rule): MessageInitShape<typeo
   };
 }
 
-/** A user, as clients see it. */
+/** Converts a user record to its API message. */
 export function toUser({ name, record, modRevision }: Named<"user">): MessageInitShape<typeof UserSchema> {
   const { roles, requestsPerSecondMax = 0 } = record;
   return {
@@ -71,7 +71,7 @@ export function toUser({ name, record, modRevision }: Named<"user">): MessageIni
   };
 }
 
-/** A token's record, as clients see it. */
+/** Converts a token record to its API message. */
 export function toToken({
   id,
   user,

@@ -63,7 +63,7 @@ export function administrationCalls(node: NodeInfo, cluster: ClusterOperations):
   };
 }
 
-/** A unary call that asks the node for a change, and is answered when the node has applied it. */
+/** Creates a unary handler that submits a change to the node and responds once it has been applied. */
 function administered<Request, Response>(
   cluster: ClusterOperations,
   toChange: (request: Request) => AdministeredChange,

@@ -28,7 +28,7 @@ function narrowed(key: Key, keys: readonly Key[]): BusySubtree {
   return narrowed(...busiest);
 }
 
-/** Groups keys by the child of `parent` that they are or lie below, the largest group first. */
+/** Groups keys by the child of `parent` whose subtree contains them, largest group first. */
 function byChild(parent: Key, keys: readonly Key[]): [child: Key, keys: Key[]][] {
   const children = new Map<Key, Key[]>();
   for (const key of keys) {

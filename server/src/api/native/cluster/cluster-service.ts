@@ -41,7 +41,7 @@ export interface ClusterIdentity {
 /** How long `Members` waits for a quorum: half of the time that `quorate status` allows for the call. */
 const MEMBERS_QUORUM_WAIT_MS = 500;
 
-/** Adds the calls about the cluster itself to a gRPC server. */
+/** Registers the Cluster service on a gRPC server. */
 export function addClusterService(
   server: ServiceServer,
   node: NodeInfo,
@@ -121,7 +121,7 @@ export function addClusterService(
   return methodList(ClusterService, { ...unbound, ...bound });
 }
 
-/** The status of this node. `stateHash` is "" for a caller who may not see it. */
+/** Returns this node's status. `stateHash` is "" if the caller may not see it. */
 export function statusOf(
   node: NodeInfo,
   identity: ClusterIdentity,

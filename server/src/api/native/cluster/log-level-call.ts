@@ -10,7 +10,7 @@ export interface LogLevelSetting {
   change(level: LogLevel): void;
 }
 
-/** Returns the node's log level. If the request gives a level, sets it until the next start. */
+/** Returns the node's log level. If the request specifies a level, applies it until the node restarts. */
 export function logLevelCall(
   setting: LogLevelSetting | undefined,
 ): Method<typeof ClusterService.method.logLevel> {

@@ -4,7 +4,7 @@ import type { KnownMember } from "../../../node/members/member-list.js";
 import { peerAddressOf } from "../../../operations/peer-address.js";
 import { LEADER_PRIORITY_USUAL } from "../../../options/server-options.js";
 
-/** Converts a member for the wire. */
+/** Converts a member to its API message. */
 export function toMember(member: KnownMember, leader: number): MessageInitShape<typeof MemberSchema> {
   const { id, name, role, record } = member;
   return {

@@ -12,7 +12,7 @@ import { leaseBounds } from "../../../state-machine/index.js";
 import type { Method } from "../method.js";
 import { busySubtrees } from "./busy-subtrees.js";
 
-/** The sources of a report. */
+/** The data sources from which a node's report is built. */
 export interface Reported {
   readonly node: Pick<
     NodeInfo,
@@ -25,7 +25,7 @@ export interface Reported {
     readonly failures: ReadonlyMap<string, number>;
     readonly durations: ReadonlyMap<string, Durations>;
   };
-  /** Session streams that are open. */
+  /** Returns the number of open session streams. */
   readonly sessions: () => number;
   /** The largest number of watches on one stream. */
   readonly streamWatches: () => number;
@@ -35,12 +35,13 @@ export interface Reported {
   readonly auditSink?: { readonly lost?: number } | undefined;
   /** Whether the console serves keys to other machines without authentication. */
   readonly isConsoleExposed: () => boolean;
-  /** The condition of the TLS files of a port. */
+  /** Returns the status of a port's TLS files. */
   readonly filesOf: (
     port: string,
   ) => Partial<Pick<CertificateReport, "foreignRevocationLists" | "revoked" | "filesProblem">>;
   /**
-   * Milliseconds of the longest recent turns of the event loop, by cause; undefined if they are not measured.
+   * Durations in milliseconds of the longest recent event-loop iterations, by cause. Undefined if they are
+   * not measured.
    */
   readonly turns?: { readonly longest: ReadonlyMap<string, number> } | undefined;
   /** Undefined if the node makes no backups. */
@@ -59,7 +60,7 @@ export function reportCall(
     });
 }
 
-/** The fields of a report. */
+/** Builds the node's report. */
 export function reportOf(reported: Reported, view: StateView): MessageInitShape<typeof ReportResponseSchema> {
   const { node, timing, operations, sessions, streamWatches, certificateExpiries, turns, backups } = reported;
   const { disk, memory, linkProblems } = node;

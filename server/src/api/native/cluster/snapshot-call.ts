@@ -11,7 +11,7 @@ type Call = ServerWritableStream<SaveSnapshotRequest, SaveSnapshotResponse>;
 
 const EMPTY = { $typeName: "quorate.v1.SaveSnapshotResponse" } as const;
 
-/** The handler of `SaveSnapshot`. */
+/** Creates the `SaveSnapshot` handler. */
 export function snapshotCall(state: History, backups: Pick<PhysicalBackups, "send">): (call: Call) => void {
   const serve = async (call: Call): Promise<void> => {
     const problem = problemOfHistory(state, expectedBy(call.metadata));
@@ -32,7 +32,7 @@ class StreamReceiver implements BackupReceiver {
   readonly #call: Call;
   readonly #state: History;
   #heartbeat: NodeJS.Timeout | undefined;
-  /** Ends the wait for the client to read a piece. */
+  /** Interrupts the wait for the client to read a chunk. */
   #interrupt: ((error: RequestError) => void) | undefined;
 
   constructor(call: Call, state: History) {

@@ -31,7 +31,7 @@ export function toCachedListResponse(result: RangeResult): Written<ListResponse>
     more,
     nodes: [],
   };
-  // Without the first tag, which is written from the field's number.
+  // Skip the first tag, because the encoder writes it from the field number.
   const data = bytes.subarray(1);
   if (bytes.length > 0) answer.$unknown = [{ no: NODES, wireType: LENGTH_DELIMITED, data }];
   return answer;

@@ -58,7 +58,7 @@ function txnBytes({ results }: Written<TxnResponse>): number {
   return sum(results, ({ result }) => responseBytes(result));
 }
 
-/** Bytes of an optional entry in a message. */
+/** Returns the size of an optional entry in a message, in bytes. */
 export function entryBytes(entry: Written<WireEntry> | undefined): number {
   return entry === undefined ? 0 : ENTRY_OVERHEAD_BYTES + entry.path.length + entry.value.length;
 }

@@ -72,7 +72,7 @@ function toWireEntry(entry: Entry, value: Value, valueOmitted: boolean): Written
   };
 }
 
-/** Bytes of an entry in a message. */
+/** Returns the size of an entry in a message, in bytes. */
 function entryBytes(entry: Entry): number {
   return entry.key.length + entry.value.length + ENTRY_OVERHEAD_BYTES;
 }
@@ -101,7 +101,7 @@ export function toAnswer(result: Exclude<Result, ErrorResult>, mutation?: Mutati
   }
 }
 
-/** A transaction with the structure of its result. */
+/** Builds a transaction with the same structure as `result`. */
 function shapeOf(result: TxnResult): Txn {
   const branch = result.results.map((part) =>
     part.kind === "txn" ? shapeOf(part) : ({ kind: "txn", compares: [], then: [], otherwise: [] } as const),

@@ -22,7 +22,7 @@ export class WatchOutflow {
   #shared: SharedReply | undefined;
   #isClosed = false;
 
-  /** `drained` is called when it is no longer blocked. */
+  /** `drained` is called when the stream is no longer blocked. */
   constructor(stream: ReplyStream<Reply>, state: History, drained: () => void, stallTimeout: StallTimeout) {
     this.#state = state;
     this.#outflow = new Outflow(stream, drained, stallTimeout);
@@ -39,8 +39,8 @@ export class WatchOutflow {
   }
 
   /**
-   * Writes events that further watches may also receive within this event loop turn: all of them then get one
-   * reply.
+   * Queues events for a watch. All watches that receive the same events within this event-loop iteration
+   * share one reply.
    */
   share(watchId: bigint, seen: SeenChanges): void {
     const shared = this.#shared;
@@ -53,7 +53,7 @@ export class WatchOutflow {
     process.nextTick(() => this.flush());
   }
 
-  /** The stream has ended: nothing more is written. */
+  /** Stops writing. Called when the stream has ended. */
   close(): void {
     this.#isClosed = true;
     this.#outflow.close();

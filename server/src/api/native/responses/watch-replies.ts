@@ -7,7 +7,7 @@ import { toEntry } from "./responses.js";
 /** Changes as a watch sees them. */
 export interface SeenChanges {
   readonly changes: readonly Change[];
-  /** With these changes, everything up to this revision is delivered. */
+  /** Once these changes are delivered, the watch is complete up to this revision. */
   readonly revision: number;
   /** Whether the watch wants the previous entries. */
   readonly previous: boolean;
@@ -34,7 +34,7 @@ export function toEventsReply(
   };
 }
 
-/** A change as an event, with the previous entry if that is wanted and known. */
+/** Converts a change to a watch event. Includes the previous entry if it was requested and is available. */
 export function toEvent(change: Change, previous: boolean): Written<Event> {
   const { entry } = change;
   const event: Written<Event> =
@@ -62,7 +62,7 @@ export function toEvent(change: Change, previous: boolean): Written<Event> {
 /** Approximate size of a watch id. */
 const WATCH_ID_BYTES = 3;
 
-/** Approximate size of a reply for this many watches, in bytes. */
+/** Estimates the size in bytes of a reply addressed to the given number of watches. */
 export function replyBytes(reply: Written<WatchReply["reply"]>, watches: number): number {
   return WATCH_ID_BYTES * watches + bodyBytes(reply);
 }

@@ -4,7 +4,7 @@ import type { MemberList } from "../member-list.js";
 import type { LeaderTracker } from "./leader-tracker.js";
 import { successorOf } from "./successor.js";
 
-/** What handing over needs from a node. */
+/** The dependencies of `handOver`. */
 export interface HandOverParts {
   readonly self: number;
   readonly raft: Raft;

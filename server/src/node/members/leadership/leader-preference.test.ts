@@ -94,7 +94,7 @@ describe("leader priority", () => {
     for (let ms = 0; ms <= 2 * bounds.preferenceRememberedMs; ms += TICK_MS) {
       if (leader.until(ms).length === handedOverMs.length) continue;
       handedOverMs.push(ms);
-      // The node that took over has failed at once.
+      // The new leader fails immediately.
       leader.preference.leaderChanged();
     }
     const waitedMs = handedOverMs.map((ms, at) => ms - (handedOverMs[at - 1] ?? -TICK_MS) - TICK_MS);

@@ -17,23 +17,21 @@ export interface LeaderPreferenceParts {
 }
 
 /**
- * Moves leadership to the node that operators prefer, by the priorities that members announce.
+ * Transfers leadership to the preferred node, based on the priorities that members announce.
  *
  * Invariants:
- * - Elections are left to Raft. This only makes a leader hand over, as an operator could.
- * - A leader hands over only to a voter with a higher priority than its own. So leadership only moves up by
- *   preference, never back and forth.
- * - It does so only once that voter has been fit to lead without a break in this leadership, for a time that
- *   doubles with each recent handover by this node. So a preferred node that keeps failing causes few
- *   elections.
+ * - Elections are left to Raft. This class only starts leadership transfers, as an operator could.
+ * - The target always has a higher priority than the leader, so leadership never moves back and forth.
+ * - The target must have been continuously eligible in this term for a period that doubles with each recent
+ *   transfer by this node. A preferred node that keeps failing therefore causes few elections.
  */
 export class LeaderPreference implements Part {
   readonly #parts: LeaderPreferenceParts;
-  /** Voters with a higher priority that are fit to lead. */
+  /** Higher-priority voters that are eligible for leadership. */
   readonly #fit = new SteadyMembers();
-  /** When this node handed over recently. */
+  /** The times of this node's recent leadership transfers. */
   #latelyMs: readonly number[] = [];
-  /** How often this node handed over to one with a higher priority. */
+  /** Number of leadership transfers from this node to a higher-priority node. */
   transfers = 0;
 
   constructor(parts: LeaderPreferenceParts) {
@@ -59,7 +57,7 @@ export class LeaderPreference implements Part {
     this.#latelyMs = this.#latelyMs.filter((atMs) => nowMs - atMs < bounds.preferenceRememberedMs);
     if (fitForMs < bounds.steadyMs * 2 ** this.#latelyMs.length) return;
     if (!raft.transferLeadership(successor).accepted) return;
-    // If the transfer fails, the voter has to be fit for the whole time again.
+    // If the transfer fails, the voter's waiting period starts over.
     this.#fit.clear();
     this.#latelyMs = [...this.#latelyMs, nowMs];
     this.transfers += 1;

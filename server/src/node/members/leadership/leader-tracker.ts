@@ -5,7 +5,7 @@ import type { MemberList } from "../member-list.js";
 
 /** Dependencies of {@link LeaderTracker}. */
 export interface LeaderTrackerParts {
-  /** Id of this node's member. */
+  /** This node's member ID. */
   readonly self: number;
   readonly raft: Raft;
   readonly memberList: Pick<MemberList, "nameOf" | "clientEndpointOf" | "clientEndpoints">;
@@ -25,7 +25,7 @@ export interface LeadershipNote {
   readonly reason: string;
 }
 
-/** How many changes are remembered: as many as fit on a screen. */
+/** Number of leader changes to remember, chosen to fit on a screen. */
 const LATEST_MAX = 8;
 
 const DISK_STALLED =
@@ -87,13 +87,15 @@ export class LeaderTracker implements Part {
     return this.#members;
   }
 
-  /** Updates the members' endpoints: only now and then, since they rarely change. */
+  /** Refreshes the members' endpoints. They rarely change, so polling is enough. */
   tick(): void {
     const endpoints = this.#memberList.clientEndpoints();
     if (endpoints.join() !== this.#members.join()) this.#members = endpoints;
   }
 
-  /** Calls `listener` whenever leader, term or an endpoint changed, until the returned function is called. */
+  /**
+   * Registers a listener for changes of the leader, term or endpoints. Returns a function that removes it.
+   */
   onChange(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
@@ -148,9 +150,9 @@ export class LeaderTracker implements Part {
   }
 
   /**
-   * Milliseconds since this node last had a leader that receives its messages; 0 while it has one, or never
-   * had one. A new leader counts only once it has confirmed that: otherwise the time would start over with
-   * every leader, even if none receives them.
+   * Milliseconds since this node last had two-way contact with a leader; 0 if it has contact now or never had
+   * any. A new leader counts only once it confirms that it receives this node's messages. Otherwise every
+   * election would reset the time, even for a node that cannot send.
    */
   leaderlessMs(nowMs: number): number {
     if (this.#raft.isHeard) this.#ledAtMs = nowMs;

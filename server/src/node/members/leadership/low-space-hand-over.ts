@@ -17,8 +17,9 @@ export interface LowSpaceHandOverParts {
 }
 
 /**
- * A leader that is low on disk space or memory hands over to a voter that is not: a leader writes most, and
- * its failure would cost an election. A voter that does not follow the log could not take over.
+ * Transfers leadership when the leader is low on disk space or memory, because the leader writes the most and
+ * its failure would force an election. The target must be a voter that has enough space and is keeping up
+ * with the log.
  */
 export class LowSpaceHandOver implements Part {
   readonly #parts: LowSpaceHandOverParts;
