@@ -162,7 +162,7 @@ const values = {
   sessionInFlightMax: 65_536,
   /** Bytes of queued writes at which a session stream is paused: more than the SDK's window of small puts. */
   sessionQueuedBytesMax: 16_777_216,
-  /** Maximum bytes of responses batched in one session stream message. A single response may be larger. */
+  /** Bytes of responses at which a session stream message is full. Its last response may exceed this. */
   sessionReplyBytesMax: 1_048_576,
   /**
    * Maximum bytes of unsent replies per stream. Beyond this, the node stops reading and serving the stream's
@@ -188,8 +188,8 @@ const values = {
    */
   requestsPerTurnMax: 1_024,
   /**
-   * Maximum total cost of the writes that a node has proposed but not yet applied: about 0.1 s of work. A
-   * small put costs 1, and each `costUnitBytes` of a write adds 1.
+   * Maximum total cost of the client writes that a node has proposed but not yet applied: about 0.1 s of
+   * work. A small put costs 1, and each `costUnitBytes` of a write adds 1.
    */
   proposedCostMax: 2_048,
   costUnitBytes: 4_096,
@@ -272,7 +272,7 @@ const values = {
    * expired.
    */
   authPollMs: 500,
-  /** Maximum numbers of users, roles and tokens. */
+  /** Maximum number of users and, separately, of roles; and the maximum number of tokens. */
   authNamesMax: 10_000,
   authTokensMax: 100_000,
   /**

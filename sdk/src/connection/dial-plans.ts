@@ -15,8 +15,8 @@ export interface PlanInputs {
 }
 
 /**
- * Initial retry delay of a failed migration, as a fraction of the TTL. A migration starts with a third of the
- * TTL left.
+ * Initial retry delay of a failed migration, as a fraction of the TTL. A migration caused by a missing
+ * renewal starts with a third of the TTL left.
  */
 const MIGRATION_BACKOFF_SHARE = 1 / 16;
 /**

@@ -66,8 +66,8 @@ export async function outcomeOf(
 }
 
 /**
- * Rejects an outcome query for a pending or unused sequence number. The query would invalidate that number,
- * and the mutation sent with it would be lost.
+ * Rejects an outcome query for a pending or unused sequence number. If nothing has been applied under that
+ * number yet, the query would invalidate it, and the mutation sent with it would be lost.
  */
 function checkGivenUp(session: Session, sequence: number): void {
   if (!session.isPending(sequence) && sequence < session.nextSequence) return;

@@ -20,8 +20,8 @@ export function broadcastAppend(raft: RaftCore): void {
 const APPENDS_AT_ONCE = 4;
 
 /**
- * Sends new entries until the follower's in-flight window is full. In the `probe` state, sends a single
- * message, which is empty if there are no new entries.
+ * Sends new entries while the follower's in-flight window has room, in at most APPENDS_AT_ONCE messages. In
+ * the `probe` state, sends a single message, which is empty if there are no new entries.
  */
 export function sendEntries(raft: RaftCore, to: number, progress: Progress): void {
   for (let sent = 0; sent < APPENDS_AT_ONCE && !progress.paused; sent += 1) {

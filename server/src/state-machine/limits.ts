@@ -16,7 +16,10 @@ export const RESULT_BYTES_MAX = 4 * 1024 * 1024;
  */
 export const SESSIONLESS_LOADED_BYTES_MAX = 256 * 1024 * 1024;
 
-/** Maximum storage reads for one page of a range, which take about 10 ms on a network volume. */
+/**
+ * Maximum storage reads for one page of a range that has `bytesMax` and is read outside the log. They take
+ * about 10 ms on a network volume.
+ */
 export const PAGE_STORAGE_READS_MAX = 16;
 
 /** Limits on all leases and sessions together. */

@@ -31,7 +31,7 @@ const keptBy = new WeakMap<SessionSource, Map<string, PersistentKey>>();
 /**
  * Keeps a key in existence across its client's sessions, and recreates it if it is deleted.
  *
- * Invariants: the key is always attached to one of its client's sessions, so it never outlives the client.
+ * Invariants: the key is always attached to one of its client's sessions, so it never outlives that session.
  * Its operations run to completion one at a time, so no put can follow the delete. If another writer puts the
  * same key later, that writer keeps it, and this instance's signal is aborted.
  */

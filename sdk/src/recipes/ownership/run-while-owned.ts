@@ -108,8 +108,8 @@ function warnOf(action: string): (failure: RunFailure) => void {
 }
 
 /**
- * Acquires the ownership, retrying indefinitely unless the first attempt is refused. Returns undefined if
- * aborted.
+ * Acquires the ownership, retrying until an error is final. Quota errors are final only until the recipe has
+ * stored a key, and permission errors until it has been the owner. Returns undefined if aborted.
  */
 async function acquireWithRetry<Owned>(
   sessions: SessionSource,

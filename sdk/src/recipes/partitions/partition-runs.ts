@@ -58,7 +58,7 @@ export class PartitionRuns {
     return owned.sort((a, b) => a.id - b.id);
   }
 
-  /** Whether the worker has been assigned partitions but has acquired none of them. */
+  /** Whether the worker has been assigned partitions but currently owns none of them. */
   get isIdle(): boolean {
     return this.#wanted.size > 0 && this.owned.length === 0;
   }

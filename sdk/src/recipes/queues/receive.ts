@@ -163,7 +163,7 @@ export class Claimant {
   }
 }
 
-/** Finds the first `wanted` unclaimed messages, or as many as exist. */
+/** Finds the first unclaimed messages that are due. `wanted` is clamped between FREE_MIN and FREE_MAX. */
 async function findUnclaimed(queue: ScanContext, wanted: number): Promise<ScanResult> {
   const count = Math.min(FREE_MAX, Math.max(FREE_MIN, wanted));
   const [later, ready] = await Promise.all([

@@ -24,7 +24,7 @@ export interface AdministrationParts {
   readonly raft: Raft;
   readonly memberList: MemberList;
   readonly appliedIndex: () => number;
-  /** Calls `fresh` once this node has applied every write acknowledged before the call. */
+  /** Calls `fresh` once this node has applied every write that any node acknowledged before the call. */
   readonly read: (fresh: Fresh) => void;
   readonly link: (peer: number) => PeerLink | undefined;
   /** Called when Raft has work to do. */

@@ -203,9 +203,9 @@ function transfer(
 }
 
 /**
- * Returns an error unless a majority of these voters, not counting `away`, is in `live` or has responded
- * recently. A membership change takes effect as soon as it is in the log, so one that leaves no live majority
- * could never be reverted.
+ * Returns an error unless a majority of these voters is in `live` or has responded recently. `away` counts as
+ * a voter that is down. A membership change takes effect as soon as it is in the log, so one that leaves no
+ * live majority could never be reverted.
  */
 function shortage(
   raft: DecidingRaft,

@@ -39,7 +39,10 @@ export class HeldProposals {
     this.release();
   }
 
-  /** Submits the proposals whose backlog is applied. Returns whether there were any. */
+  /**
+   * Submits the proposals whose backlog is applied, the oldest ones while too many bytes are held, and all of
+   * them if this node is not the leader. Returns whether there were any.
+   */
   release(): boolean {
     const before = this.#held.length;
     for (let [first] = this.#held; first !== undefined; [first] = this.#held) {

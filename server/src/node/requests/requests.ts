@@ -75,8 +75,9 @@ export class Requests {
   }
 
   /**
-   * Calls `fresh` once this node has applied every write acknowledged before the call. Keepalive reads set
-   * `ofLeases`, which exempts them from load shedding. `confirmed` may be called before `fresh`.
+   * Calls `fresh` once this node has applied every write that any node acknowledged before the call.
+   * Keepalive reads set `ofLeases`, which exempts them from load shedding. `confirmed` may be called before
+   * `fresh`.
    */
   read(fresh: Fresh, ofLeases = false, confirmed?: Confirmed): void {
     const { turns, reads, unsafeSkipReadIndex } = this.#parts;

@@ -21,7 +21,7 @@ export function keyOfCluster(name: string): Key {
   return `${noPath}${name}`;
 }
 
-/** Whether a key is in the range of auth records. */
+/** Whether a key is internal: an auth record, or any other key that starts with `noPath`. */
 export function isAuthKey(key: Key): boolean {
   return key.charCodeAt(0) === 0;
 }

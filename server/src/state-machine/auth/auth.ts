@@ -165,7 +165,7 @@ export class Auth {
 
   /**
    * Returns an error if the user may not revoke the session. A session with a secret can be ended only on its
-   * own authenticated stream, or by an administrator.
+   * own stream, which has presented the secret, or by an administrator.
    */
   refusalOfEnd({ user = "", sessionId, body }: Command): ErrorResult | undefined {
     if (!this.isOn || user === "" || body.kind !== "revoke" || body.lease === sessionId) return undefined;
@@ -226,7 +226,7 @@ export class Auth {
 
 /**
  * Whether a command without a user can be an internal command. The kinds in `ofClients` never are: such a
- * request arrived before authentication was enabled, and is rejected if it is applied afterwards.
+ * request may have arrived before authentication was enabled, and is rejected if it is applied afterwards.
  */
 function isOfCluster(body: CommandBody | Range): boolean {
   return body.kind === "grant" ? body.restored === undefined : !ofClients.has(body.kind);

@@ -68,7 +68,7 @@ export function scopeOf({ key, end }: KeyRange, subtree: boolean): Scope {
   return { key: key.slice(0, slash), recursive: true, part: range, range };
 }
 
-/** If the range extends exactly to the end of a directory, returns that directory; otherwise undefined. */
+/** If the range starts inside a directory and extends exactly to its end, returns that directory. */
 function restOfDirectory({ key, end = "" }: KeyRange): Key | undefined {
   const directory = end.slice(0, -1);
   return end.endsWith("0") && key.startsWith(`${directory}/`) ? directory : undefined;

@@ -326,7 +326,8 @@ export class Mvcc {
       // Charge each KiB of a value as one small change, which takes about as long.
       if (budget.ends(1 + ((change.entry?.value.length ?? 0) >>> 10))) yield;
       invariant(change.seq > this.#lastSeq, `change ${change.seq} is out of order`);
-      // Imported changes may be out of revision order, but they are always below the compacted revision.
+      // Imported changes may be out of revision order, but they and all earlier changes are below the
+      // compacted revision.
       const isInOrder = change.revision >= this.#revision || this.#revision < compactedRevision;
       invariant(isInOrder, `change ${change.seq} goes back in revision`);
       this.#lastSeq = change.seq;

@@ -46,8 +46,8 @@ export class StateUpkeep {
   /** @throws CorruptData when the scrub finds damage. */
   round(nowMs: number): void {
     const isCompacted = this.#writer.deletePending();
-    // Skip this round while a reader blocks checkpoints, so that background work does not grow the
-    // write-ahead log.
+    // Skip the scrub and the vacuum while a reader blocks checkpoints, so that background work does not grow
+    // the write-ahead log.
     if (!this.#writer.limitLog()) return;
     const hasMoved = this.#scrub(nowMs);
     if ((isCompacted && this.#vacuum()) || hasMoved) this.#writer.sync();

@@ -72,7 +72,7 @@ export class LeaderTracker implements Part {
     this.#logger = logger;
   }
 
-  /** The number of leader changes that this node has observed. */
+  /** The number of leader changes that this node has observed. A re-election does not count. */
   get changes(): number {
     return this.#leaderChanges;
   }
