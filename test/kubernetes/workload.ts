@@ -61,9 +61,11 @@ export class Workload {
       assert(status.acknowledged > before.acknowledged, "the client no longer writes");
       return status;
     });
-    const keys = new Set(
-      (await retry(() => this.#installation.quorate("ls", "/writes"))).match(/[\w-]+\.\d+/g),
+    // An interrupted `kubectl exec` can succeed with partial output, which fails to parse as JSON.
+    const nodes: { key: string }[] = await retry(
+      () => JSON.parse(this.#installation.quorate("ls", "/writes", "--output", "json")).nodes,
     );
+    const keys = new Set(nodes.map(({ key }) => key.slice("/writes/".length)));
     for (let number = 0; number < acknowledged; number++)
       assert(keys.has(`${namespace}.${number}`), `acknowledged write ${number} is lost`);
     for (const key of keys) assert(key.startsWith(`${namespace}.`), `${key} is from another installation`);
