@@ -11,7 +11,7 @@ const document = readFileSync(path, "utf8");
 /** Matches a step of a code walkthrough: ``1. `server/src/node/node.ts` `turn` …``. */
 const hop = /^\d+\. `([^`]+\.ts)` `([^`]+)`/gm;
 
-/** Whether a source defines a function, method or accessor of that name. */
+/** Returns whether `source` defines a function, method or accessor called `name`. */
 function defines(source: string, name: string): boolean {
   const definition = `^ *(?:export |static |async |get |function\\*? ?|const |\\*)*#?${name}\\b(?:<[^(]*>)?(?:\\(|: \\w+.* = \\()`;
   return new RegExp(definition, "m").test(source);

@@ -20,7 +20,7 @@ export const workspaces: ReadonlyMap<string, readonly string[]> = new Map([
  */
 const launchers = new Set(["cli", "jepsen-style", "test"]);
 const serverMain = "@quorate/server/main";
-/** Workspaces that may start the command line as a process, to act as an operator. */
+/** Workspaces that may spawn the CLI to perform operator tasks. */
 const operators = new Set(["jepsen-style"]);
 const commandMain = "@quorate/cli/bundle/main.js";
 /**
@@ -40,8 +40,8 @@ const extraEntryPoints: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * The folders of the server, and which others each may import. `process/` and the files beside the folders
- * may import all.
+ * Maps each server folder to the folders it may import. `process/` and the top-level files may import any
+ * folder.
  */
 export const serverFolders: ReadonlyMap<string, readonly string[]> = new Map([
   ["raft", []],
@@ -173,15 +173,14 @@ const insiders = [
   "test/cli/cli-run.ts",
 ];
 
-/** Whether `path` must be pure. Its tests need not be: they read scripts and use the test runner. */
+/**
+ * Returns whether the file must be pure. Tests are exempt, because they read scripts and use the test runner.
+ */
 export function isPure(path: string): boolean {
   return pureFolders.some((folder) => path.startsWith(folder)) && !isTestFile(path);
 }
 
-/**
- * Every import in a file that violates the dependencies allowed between workspaces and between the server's
- * folders.
- */
+/** Returns the file's imports that violate the dependency rules for workspaces or server folders. */
 export function arrowViolations(file: SourceFile): Violation[] {
   const workspace = workspaceOf(file.path);
   const allowed = workspaces.get(workspace);

@@ -126,7 +126,7 @@ function purityProblems(code: readonly Token[], { kind, text, line }: Token, at:
   if (text === "Date" && code[at - 1]?.text === "new") {
     return [{ line, message: "uses new Date: pure code must not; take the time as an argument" }];
   }
-  // A property or method of that name is not the global.
+  // Ignore properties and methods that merely share the global's name.
   const declared = code[at + 1]?.text === ":" || code[at + 1]?.text === "?";
   const forName = declared ? undefined : impureNames.get(text);
   return forName === undefined ? [] : [{ line, message: `uses ${text}: pure code must not; ${forName}` }];

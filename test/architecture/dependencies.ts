@@ -9,7 +9,9 @@ import { tokenize } from "./tokens.js";
  */
 export type DeclaredPackages = ReadonlyMap<string, ReadonlySet<string>>;
 
-/** Every import of a package that the file's workspace does not declare, and so gets only by accident. */
+/**
+ * Returns the imports of packages that the file's workspace does not declare. They resolve only by accident.
+ */
 export function dependencyViolations(file: SourceFile, declared: DeclaredPackages): Violation[] {
   const workspace = workspaceOf(file.path);
   const own = declared.get(workspace);
@@ -31,7 +33,10 @@ export function dependencyViolations(file: SourceFile, declared: DeclaredPackage
   });
 }
 
-/** The package of a specifier; undefined for relative paths, subpath imports and Node's built-in modules. */
+/**
+ * Returns the package name in a specifier, or undefined for relative paths, subpath imports and Node
+ * built-ins.
+ */
 function packageName(specifier: string): string | undefined {
   if (/^(?:[.#]|node:)/.test(specifier) || builtinModules.includes(specifier)) return undefined;
   return specifier.split("/", specifier.startsWith("@") ? 2 : 1).join("/");

@@ -3,7 +3,7 @@ import { serverFolders, workspaces } from "./arrows.js";
 /** Folders omitted from the diagram, because nearly all others import them and the edges would clutter it. */
 const undrawn = new Set(["config", "version"]);
 
-/** The allowed imports between workspaces and between the server's folders, as a Mermaid diagram. */
+/** Renders the allowed imports between workspaces and between server folders as a Mermaid diagram. */
 export function drawnArrows(): string {
   const server = new Map([...serverFolders].filter(([name]) => !undrawn.has(name)));
   // Keyed by package name, since Mermaid allows no slash in an id.

@@ -11,7 +11,7 @@ export interface Import {
 }
 
 /**
- * All imports of a source: import and export declarations, import types, `import()`, `require()`,
+ * Finds all imports: import and export declarations, import types, `import()`, `require()` and
  * `import.meta.resolve()`.
  */
 export function importsOf(all: readonly Token[]): Import[] {

@@ -3,7 +3,7 @@ import { covers } from "../ci/verdict.js";
 import type { SourceFile, Violation } from "./source-file.js";
 
 const LIST = "test/ci/optional-tools.ts";
-/** The ways in which a test file skips tests. */
+/** Matches the constructs that skip tests. */
 const skipping = /^\s*(?:(?:it|test|describe)\.(?:runIf|skipIf)|skipUnless)\(|\(\{ skip \}\)/m;
 
 /**

@@ -8,7 +8,7 @@ export interface SourceFile {
   readonly source: string;
 }
 
-/** A breach of a rule, and what to do instead. */
+/** A rule violation, with a suggested fix. */
 export interface Violation {
   readonly path: string;
   /** One-based line number; 0 for the whole file. */
@@ -16,7 +16,7 @@ export interface Violation {
   readonly message: string;
 }
 
-/** Folders that hold none of our source. */
+/** Folders that contain no project source code. */
 const ignoredFolders = new Set([
   "node_modules",
   "dist",
@@ -29,7 +29,7 @@ const ignoredFolders = new Set([
 ]);
 const sourceEnding = /\.(?:ts|mts|cts|js|mjs|cjs)$/;
 
-/** Every TypeScript and JavaScript file below `root`, except generated and compiled code. */
+/** Reads every TypeScript and JavaScript file under `root`, except generated and compiled code. */
 export function readSources(root: string): SourceFile[] {
   return filesBelow(root).map((file) => ({
     path: relative(root, file).split(sep).join("/"),
@@ -51,7 +51,7 @@ const testingWorkspace = "sdk/testing";
 /** Programs that use the SDK as a user would, and are not part of it. */
 const examples = "sdk/examples/";
 
-/** The workspace of a file, by its folder. */
+/** Returns the workspace that contains a file. */
 export function workspaceOf(path: string): string {
   if (path.startsWith(examples)) return "test";
   return path.startsWith(`${testingWorkspace}/`) ? testingWorkspace : (path.split("/", 1)[0] ?? "");

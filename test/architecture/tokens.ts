@@ -1,7 +1,7 @@
-/** A piece of TypeScript source. Enough to find imports and banned words; not a parser. */
+/** A TypeScript token, with just enough detail to find imports and banned words. */
 export interface Token {
   readonly kind: "word" | "string" | "comment" | "punctuation";
-  /** The word or character itself; the content of a string or comment. */
+  /** The token's text. For a string or comment, its content. */
   readonly text: string;
   /** One-based line number. */
   readonly line: number;

@@ -86,7 +86,7 @@ function idOf(hex: string | undefined): string {
   return String(Number.parseInt(hex ?? "", 16));
 }
 
-/** Calls the first node as a peer, with an empty message. Returns why it was refused, or "accepted". */
+/** Sends an empty peer RPC to the first node. Returns the rejection reason, or "accepted". */
 async function exchange(ids: Readonly<Record<string, string>>): Promise<string> {
   const method = grpcServiceDefinition(PeerService).exchange;
   const client = new Client(`127.0.0.1:${cluster.node(0).peerPort}`, credentials.createInsecure());

@@ -9,7 +9,7 @@ import { changesNothing, expectHealthy, startQuietCluster } from "./unchanged.js
 const PREFACE = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
 /** Number of simultaneous connections: more than any real client opens. */
 const CONNECTIONS = 200;
-/** Milliseconds a sender waits for the other side to hang up before it does so itself. */
+/** How long the sender waits for the server to close the connection before closing it itself. */
 const WAIT_TIMEOUT_MS = 300;
 
 let cluster: LocalCluster;
@@ -22,7 +22,7 @@ afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
 });
 
-/** Bytes that look random and are the same in every run. */
+/** Returns deterministic pseudo-random bytes. */
 function noise(length: number): Buffer {
   const bytes = Buffer.alloc(length);
   let state = 0x9e3779b9;
@@ -33,7 +33,7 @@ function noise(length: number): Buffer {
   return bytes;
 }
 
-/** An HTTP/2 frame. */
+/** Encodes an HTTP/2 frame. */
 function frame(
   type: number,
   flags: number,
@@ -72,7 +72,7 @@ const garbage: readonly (readonly [what: string, bytes: Buffer])[] = [
   ["settings cut short", Buffer.concat([PREFACE, frame(4, 0, 0, Buffer.alloc(3), 6)])],
 ];
 
-/** Sends bytes, waits a moment for the other side to hang up, and hangs up. */
+/** Sends the bytes, waits briefly for the server to disconnect, and then closes the connection. */
 async function send(port: number, bytes: Buffer): Promise<void> {
   const socket = connectTcp(port, "127.0.0.1");
   // The server may close the connection during the write.

@@ -14,9 +14,9 @@ export class Refusal extends Error {
   override readonly name = "Refusal";
   /** Name of the gRPC status. */
   readonly status: string;
-  /** The trailer `quorate-error`; undefined when gRPC itself refused. */
+  /** The `quorate-error` trailer. Undefined if the gRPC library itself rejected the request. */
   readonly code: string | undefined;
-  /** The trailer `quorate-revision`. */
+  /** The `quorate-revision` trailer. */
   readonly revision: number | undefined;
 
   constructor(failure: { code: status; details: string; metadata: Metadata }) {
@@ -69,7 +69,7 @@ export class RawClient implements Disposable {
     });
   }
 
-  /** Makes one call whose request is these bytes, whatever they are. */
+  /** Makes a unary call with arbitrary bytes as the request. */
   unaryBytes(method: Pick<GrpcMethod, "path">, bytes: Uint8Array): Promise<unknown> {
     return this.unary(
       {
@@ -94,7 +94,7 @@ export class RawClient implements Disposable {
   }
 }
 
-/** A session stream, driven by hand. */
+/** A session stream on which the test sends and receives individual messages. */
 export class RawSession {
   readonly #call: ClientDuplexStream<SessionRequest, SessionReply>;
   readonly #replies: SessionReply[] = [];
@@ -120,7 +120,7 @@ export class RawSession {
     this.#call.write(create(SessionRequestSchema, request));
   }
 
-  /** The next reply; rejects when the stream ends before it. */
+  /** Waits for the next reply. Rejects if the stream ends first. */
   async reply(): Promise<SessionReply> {
     const reply = this.#replies.shift();
     if (reply !== undefined) return reply;

@@ -13,7 +13,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { LocalCluster } from "../cluster/local-cluster.js";
 import { changesNothing, expectHealthy, startQuietCluster } from "./unchanged.js";
 
-/** One byte more than a value may have. */
+/** One byte over the value size limit. */
 const TOO_LONG_VALUE = new Uint8Array(1_572_865);
 const NO_LEASE = 999_999;
 const FUTURE = 1_000_000;

@@ -18,7 +18,7 @@ import { expectHealthy } from "./unchanged.js";
 
 let cluster: LocalCluster;
 let dir: string;
-/** Flags with which a fresh server would start. */
+/** A valid set of flags for a new server. */
 let sound: string[];
 
 beforeAll(async () => {

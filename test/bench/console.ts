@@ -36,7 +36,7 @@ async function load(page: Page): Promise<number> {
   return page.evaluate<number>("drawnMs");
 }
 
-/** Opens a directory by the arrow at its row. */
+/** Expands a directory by clicking the arrow in its row. */
 function expand(page: Page, path: string, firstBelow: string): Promise<number> {
   const row = (of: string): string => `document.querySelector('[title="${of}"]')`;
   return timed(page, `${row(path)}.querySelector(".turn").click()`, `${row(firstBelow)} !== null`);

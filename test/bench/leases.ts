@@ -16,12 +16,12 @@ const USAGE = `npm run bench -- leases [options]
 
 const TTL_SECONDS = 60;
 const EXPIRING_TTL_SECONDS = 15;
-/** Id of the first lease that is left to expire: above all others. */
+/** First ID of the leases that are left to expire. It is higher than the IDs of the renewed leases. */
 const FIRST_EXPIRING = 2_000_000_000;
 /** The keepalive interval for a ten-second TTL: a third of the TTL. */
 const KEEP_EVERY_MS = 3_300;
 const PUTS_IN_FLIGHT = 200;
-/** Leases kept alive by one call; all of them are renewed every third of the TTL. */
+/** Number of leases renewed per request. Every lease is renewed three times per TTL. */
 const KEPT_PER_CALL = 10_000;
 
 /** Measures puts while many leases are kept alive, and while many expire at once. */

@@ -2,15 +2,12 @@ import { chmodSync, mkdtempSync, rmSync } from "node:fs";
 import { constants, tmpdir } from "node:os";
 import { join } from "node:path";
 
-/**
- * Attempts to remove the folder, a tenth of a second apart: the kernel needs a moment to end processes that
- * write there.
- */
+/** Maximum attempts to remove the folder, 100 ms apart. Killed processes may briefly keep writing to it. */
 const TRIES = 30;
 
 /**
- * Puts all temporary files of this process and its children into one folder, removed at exit, even after
- * Ctrl+C. Its servers and loads end with it by themselves.
+ * Redirects the temporary files of this process and its children to one folder, which is removed on exit,
+ * even after Ctrl+C. Servers and load generators exit automatically with this process.
  */
 export function leaveNothing(): void {
   const folder = mkdtempSync(join(tmpdir(), "quorate-bench-"));

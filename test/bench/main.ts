@@ -1,5 +1,5 @@
-// npm run bench -- [checker | console | leases | operations | recipes | start | storage | turns | document]
-// [options]; --help with any of them
+// Usage: npm run bench -- [checker | console | leases | operations | recipes | start | storage | turns |
+// document] [options]. Every subcommand accepts --help.
 import { benchChecker } from "./checker/checker.js";
 import { compare } from "./comparison/compare.js";
 import { documentResults } from "./comparison/document.js";

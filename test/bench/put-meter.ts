@@ -5,7 +5,7 @@ import { table } from "./table.js";
 
 const WARM_UP_MS = 1_000;
 
-/** Measures puts of fresh keys while other things go on, and collects the results in a table. */
+/** Measures puts of new keys during background activity, and collects the results in a table. */
 export class PutMeter {
   readonly #system: System;
   readonly #rows = [["puts", "/s", "p50 ms", "p99 ms", "p99.9 ms"]];

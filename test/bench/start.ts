@@ -9,7 +9,7 @@ import { table } from "./table.js";
 const USAGE = `npm run bench -- start [options]
   --runs 20           starts of each command, in turns; the median is shown`;
 
-/** Measures how long short commands take, next to a Node.js process that does nothing. */
+/** Measures the run time of short commands, compared with an empty Node.js process. */
 export async function benchStart(args: string[]): Promise<void> {
   const { values } = parseArgs({
     args,

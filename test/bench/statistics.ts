@@ -5,7 +5,7 @@ export interface Latencies {
   readonly p999Ms: number;
 }
 
-/** The value below which `fraction` of the sorted values lie. */
+/** Returns the value below which `fraction` of the sorted values lie. */
 export function percentile(sorted: Float64Array | readonly number[], fraction: number): number {
   const index = Math.min(sorted.length - 1, Math.floor(sorted.length * fraction));
   return sorted[index] ?? Number.NaN;
@@ -25,7 +25,7 @@ export function latenciesOf(micros: readonly number[]): Latencies {
   return { p50Ms: at(0.5), p99Ms: at(0.99), p999Ms: at(0.999) };
 }
 
-/** Three significant digits, or all digits before the decimal point. */
+/** Formats a number with three significant digits, but keeps all integer digits. */
 export function inDigits(number: number): string {
   if (number === 0) return "0";
   return Math.abs(number) >= 100 ? Math.round(number).toLocaleString("en") : number.toPrecision(3);

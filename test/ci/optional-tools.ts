@@ -10,7 +10,7 @@ import { postgresPrograms } from "../gate/postgres-programs.js";
 import { findEngine } from "../jepsen/engine.js";
 import { FAKETIME } from "../runbooks/needed-tool.js";
 
-/** Something that some tests need and a machine may lack. */
+/** A tool that some tests require but that may not be installed. */
 export interface OptionalTool {
   readonly name: string;
   readonly isPresent: () => boolean;
@@ -18,7 +18,7 @@ export interface OptionalTool {
   readonly tests: readonly Tests[];
 }
 
-/** Some tests of a file, or of the files in a folder. */
+/** Selects tests in a file or folder. */
 export interface Tests {
   /** Relative to the repository. The path of a folder ends with a slash. */
   readonly path: string;

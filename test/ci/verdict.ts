@@ -1,6 +1,6 @@
 import type { OptionalTool, Tests } from "./optional-tools.js";
 
-/** The parts of a JSON report of vitest that are judged. */
+/** The fields of a Vitest JSON report that are checked. */
 export interface Report {
   readonly success: boolean;
   readonly testResults: readonly {
@@ -18,7 +18,7 @@ export interface Verdict {
   readonly summary: string;
 }
 
-/** Whether a file is the file of `tests`, or is in its folder. */
+/** Returns whether `file` is the selected file or is in the selected folder. */
 export function covers({ path }: Tests, file: string): boolean {
   return path.endsWith("/") ? file.startsWith(path) : file === path;
 }

@@ -20,7 +20,7 @@ let dir: string;
 /** A backup of the secured cluster, taken by its administrator. */
 let file: string;
 
-/** More tokens than are restored in one step. */
+/** Enough tokens that restoring them takes several batches. */
 const TOKENS = 300;
 
 beforeAll(async () => {
@@ -60,7 +60,7 @@ function asRoot(args: readonly string[], { endpoints }: LocalCluster, token = ro
   return cli(args, { endpoints, env: { QUORATE_TOKEN: token } });
 }
 
-/** The lines of a backup, as text. */
+/** Decompresses a backup and returns its lines. */
 const linesOf = (path: string): string[] => gunzipSync(readFileSync(path)).toString().split("\n");
 
 it("restores users, roles, passwords and tokens with the keys, and requires authentication from the start", async () => {

@@ -7,7 +7,7 @@ import type { runCli } from "../../cli/src/program.js";
 import type { memoryTerminal } from "../../cli/test-support/memory-terminal.js";
 import { eventually } from "../cluster/eventually.js";
 
-/** The root of the repository, from test/cli or from its compiled copy. */
+/** The repository root. Works from both test/cli and its compiled copy. */
 export const root = fileURLToPath(
   new URL(/\/dist\//.test(import.meta.url) ? "../../../" : "../../", import.meta.url),
 );
@@ -15,23 +15,23 @@ export const root = fileURLToPath(
 /** The `quorate` binary, as npm links it. */
 export const CLI = join(root, "cli/bundle/main.js");
 
-/** Installs `quorate` in a folder, as a program that a shell finds there. */
+/** Installs a `quorate` executable in a folder, for use on PATH. */
 export function installCommand(folder: string): void {
   const script = `#!/bin/sh\nexec "${process.execPath}" "${CLI}" "$@"\n`;
   writeFileSync(join(folder, "quorate"), script, { mode: 0o755 });
 }
 
-/** How a command ended. */
+/** The result of a finished command. */
 export interface CliEnd {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-/** How to run a command. */
+/** Options for running a command. */
 export interface CliOptions {
   readonly endpoints?: readonly string[];
-  /** Its stdin; empty by default. */
+  /** Data for stdin. Empty by default. */
   readonly input?: string | Uint8Array;
   readonly env?: NodeJS.ProcessEnv;
 }
@@ -46,7 +46,7 @@ function environmentOf({ endpoints, env }: CliOptions): NodeJS.ProcessEnv {
   };
 }
 
-/** One running `quorate` command, in a process of its own. Disposing of it kills it. */
+/** A running `quorate` child process, which is killed on disposal. */
 export class CliProcess implements AsyncDisposable {
   readonly #child: ChildProcessByStdio<Writable, Readable, Readable>;
   readonly #closed: Promise<void>;
@@ -60,7 +60,7 @@ export class CliProcess implements AsyncDisposable {
       stdio: ["pipe", "pipe", "pipe"],
       env: environmentOf(options),
     });
-    // A command that does not read its stdin may exit before it is written.
+    // A command that ignores stdin may exit before the input is written.
     this.#child.stdin.on("error", () => undefined);
     this.#child.stdin.end(input ?? "");
     this.#child.stdout.on("data", (chunk: Buffer) => {
@@ -136,7 +136,7 @@ export async function cli(args: readonly string[], options: CliOptions = {}): Pr
   return { code, stdout: terminal.stdout(), stderr: terminal.stderr() };
 }
 
-/** Runs one `quorate` command until it ends, in a process of its own. */
+/** Runs a `quorate` command to completion in a child process. */
 export async function cliProcess(args: readonly string[], options: CliOptions = {}): Promise<CliEnd> {
   await using running = new CliProcess(args, options);
   return await running.end();

@@ -34,7 +34,7 @@ function file(name: string, text: string): string {
   return path;
 }
 
-/** The revision that a line ends with. */
+/** Extracts the revision from the end of a line. */
 function revisionOf(line: string): string {
   return /at revision (\d+)/.exec(line)?.[1] ?? line;
 }

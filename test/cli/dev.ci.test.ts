@@ -25,7 +25,7 @@ function dev(): CliProcess {
   return new CliProcess(["dev", "--port", String(port), "--data-dir", dir]);
 }
 
-/** The ports that `dev --port base` uses. */
+/** Returns the ports that `dev --port base` uses. */
 function portsOf(base: number): number[] {
   return [0, 10, 20].flatMap((node) => [0, 1, 2].map((purpose) => base + node + purpose));
 }
@@ -50,7 +50,7 @@ async function freeRange(): Promise<number> {
   }
 }
 
-/** Processes that were started with the test's folder. */
+/** Lists the running processes whose arguments include the test's folder. */
 function processesLeft(): string[] {
   const all = execFileSync("ps", ["-A", "-o", "args"], { encoding: "utf8" });
   return all.split("\n").filter((line) => line.includes(dir));

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { sleep } from "../cluster/eventually.js";
 
-/** Enough connections to fill the queue of those waiting to be accepted. */
+/** Enough connections to fill the accept backlog. */
 const CONNECTIONS = 8;
 
 /** A port that appears to drop every packet, because its process is stopped and its accept queue is full. */

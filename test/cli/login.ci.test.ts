@@ -94,7 +94,7 @@ it("a non-administrator changes their own password by supplying the old one", as
   }
 });
 
-/** Shown as skipped where there is no tmux. */
+/** Reported as skipped if tmux is not installed. */
 describe.runIf(hasTmux)("on a terminal", () => {
   it("prompts for a password without echoing it", async () => {
     using screen = new Screen(100, { QUORATE_ENDPOINTS: cluster.endpoints.join(), QUORATE_TOKEN: token });

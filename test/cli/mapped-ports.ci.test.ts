@@ -4,7 +4,7 @@ import { LocalCluster } from "../cluster/local-cluster.js";
 import { cli } from "./cli-run.js";
 
 it("does not confuse a member with a different node that responds at its advertised address", async () => {
-  // Inside each container of compose.yaml, the address that q1 advertises leads to the container's own node.
+  // In every container of compose.yaml, q1's advertised address points to that container's own node.
   await using cluster = await LocalCluster.start({ nodes: 3 });
   const [first = ""] = cluster.endpoints;
   await cluster.kill(1);

@@ -110,7 +110,7 @@ describe("doctor", () => {
 
   it("doctor finds partition groups under keys without a leading slash, sorted before or after the paths", async () => {
     const roots = ["etcd:-early/jobs", "etcd:app/jobs"];
-    // More keys than one page holds lie before each group.
+    // Each group of keys is preceded by more than a page of filler keys.
     const filler = ["etcd:-a", "/filler", "etcd:aa"];
     for (const directory of filler)
       await Promise.all(Array.from({ length: 201 }, (_, at) => client.put(`${directory}/${at}`, "")));

@@ -37,7 +37,7 @@ function start(...args: readonly string[]): CliProcess {
   return new CliProcess(args, { endpoints: cluster.endpoints, env: { DIR: dir } });
 }
 
-/** The text of a file of the test's folder; empty while it does not exist. */
+/** Reads a file in the test's folder. Returns "" if it does not exist yet. */
 function read(name: string): string {
   try {
     return readFileSync(join(dir, name), "utf8");

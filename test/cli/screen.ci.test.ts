@@ -20,7 +20,7 @@ afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
 });
 
-/** Shown as skipped where there is no tmux. */
+/** Reported as skipped if tmux is not installed. */
 describe.runIf(hasTmux)("on a terminal", () => {
   it.each([
     [60, "NAME  ENDPOINT ROLE TERM REVISION APPLIED"],

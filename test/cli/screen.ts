@@ -5,7 +5,7 @@ import { delimiter, join } from "node:path";
 import { eventually } from "../cluster/eventually.js";
 import { installCommand } from "./cli-run.js";
 
-/** Whether this machine has tmux, the terminal of these tests. */
+/** Whether tmux, which these tests use as their terminal, is installed. */
 export const hasTmux = spawnSync("tmux", ["-V"], { stdio: "ignore" }).status === 0;
 
 /** Whether this machine has less, the default pager. */
@@ -24,7 +24,7 @@ export const shells = {
   fish: { command: "fish --no-config", reads: "quorate completion fish | source" },
 } as const;
 
-/** Whether this machine has that shell. */
+/** Returns whether the shell is installed. */
 export function hasShell(name: keyof typeof shells): boolean {
   return spawnSync(name, ["-c", "true"], { stdio: "ignore" }).status === 0;
 }
@@ -58,7 +58,7 @@ export class Screen implements Disposable {
     this.key("Enter");
   }
 
-  /** Presses a key, by tmux's name for it: `Tab`, `C-c`. */
+  /** Presses a key, given by its tmux name, such as `Tab` or `C-c`. */
   key(name: string): void {
     this.#tmux("send-keys", name);
   }
@@ -68,7 +68,7 @@ export class Screen implements Disposable {
     this.#tmux("send-keys", "-l", text);
   }
 
-  /** The visible lines, without empty ones at the end. */
+  /** Returns the visible lines, without trailing empty lines. */
   lines(): string[] {
     return this.#tmux("capture-pane", "-p").trimEnd().split("\n");
   }

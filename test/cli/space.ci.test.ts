@@ -51,7 +51,7 @@ it("an import that exceeds a quota reports how many keys it wrote", async () => 
 });
 
 it("reports that puts are rejected because the nodes are low on disk space", async () => {
-  // More than any disk has free.
+  // Require more free space than any disk has.
   const flags = ["--disk-space-min-bytes", String(Number.MAX_SAFE_INTEGER)];
   await using low = await LocalCluster.start({ nodes: 1, flags });
   await eventually(async () => {

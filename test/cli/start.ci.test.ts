@@ -77,7 +77,7 @@ describe("get", () => {
     // every command.
     expect(bytes).toBeGreaterThan(0);
     expect(bytes).toBeLessThan(LOADED_BYTES_MAX);
-    // Descriptors of messages are in a file of their own.
+    // Message descriptors are bundled in a separate file.
     expect(readFileSync(join(CLI, "../dist.js"), "utf8")).not.toContain(
       "google.protobuf.FileDescriptorProto",
     );

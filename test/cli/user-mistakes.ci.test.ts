@@ -32,7 +32,7 @@ const quorate = (...args: string[]): Promise<CliEnd> => cli(args, { endpoints: c
 const given = (input: string, ...args: string[]): Promise<CliEnd> =>
   cli(args, { endpoints: cluster.endpoints, input });
 
-/** Runs a script in which `q` is the command. */
+/** Runs a shell script in which `q` invokes the CLI. */
 function inShell(script: string): Promise<CliEnd> {
   return new Promise((resolve) => {
     const env = {

@@ -17,7 +17,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** The files in a folder that have a backup's name. */
+/** Lists the files in a folder that are named like backups. */
 function backupsIn(path: string): string[] {
   const names = readdirSync(path, { withFileTypes: true }).filter((each) => each.isFile());
   return names.map(({ name }) => join(path, name)).filter((file) => file.endsWith(".quorate"));

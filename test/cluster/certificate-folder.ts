@@ -11,8 +11,7 @@ export interface ClientTls {
 }
 
 /**
- * Two certificate authorities and their certificates, made by `quorate cert` in a temporary folder, until
- * disposed of.
+ * A temporary folder with two CAs and their certificates, created by `quorate cert` and removed on disposal.
  */
 export class CertificateFolder implements Disposable {
   readonly path = mkdtempSync(join(tmpdir(), "quorate-certificates-"));
@@ -34,13 +33,13 @@ export class CertificateFolder implements Disposable {
     return stdout;
   }
 
-  /** Issues a node's certificates, with further options of `quorate cert node`. */
+  /** Issues a node's certificates. `options` are passed to `quorate cert node`. */
   async issueNode(name: string, ...options: readonly string[]): Promise<void> {
     const flags = (await this.run("node", name, ...options)).split(/[\s\\]+/).filter(Boolean);
     this.#flags.set(name, flags);
   }
 
-  /** The flags to start a node with. */
+  /** Returns a node's TLS flags. */
   readonly flagsOf = (name: string): readonly string[] => this.#flags.get(name) ?? [];
 
   file(name: string): string {

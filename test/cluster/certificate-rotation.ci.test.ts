@@ -7,7 +7,7 @@ import { LocalCluster } from "./local-cluster.js";
 
 const nodes = ["n1", "n2", "n3"];
 const authorities = ["ca.crt", "peer-ca.crt"];
-/** Milliseconds between two puts of a client. */
+/** Interval between a client's puts. */
 const PAUSE_MS = 25;
 
 let old: CertificateFolder;

@@ -17,7 +17,7 @@ it("a session's process info is truncated, survives a restart, and is visible to
   const { sessionId } = root;
   await root.auth.setUser("other", []);
   const { secret } = await root.auth.createToken("other");
-  // A graceful stop writes the state to disk, in the form that snapshots have.
+  // A graceful shutdown writes the state to disk in snapshot format.
   await cluster.shutDown(0);
   cluster.launch(0);
   await cluster.waitForLeader();

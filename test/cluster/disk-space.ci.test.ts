@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { eventually } from "./eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
-/** More than any disk has free, so that a node that is started with it is low on space. */
+/** Requires more free space than any disk has, so a node started with these flags reports low disk space. */
 const LOW = ["--disk-space-min-bytes", String(Number.MAX_SAFE_INTEGER)];
 
 async function restart(cluster: LocalCluster, index: number, flags: readonly string[] = []): Promise<void> {

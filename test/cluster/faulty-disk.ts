@@ -28,7 +28,7 @@ export class FaultyDisk {
     mkdirSync(this.#control, { recursive: true });
   }
 
-  /** Returns the function that ends the fault. */
+  /** Injects a fault and returns a function that clears it. */
   inject(fault: Fault, ...files: readonly File[]): () => void {
     const flags = files.map((file) => join(this.#control, `${file}.${fault}`));
     for (const flag of flags) writeFileSync(flag, "");

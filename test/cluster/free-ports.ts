@@ -10,15 +10,14 @@ const PORT_MIN = 10_112;
 const PORT_MAX = 19_968;
 /** Number of ports in a block. Each block is reserved for one test worker process. */
 const BLOCK_PORTS = 64;
-/** Maximum number of test files that run at the same time: at least that of vitest.config.ts. */
+/** Maximum number of concurrent test files. Must be at least the worker count in vitest.config.ts. */
 const WORKERS_MAX = 4;
-/** Attempts before giving up: far more than the ports in use on a machine can explain. */
+/** Maximum number of ports to try. Far more than are normally in use on a machine. */
 const ATTEMPTS_MAX = 10_000;
 
 /**
- * Whether this process may use the ports from `first` to `last`. A port found free is unreserved until a
- * server binds it, and again while that server is down. Test files that run at the same time must not get the
- * same one, so each worker has its own blocks.
+ * Returns whether this process may use the ports from `first` to `last`. Each test worker has its own port
+ * blocks, because nothing else reserves a port before its server binds it or while that server is down.
  */
 export function areOwnPorts(first: number, last = first): boolean {
   const worker = Number(process.env.VITEST_POOL_ID ?? 1);
@@ -27,8 +26,8 @@ export function areOwnPorts(first: number, last = first): boolean {
 }
 
 /**
- * Ports handed out already: tests in one file may run concurrently, and none may get a port that another has
- * not bound yet.
+ * Ports already allocated. Prevents concurrent tests in one file from getting a port that another has been
+ * given but has not bound yet.
  */
 const given = new Set<number>();
 

@@ -14,7 +14,7 @@ export async function grow(cluster: LocalCluster, quorate: Quorate): Promise<num
   return index;
 }
 
-/** A learner is promoted as soon as it has caught up. */
+/** Promotes a learner as soon as it has caught up. */
 async function promote(quorate: Quorate, name: string): Promise<void> {
   await eventually(async () => {
     try {

@@ -14,7 +14,7 @@ async function loseEverything(cluster: LocalCluster): Promise<void> {
   await cluster.waitForLeader();
 }
 
-/** What a watch delivered, and how it ended. */
+/** Records a watch's events and how it ended. */
 class Watched {
   readonly events: WatchEvent[] = [];
   error: unknown;

@@ -11,7 +11,7 @@ let cluster: LocalCluster;
 
 beforeAll(async () => {
   certificates = await CertificateFolder.make([], ["prometheus"]);
-  // Nearly expired, for the warning.
+  // Issue a certificate that expires soon, to trigger the warning.
   await certificates.issueNode("n1", "--days", "20");
   const http = ["cert n1.crt", "key n1.key", "ca ca.crt", "crl ca.crl"].flatMap((each) => {
     const [option = "", file = ""] = each.split(" ");

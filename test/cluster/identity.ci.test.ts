@@ -193,7 +193,7 @@ describe("a node started with --join", () => {
   });
 });
 
-/** The flags of a node, for a second process elsewhere on this machine. */
+/** Returns a node's flags, adapted for a second process on the same machine. */
 function elsewhere(cluster: LocalCluster, index: number, dataDir: string): string[] {
   const free = "127.0.0.1:0";
   return withFlags(cluster.flags(index), {

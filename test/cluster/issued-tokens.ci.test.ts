@@ -8,7 +8,7 @@ import { LocalCluster } from "./local-cluster.js";
 
 const { privateKey, publicKey } = generateKeyPairSync("rsa", { modulusLength: 2_048 });
 
-/** A token as an OpenID Connect provider makes it. */
+/** Creates a token like those issued by an OpenID Connect provider. */
 function tokenOf(user: string, secondsLeft: number): string {
   const exp = Math.floor(Date.now() / 1_000) + secondsLeft;
   const parts = [

@@ -4,14 +4,14 @@ import { sleep } from "./eventually.js";
 /** Pause between a client's increments. A shorter one would starve starting nodes of CPU. */
 const PAUSE_MS = 40;
 
-/** Clients that each increment a counter of their own, one increment at a time, until told to stop. */
+/** Runs clients that each increment their own counter sequentially until stopped. */
 export class Load implements AsyncDisposable {
   readonly #clients: readonly Quorate[];
   readonly #running: Promise<void>[];
   readonly #acknowledged: number[];
   readonly #unknown: number[];
   #stopped = false;
-  /** The slowest increment, in milliseconds. */
+  /** Highest latency of an increment, in milliseconds. */
   slowestMs = 0;
 
   constructor(clients: readonly Quorate[]) {

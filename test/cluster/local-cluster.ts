@@ -10,18 +10,18 @@ import { PeerProxy } from "./peer-proxy.js";
 import { SERVER } from "./server-run.js";
 import { Statuses } from "./statuses.js";
 
-/** How to run a cluster for a test or a benchmark. */
+/** Options for a test or benchmark cluster. */
 export interface LocalClusterOptions {
-  /** Nodes, 1 to 5. Default 3. */
+  /** Number of nodes, from 1 to 5. Default 3. */
   readonly nodes?: number;
-  /** Additional flags for every node; a function of the node's name where they differ. */
+  /** Additional flags for every node, or a function that returns them for a node name. */
   readonly flags?: readonly string[] | ((name: string) => readonly string[]);
   readonly env?: NodeJS.ProcessEnv;
   /** Whether the nodes serve etcd's API too. */
   readonly etcd?: boolean;
-  /** How clients connect, where the nodes require TLS. */
+  /** Client TLS options, if the nodes require TLS. */
   readonly tls?: TlsOptions;
-  /** The server program. Default: the one that is shipped. */
+  /** Path of the server program. Defaults to the production build. */
   readonly program?: string;
   /** Whether each link between two nodes goes through a proxy, one for each direction. */
   readonly proxied?: boolean;
@@ -39,7 +39,7 @@ const PORTS_PER_NODE = 4;
  */
 export class LocalCluster implements AsyncDisposable {
   readonly dir: string;
-  /** The server program for nodes started from now on: changed for an upgrade. */
+  /** The server program used for subsequent node starts. Change it to test an upgrade. */
   program: string;
   readonly #nodes: LocalNode[];
   readonly #options: LocalClusterOptions;
@@ -118,7 +118,7 @@ export class LocalCluster implements AsyncDisposable {
     }
   }
 
-  /** The proxy through which node `from` dials node `to`, in a cluster with proxied links. */
+  /** Returns the proxy through which node `from` dials node `to`. Requires the `proxied` option. */
   proxy(from: number, to: number): PeerProxy {
     const found = this.#proxies.get(`${this.node(from).name} ${this.node(to).name}`);
     if (found === undefined) throw new Error("the links of this cluster are not proxied");
@@ -140,7 +140,7 @@ export class LocalCluster implements AsyncDisposable {
     return this.peerAddress(index);
   }
 
-  /** The address at which peers dial node `index`. */
+  /** Returns the address at which peers dial node `index`. */
   peerAddress(index: number): string {
     return `127.0.0.1:${this.node(index).peerPort}`;
   }
@@ -153,7 +153,7 @@ export class LocalCluster implements AsyncDisposable {
     return this.#nodes.map(({ clientPort }) => `127.0.0.1:${clientPort}`);
   }
 
-  /** `host:port` of etcd's API at node `index`. */
+  /** Returns the `host:port` of the etcd API on node `index`. */
   etcdEndpoint(index: number): string {
     return `127.0.0.1:${this.node(index).etcdPort}`;
   }
@@ -172,7 +172,7 @@ export class LocalCluster implements AsyncDisposable {
     return this.node(index).isRunning;
   }
 
-  /** The flags that node `index` is started with. */
+  /** Returns the command-line flags for node `index`. */
   flags(index: number): string[] {
     const node = this.node(index);
     const first = this.#nodes.filter(({ joins }) => !joins);
@@ -199,8 +199,8 @@ export class LocalCluster implements AsyncDisposable {
   }
 
   /**
-   * Starts node `index`, which must not be running, with additional flags, which override those of the
-   * cluster. Its log is appended to the node's log file.
+   * Starts node `index`, which must not be running. `flags` override the cluster's flags. Output is appended
+   * to the node's log file.
    */
   launch(index: number, flags: readonly string[] = []): void {
     this.node(index).start(this.program, [...this.flags(index), ...flags], this.#options.env);
@@ -211,34 +211,34 @@ export class LocalCluster implements AsyncDisposable {
     this.node(index).signal(signal);
   }
 
-  /** Kills node `index` without warning and waits until it is gone. */
+  /** Sends SIGKILL to node `index` and waits for it to exit. */
   async kill(index: number): Promise<void> {
     await this.node(index).end("SIGKILL");
   }
 
-  /** Kills the leader without warning and returns its index. */
+  /** Kills the leader with SIGKILL and returns its index. */
   async killLeader(): Promise<number> {
     const leader = await this.waitForLeader();
     await this.kill(leader);
     return leader;
   }
 
-  /** Asks node `index` to stop, waits until it has, and returns its exit code. */
+  /** Shuts down node `index` gracefully and returns its exit code. */
   async shutDown(index: number): Promise<number | null> {
     return await this.node(index).end("SIGTERM");
   }
 
-  /** Waits until node `index` ends by itself, as expected, and returns its exit code. */
+  /** Waits for an expected exit of node `index` and returns its exit code. */
   async waitForEnd(index: number): Promise<number | null> {
     return await this.node(index).waitForEnd();
   }
 
-  /** The status that node `index` reports; undefined when it does not answer. */
+  /** Returns the status of node `index`, or undefined if it does not respond. */
   async status(index: number): Promise<NodeStatus | undefined> {
     return await this.#statuses.of(index, this.endpoints[index] ?? "", this.node(index).pid);
   }
 
-  /** The status of a running node, however long it takes to answer on a busy machine. */
+  /** Returns the status of a running node, retrying if it is slow to respond on a busy machine. */
   async answer(index: number): Promise<NodeStatus> {
     for (;;) {
       const status = await this.status(index);
@@ -248,7 +248,7 @@ export class LocalCluster implements AsyncDisposable {
     }
   }
 
-  /** Index of the running node that leads in the highest term; -1 when none does. */
+  /** Returns the index of the running leader with the highest term, or -1 if there is no leader. */
   async leader(): Promise<number> {
     const statuses = await Promise.all(
       this.#nodes.map((node, i) => (node.isRunning ? this.status(i) : undefined)),
@@ -340,19 +340,19 @@ export class LocalCluster implements AsyncDisposable {
     return this.#nodes.map((_, i) => this.log(i).slice(-1_000)).join("\n");
   }
 
-  /** The log of node `index`, over all its runs, in JSON lines. */
+  /** Returns the JSON-lines log of node `index`, across all restarts. */
   log(index: number): string {
     return this.node(index).log;
   }
 
-  /** A client of node `index` alone, which does not follow the leader. */
+  /** Connects a client to node `index` only. The client does not follow the leader. */
   async connectTo(index: number, options?: Parameters<typeof connect>[1]): Promise<Quorate> {
     const endpoint = this.endpoints[index] ?? "";
     const usual = { connectTimeoutMs: 15_000, followLeader: false, tls: this.#options.tls };
     return await connect(endpoint, { ...usual, ...options });
   }
 
-  /** A client of all nodes. */
+  /** Connects a client with the endpoints of all nodes. */
   async connect(options?: Parameters<typeof connect>[1]): Promise<Quorate> {
     return await connect(this.endpoints, { connectTimeoutMs: 15_000, tls: this.#options.tls, ...options });
   }

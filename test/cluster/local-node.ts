@@ -40,12 +40,12 @@ export class LocalNode {
     return this.pid !== undefined;
   }
 
-  /** The id of its process, while it is running. */
+  /** The node's PID, or undefined if it is not running. */
   get pid(): number | undefined {
     return this.#run?.pid;
   }
 
-  /** Its log, over all its runs, in JSON lines. */
+  /** The node's JSON-lines log, across all restarts. */
   get log(): string {
     return readFileSync(this.#logFile, "utf8");
   }
@@ -64,7 +64,7 @@ export class LocalNode {
     });
   }
 
-  /** Sends it a signal, if it is running. */
+  /** Sends a signal to the node if it is running. */
   signal(signal: NodeJS.Signals): void {
     this.#run?.signal(signal);
   }

@@ -15,7 +15,7 @@ afterAll(async () => {
 
 type Line = Readonly<Record<string, unknown>>;
 
-/** The lines of all nodes with that message. */
+/** Returns the log lines with the given message from all nodes. */
 function lines(message: string): Line[] {
   const logs = [0, 1, 2].flatMap((index) => cluster.log(index).trim().split("\n"));
   return logs.map((line): Line => JSON.parse(line)).filter(({ msg }) => msg === message);

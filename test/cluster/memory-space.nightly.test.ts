@@ -6,7 +6,7 @@ import { LocalCluster } from "./local-cluster.js";
 /** Heap size in megabytes: small enough to fill quickly, but larger than the in-memory part of the log. */
 const HEAP_MB = 256;
 
-/** A value that is held in the heap. */
+/** A value small enough to be stored on the heap. */
 const VALUE = "v".repeat(1_000);
 
 /** Keys per request, and the number of concurrent requests. */
@@ -16,7 +16,7 @@ const PUTS_AT_A_TIME = 2;
 /** Far more puts than fit in the heap. */
 const PUTS_MAX = 10_000;
 
-/** Parts of the state that can be deleted one by one. */
+/** Number of separately deletable parts of the test data. */
 const PARTS = 8;
 
 it("a node with a full heap rejects puts instead of crashing, can restart, and recovers after deletes", async () => {

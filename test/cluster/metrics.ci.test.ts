@@ -12,7 +12,7 @@ afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
 });
 
-/** The metrics of a node, by name and labels. */
+/** Fetches a node's metrics, keyed by name and labels. */
 async function metrics(index: number): Promise<ReadonlyMap<string, number>> {
   const response = await fetch(`http://127.0.0.1:${cluster.node(index).httpPort}/metrics`);
   expect(response.status).toBe(200);

@@ -62,7 +62,7 @@ it("moves a follower and the leader to new addresses under load, without losing 
   await caughtUp(cluster, follower);
   await move(cluster, quorate, follower);
 
-  // The leader goes on leading until it is stopped.
+  // The leader keeps its leadership until it is stopped.
   const before = await cluster.answer(leader);
   await quorate.updateMember(other, "127.0.0.1:2");
   const count = load.count;

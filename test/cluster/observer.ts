@@ -1,6 +1,6 @@
 import { type Quorate, QuorateError, type Watch, type WatchEvent, type WatchOptions } from "@quorate/sdk";
 
-/** A watch on a client of its own, with everything delivered so far. */
+/** Runs a watch on a dedicated client and records its events. */
 export class Observer implements AsyncDisposable {
   readonly events: WatchEvent[] = [];
   /** Why the watch ended; undefined while it is open, or when it was stopped. */

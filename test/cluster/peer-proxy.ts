@@ -1,8 +1,8 @@
 import { type Flow, TcpProxy } from "@quorate/testing/network";
 
 /**
- * The faults of one link, on a `TcpProxy`. It carries the connections that one node dials to another, so they
- * can be cut independently of those dialed back.
+ * Injects faults into one peer link through a `TcpProxy`. It carries only the connections that one node dials
+ * to another, so each direction can be cut independently.
  */
 export class PeerProxy implements Disposable {
   readonly #proxy: TcpProxy;
@@ -53,7 +53,7 @@ export class PeerProxy implements Disposable {
     this.#proxy.hold("inbound");
   }
 
-  /** Closes the connections, with the bytes that they held back, and forwards new ones again. */
+  /** Closes existing connections, discarding their buffered data, and resumes forwarding new ones. */
   open(): void {
     this.#proxy.drop();
     this.#widen?.();

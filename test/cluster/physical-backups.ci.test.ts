@@ -14,7 +14,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from "vitest";
 import { eventually } from "./eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
-/** More than the buffers between a node and a client that does not read. */
+/** Large enough to fill all buffers between a node and a client that does not read. */
 const MEGABYTES = 30;
 
 let cluster: LocalCluster;

@@ -18,10 +18,7 @@ async function inspect(directory: string): Promise<Inspected> {
   return JSON.parse(stdout) as Inspected;
 }
 
-/**
- * Puts keys one after the other until the cluster is gone. Resolves with the revisions of those that were
- * acknowledged.
- */
+/** Puts keys sequentially until the cluster goes down. Returns the revisions of the acknowledged puts. */
 async function write(client: Quorate, prefix: string): Promise<Map<string, number>> {
   const acknowledged = new Map<string, number>();
   for (let i = 0; ; i++) {
@@ -45,7 +42,7 @@ async function endOfWatch(client: Quorate): Promise<unknown> {
   }
 }
 
-/** Index of the node whose last entry is the newest. */
+/** Returns the index of the node with the most up-to-date log. */
 async function newest(cluster: LocalCluster): Promise<number> {
   const found = await Promise.all([0, 1, 2].map((index) => inspect(cluster.node(index).dataDir)));
   const positions = found.map(({ last }, node) => ({ ...last, node }));
@@ -53,7 +50,7 @@ async function newest(cluster: LocalCluster): Promise<number> {
   return positions[0]?.node ?? 0;
 }
 
-/** All files of a directory with what is in them. */
+/** Reads the contents of all files in a directory. */
 function contentOf(directory: string): Map<string, string> {
   const files = readdirSync(directory, { recursive: true, withFileTypes: true }).filter((each) =>
     each.isFile(),

@@ -6,10 +6,10 @@ import { LocalCluster } from "./local-cluster.js";
 import { waitForReadiness } from "./readiness.js";
 import { SERVER } from "./server-run.js";
 
-/** Milliseconds between two puts of a client. */
+/** Interval between a client's puts. */
 const PAUSE_MS = 25;
 
-/** Puts one after the other, each of which must succeed, until `stopped`. */
+/** Issues sequential puts until `stopped`. Every put must succeed. */
 class SteadyPuts {
   count = 0;
   failures: unknown[] = [];
@@ -67,10 +67,13 @@ async function restart(cluster: LocalCluster, index: number, program: string): P
   await waitForReadiness(cluster, index);
 }
 
-/** QUORATE_UPGRADE_FROM names the main.js of an older server: then each restart is an upgrade to this one. */
+/**
+ * If QUORATE_UPGRADE_FROM is the path of an older server's main.js, each restart upgrades a node to the
+ * current version.
+ */
 const before = process.env.QUORATE_UPGRADE_FROM ?? SERVER;
 
-// In an upgrade, the first node goes back to the older version once, while versions are mixed.
+// When testing an upgrade, the first node is also rolled back once while the cluster runs mixed versions.
 it("restarts three nodes one by one under steady puts, as docs/operations.md says, and no request fails", async () => {
   await using cluster = await LocalCluster.start({ program: before });
   const clients = await Promise.all(

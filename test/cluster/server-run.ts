@@ -13,7 +13,7 @@ const FOLLOW_PARENT = new URL(
   import.meta.url,
 ).href;
 
-/** How to start a server. */
+/** Options for starting a server. */
 export interface ServerRunOptions {
   /** The server program. Default: the shipped bundle. */
   readonly program?: string;
@@ -25,16 +25,16 @@ export interface ServerRunOptions {
   readonly onStderr?: (text: string) => void;
 }
 
-/** How a server process ended. */
+/** The result of a server process that has exited. */
 export interface ServerEnd {
   readonly code: number | null;
   /** The output on stderr that is not part of the log. */
   readonly stderr: string;
-  /** Lines of JSON. */
+  /** The server's log, as JSON lines. */
   readonly log: string;
 }
 
-/** One server process, which does not outlive this one. */
+/** A server process that exits when the current process does. */
 export class ServerRun implements AsyncDisposable {
   /** Resolves when the process has ended, and all of its stderr was read. */
   readonly ended: Promise<{ readonly code: number | null; readonly signal: NodeJS.Signals | null }>;
@@ -46,7 +46,7 @@ export class ServerRun implements AsyncDisposable {
     const command = [process.execPath, "--import", FOLLOW_PARENT, program, ...flags];
     const [file = "", ...args] =
       limit === undefined ? command : ["sh", "-c", `ulimit ${limit}; exec "$@"`, "sh", ...command];
-    // Its stdin is a pipe from this process, which closes however this process ends.
+    // The server's stdin is a pipe that closes when this process exits for any reason.
     this.#child = spawn(file, args, { stdio: ["pipe", "ignore", "pipe"], env });
     this.#child.stderr?.setEncoding("utf8").on("data", (text: string) => {
       if (onStderr === undefined) this.#stderr += text;
@@ -60,7 +60,7 @@ export class ServerRun implements AsyncDisposable {
     });
   }
 
-  /** The id of the process, until it has ended. */
+  /** The PID, or undefined once the process has exited. */
   get pid(): number | undefined {
     return this.#hasEnded ? undefined : this.#child.pid;
   }
@@ -69,7 +69,7 @@ export class ServerRun implements AsyncDisposable {
     return this.#stderr;
   }
 
-  /** Sends it a signal, unless it has ended. */
+  /** Sends a signal to the process if it is still running. */
   signal(signal: NodeJS.Signals): void {
     this.#child.kill(signal);
   }
@@ -104,7 +104,9 @@ export async function runServer(
   return await server.end();
 }
 
-/** The flags with some values replaced, each by its name without dashes. */
+/**
+ * Returns `flags` with some values replaced. Replacements are keyed by flag name, without the leading dashes.
+ */
 export function withFlags(flags: readonly string[], changed: Readonly<Record<string, string>>): string[] {
   const kept = flags.filter((flag, i) => {
     const name = flag.startsWith("--") ? flag : flags[i - 1];

@@ -4,27 +4,24 @@ import { join } from "node:path";
 
 const CHUNK = Buffer.alloc(65_536, 1);
 
-/**
- * A separate in-memory file system, for behaviour that only a really full disk shows. Only root can mount
- * one.
- */
+/** A small in-memory file system for testing a disk that is actually full. Mounting it requires root. */
 export class SmallDisk implements Disposable {
   readonly path: string;
   readonly #filler: string;
 
-  /** Whether this process can mount one. */
+  /** Whether this process can mount the file system. */
   static get isPossible(): boolean {
     return process.getuid?.() === 0 && process.platform === "linux";
   }
 
-  /** Mounts it over an existing directory. */
+  /** Mounts the file system over an existing directory. */
   constructor(path: string, bytes: number) {
     execFileSync("mount", ["-t", "tmpfs", "-o", `size=${bytes},mode=700`, "tmpfs", path]);
     this.path = path;
     this.#filler = join(path, "somebody-elses-file");
   }
 
-  /** Fills the disk completely, with a file that nobody uses. */
+  /** Fills the disk completely with a dummy file. */
   fill(): void {
     const descriptor = openSync(this.#filler, "a");
     try {

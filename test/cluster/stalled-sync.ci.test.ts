@@ -3,7 +3,7 @@ import { cli } from "../cli/cli-run.js";
 import { eventually, WAIT_TIMEOUT_MS } from "./eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
-/** Loaded into each server: SIGURG holds back its background syncs, and the next one releases them. */
+/** Preloaded into each server. One SIGURG stalls its background syncs, and the next SIGURG resumes them. */
 const STALLING = `
   import fs from "node:fs";
   import { syncBuiltinESMExports } from "node:module";

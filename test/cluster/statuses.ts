@@ -16,7 +16,7 @@ export class Statuses implements AsyncDisposable {
     this.#connect = connect;
   }
 
-  /** The status of a node, whose process is `pid`; undefined when it does not answer. */
+  /** Returns the status of the node running as `pid`, or undefined if it does not respond. */
   async of(index: number, endpoint: string, pid: number | undefined): Promise<NodeStatus | undefined> {
     const key = `${endpoint} ${pid}`;
     const client = this.#take(key) ?? (await this.#connect(index));

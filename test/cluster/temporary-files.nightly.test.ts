@@ -27,7 +27,7 @@ beforeAll(() => {
   let folder = root;
   while (folder.length < FOLDER_PATH_BYTES - 1) {
     const room = FOLDER_PATH_BYTES - folder.length - 1;
-    // At least one byte is left for the next name, and its slash.
+    // Leave space for a slash and at least one byte of the next name.
     folder = join(folder, "d".repeat(room > FOLDER_NAME_BYTES_MAX ? FOLDER_NAME_BYTES_MAX - 2 : room));
   }
   mkdirSync(folder, { recursive: true });

@@ -2,7 +2,7 @@ import { accessSync, constants } from "node:fs";
 import { delimiter, join } from "node:path";
 import { type BrowserContextOptions, type Browser as Chromium, chromium, type Page } from "playwright-core";
 
-/** The browser on PATH; undefined if there is none. */
+/** Finds a browser on PATH. Returns undefined if there is none. */
 export function browserProgram(): string | undefined {
   const folders = (process.env.PATH ?? "").split(delimiter);
   const programs = ["chromium", "chromium-browser", "google-chrome"];
@@ -38,7 +38,7 @@ export class Browser implements AsyncDisposable {
     return new Browser(await chromium.launch({ executablePath: program, args }));
   }
 
-  /** A page of its own, with cookies and storage that no other has. */
+  /** Opens a page with isolated cookies and storage. */
   async open(address: string, options: BrowserContextOptions = {}): Promise<Page> {
     const page = await this.#chromium.newPage({ viewport: { width: 1280, height: 800 }, ...options });
     page.on("pageerror", (error) => this.complaints.push(String(error)));

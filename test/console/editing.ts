@@ -6,7 +6,7 @@ export async function edit(page: Page, text: string): Promise<void> {
   await page.getByRole("textbox", { name: "Value of" }).fill(text);
 }
 
-/** The lines in the editor. */
+/** Returns the editor's contents. */
 export async function editedText(page: Page): Promise<string> {
   await page.locator(".cm-content").waitFor();
   return (await page.locator(".cm-line").allTextContents()).join("\n");

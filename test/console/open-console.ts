@@ -13,7 +13,7 @@ export interface OpenConsole {
   readonly cluster: LocalCluster;
   readonly quorate: Quorate;
   readonly browser: Pick<Browser, "open">;
-  /** Where a node serves the console. */
+  /** Returns the URL of a node's console. */
   address(node?: number): string;
 }
 

@@ -6,15 +6,15 @@ import { afterAll, beforeAll } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
 
 /**
- * A node that keeps an audit log, with an administrator and these users: `reader` may read all, `owner` may
- * change "/shop".
+ * A single-node cluster with an audit log, an administrator and two users: `reader` can read everything, and
+ * `owner` can modify "/shop".
  */
 export interface SecuredCluster {
   readonly cluster: LocalCluster;
-  /** A client of the administrator. */
+  /** A client authenticated as the administrator. */
   readonly root: Quorate;
   readonly rootToken: string;
-  /** The file of the audit log. */
+  /** Path of the audit log. */
   readonly auditLog: string;
 }
 
@@ -32,7 +32,7 @@ export function securedCluster(): SecuredCluster {
     await anybody.put("/shop/orders", "1");
     await anybody.put("/bank/vault", "gold");
     ({ token: rootToken } = await anybody.auth.enable());
-    // A login hashes a password, which takes seconds beside a browser on a busy machine.
+    // A login hashes a password, which can take seconds on a busy machine that also runs a browser.
     root = await cluster.connect({ token: rootToken, requestTimeoutMs: 60_000 });
     await root.auth.setRole("looks", { rules: [{ rights: ["read", "watch"], path: "/", recursive: true }] });
     await root.auth.setRole("shop", {

@@ -11,7 +11,7 @@ interface Survey {
 }
 
 it("the console queries members at their peer addresses, not their advertised client addresses", async () => {
-  // As in containers with mapped ports, the advertised address does not lead to the node from its peers.
+  // Peers cannot reach the node at its advertised address, as happens in containers with mapped ports.
   await using cluster = await LocalCluster.start({ nodes: 3 });
   const own = cluster.endpoints[0] ?? "";
   await cluster.kill(1);

@@ -94,10 +94,7 @@ export class Day implements AsyncDisposable {
     await this.#recover(fault);
   }
 
-  /**
-   * Lets the cluster lose all its data, and restores it from a backup, as docs/runbooks/restore-backup.md
-   * says.
-   */
+  /** Wipes all cluster data and restores it from a backup, following docs/runbooks/restore-backup.md. */
   async restore(): Promise<void> {
     this.#options.say("restored from a backup");
     const file = await backUpAndStop(this.#cluster);
@@ -128,7 +125,7 @@ export class Day implements AsyncDisposable {
     );
   }
 
-  /** Asks the programs to end, as a supervisor does, and waits until they have. */
+  /** Stops the programs gracefully, as a supervisor would, and waits for them to exit. */
   async end(): Promise<void> {
     this.#isOver = true;
     for (const program of this.#programs) program.signal("SIGTERM");

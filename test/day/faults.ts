@@ -8,7 +8,7 @@ export type Fault = (cluster: LocalCluster, forMs: number) => Promise<void>;
 /** Readiness timeout in milliseconds, long enough that only a permanently broken node fails. */
 const READY_MAX_MS = 60_000;
 
-/** The leader, and then the others. */
+/** Returns the node indexes, leader first. */
 async function byRank(cluster: LocalCluster): Promise<number[]> {
   const leader = await cluster.waitForLeader();
   return [leader, ...[0, 1, 2].filter((index) => index !== leader)];

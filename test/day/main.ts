@@ -1,4 +1,4 @@
-// npm run day -- [options]; --help
+// Usage: npm run day -- [options]. See --help.
 import yargs from "yargs";
 import { hideBin } from "yargs/helpers";
 import { leaveNothing } from "../bench/leave-nothing.js";
@@ -8,9 +8,9 @@ import { Random } from "../simulator/world/random.js";
 import { Day } from "./day.js";
 import { type FaultName, faults } from "./faults.js";
 
-/** How long a fault lasts, in TTLs of a session: some sessions survive it, and some do not. */
+/** Fault duration as a multiple of the session TTL, chosen so that only some sessions survive. */
 const FAULT_TTLS = { min: 0.2, max: 1.8 };
-/** Within how many TTLs after a fault every recipe has to work again. */
+/** Every recipe must recover within this many session TTLs after a fault. */
 const RECOVERY_TTLS = 2;
 /** How many TTLs to keep waiting for a late recipe, in order to report its delay. */
 const TIMEOUT_TTLS = 6;
@@ -63,7 +63,7 @@ async function run(): Promise<number> {
   return report(day, RECOVERY_TTLS * ttlMs);
 }
 
-/** Prints, by recipe and fault, the worst time until the recipe worked again. Returns the exit code. */
+/** Prints the worst recovery time for each recipe and fault. Returns the exit code. */
 function report({ recoveries, findings }: Day, withinMs: number): number {
   const names = [...new Set(recoveries.map(({ fault }) => fault))];
   const recipes = [...(recoveries[0]?.times.keys() ?? [])];

@@ -1,13 +1,13 @@
 import type { Quorate } from "@quorate/sdk";
 
-/** What a recipe reports each time that it has worked. */
+/** The report that a recipe emits after each success. */
 export interface Success {
   /**
    * What succeeded, for recipes that are not tracked per program: a partition, or "anybody" if one program
    * suffices.
    */
   readonly part?: string;
-  /** An effect that must not happen twice. */
+  /** Identifies an effect that must happen at most once. */
   readonly once?: string;
   /** Identifies accepted work that must eventually complete. */
   readonly promised?: string;
@@ -20,7 +20,7 @@ export interface RecipeContext {
   readonly quorate: Quorate;
   /** Name of the program. */
   readonly name: string;
-  /** Aborted when the program is to end. */
+  /** Aborted when the program should exit. */
   readonly signal: AbortSignal;
   /** Reports that the recipe succeeded once more. */
   readonly worked: (success?: Success) => void;
@@ -32,8 +32,8 @@ export type Recipe = (context: RecipeContext) => Promise<unknown>;
 /** Number of identical programs that run concurrently. */
 export const PROGRAMS = 2;
 
-/** How long programs pause between two things that they do, in milliseconds. */
+/** Pause between a program's actions, in milliseconds. */
 export const PACE_MS = 200;
 
-/** Partitions of the work that the programs share. */
+/** Number of work partitions that the programs share. */
 export const PARTITIONS = 4;

@@ -11,14 +11,14 @@ const PROGRAM = fileURLToPath(
 /** Maximum number of characters kept of a program's stderr. */
 const STDERR_MAX = 10_000;
 
-/** How a program ended. */
+/** The result of a program that has exited. */
 export interface ProgramEnd {
   readonly code: number | string | null;
   /** The tail of the program's stderr. */
   readonly said: string;
 }
 
-/** One run of a user's program, as a process that ends with this one. */
+/** An application running as a child process, which exits when this process does. */
 export class UserProgram {
   readonly name: string;
   readonly ended: Promise<ProgramEnd>;

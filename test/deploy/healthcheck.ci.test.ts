@@ -10,7 +10,10 @@ import { expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
 import { deployed } from "./program.js";
 
-/** The exit code of the image's health check, for a node of that command line and environment. */
+/**
+ * Runs the image's health check for a node with the given command line and environment, and returns its exit
+ * code.
+ */
 async function healthcheck(commandLine: readonly string[], httpListen: string): Promise<number> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-health-"));
   try {

@@ -14,7 +14,7 @@ export interface KubernetesObject {
   readonly metadata: { readonly name: string };
 }
 
-/** The only object of a kind. */
+/** Returns the only object of the given kind. */
 export function found<Kind extends KubernetesObject>(objects: KubernetesObject[], kind: Kind["kind"]): Kind {
   const object = objects.find((each) => each.kind === kind);
   if (object === undefined) throw new Error(`there is no ${kind}`);

@@ -5,7 +5,7 @@ import { deployed } from "./program.js";
 
 const definitions: readonly (readonly [string, MetricDefinition])[] = Object.entries(metricDefinitions);
 
-/** Every name that a metric of the server has in Prometheus. */
+/** All Prometheus series names that the server's metrics produce. */
 const names = new Set(
   definitions.flatMap(([name, { type }]) =>
     (type === "histogram" ? ["_bucket", "_sum", "_count"] : [""]).map((part) => `quorate_${name}${part}`),

@@ -1,19 +1,19 @@
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 
-/** Minor version of the oldest kubectl 1.x to test with: the manifests need a Kubernetes at least as new. */
+/** Minimum minor version of kubectl 1.x. The manifests require at least this Kubernetes version. */
 export const KUBECTL_MINOR_MIN = 27;
 /** The first systemd version that can analyze a unit without installing it. */
 export const SYSTEMD_MIN = 250;
 
-/** The path of a file or folder in `deploy`. */
+/** Resolves a path relative to `deploy`. */
 export function deployed(path: string): string {
   return fileURLToPath(new URL(`../../deploy/${path}`, import.meta.url));
 }
 
 /**
- * The output of a program; undefined where it is not installed.
- * @throws Error with its output, when it fails.
+ * Runs a program and returns its output, or undefined if it is not installed.
+ * @throws Error with the output if the program fails.
  */
 export function outputOf(program: string, args: readonly string[], input?: string): string | undefined {
   const { error, status, stdout, stderr } = spawnSync(program, args, { encoding: "utf8", input });

@@ -38,7 +38,7 @@ export class PrometheusProcess implements AsyncDisposable {
     this.#child.kill("SIGKILL");
   };
 
-  /** @throws Error with the end of its log when it does not start. */
+  /** @throws Error with the tail of the log if Prometheus fails to start. */
   static async start(targets: readonly string[], rules: string): Promise<PrometheusProcess> {
     const dir = mkdtempSync(join(tmpdir(), "quorate-prometheus-"));
     const every = { scrape_interval: "1s", evaluation_interval: "1s" };

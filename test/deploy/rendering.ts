@@ -10,8 +10,8 @@ import { deployed, hasKubectl, KUBECTL_MINOR_MIN, outputOf } from "./program.js"
 const kustomized = new Map<string, string | undefined>();
 
 /**
- * The objects that `kubectl apply` would send for a folder in `deploy/kubernetes`. Skips the test without a
- * suitable kubectl.
+ * Renders the objects that `kubectl apply` would send for a folder in `deploy/kubernetes`. Skips the test if
+ * no suitable kubectl is installed.
  */
 export function renderFolder(folder: string, skip: TestContext["skip"]): KubernetesObject[] {
   if (!kustomized.has(folder)) {
@@ -24,8 +24,8 @@ export function renderFolder(folder: string, skip: TestContext["skip"]): Kuberne
 }
 
 /**
- * The objects that `helm install quorate` would send, with values that override the chart's. Skips the test
- * without helm.
+ * Renders the objects that `helm install quorate` would send, with the given value overrides. Skips the test
+ * if helm is not installed.
  */
 export function renderChart(
   values: object,
@@ -51,7 +51,7 @@ export function renderChart(
 }
 
 function objectsOf(text: string | undefined): KubernetesObject[] | undefined {
-  // Parsed as Kubernetes reads YAML: 0440 is octal.
+  // Parse the YAML the way Kubernetes does, so that 0440 is octal.
   return text === undefined
     ? undefined
     : parseAllDocuments(text, { version: "1.1" }).map((document) => document.toJS());

@@ -51,14 +51,14 @@ const time = (ms: number): string =>
 const years = (ms: number): string => `${Math.floor(ms / (365 * 86_400_000))} years`;
 const percent = (ratio: number): string => `${Math.round(ratio * 100)}%`;
 
-/** The default of a numeric server option. */
+/** Returns the default of a numeric server option. */
 function defaultOf(option: Option<number>): number {
   const value = Number(option.default);
   if (Number.isNaN(value)) throw new Error(`the default of "${option.help}" is not a number`);
   return value;
 }
 
-/** The largest value that a numeric server option accepts. */
+/** Returns the largest value that a numeric server option accepts. */
 function maximumOf({ allowed = "", help }: Option<number>): number {
   const maximum = /^\d+ to (\d+)/.exec(allowed)?.[1];
   if (maximum === undefined) throw new Error(`"${help}" has no maximum`);

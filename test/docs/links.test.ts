@@ -4,10 +4,10 @@ import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
-/** Folders that hold nothing of ours. */
+/** Folders that contain no project files. */
 const ignoredFolders = new Set(["node_modules", "dist", "bundle", ".git", ".quorate", "jepsen-runs"]);
 
-/** The files below a folder, from the root of the repository. */
+/** Lists the files under a folder, as paths relative to the repository root. */
 function filesBelow(folder: string): string[] {
   return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((item) => {
     const path = join(folder, item.name);

@@ -1,4 +1,4 @@
-/** The rows as a table of Markdown, the first of them its head. */
+/** Formats the rows as a Markdown table, with the first row as the header. */
 export function markdownTable(rows: readonly (readonly string[])[]): string {
   const [head = [], ...body] = rows.map((row) => row.map((cell) => cell.replaceAll("|", "\\|")));
   const line = (row: readonly string[]): string => `| ${row.join(" | ")} |`;
@@ -6,8 +6,8 @@ export function markdownTable(rows: readonly (readonly string[])[]): string {
 }
 
 /**
- * The document with `table` in place of the first table below `heading`.
- * @throws Error when there is no such heading, or no table below it.
+ * Replaces the first table under `heading` with `table`.
+ * @throws Error if the heading or the table does not exist.
  */
 export function withTable(document: string, heading: string, table: string): string {
   const at = `\n${document}`.indexOf(`\n${heading}\n`);

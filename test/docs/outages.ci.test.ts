@@ -80,7 +80,7 @@ function regainQuorum(of: readonly FakeNode[]): void {
   }
 }
 
-/** An outage, and whether the cluster ends sessions meanwhile. */
+/** An outage scenario, and whether sessions expire during it. */
 interface Outage {
   readonly expires: boolean;
   begin(): void;

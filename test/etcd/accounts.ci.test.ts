@@ -20,7 +20,7 @@ let anybody: EtcdClient;
 let earlyWatch: WatchCall;
 const tokens = { root: "", anna: "" };
 
-/** Sets users up as etcd's manual does: without adding the role root. */
+/** Sets up users as etcd's documentation does, without creating the root role. */
 beforeAll(async () => {
   cluster = await LocalCluster.start({ nodes: 1, etcd: true });
   anybody = new EtcdClient(cluster.etcdEndpoint(0));

@@ -42,7 +42,7 @@ export type UnaryName = {
   [Name in keyof Methods]: Methods[Name]["methodKind"] extends "unary" ? Name : never;
 }[keyof Methods];
 
-/** Speaks etcd's API, to etcd or to Quorate, without retries. */
+/** An etcd API client without retries. Works with both etcd and Quorate. */
 export class EtcdClient {
   readonly #client: GrpcClient;
   readonly #metadata = new Metadata();
@@ -58,14 +58,17 @@ export class EtcdClient {
     return client;
   }
 
-  /** A client on the same connection whose calls require a leader, as with clientv3's `WithRequireLeader`. */
+  /**
+   * Returns a client that shares this connection and requires a leader for its calls, like clientv3's
+   * `WithRequireLeader`.
+   */
   requiringLeader(): EtcdClient {
     const client = new EtcdClient(this.#client);
     client.#metadata.add("hasleader", "true");
     return client;
   }
 
-  /** The chunks of a RangeStream. */
+  /** Calls RangeStream and returns all chunks. */
   async rangeStream(request: MessageInitShape<typeof RangeRequestSchema>): Promise<RangeResponse[]> {
     const stream = this.#client.stream(services.rangeStream, this.#metadata);
     stream.end(create(RangeRequestSchema, request));
@@ -101,7 +104,7 @@ export class EtcdClient {
     }
   }
 
-  /** The backup that `etcdctl snapshot save` would write. */
+  /** Downloads the backup that `etcdctl snapshot save` would write. */
   async snapshot(): Promise<Buffer> {
     const stream = this.#client.stream(services.snapshot, this.#metadata);
     stream.end({ $typeName: "etcdserverpb.SnapshotRequest" });
@@ -121,7 +124,7 @@ export class EtcdClient {
 
 type Stream = ClientDuplexStream<WatchRequest, WatchResponse>;
 
-/** A stream of watches. */
+/** A Watch stream, which can carry several watches. */
 export class WatchCall {
   readonly answers: WatchResponse[] = [];
   readonly #stream: Stream;

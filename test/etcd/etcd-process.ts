@@ -6,13 +6,13 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { freePorts } from "../cluster/free-ports.js";
 
-/** The version of the etcd on PATH; undefined without one. */
+/** Returns the version of the etcd on PATH, or undefined if there is none. */
 export function etcdVersion(): string | undefined {
   const { stdout } = spawnSync("etcd", ["--version"], { encoding: "utf8" });
   return /etcd Version: (\S+)/.exec(stdout ?? "")?.[1];
 }
 
-/** A real etcd of one node, on free ports and in a temporary folder. */
+/** A real single-node etcd that runs on free ports in a temporary folder. */
 export class EtcdProcess implements AsyncDisposable {
   readonly endpoint: string;
   readonly #process: ChildProcess;

@@ -13,7 +13,7 @@ const version = /etcdctl version: (\S+)/.exec(
 let cluster: LocalCluster | undefined;
 let endpoints = "";
 
-/** Runs etcdctl, with `input` on stdin; resolves to what it writes. */
+/** Runs etcdctl with `input` on stdin and returns its output. */
 async function etcdctl(command: string, input = "", at = endpoints): Promise<string> {
   const child = spawn(
     "etcdctl",

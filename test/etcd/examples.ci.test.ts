@@ -34,7 +34,7 @@ async function buildGo(): Promise<string> {
   return join(folder, "worker");
 }
 
-/** The command of each example whose tools are installed. */
+/** Returns the command line of each example whose tools are installed. */
 async function workers(): Promise<Map<string, readonly [string, ...string[]]>> {
   const etcd = cluster.etcdEndpoint(0);
   const commands = new Map<string, readonly [string, ...string[]]>();

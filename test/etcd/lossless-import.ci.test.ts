@@ -36,7 +36,7 @@ const everything = async (store: EtcdClient) =>
   (await store.call("range", { key: bytes("\0"), rangeEnd: bytes("\0") })).kvs;
 const command = (...flags: string[]) => ["import", "etcd", "--from", source.endpoint, "-o", "json", ...flags];
 
-/** Deletes the only key of a lease and puts another on it, in one revision. */
+/** Deletes a lease's only key and attaches another key to the lease, in one revision. */
 const moveKey = (from: string, to: string, lease: bigint) =>
   there.call("txn", {
     success: [

@@ -1,4 +1,4 @@
-// npm run compare-etcd -- [options]; --help
+// Usage: npm run compare-etcd -- [options]. See --help.
 import yargs from "yargs";
 import { hideBin } from "yargs/helpers";
 import { LocalCluster } from "../cluster/local-cluster.js";

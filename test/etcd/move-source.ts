@@ -6,7 +6,7 @@ export interface Source extends AsyncDisposable {
   readonly endpoint: string;
 }
 
-/** `bytesMax` raises the limit of a request. */
+/** Starts the import source: etcd if installed, else Quorate. `bytesMax` sets its size limit. */
 export async function startSource(bytesMax = 1_572_864): Promise<Source> {
   if (etcdVersion() !== undefined) return await EtcdProcess.start({ "max-request-bytes": `${bytesMax}` });
   const old = await LocalCluster.start({ nodes: 1, etcd: true, flags: [`--value-bytes-max=${bytesMax}`] });

@@ -106,7 +106,7 @@ describe("quorate import etcd", () => {
     expect(taken).toMatchObject({ code: 1, stderr: expect.stringContaining("such as /mine; --force") });
     await put("/a/x", "1");
     await put("/b", "1");
-    // Without --from, the endpoints are those of etcd.
+    // Without --from, --endpoints refers to the source etcd.
     const below = ["import", "etcd", "/a", "--endpoints", `http://${source.endpoint}`, "--until-caught-up"];
     expect(await cliProcess(below, cluster)).toMatchObject({
       code: 0,
@@ -227,7 +227,7 @@ describe("quorate mirror", () => {
       for (const name of ["kept", "settled"]) await quorate.put(`/here/${name}`, "1", { lease: "session" });
       await bothHave("/here/kept /here/settled /plain /there/kept /there/later /there/released");
 
-      // The mirror's leases end while it runs, as after a long pause.
+      // Revoke the running mirror's leases, as if they had expired during a long pause.
       await quorate.revokeLease((await quorate.get("/there/kept"))?.lease ?? 0);
       const { kvs } = await etcd.call("range", { key: bytes("/here/kept") });
       await etcd.call("leaseRevoke", { ID: kvs[0]?.lease ?? 0n });
@@ -275,7 +275,7 @@ describe("quorate mirror", () => {
         async () => Object.keys(await keysInEtcd()).length === 3 && (await same()),
         "the same keys",
       );
-      // Both change the same keys at the same time.
+      // Write to the same keys in etcd and Quorate concurrently.
       for (let round = 0; round < 100; round += 1) {
         const key = `/both/${round % 5}`;
         await Promise.all([put(key, `etcd ${round}`), quorate.put(key, `here ${round}`)]);

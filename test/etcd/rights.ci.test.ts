@@ -288,7 +288,7 @@ describe("a stream", () => {
     return await login(name);
   }
 
-  /** Opens a stream, calls `revoke` after its first response, and returns the last line before its end. */
+  /** Opens a stream, calls `revoke` after the first response, and returns the stream's last line. */
   async function lastLine(path: string, body: object, token: string, revoke: () => Promise<unknown>) {
     const call = request(`${url}/v3${path}`, { method: "POST", headers: { authorization: token } });
     // A keepalive stream stays open for as long as its request does.

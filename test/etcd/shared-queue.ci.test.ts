@@ -35,7 +35,7 @@ async function etcd(call: string, body: object, signal?: AbortSignal): Promise<R
 
 const newLease = async () => (await etcd("lease/grant", { TTL: 300 })).ID;
 
-/** Takes a lock by etcd's Lock service. */
+/** Acquires a lock through etcd's Lock service. */
 async function etcdLock(name: string, lease?: string, signal?: AbortSignal) {
   const { key = "" } = await etcd(
     "lock/lock",
@@ -51,7 +51,7 @@ async function queued(key: string, count: number): Promise<void> {
   await expect.poll(length, { timeout: 60_000 }).toBe(count);
 }
 
-/** An `onWait` listener, and a promise that resolves when it is called. */
+/** Returns an `onWait` listener and a promise that resolves when it is called. */
 function firstWait() {
   let onWait = (): void => undefined;
   const promise = new Promise<string>((resolve) => {
@@ -164,7 +164,7 @@ describe("etcd's Lock and Campaign", () => {
   });
 });
 
-/** Leads an election through the etcd API, and moves the entry to a new lease. */
+/** Wins an election through the etcd API, and moves the leader key to a new lease. */
 async function resumedLeader(name: string) {
   const { leader } = await etcd("election/campaign", {
     name: btoa(name),

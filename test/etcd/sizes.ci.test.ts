@@ -10,7 +10,7 @@ import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { EtcdClient } from "./etcd-client.js";
 
-/** Milliseconds for a call that moves tens of megabytes. */
+/** Timeout for a call that transfers tens of megabytes. */
 const SLOW_MS = 120_000;
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);

@@ -87,7 +87,7 @@ it("watches are ordered, unique, atomic, resumable and reliable while nodes are 
   const writing = (async () => {
     for (; !isOver; written += 1) {
       const value = bytes(String(written));
-      // Two keys at once, and now and then a delete.
+      // Write two keys atomically, with an occasional delete.
       const pair = ["/w/a", "/w/b"].map((key) => ({
         request: { case: "requestPut" as const, value: { key: bytes(key), value } },
       }));

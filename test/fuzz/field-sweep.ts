@@ -12,7 +12,7 @@ import {
   lengths,
 } from "./large-fields.js";
 
-/** Milliseconds after which a request counts as lost. */
+/** A request without a response within this time is considered lost. */
 const RESPONSE_TIMEOUT_MS = 30_000;
 /** Milliseconds after which a watch-like stream is closed, since it may never send a response. */
 const OBSERVED_MS = 200;
@@ -57,7 +57,7 @@ function send(client: Client, method: DescMethod, request: Buffer, [first]: Fiel
           resolve(result.case === "error" ? String(native.ErrorCode[result.value.code]) : "ok");
       } else if (method.methodKind !== "unary") resolve("ok");
     });
-    // The status carries the same error.
+    // The same error is also reported by the status event.
     call.on("error", () => undefined);
     call.on("status", ({ code, details, metadata }: StatusObject) => {
       const own = metadata.get("quorate-error")[0]?.toString();

@@ -3,10 +3,10 @@ import { connect as dial } from "node:net";
 import { Client, credentials, Metadata, type StatusObject, status } from "@grpc/grpc-js";
 import type { Input } from "./surfaces.js";
 
-/** Milliseconds within which a node must answer: after that, it has lost the call. */
+/** A request without a response within this time is considered lost. */
 const RESPONSE_TIMEOUT_MS = 20_000;
 
-/** Milliseconds for which a stream stays open after the last message, unless something ends it. */
+/** How long the client keeps a stream open after its last message. */
 const STREAM_STAYS_MS = 5;
 
 /** The response to an input. */
@@ -16,7 +16,7 @@ export interface Answer {
   readonly details: string;
 }
 
-/** A client that sends arbitrary bytes to a node, and reads the answers. */
+/** A client that sends arbitrary bytes to a node and reads the responses. */
 export class FuzzClient implements Disposable {
   readonly #client: Client;
   readonly #endpoint: string;
@@ -28,7 +28,7 @@ export class FuzzClient implements Disposable {
     });
   }
 
-  /** Makes a unary call, or a stream of several messages, with these bytes. */
+  /** Sends the input's raw messages as a unary or streaming call. */
   call({ path, messages, headers }: Input, isStream: boolean): Promise<Answer> {
     const metadata = new Metadata();
     for (const [name, value = ""] of Object.entries(headers)) metadata.set(name, value);
@@ -36,7 +36,7 @@ export class FuzzClient implements Disposable {
     const deadline = Date.now() + RESPONSE_TIMEOUT_MS;
     const call = this.#client.makeBidiStreamRequest(path, same, same, metadata, { deadline });
     call.on("data", () => undefined);
-    // The status carries the same error.
+    // The same error is also reported by the status event.
     call.on("error", () => undefined);
     const ended = new Promise<Answer>((resolve) => {
       call.on("status", (end: StatusObject) => resolve(answerOf(end)));

@@ -6,7 +6,7 @@ import type { Input, Surface } from "./surfaces.js";
 /** Maximum inputs in flight. */
 const IN_FLIGHT_MAX = 32;
 
-/** Inputs generated at a time. */
+/** Number of inputs generated per batch. */
 const BATCH = 500;
 
 /** Outcomes that count as bugs: an internal error, or a timeout. */
@@ -44,9 +44,7 @@ export interface FuzzOptions {
   readonly token?: string;
 }
 
-/**
- * Sends inputs to one surface of a node, the same ones for the same seed. Ends soon after the first finding.
- */
+/** Fuzzes one interface of a node with inputs determined by the seed. Stops soon after the first finding. */
 export async function fuzz(
   cluster: LocalCluster,
   surface: Surface,

@@ -56,7 +56,7 @@ export class LargeRequests {
     this.#lease = lease;
   }
 
-  /** A request whose field has one value of `length` bytes. */
+  /** Builds a request in which the field at `path` has a single value of `length` bytes. */
   long(path: FieldPath, length: number): Buffer {
     return this.#within(path, (field) => delimited(field, Buffer.alloc(length, "x").fill("/", 0, 1)));
   }
@@ -79,7 +79,9 @@ export class LargeRequests {
     return Buffer.concat([this.#ordinary(field.parent, false), large]);
   }
 
-  /** The fields without which a message would be rejected before its large field is looked at. */
+  /**
+   * Returns the fields that a message needs so that it is not rejected before its large field is processed.
+   */
   #ordinary(type: DescMessage, choosesOperation: boolean): Buffer {
     const fields = type.fields.flatMap((field) => {
       if (field.fieldKind === "list") return [];

@@ -63,7 +63,7 @@ describe.runIf(process.platform === "linux")(
       }
     }
 
-    /** Fails unless another client's puts are served for as long as the work takes. */
+    /** Checks that another client's puts keep succeeding while `work` runs. */
     async function besidePuts<Result>(work: Promise<Result>): Promise<Result> {
       let isDone = false;
       const putting = async (): Promise<void> => {

@@ -1,4 +1,4 @@
-// npm run fuzz -- [options]; --help
+// Usage: npm run fuzz -- [options]. See --help.
 import yargs from "yargs";
 import { hideBin } from "yargs/helpers";
 import { LocalCluster } from "../cluster/local-cluster.js";
@@ -6,7 +6,7 @@ import { EXIT_CODES, fail, wholeNumbers } from "../simulator/commands/arguments.
 import { findingText, fuzz } from "./fuzz.js";
 import { surfaces } from "./surfaces.js";
 
-/** Inputs between two progress reports. */
+/** Number of inputs between progress reports. */
 const STEP = 20_000;
 
 const names = Object.keys(surfaces);
@@ -57,7 +57,7 @@ async function run(): Promise<number> {
   return EXIT_CODES.ok;
 }
 
-/** Resident memory of the node under test. */
+/** Returns the resident memory of the node under test. */
 async function residentBytes(cluster: LocalCluster): Promise<number> {
   const response = await fetch(`http://127.0.0.1:${cluster.node(0).httpPort}/metrics`);
   return Number(/^process_resident_memory_bytes (\S+)/m.exec(await response.text())?.[1]);

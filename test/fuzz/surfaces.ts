@@ -15,7 +15,7 @@ import { bytesOf, damagedBytesOf } from "./messages.js";
 /** Metadata of a call. */
 type Headers = Readonly<Record<string, string | undefined>>;
 
-/** Something to send to a node, in its encoded form. */
+/** An encoded input to send to a node. */
 export interface Input {
   /** The gRPC method. Unused for an HTTP request, which consists of bytes only. */
   readonly path: string;
@@ -27,11 +27,11 @@ export interface Input {
 /** An interface on which a node accepts untrusted input. */
 export interface Surface {
   readonly port: "client" | "peer" | "http";
-  /** Whether inputs are streams, which the node has to end. */
+  /** Whether the inputs are streaming calls, which the node must terminate. */
   readonly isStream?: boolean;
   /**
-   * Whether answers may get lost. gRPC loses the status of a stream with an unreadable message when the node
-   * writes to it at the same moment; the node still ends the stream.
+   * Whether a missing response is acceptable. gRPC drops the status of a stream with an undecodable message
+   * if the node writes to the stream at the same time. The node still ends the stream.
    */
   readonly losesAnswers?: boolean;
   readonly inputs: fc.Arbitrary<Input>;

@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 
 /**
- * Where Debian has the programs of PostgreSQL, which it does not put on PATH; undefined where it is not
+ * Returns Debian's PostgreSQL binary directory, which is not on PATH, or undefined if PostgreSQL is not
  * installed.
  */
 export function postgresPrograms(): string | undefined {

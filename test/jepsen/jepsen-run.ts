@@ -22,7 +22,7 @@ interface HistoryEvent {
   readonly f: string;
 }
 
-/** One run of the command. */
+/** One run of the `quorate-jepsen` command. */
 export class JepsenRun implements AsyncDisposable {
   readonly #out = mkdtempSync(join(tmpdir(), "quorate-jepsen-"));
   readonly #child: ChildProcess;
@@ -44,7 +44,7 @@ export class JepsenRun implements AsyncDisposable {
     });
   }
 
-  /** Waits until its nodes are ready. Throws with the run's output if it ends or the time passes first. */
+  /** Waits until the run's nodes are ready. Throws with the run's output on early exit or timeout. */
   async begun(timeoutMs = 50_000): Promise<void> {
     const isReady = (): boolean => /^3 nodes ready/m.test(this.#output);
     await eventually(() => this.#hasClosed || isReady(), "the nodes of a run", timeoutMs).catch(() => {

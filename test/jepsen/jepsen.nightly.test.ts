@@ -29,8 +29,8 @@ const CALM = [
 ];
 
 /**
- * Both runs go on at the same time: each offers a fixed rate of operations for a fixed time, and mostly
- * waits. The second looks for free ports only after the first has bound its own.
+ * The two runs execute concurrently, since each issues operations at a fixed rate for a fixed time and is
+ * mostly idle. The second looks for free ports only after the first has bound its ports.
  */
 describe("quorate-jepsen", () => {
   const runs: JepsenRun[] = [];

@@ -17,7 +17,9 @@ export class Certificates {
     this.#cert("init");
   }
 
-  /** Issues certificates, and stores them both as cert-manager does and in the form of `tlsSecret`. */
+  /**
+   * Issues certificates and stores them in two formats: cert-manager's and the one that `tlsSecret` expects.
+   */
   issue(installation: Installation, days: number): void {
     const hosts = [
       `*.quorate-peers.${installation.namespace}.svc`,

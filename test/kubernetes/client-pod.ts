@@ -6,7 +6,7 @@ import { connect } from "@quorate/sdk";
 
 /** One line of the pod's output. */
 export interface ClientStatus {
-  /** The keys numbered below this were acknowledged. */
+  /** All keys with a lower number have been acknowledged. */
   readonly acknowledged: number;
   /** The fencing token of the last write. It changes if the lock was lost. */
   readonly token: string;

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import type { IPod } from "kubernetes-models/v1/Pod";
 import { type Installation, retry } from "./installation.js";
 
-/** Seconds from the start of a single restarted pod until it is ready: well below the 30 s of a DNS cache. */
+/** Maximum time for a single restarted pod to become ready. Well below the DNS cache TTL of 30 s. */
 const READY_SECONDS_MAX = 10;
-/** Seconds from the loss of a volume until its node votes again. */
+/** Maximum time from the loss of a volume until its node is a voter again. */
 const REPLACED_SECONDS_MAX = 120;
 /**
  * Maximum number of times that all pods are deleted in the attempt to make one reuse another's IP address.
@@ -15,7 +15,7 @@ const readiness = ({ status }: IPod) => status?.conditions?.find(({ type }) => t
 const uids = (pods: readonly IPod[]) => pods.map(({ metadata }) => metadata?.uid);
 
 /**
- * Resolves to the member IDs when exactly `count` pods are ready and vote, and none of the `deleted` is left.
+ * Waits until exactly `count` pods are ready voters and all `deleted` pods are gone. Returns the member IDs.
  */
 export async function awaitVoters(
   installation: Installation,
@@ -65,7 +65,10 @@ export async function restartInTurn(installation: Installation): Promise<string>
   return `ready ${installation.pods().map(secondsUntilReady).join(", ")} s after their starts`;
 }
 
-/** Deletes the pods of all installations at once, until addresses have changed owners. */
+/**
+ * Deletes the pods of all installations at once, repeating until IP addresses have been reassigned to
+ * different pods.
+ */
 export async function deleteAllPods(installations: readonly Installation[]): Promise<string> {
   const members = (deleted: IPod[]) =>
     Promise.all(installations.map((each) => awaitVoters(each, 3, deleted)));

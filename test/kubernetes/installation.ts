@@ -24,7 +24,7 @@ export async function retry<Result>(check: () => Result): Promise<Result> {
   }
 }
 
-/** A release named "quorate" in a namespace of its own, which is deleted on disposal. */
+/** A release named "quorate" in a dedicated namespace, which is deleted on disposal. */
 export class Installation implements Disposable {
   readonly namespace: string;
   readonly #target: readonly string[];
@@ -53,19 +53,19 @@ export class Installation implements Disposable {
     run("kubectl", [...this.#target, "apply", "--server-side", "--filename", "-"], object);
   }
 
-  /** Runs the command line in the first node's pod. */
+  /** Runs the CLI in the first node's pod. */
   quorate(...args: string[]): string {
     return this.kubectl("exec", "quorate-0", "--", "quorate", ...args, "--timeout", "30s");
   }
 
-  /** The pods of the nodes, in name order. */
+  /** Returns the server pods, sorted by name. */
   pods(): IPod[] {
     return JSON.parse(
       this.kubectl("get", "pods", "--selector", "app.kubernetes.io/name=quorate", "--output", "json"),
     ).items;
   }
 
-  /** The state of the pods and the end of their logs. */
+  /** Returns the status of the pods and the tails of their logs. */
   describe(): string {
     const logs = this.kubectl("logs", "--selector", "!none", "--prefix", "--tail", "40", "--ignore-errors");
     return `${this.kubectl("get", "pods", "--output", "wide")}${logs}`;

@@ -7,7 +7,7 @@ import { awaitVoters, deleteAllPods, deleteVolume, restartInTurn, restartOne, sc
 import { Installation } from "./installation.js";
 import { Workload } from "./workload.js";
 
-/** What a run tests, and where. */
+/** The configuration of a test run. */
 export interface Scenario {
   readonly kubeconfig: string;
   readonly image: string;

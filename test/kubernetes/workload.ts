@@ -6,7 +6,7 @@ import { root } from "../simulator/build/bundle.js";
 import type { ClientStatus } from "./client-pod.js";
 import { type Installation, retry } from "./installation.js";
 
-/** A client pod, and the checks of what it has observed. */
+/** Runs a client pod and checks what it observes. */
 export class Workload {
   readonly #installation: Installation;
   #token = "";
@@ -15,7 +15,7 @@ export class Workload {
     this.#installation = installation;
   }
 
-  /** Resolves when the client holds its lock. It runs on the Node.js of `image`. */
+  /** Starts the client with the Node.js in `image`, and waits until it holds its lock. */
   async start(image: string, isSecure: boolean): Promise<void> {
     const installation = this.#installation;
     const bundle = await rolldown({

@@ -33,7 +33,7 @@ afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
 });
 
-/** The first events of a watch of the large keys. */
+/** Watches the large keys and returns the first events. */
 async function watched(options: { initial: true } | { fromRevision: number }): Promise<string[]> {
   const seen: string[] = [];
   for await (const event of client.watch("/large", { recursive: true, ...options })) {

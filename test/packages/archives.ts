@@ -9,10 +9,11 @@ const run = promisify(execFile);
 const SQLITE_BINARY = "build/Release/better_sqlite3.node";
 
 /**
- * Installs the archives of a release in empty folders below `scratch`, once the package `quorate` and once
- * all others, and uses each installation: programs take a lock, every command runs, a test cluster starts.
+ * Installs a release's archives into empty folders under `scratch`: one for the `quorate` package and one for
+ * all other packages. Tests each installation by acquiring a lock, running every command and starting a test
+ * cluster.
  *
- * @param archives The path of each archive by package name.
+ * @param archives The path of each archive, by package name.
  */
 export async function tryArchives(
   archives: ReadonlyMap<string, string>,

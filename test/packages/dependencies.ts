@@ -10,7 +10,9 @@ function dependenciesOf(folder: string): string[] {
   return Object.keys(manifest.dependencies ?? {});
 }
 
-/** The folder in which a package finds another one, as Node.js looks for it; undefined when there is none. */
+/**
+ * Resolves package `name` from `from` as Node.js would. Returns its folder, or undefined if it is not found.
+ */
 function resolved(from: string, name: string): string | undefined {
   for (let at = from; ; at = dirname(at)) {
     const candidate = join(at, "node_modules", name);

@@ -27,7 +27,7 @@ const { _: given } = await yargs(hideBin(process.argv))
   .version(false)
   .parse();
 
-/** Files that `npm pack` makes, by the package's name without the scope. */
+/** Runs `npm pack`. Returns a function that maps an unscoped package name to its archive. */
 async function pack(folder: string): Promise<(name: string) => string> {
   mkdirSync(folder);
   const workspaces = ["proto", "sdk", "server", "cli"].flatMap((each) => ["--workspace", each]);

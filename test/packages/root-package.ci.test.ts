@@ -16,7 +16,8 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { installQuorate } from "./quorate-package.js";
 import { typeErrors } from "./type-check.js";
 
-// The package `quorate`, as npm makes it for an archive or a git URL, installed without the optional SQLite.
+// Tests the `quorate` package as npm builds it for an archive or a git URL, installed without the optional
+// SQLite dependency.
 
 const run = promisify(execFile);
 const root = join(import.meta.dirname, "../..");

@@ -11,9 +11,9 @@ export interface Runtime {
 }
 
 /**
- * Finds a version of Node.js: the one that runs this, or else conda-forge's, which micromamba puts into
- * `folder`.
- * @throws Error with the reason when there is none.
+ * Finds a Node.js version. Uses the current runtime if it matches, and otherwise installs conda-forge's build
+ * into `folder` with micromamba.
+ * @throws Error with the reason if the version is unavailable.
  */
 export async function findRuntime(wanted: string, folder: string): Promise<Runtime> {
   if (`${process.versions.node}.`.startsWith(`${wanted}.`))

@@ -19,7 +19,7 @@ import { typeErrors } from "./type-check.js";
 
 const run = promisify(execFile);
 const root = join(import.meta.dirname, "../..");
-/** How `docs/sdk.md` says to make the packages of the SDK. */
+/** The instructions in `docs/sdk.md` for packing the SDK. */
 const documented = (
   /^npm pack (.+)$/m.exec(readFileSync(join(root, "docs/sdk.md"), "utf8"))?.[1] ?? ""
 ).split(" ");

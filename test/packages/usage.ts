@@ -7,7 +7,7 @@ import type { Runtime } from "./runtimes.js";
 
 const run = promisify(execFile);
 
-/** What a program does with a cluster, whether it is loaded by `import` or `require()`. */
+/** The body of the test program, shared by the `import` and `require()` variants. */
 const program = `const quorate = await connect(process.env.QUORATE_ENDPOINTS);
 const lock = await quorate.lock("/locks/installed");
 await quorate.put("/installed", process.version, { fence: lock });

@@ -7,7 +7,7 @@ import { SingleNode } from "./node.js";
 import { type Probe, probes, type Subject } from "./probes.js";
 import { type Broken, placeOf } from "./released.js";
 
-/** The file of a released version with the results of the probes. */
+/** Name of the file that stores a release's probe results. */
 export const BEHAVIOUR_FILE = "behaviour.json";
 
 /** The result of each probe, by its name. */

@@ -9,15 +9,15 @@ import { releasedVersions, unpack } from "./released.js";
 
 const git = (...args: string[]): string => execFileSync("git", args, { cwd: root, encoding: "utf8" });
 
-/** The server program of a built checkout. */
+/** Returns the path of a built checkout's server program. */
 export const serverOf = (checkout: string): string => join(checkout, "server", "bundle", "main.js");
 
-/** The SDK of a built checkout. */
+/** Loads a built checkout's SDK. */
 export function sdkOf(checkout: string): Promise<typeof Sdk> {
   return import(pathToFileURL(join(checkout, "sdk", "dist", "index.js")).href);
 }
 
-/** The newest release in the git history. One that is recorded but not tagged yet does not count. */
+/** Returns the newest release in the git history, ignoring any that is recorded but not yet tagged. */
 export function previousRelease(): string {
   const versions = releasedVersions().map(({ version }) => version);
   const commit = git("rev-list", "-1", "--abbrev-commit", "--ignore-missing", ...versions, "--").trim();
@@ -26,7 +26,8 @@ export function previousRelease(): string {
 }
 
 /**
- * The path of a built checkout. A commit or tag is built in a folder that is removed when the process exits.
+ * Returns the path of a built checkout. A commit or tag is built in a temporary folder, which is removed on
+ * exit.
  */
 export function checkoutOf(version: string): string {
   if (existsSync(serverOf(version))) return resolve(version);

@@ -39,7 +39,7 @@ async function oldestRevision(client: Quorate): Promise<number> {
   }
 }
 
-/** Everything that a data directory holds, as `expected.json` has it. */
+/** Reads all stored data, in the format of `expected.json`. */
 export async function contents(client: Quorate): Promise<Json> {
   const oldest = await oldestRevision(client);
   const events: Json[] = [];
@@ -143,7 +143,7 @@ async function brokenContents(
   }
 }
 
-/** Whether a value is the expected one; objects may have got more fields. */
+/** Returns whether `found` matches `expected`. Objects may have additional fields. */
 export function includes(found: unknown, expected: unknown): boolean {
   if (typeof expected !== "object" || expected === null) return isDeepStrictEqual(found, expected);
   if (typeof found !== "object" || found === null) return false;
@@ -151,7 +151,7 @@ export function includes(found: unknown, expected: unknown): boolean {
   return Object.entries(expected).every(([name, each]) => includes(Reflect.get(found, name), each));
 }
 
-/** Where the first difference is. */
+/** Describes the location of the first difference. */
 function difference(found: unknown, expected: unknown): string {
   if (!Array.isArray(found) || !Array.isArray(expected)) {
     return `${JSON.stringify(found)} instead of ${JSON.stringify(expected)}`;

@@ -6,7 +6,7 @@ import { root } from "../cli/cli-run.js";
 import { freePorts } from "../cluster/free-ports.js";
 import { SingleNode } from "./node.js";
 
-/** The file of an archive that describes what was stored through the etcd API. */
+/** Name of the file in an archive that lists the data stored through the etcd API. */
 export const ETCD_EXPECTED = "etcd-expected.json";
 
 /** A key as the JSON gateway returns it: bytes in base64, empty fields omitted. */

@@ -5,7 +5,7 @@ import { SERVER, ServerRun } from "../cluster/server-run.js";
 /** Startup timeout in milliseconds, generous enough for busy test machines. */
 const START_MS = 120_000;
 
-/** A cluster of one node on a data directory. */
+/** A single-node cluster that runs on a given data directory. */
 export class SingleNode {
   readonly endpoint: string;
   readonly http: string;
@@ -17,7 +17,7 @@ export class SingleNode {
     this.http = http;
   }
 
-  /** Starts a node named `one`. Throws with the end of its log if it does not serve. */
+  /** Starts a node named `one`. Throws with the tail of its log if it fails to become ready. */
   static async start(dataDir: string, flags: readonly string[], program = SERVER): Promise<SingleNode> {
     const [client, peer, http] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
     const args = [

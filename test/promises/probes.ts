@@ -9,7 +9,10 @@ export interface Subject {
   file(name: string, text: string): string;
 }
 
-/** A short program whose result must stay what the released versions recorded. It must not depend on time. */
+/**
+ * A short program whose result must match the results recorded for released versions. It must not depend on
+ * time.
+ */
 export interface Probe {
   readonly observe: (subject: Subject) => Promise<unknown>;
   /** A release whose recorded result is ignored because another release contradicts it, and the reason. */
@@ -19,7 +22,7 @@ export interface Probe {
 const regression = { version: "c312833f", because: "it broke what worked in 019a62ce" };
 const documented = { version: "019a62ce", because: "docs/compatibility.md lists the change" };
 
-/** The code of the error that a call fails with, or "ok". */
+/** Returns the call's error code, or "ok" if it succeeds. */
 function outcome(call: () => Promise<unknown>): Promise<unknown> {
   return (async () => await call())().then(
     () => "ok",
@@ -41,7 +44,7 @@ function afterFailingWork(fail: (client: Quorate) => Promise<unknown>): Probe["o
   };
 }
 
-/** The exit code of `config publish` for a file, and the document `shop` that it stored. */
+/** Runs `config publish` on a file, and reports the exit code and the stored `shop` document. */
 function published(name: string, text: string): Probe["observe"] {
   return async ({ client, run, file }) => {
     const { code } = await run("config", "publish", `/${name}`, file(name, text));

@@ -5,10 +5,10 @@ import { root } from "../cli/cli-run.js";
 
 const folder = join(root, "test", "promises", "released");
 
-/** A version that programs were written against, and with which users stored data. */
+/** A released version, whose client programs and stored data must remain compatible. */
 export interface Released {
   readonly version: string;
-  /** Its folder below `test/promises/released`. */
+  /** The version's folder under `test/promises/released`. */
   readonly folder: string;
 }
 

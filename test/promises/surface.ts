@@ -15,13 +15,13 @@ import { type Broken, placeOf } from "./released.js";
 export interface Surface {
   /** Every command, with its arguments and options. */
   readonly commands: Readonly<Record<string, readonly string[]>>;
-  /** Environment variables of command line and server. */
+  /** Environment variables read by the CLI and the server. */
   readonly variables: readonly string[];
   readonly serverOptions: readonly string[];
   /** The routes of the HTTP port, each with its status code on a healthy node. */
   readonly routes: Readonly<Record<string, number>>;
   readonly metrics: readonly string[];
-  /** Exit code and fields of the output of each of the `cases`. */
+  /** The exit code and output fields for each of the `cases`. */
   readonly output: Readonly<Record<string, { readonly code: number; readonly fields: readonly string[] }>>;
 }
 

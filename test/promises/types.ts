@@ -29,7 +29,10 @@ const compilerOptions = {
   exactOptionalPropertyTypes: true,
 };
 
-/** Where the entry points of the package `quorate` are in a clone, which links `packages/` only on demand. */
+/**
+ * Maps the entry points of the `quorate` package to their paths in a clone, where `packages/` is linked only
+ * on demand.
+ */
 function rootPackagePaths(): Record<string, string[]> {
   const { exports }: { exports: Record<string, { types?: string }> } = JSON.parse(
     readFileSync(join(root, "package.json"), "utf8"),
@@ -107,7 +110,7 @@ function comparison(exported: readonly Exported[]): string[] {
   ];
 }
 
-/** An error of the compiler. */
+/** A compiler error. */
 interface Cause {
   readonly file: string;
   readonly line: number;
@@ -162,7 +165,7 @@ export async function brokenTypes(version: string, folder: string): Promise<Brok
       language === "ts" ? [code] : [],
     );
   writeFileSync(join(programs, "client.ts"), client);
-  // Each recipe is a program; in any other text, all blocks together are one.
+  // Each recipe is a separate program. In other documents, all code blocks form a single program.
   for (const file of readdirSync(join(folder, "docs")).filter((name) => name !== "recipes.md")) {
     writeFileSync(join(programs, file.replace(".md", ".ts")), blocksOf(file).join("\n"));
   }

@@ -20,7 +20,7 @@ const shellBlocks = blocks.filter(
   ({ language, code }) => language === "sh" && !/^(?:npm|docker) /m.test(code),
 );
 const programBlocks = blocks.filter(({ language }) => language === "js");
-/** The endpoints of `npm start`, as printed. */
+/** The endpoints of `npm start`, as they appear in the README. */
 const PRINTED_ENDPOINTS = '"127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420"';
 
 let cluster: LocalCluster;

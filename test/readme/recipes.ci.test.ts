@@ -19,7 +19,7 @@ function examplesOf(page: string): string[] {
     .map(({ code }) => code);
 }
 
-/** What the recipes tell their readers to install beside the SDK. */
+/** Packages that the recipes require in addition to the SDK. */
 const others = [
   ...["@types/node", "valibot", "@opentelemetry/api"],
   ...["@openfeature/core", "@openfeature/flagd-core", "@openfeature/server-sdk"],

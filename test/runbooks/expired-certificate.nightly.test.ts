@@ -20,7 +20,9 @@ const options = {
   "peer-tls-ca": "/etc/quorate/peer-ca.crt",
 };
 
-/** The CAs are on a machine of their own; each node gets its certificates, and clients share one. */
+/**
+ * Issues certificates for each node, and one shared by all clients. The CAs are kept on a separate machine.
+ */
 async function issueAll(machines: Machines, when = ""): Promise<void> {
   await machines.type("ca", `${when} quorate cert init --force --days 365`);
   await machines.type("ca", `${when} quorate cert client root --force`);

@@ -19,16 +19,16 @@ import type { Page } from "./page.js";
 const PORTS = [7400, 7401, 7402];
 const COUNT = 3;
 
-/** A command with the placeholders of its page replaced. */
+/** Substitutes values for the placeholders in a runbook command. */
 function filledIn(line: string, instead: Readonly<Record<string, string>>): string {
   return Object.entries(instead).reduce((text, [printed, here]) => text.replaceAll(printed, here), line);
 }
 
-/** One of the machines in the runbooks: a folder for its files, and a service `quorate`. */
+/** Simulates a runbook machine, with a folder for its files and a `quorate` service. */
 export class Machine {
   readonly name: string;
   readonly root: string;
-  /** Environment of its service and commands, in addition to that of the test. */
+  /** Additional environment variables for the machine's service and commands. */
   env: NodeJS.ProcessEnv = {};
   log = "";
   /** Corrects the machine's clock. */
@@ -47,7 +47,7 @@ export class Machine {
     return join(this.root, "var/lib/quorate");
   }
 
-  /** Environment file with the options of its service. */
+  /** Path of the environment file that holds the service's options. */
   get optionsFile(): string {
     return join(this.root, "etc/quorate/quorate.env");
   }
@@ -57,8 +57,8 @@ export class Machine {
   }
 
   /**
-   * Does what systemd would, and returns the output; undefined when it is not one of the runbooks' service
-   * commands.
+   * Emulates a systemd command and returns its output. Returns undefined for commands that the runbooks do
+   * not use.
    */
   async serve(command: string): Promise<string | undefined> {
     switch (command) {
@@ -91,7 +91,7 @@ export class Machine {
     }
   }
 
-  /** Starts its service, unless it is running. */
+  /** Starts the service if it is not running. */
   start(): void {
     if (this.pid !== undefined) return;
     const env = { ...process.env, ...parseEnv(readFileSync(this.optionsFile, "utf8")), ...this.env };
@@ -107,8 +107,8 @@ export class Machine {
 }
 
 /**
- * Three machines with a cluster, as in the runbooks, on free ports of this one. Disposing of them leaves
- * nothing behind.
+ * Simulates the runbooks' three-machine cluster on free local ports. Disposal removes all processes and
+ * files.
  */
 export class Machines implements AsyncDisposable {
   readonly #dir = mkdtempSync(join(tmpdir(), "quorate-runbook-"));
@@ -116,15 +116,15 @@ export class Machines implements AsyncDisposable {
   readonly #machines: readonly Machine[];
   /** The machine that holds the CA keys. It runs no node. */
   readonly #ca = new Machine("ca", this.#dir);
-  /** Answers the commands `systemctl` and `journalctl` of all machines. */
+  /** Handles the `systemctl` and `journalctl` commands of all machines. */
   readonly #services = createServer((request, response) => {
     void this.#serve(request).then(([status, output]) => response.writeHead(status).end(output));
   });
-  /** The token of the clients, where the cluster requires one. */
+  /** The client token, if the cluster requires one. */
   token: string | undefined;
-  /** The CA certificates of the clients, where the cluster has TLS. */
+  /** The CA certificates that clients trust, if the cluster uses TLS. */
   ca: string | undefined;
-  /** The files of the clients' certificate, where the cluster requires one. */
+  /** The client certificate and key files, if the cluster requires them. */
   certificate: { readonly cert: string; readonly key: string } | undefined;
 
   private constructor(ports: readonly number[]) {
@@ -135,8 +135,8 @@ export class Machines implements AsyncDisposable {
   }
 
   /**
-   * Starts a cluster that holds the key /kept. `options` are additional options of each node, with NAME for
-   * its name; `prepare` is called before the first start.
+   * Starts a cluster that contains the key /kept. `options` are added to each node's options, with NAME
+   * replaced by the node's name. `prepare` is called before the first start.
    */
   static async start(
     options: Readonly<Record<string, string>> = {},
@@ -148,7 +148,7 @@ export class Machines implements AsyncDisposable {
     try {
       await prepare(machines);
       for (const machine of machines.#machines) machine.start();
-      // With a session, the put is retried whatever happens to the first leader.
+      // Use a session, so that the put is retried if the first leader fails.
       await using client = await machines.connect({ session: true });
       await client.put("/kept", "value", { timeoutMs: 30_000 });
       await eventually(
@@ -215,7 +215,7 @@ export class Machines implements AsyncDisposable {
     return found;
   }
 
-  /** A client of all nodes. */
+  /** Connects a client with the endpoints of all nodes. */
   async connect(options: Parameters<typeof connect>[1] = {}): Promise<Quorate> {
     const endpoints = this.#here("10.0.0.1:7400,10.0.0.2:7400,10.0.0.3:7400", "").split(",");
     return await connect(endpoints, {
@@ -226,7 +226,7 @@ export class Machines implements AsyncDisposable {
     });
   }
 
-  /** A client of one node alone. */
+  /** Connects a client to a single node. */
   async connectTo(name: string): Promise<Quorate> {
     const endpoint = this.#here(`10.0.0.${name.slice(1)}:7400`, "");
     const options = { session: false, connectTimeoutMs: 30_000, followLeader: false } as const;
@@ -241,9 +241,9 @@ export class Machines implements AsyncDisposable {
   }
 
   /**
-   * Runs the commands that a page lists under a heading. `instead` replaces the placeholders that the page
-   * leaves to its reader; `told` gets the output of each command, and may add replacements for the next ones.
-   * Fails when an exit code is not the one the page states. Returns the outputs.
+   * Runs the commands under a runbook heading and returns their outputs. `instead` supplies values for
+   * placeholders. `told` receives each command's output and may add values for later commands. Fails if an
+   * exit code differs from the documented one.
    */
   async follow(
     page: Page,
@@ -318,8 +318,8 @@ export class Machines implements AsyncDisposable {
   }
 
   /**
-   * Checks that logs, metrics and `quorate status`, or another command run on n1, show the symptoms listed on
-   * the page while the fault lasts.
+   * Checks that the runbook's symptoms appear during the fault in the logs, the metrics and the output of
+   * `command`, which runs on n1.
    */
   async expectSymptoms(page: Page, command = "quorate status"): Promise<void> {
     const symptoms = page.symptoms();
@@ -337,7 +337,7 @@ export class Machines implements AsyncDisposable {
     });
   }
 
-  /** The metrics of a node; "" when it does not answer. */
+  /** Returns a node's metrics, or "" if it does not respond. */
   async #metrics(name: string): Promise<string> {
     const url = `http://${this.#here(`10.0.0.${name.slice(1)}:7402`, "")}/metrics`;
     try {

@@ -4,7 +4,7 @@ import { root } from "../cli/cli-run.js";
 import { codeBlocks } from "../readme/code-block.js";
 import { pastes } from "./pastes.js";
 
-/** A command on a page, as printed. */
+/** A command exactly as it appears in a runbook. */
 export interface PageCommand {
   /** The machine to run it on, such as `n1`. */
   readonly machine: string;
@@ -21,14 +21,14 @@ export class Page {
     this.#text = readFileSync(join(root, "docs/runbooks", `${name}.md`), "utf8");
   }
 
-  /** The text under a heading. */
+  /** Returns the text under a heading. */
   #section(heading: string): string {
     const found = this.#text.split(/^## /m).find((section) => section.startsWith(`${heading}\n`));
     if (found === undefined) throw new Error(`the page has no section "${heading}"`);
     return found;
   }
 
-  /** The lines that logs and commands print according to the page, as patterns: `…` matches anything. */
+  /** Returns patterns for the log and command output that the runbook quotes. `…` matches anything. */
   symptoms(): RegExp[] {
     const lines = this.#section("Symptoms").matchAll(/^- .*?: `([^`]+)`/gm);
     return [...lines].map(
@@ -36,7 +36,7 @@ export class Page {
     );
   }
 
-  /** The commands under a heading, in order, for each machine that they are to be typed on. */
+  /** Returns the commands under a heading in order, repeated for each machine that they must run on. */
   commands(heading: string): PageCommand[] {
     const shell = codeBlocks(this.#section(heading)).filter(({ language }) => language === "sh");
     let machines: readonly string[] = [];

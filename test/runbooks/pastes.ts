@@ -1,8 +1,6 @@
-/** Lines of a page that are pasted at once. */
+/** A group of runbook lines that an operator pastes together. */
 export interface Paste {
-  /**
-   * The machines to paste them on, one after the other; undefined where the page leaves that to its reader.
-   */
+  /** The machines to run the lines on, in order. Undefined if the runbook does not specify any. */
   readonly machines: readonly string[] | undefined;
   /** The complete shell commands, each of which may span several lines. */
   readonly commands: readonly string[];

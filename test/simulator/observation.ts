@@ -15,20 +15,22 @@ export interface NodeView {
   readonly boot: number;
   readonly role: Role;
   readonly term: number;
-  /** Id of the node it voted for in its term; 0 for none. */
+  /** ID of the candidate that the node voted for in its current term, or 0. */
   readonly vote: number;
-  /** Id of the leader it knows; 0 for none. */
+  /** ID of the node's current leader, or 0 if unknown. */
   readonly leader: number;
   readonly commitIndex: number;
   readonly appliedIndex: number;
-  /** Index of the first entry in its log, or of the next one if it is empty. */
+  /** Index of the first log entry, or of the next entry if the log is empty. */
   readonly firstIndex: number;
   readonly lastIndex: number;
-  /** Term of the entry at an index from `firstIndex - 1` to `lastIndex`; undefined outside. */
+  /** Returns the term at `index`, or undefined if it is outside the range `firstIndex - 1` to `lastIndex`. */
   termAt(index: number): number | undefined;
-  /** The newest configuration in its log; the same object until that changes. */
+  /**
+   * Returns the latest configuration in the log. The same object is returned until the configuration changes.
+   */
   configuration(): Membership;
-  /** Index of that configuration's entry; 0 for the initial configuration. */
+  /** Log index of the latest configuration, or 0 for the initial one. */
   readonly configurationIndex: number;
   /** Whether the configuration's entry is still in the log, rather than compacted away. */
   readonly configurationHeld: boolean;
@@ -66,9 +68,9 @@ export interface Observer {
    * its applied index, if computed. Follows a call of `died`, except on the first start.
    */
   booted(node: NodeView, hash: string | undefined, trueMs: number): void;
-  /** A node's process has ended; with `power`, data that its disk had not synced are lost too. */
+  /** Called when a node's process ends. If `power` is set, its unsynced data is lost too. */
   died(nodeId: number, power: boolean, trueMs: number): void;
-  /** The node's process has finished handling an event. */
+  /** Called after a node's process has handled an event. */
   stepped(node: NodeView, trueMs: number): void;
   /**
    * Called when a log write becomes durable, before the node is notified. The entries replace the log from
@@ -82,18 +84,21 @@ export interface Observer {
   ): void;
   /** Called when a node sends a message that requires some of its state to be durable. */
   promised(nodeId: number, promise: NodePromise, trueMs: number): void;
-  /** The node's disk now holds the state at this applied index, and it survives any crash. */
+  /** Called when the node's state at `appliedIndex` becomes durable. */
   statePersisted(nodeId: number, appliedIndex: number, trueMs: number): void;
-  /** The node's disk has dropped the entries up to this position. */
+  /** Called when the node drops the on-disk log entries up to `start`. */
   logCut(nodeId: number, start: LogPosition, trueMs: number): void;
-  /** A snapshot replaced the node's log and state, on disk and in memory. `hash` is that of the new state. */
+  /**
+   * Called when a snapshot replaces the node's log and state, on disk and in memory. `hash` is the new
+   * state's hash.
+   */
   snapshotInstalled(nodeId: number, position: LogPosition, hash: string | undefined, trueMs: number): void;
   /** Called when a fault destroys the durable entries from `fromIndex` on. 0 means the whole disk. */
   lost(nodeId: number, fromIndex: number, trueMs: number): void;
   /**
-   * A node applied an entry, for the first time or again after a restart. `commands` is empty for a no-op or
-   * a configuration; `machine` is in the state right after the entry; `hash` is that of the state, undefined
-   * when it was not computed.
+   * Called when a node applies an entry, including on replay after a restart. `commands` is empty for a no-op
+   * or configuration entry. `machine` holds the state immediately after the entry. `hash` is the state hash,
+   * or undefined if it was not computed.
    */
   applied(
     node: NodeView,
@@ -104,15 +109,13 @@ export interface Observer {
     machine: StateMachine,
     trueMs: number,
   ): void;
-  /**
-   * The last entry that any node knows to be committed: a linearizable read that begins now must reflect it.
-   */
+  /** The highest commit index on any node. A linearizable read that starts now must reflect it. */
   readonly committedIndex: number;
-  /** A node asks Raft for a read index; `context` identifies the request. */
+  /** Called when a node requests a read index from Raft. `context` identifies the request. */
   readBegan(nodeId: number, context: number, trueMs: number): void;
-  /** A leader confirms that `nodeId` may serve the reads of a request as of an index. */
+  /** Called when a leader confirms the read index for a request from `nodeId`. */
   readConfirmed(leaderId: number, nodeId: number, context: number, index: number, trueMs: number): void;
-  /** A node serves a read that was requested when `committedIndex` had this value. */
+  /** Called when a node serves a read. `committedIndex` is the commit index at the time of the request. */
   readServed(node: NodeView, committedIndex: number, trueMs: number): void;
   /** A node processed a response, or a message from its leader, that contains `term`. */
   termReceived(node: NodeView, term: number, trueMs: number): void;
@@ -168,16 +171,16 @@ export type Call =
       readonly fence: FenceSeen | undefined;
     }
   | { readonly f: "delete"; readonly path: string; readonly fence: FenceSeen | undefined }
-  /** Compares the value and swaps it in one transaction; `from` is undefined for "does not exist". */
+  /** An atomic compare-and-swap. If `from` is undefined, the key must not exist. */
   | { readonly f: "cas"; readonly path: string; readonly from: string | undefined; readonly to: string }
   /**
-   * Atomically appends a tag to a string, for example with a get and a put conditional on its mod revision. A
-   * tag ends with ";" and contains no other.
+   * Atomically appends a tag to a string, for example with a get and a put conditional on the mod revision. A
+   * tag contains exactly one ";", at its end.
    */
   | { readonly f: "append"; readonly path: string; readonly tag: string }
   /**
-   * Compares mod revisions, 0 for "does not exist". If all match, reads and then writes; otherwise only
-   * reads.
+   * A transaction that compares mod revisions, where 0 means that the key does not exist. It always reads,
+   * and then writes if all comparisons match.
    */
   | {
       readonly f: "txn";
@@ -279,7 +282,7 @@ interface OfPartition extends AtClient {
   readonly token: number;
 }
 
-/** Events at the clients. */
+/** Events reported by clients. */
 export type ClientEvent =
   | (OfOperation & { readonly kind: "invoked"; readonly call: Call })
   | (OfOperation & { readonly kind: "returned"; readonly answer: Answer })
@@ -309,13 +312,13 @@ export type ClientEvent =
       readonly eager: boolean;
     })
   | (OfWatch & { readonly kind: "watchDelivered"; readonly events: readonly WatchEventSeen[] })
-  /** The client was told that everything up to the revision was delivered. */
+  /** The client received a progress notification: all changes up to `revision` have been delivered. */
   | (OfWatch & { readonly kind: "watchProgress"; readonly revision: number })
   /** The client read the revision from which a new watch could resume. */
   | (OfWatch & { readonly kind: "watchBookmark"; readonly revision: number | undefined })
   /** The watch failed with this error code, or was cancelled by the client if `code` is undefined. */
   | (OfWatch & { readonly kind: "watchEnded"; readonly code: string | undefined })
-  /** The content of a cache when its owner read it. */
+  /** The client read a cache and saw these contents. */
   | (OfCopy & {
       readonly kind: "cacheSeen";
       readonly path: string;
@@ -324,7 +327,7 @@ export type ClientEvent =
       /** The revision that the cache reported having reached; 0 for none. */
       readonly reached: number;
     })
-  /** The documents of a configuration when its reader read them, by name. */
+  /** The client read a configuration and saw these documents, keyed by name. */
   | (OfCopy & {
       readonly kind: "configSeen";
       readonly revision: number;
@@ -349,11 +352,11 @@ export type ClientEvent =
    * undefined.
    */
   | (OfSentinel & { readonly kind: "sentinelEnded"; readonly code: string | undefined })
-  /** A lease was granted, or a session opened. `sentMs` is the true time of the request. */
+  /** A lease was granted, or a session opened. `sentMs` is the simulation time of the request. */
   | (OfLease & { readonly kind: "leaseGranted"; readonly ttlMs: number; readonly sentMs: number })
   /**
-   * A keepalive for `leases` leases, sent at `sentMs` in true time, got a response; `ttlMs` is 0 if this
-   * lease is gone.
+   * A keepalive for `leases` leases, sent at `sentMs` in simulation time, got a response; `ttlMs` is 0 if
+   * this lease is gone.
    */
   | (OfLease & {
       readonly kind: "keepaliveAnswered";
@@ -371,13 +374,13 @@ export type ClientEvent =
   /** The lock's signal reports that the ownership has ended, or may have. */
   | (OfLock & { readonly kind: "lockLost" })
   | (OfLock & { readonly kind: "lockReleased" })
-  /** The leader announced a new value; `sentMs` is the true time of the request. */
+  /** The leader announced a new value; `sentMs` is the simulation time of the request. */
   | (OfLock & { readonly kind: "proclaimed"; readonly token: number; readonly sentMs: number })
   /** The wait ended without the lock. */
   | (OfLock & { readonly kind: "lockFailed"; readonly code: string })
   /** An etcd client is about to use this lock or election. */
   | (AtClient & { readonly kind: "etcdContending"; readonly path: string })
-  /** An etcd client's call, sent at `sentMs` in true time, was granted a lock or leadership. */
+  /** An etcd client was granted a lock or leadership. `sentMs` is the simulation time of its request. */
   | (AtClient & {
       readonly kind: "etcdGranted";
       readonly path: string;
@@ -389,7 +392,7 @@ export type ClientEvent =
     })
   /** An etcd client is about to release the lock or leadership that it holds through this key. */
   | (AtClient & { readonly kind: "etcdReleasing"; readonly key: string })
-  /** A request of an etcd client, sent at `sentMs` in true time, returned the leader with this token. */
+  /** An etcd client observed the leader with this token. `sentMs` is the simulation time of its request. */
   | (AtClient & {
       readonly kind: "etcdLeaderSeen";
       readonly path: string;
@@ -400,7 +403,7 @@ export type ClientEvent =
   | (AtClient & { readonly kind: "stillOwned"; readonly path: string; readonly token: number })
   /** A read-write lock or semaphore permit was granted, with this queue path and token. */
   | (AtClient & { readonly kind: "sharedGranted"; readonly path: string; readonly token: number })
-  /** The instance is registered, and must be found until its client dies or the instance leaves. */
+  /** A service instance was registered. It must be discoverable until it deregisters or its client dies. */
   | (OfInstance & { readonly kind: "instanceRegistered" })
   | (OfInstance & { readonly kind: "instanceLeaves" })
   /**
@@ -410,7 +413,9 @@ export type ClientEvent =
   | (OfInstance & { readonly kind: "instanceLeft"; readonly deleted: boolean })
   /** The instances that the client currently sees. */
   | (AtClient & { readonly kind: "instancesFound"; readonly paths: readonly string[] })
-  /** The client works on a partition, given by the path of its lock, and was not told to stop. */
+  /**
+   * The client is processing a partition, identified by its lock path, and has not been signalled to stop.
+   */
   | (OfPartition & { readonly kind: "partitionHeld" })
   /**
    * Work on the partition has ended. `code` is the reason for losing ownership; undefined if it is still
@@ -432,7 +437,7 @@ export type ClientEvent =
       readonly delivery: number;
       readonly token: number;
     })
-  /** Work on the message has succeeded, so the message may be deleted. */
+  /** The message was processed successfully, so it may be deleted. */
   | (AtClient & { readonly kind: "messageWorkedOn"; readonly text: string })
   /** The permanent deletion of a message was acknowledged. */
   | (AtClient & { readonly kind: "messageDone"; readonly text: string })

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 
-/** A program of the examples, as a person runs it. */
+/** Runs an example program the way a user would. */
 export class ExampleProcess implements AsyncDisposable {
   readonly #child: ChildProcess;
   readonly #closed: Promise<unknown>;
@@ -19,7 +19,7 @@ export class ExampleProcess implements AsyncDisposable {
     this.#closed = once(this.#child, "close");
   }
 
-  /** Sends it a signal, and resolves with how it ended. */
+  /** Signals the process and resolves to its exit status. */
   async end(signal: NodeJS.Signals): Promise<{ readonly code: number | null; readonly errors: string }> {
     this.#child.kill(signal);
     await this.#closed;

@@ -3,7 +3,7 @@ import { connect, createServer, type Server, type Socket } from "node:net";
 import { type Flow, TcpProxy } from "@quorate/testing/network";
 import { afterEach, beforeEach, expect, test } from "vitest";
 
-/** A server that sends back what it gets, behind a proxy, and clients that dial the proxy. */
+/** The fixture is an echo server behind a proxy, with clients that dial the proxy. */
 let echo: Server;
 let accepted: Socket[];
 let proxy: TcpProxy;
@@ -39,7 +39,7 @@ async function dial(): Promise<Socket> {
   return client;
 }
 
-/** Resolves with what arrives next. */
+/** Resolves to the next data received on the socket. */
 async function received(socket: Socket): Promise<string> {
   const [chunk]: unknown[] = await once(socket, "data");
   return String(chunk);

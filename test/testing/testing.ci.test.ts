@@ -34,7 +34,7 @@ function run(then: string): SpawnSyncReturns<string> {
   });
 }
 
-/** Where a process has the files of its clusters. */
+/** Lists the temporary cluster folders that belong to a process. */
 function foldersOf(pid: number): string[] {
   return ["/dev/shm", tmpdir()]
     .filter((parent) => existsSync(parent))

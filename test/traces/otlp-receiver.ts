@@ -6,7 +6,7 @@ import { fromBinary } from "@bufbuild/protobuf";
 import { ExportTraceServiceRequestSchema, type KeyValue } from "./otlp/src/gen/trace_pb.js";
 import type { ExportedSpan } from "./trace-text.js";
 
-/** Takes traces as an OpenTelemetry collector does, by OTLP over HTTP, and keeps their spans. */
+/** Receives traces over OTLP/HTTP, like an OpenTelemetry collector, and stores their spans. */
 export class OtlpReceiver implements AsyncDisposable {
   readonly spans: ExportedSpan[] = [];
   readonly #server: Server;
@@ -23,7 +23,7 @@ export class OtlpReceiver implements AsyncDisposable {
     });
   }
 
-  /** Starts one on a free port of this machine. */
+  /** Starts a receiver on a free local port. */
   static async start(): Promise<OtlpReceiver> {
     const receiver = new OtlpReceiver();
     receiver.#server.listen(0, "127.0.0.1");

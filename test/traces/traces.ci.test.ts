@@ -32,7 +32,7 @@ afterAll(async () => {
   context.disable();
 });
 
-/** The client's span of its last call. */
+/** Returns the client span of the most recent call. */
 function clientSpan(): ExportedSpan {
   const span = told.getFinishedSpans().at(-1);
   if (span === undefined) throw new Error("the client told of no span");

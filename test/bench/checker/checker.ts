@@ -19,7 +19,7 @@ const TIME_LIMIT_S = 60;
 const USAGE_REPORTER = `if (require("node:worker_threads").isMainThread)
   process.on("exit", () => require("node:fs").writeSync(2, JSON.stringify(process.resourceUsage())));`;
 
-/** Measures `quorate-jepsen check` as a whole process. Fails when a verdict is wrong. */
+/** Benchmarks `quorate-jepsen check`, including process startup. Fails if a verdict is wrong. */
 export function benchChecker(args: string[]): void {
   const { values } = parseArgs({
     args,
@@ -77,7 +77,7 @@ export function benchChecker(args: string[]): void {
 
 function measure(args: readonly string[]) {
   const startMs = performance.now();
-  // Reading extra certificates would add the same time to every process, and flatter the ratios.
+  // Loading extra certificates would add a constant to every process's run time and skew the ratios.
   const env = { ...process.env, NODE_EXTRA_CA_CERTS: "" };
   const { stdout, stderr } = spawnSync(process.execPath, args, { env, encoding: "utf8" });
   const seconds = (performance.now() - startMs) / 1_000;

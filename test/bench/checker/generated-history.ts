@@ -1,13 +1,13 @@
 import { closeSync, openSync, writeSync } from "node:fs";
 import { Random } from "../../simulator/world/random.js";
 
-/** A call of one client, with the fields of its two lines in the history. */
+/** A client call, with the fields of its invocation and completion records. */
 export interface Call {
   readonly f: string;
   readonly key?: string;
-  /** The argument, as in the invocation. */
+  /** The argument recorded in the invocation. */
   readonly value: unknown;
-  /** Applies the call to the state, and returns the answer. */
+  /** Applies the call to the state and returns its result. */
   readonly apply: () => unknown;
 }
 
@@ -15,16 +15,16 @@ export interface Call {
 export interface HistoryShape {
   readonly operations: number;
   readonly clients: number;
-  /** The next call of a client; `number` counts the calls of all clients. */
+  /** Generates a client's next call. `number` is the call's sequence number across all clients. */
   readonly next: (random: Random, number: number) => Call;
 }
 
-/** Lines written at once. */
+/** Number of lines per write. */
 const LINES = 10_000;
 
 /**
- * Writes, in JSON Lines, the history of concurrent clients that each make one call at a time. Each call takes
- * effect at a moment between its two lines, so the history is legal.
+ * Writes a JSON Lines history of concurrent clients, each with one call in flight. Every call takes effect
+ * between its invocation and its completion, so the history is valid.
  */
 export function writeHistory(file: string, seed: number, { operations, clients, next }: HistoryShape): void {
   const random = new Random(seed);

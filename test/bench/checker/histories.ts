@@ -2,7 +2,7 @@ import type { ModelName } from "@quorate/jepsen-style";
 import type { Random } from "../../simulator/world/random.js";
 import type { Call, HistoryShape } from "./generated-history.js";
 
-/** A kind of history to measure, and the verdict it must get. */
+/** A history to benchmark, and its expected verdict. */
 export interface Measured {
   readonly title: string;
   readonly model: ModelName;
@@ -87,7 +87,7 @@ function lists(): HistoryShape {
   const values = new Map<number, readonly number[]>();
   let elements = 0;
   const next = (random: Random, number: number): Call => {
-    // Clients move on to new lists, so that none grows for ever, as in Elle's own histories.
+    // As in Elle's own histories, clients move on to new lists so that no list grows without bound.
     const oldest = Math.floor(number / 100);
     const accesses = Array.from({ length: random.integer(1, 4) }, (): [string, number, unknown] => {
       const key = oldest + random.integer(0, 9);
@@ -105,7 +105,7 @@ function lists(): HistoryShape {
   return { operations: 100_000, clients: 20, next };
 }
 
-/** The same history, but the last call is a read that returns something nobody wrote. */
+/** Makes a history invalid by ending it with a read of a value that was never written. */
 function spoiled(shape: () => HistoryShape, read: Omit<Call, "apply">, answer: unknown): () => HistoryShape {
   return () => {
     const { operations, clients, next } = shape();
@@ -121,7 +121,7 @@ function spoiled(shape: () => HistoryShape, read: Omit<Call, "apply">, answer: u
 const wrongRead = { f: "txn", value: [["r", 0, null]] };
 const wrongGet = { f: "get", key: "0", value: null };
 
-/** In the order in which they are measured. */
+/** The benchmarked histories, in run order. */
 export const histories: readonly Measured[] = [
   { title: "ten lines", model: "register", verdict: "ok", shape: () => registers(5, 1, 2) },
   ...[100_000, 1_000_000].flatMap((count) =>

@@ -1,13 +1,16 @@
-/** One kind of operation to compare, at several sizes of load. */
+/** A benchmark case: one kind of operation, measured at several load levels. */
 export interface Case {
-  /** What one operation is. */
+  /** Description of the measured operation. */
   readonly title: string;
-  /** What `sizes` counts. */
+  /** The unit of `sizes`. */
   readonly unit: "in flight" | "connections" | "watches" | "contenders";
   readonly sizes: readonly number[];
   /** The minimum revision increase per operation, used to verify that it was applied. */
   readonly revisions: number;
-  /** Operations before the measurement, if not the default. JIT compilers count calls, not time. */
+  /**
+   * Overrides the number of warm-up operations. It is a count because JIT compilation is triggered by calls,
+   * not time.
+   */
   readonly warmUp?: number;
   /** Milliseconds between two measured calls. The rate excludes these pauses. */
   readonly pauseMs?: number;
@@ -20,7 +23,7 @@ const read = { unit: "in flight", revisions: 0 } as const;
 const lock = { unit: "contenders", revisions: 1, warmUp: 3_000 } as const;
 const fleet = { unit: "connections", sizes: [1_000] } as const;
 
-/** Every case, in the order in which they are run. Each system's driver says how to run it. */
+/** All cases, in run order. Each system's driver implements them. */
 export const cases = {
   "put-cold": { ...write, title: "put, new cluster and client", sizes: [1], isCold: true },
   put: { ...write, title: "put", sizes: [1, 100, 1_000] },

@@ -9,14 +9,17 @@ import type { Row } from "./results.js";
 /** Number of warm-up operations. More are added at higher concurrency, where operations are batched. */
 const WARM_UP = 10_000;
 const WARM_UP_EACH = 100;
-/** Ends the warm-up of a system that is very slow in a case. */
+/** Time limit for the warm-up, in case a system is very slow. */
 const WARM_UP_MS_MAX = 20_000;
 const WARM_UP_SLICE_MS = { cold: 1_000, warm: 100 };
 const COLD = { rounds: 3, count: 500 };
 
 const unsupported: Unsupported = { unmeasured: "no equivalent in this system or its load generator" };
 
-/** Puts each system under the same load in alternating slices, so that a slow machine affects all alike. */
+/**
+ * Runs the same load on each system in alternating time slices, so that machine slowdowns affect all systems
+ * equally.
+ */
 export async function compareLoads(
   contenders: readonly Contender[],
   name: CaseName,
@@ -69,7 +72,7 @@ async function warmUpAll(entrants: readonly Entrant[], count: number, revisions:
   }
 }
 
-/** One system in one case. After a failure it takes no further part, and reports the reason. */
+/** Runs one case on one system. After a failure, it skips the remaining rounds and reports the reason. */
 class Entrant {
   readonly #contender: Contender;
   readonly #client: string | undefined;
@@ -112,7 +115,7 @@ class Entrant {
     this.#load = undefined;
   }
 
-  /** Also discards the cluster. */
+  /** Stops the load and discards the cluster. */
   async reset(): Promise<void> {
     await this.stopLoad();
     await this.#contender[Symbol.asyncDispose]();

@@ -20,8 +20,8 @@ const WARM_UP_SECONDS = 6;
 const QUICK_SHARE = 0.7;
 
 /**
- * Measures Quorate, and its peers if asked to, and prints the results. A failure is reported and does not
- * stop the rest.
+ * Benchmarks Quorate, and optionally other systems, and prints the results. Failures are reported without
+ * aborting the run.
  */
 export async function compare(args: string[]): Promise<void> {
   const options = readOptions(args);

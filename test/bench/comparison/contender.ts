@@ -11,21 +11,24 @@ const drivers: Readonly<Record<SystemName, Driver>> = {
   zookeeper: zookeeperDriver,
 };
 
-/** A system in the comparison, holding the keys that the cases read. */
+/** A system under comparison, preloaded with the keys that the cases read. */
 export class Contender implements AsyncDisposable {
   readonly driver: Driver;
   readonly #installed: Installed;
   readonly #dir: string;
   #started: System | undefined;
 
-  /** `dir` is for files of the driver. */
+  /** `dir` is the directory for the driver's files. */
   constructor(installed: Installed, dir: string) {
     this.#installed = installed;
     this.driver = drivers[installed.name];
     this.#dir = dir;
   }
 
-  /** The running system, or a new one after disposal. Filling it with all keys warms it up a little. */
+  /**
+   * Returns the running system, starting a new one if necessary. Preloading all keys also warms it up
+   * slightly.
+   */
   async system(isFilled: boolean): Promise<System> {
     if (this.#started !== undefined) return this.#started;
     const system = await this.#installed.start();

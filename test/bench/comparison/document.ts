@@ -16,8 +16,8 @@ const TRIALS = "## Faults, many clients, many keys";
 const PLOT = join(root, "docs/performance.svg");
 
 /**
- * Regenerates the sections that were measured from a file written with `--output`: throughput and its plot
- * in docs/performance.md, latency and trials in docs/benchmark-results.md.
+ * Updates the docs from a results file written with `--output`: throughput and its plot in
+ * docs/performance.md, latency and trials in docs/benchmark-results.md.
  */
 export function documentResults([file, ...others]: string[]): void {
   if (file === undefined || file.startsWith("-") || others.length > 0) {
@@ -45,7 +45,7 @@ export function documentResults([file, ...others]: string[]): void {
   writeFileSync(DETAILS, details);
 }
 
-/** The manual describes only the current version. */
+/** Removes the baseline builds from the results, because the docs describe only the current version. */
 function withoutBaselines(results: Results): Results {
   const systems = results.systems.filter(({ name }, index) => index === 0 || name !== "quorate");
   return {
@@ -56,7 +56,7 @@ function withoutBaselines(results: Results): Results {
   };
 }
 
-/** The throughput of each system, in Markdown. */
+/** Formats each system's throughput as Markdown. */
 function aboutLoads(results: Results): string {
   return [
     `${measuredOn(results)}: ${results.rounds} rounds of ${results.measuredMs / 1_000} s.`,
@@ -64,7 +64,7 @@ function aboutLoads(results: Results): string {
   ].join("\n\n");
 }
 
-/** The latency, CPU time and memory of each system, in Markdown. */
+/** Formats each system's latency, CPU time and memory usage as Markdown. */
 function aboutLatency(results: Results): string {
   return [
     `${measuredOn(results)}: ${results.rounds} rounds of ${results.measuredMs / 1_000} s.`,
@@ -83,7 +83,7 @@ function aboutTrials(results: Results): string {
   ].join("\n\n");
 }
 
-/** The date and the machine of a run, as the start of a sentence. */
+/** Returns the opening phrase that states when and on which machine the benchmark ran. */
 export function measuredOn({ date, machine }: Pick<Results, "date" | "machine">): string {
   return `Measured on ${date.slice(0, 10)}, on ${machine.processors} processors (${machine.model}), with Node ${machine.node}`;
 }
@@ -93,8 +93,8 @@ function capitalized(text: string): string {
 }
 
 /**
- * The document with `text` in place of everything below a second-level heading.
- * @throws Error when there is no such heading.
+ * Replaces the body of the section under a second-level heading with `text`.
+ * @throws Error if the heading does not exist.
  */
 export function withSection(document: string, heading: string, text: string): string {
   const begin = document.indexOf(`\n${heading}\n`);

@@ -11,11 +11,11 @@ export interface Run extends Latencies {
   readonly acknowledged: number;
   /** Acknowledged operations per second. */
   readonly perSecond: number;
-  /** CPU time per operation in microseconds, all servers together. */
+  /** CPU time per operation in microseconds, summed over all servers. */
   readonly serversMicros: number;
   /** CPU time per operation of the load generator, in microseconds. */
   readonly loadMicros: number;
-  /** Peak resident memory of the servers, added up. */
+  /** Sum of the servers' peak resident memory. */
   readonly peakBytes: number;
 }
 
@@ -31,7 +31,10 @@ export class LoadGenerator implements AsyncDisposable {
     this.#process = process;
   }
 
-  /** Resolves once the generator has connected. `dir` is the one that the driver prepared. */
+  /**
+   * Starts the load generator and waits until it has connected. `dir` is the directory that the driver
+   * prepared.
+   */
   static async start(system: System, way: Way, size: number, dir = ""): Promise<LoadGenerator> {
     const { endpoints, etcdEndpoints, sdk } = system;
     const { leader } = await system.status();
@@ -41,7 +44,10 @@ export class LoadGenerator implements AsyncDisposable {
     return new LoadGenerator(system, process);
   }
 
-  /** Runs a slice. Throws unless each acknowledged operation raised the store's revision by `revisions`. */
+  /**
+   * Runs one time slice of load. Throws unless the store's revision rose by `revisions` per acknowledged
+   * operation.
+   */
   async run(
     { count = 2 ** 30, ms, pauseMs = 0 }: Partial<Slice> & Pick<Slice, "ms">,
     revisions: number,

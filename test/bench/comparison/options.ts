@@ -46,17 +46,17 @@ export interface Options {
   readonly baselines: readonly string[];
   readonly cases: readonly CaseName[];
   readonly trials: readonly TrialName[];
-  /** Undefined for all. */
+  /** The load sizes to run, or undefined for all sizes. */
   readonly sizes: readonly number[] | undefined;
   readonly rounds: number;
   readonly measuredMs: number;
   readonly quick: boolean;
-  /** Time limit for everything, in seconds: when time runs short, cases get fewer rounds. */
+  /** Overall time limit in seconds. Cases run fewer rounds if necessary to meet it. */
   readonly secondsMax: number;
   readonly output: string | undefined;
 }
 
-/** Parses the command line; undefined when it asked for help, which is then printed. */
+/** Parses the command line. For `--help`, prints the usage and returns undefined. */
 export function readOptions(args: string[]): Options | undefined {
   const { values } = parseArgs({
     args,
@@ -97,7 +97,7 @@ export function readOptions(args: string[]): Options | undefined {
   };
 }
 
-/** The names in a comma-separated list. Throws for an unknown one. */
+/** Parses a comma-separated list of names. Throws if a name is unknown. */
 export function oneOf<Name extends string>(known: readonly Name[], list: string): Name[] {
   return list
     .split(",")
@@ -109,7 +109,7 @@ export function oneOf<Name extends string>(known: readonly Name[], list: string)
     });
 }
 
-/** The value of an option that takes a number above 0. */
+/** Parses an option value that must be a positive number. */
 export function positive(option: string, text: string): number {
   const number = Number(text);
   if (!(number > 0)) throw new Error(`--${option} takes numbers above 0, not "${text}"`);

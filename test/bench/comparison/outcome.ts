@@ -1,6 +1,6 @@
 import type { Unsupported } from "../drivers/driver.js";
 
-/** The figures that a trial found, by name. */
+/** A trial's measurements, by name. */
 export type Figures = Readonly<Record<string, number>>;
 
 /** One system's result for each round, or the reason why it was not measured. */
@@ -10,17 +10,17 @@ export interface Measured<Of> {
   readonly client: string;
   /** The result of each completed round; never empty. */
   readonly runs: readonly Of[];
-  /** Why there are fewer runs than rounds. */
+  /** The error that prevented the remaining rounds from running. */
   readonly failure?: string;
 }
 
-/** The outcome of a system's runs: all of them, or those before a failure. */
+/** Builds an outcome from a system's completed runs and its failure, if any. */
 export function outcomeOf<Of>(client: string, runs: readonly Of[], failure?: string): Outcome<Of> {
   if (runs.length === 0) return { unmeasured: `it failed: ${failure}` };
   return failure === undefined ? { client, runs } : { client, runs, failure };
 }
 
-/** All values of one figure of a trial. */
+/** Returns the value of one measurement from each run of a trial. */
 export function valuesOf(outcome: Outcome<Figures> | undefined, figure: string): number[] {
   if (outcome === undefined || "unmeasured" in outcome) return [];
   return outcome.runs.flatMap((run) => run[figure] ?? []);

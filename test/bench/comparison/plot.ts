@@ -7,7 +7,7 @@ const PANEL = { width: 430, height: 330, left: 62, right: 16, top: 40, bottom: 4
 const LEGEND_HEIGHT = 34;
 /** Space for the last axis label, half of which extends beyond the panel. */
 const MARGIN_RIGHT = 20;
-/** Distinguishable for colour-blind people, on a light background. */
+/** A colour-blind-safe palette for light backgrounds. */
 const COLORS: Readonly<Record<SystemName, string>> = {
   quorate: "#0072b2",
   etcd: "#d55e00",
@@ -117,7 +117,7 @@ function pointsOf(results: Results, name: CaseName, system: number): Point[] {
   });
 }
 
-/** A logarithmic scale over whole powers of ten, between two coordinates. */
+/** Returns a logarithmic scale between two coordinates, with its range rounded to powers of ten. */
 function scale(
   values: readonly number[],
   from: number,

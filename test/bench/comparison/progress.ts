@@ -13,7 +13,7 @@ export class Progress {
   readonly #startedMs = performance.now();
   #done = 0;
 
-  /** Everything must be done within `secondsMax`. */
+  /** `secondsMax` is the time limit for all steps together. */
   constructor(steps: readonly Step[], secondsMax: number) {
     this.#steps = steps;
     this.#secondsMax = secondsMax;
@@ -27,7 +27,7 @@ export class Progress {
     const step = this.#steps[this.#done];
     const before = secondsOf(this.#steps.slice(0, this.#done));
     const elapsed = (performance.now() - this.#startedMs) / 1_000;
-    // The first step alone says little about the others.
+    // The first step alone is too small a sample to estimate the pace.
     const pace = before > SETTLED_SECONDS ? elapsed / before : 1;
     const left = secondsOf(this.#steps.slice(this.#done)) * pace;
     const share = Math.min(1, Math.max(0, this.#secondsMax - elapsed) / left);
@@ -40,7 +40,7 @@ export class Progress {
   }
 }
 
-/** Seconds after which the pace so far predicts the rest. */
+/** Minimum elapsed time before the observed pace is used for estimates. */
 const SETTLED_SECONDS = 60;
 
 function secondsOf(steps: readonly Step[]): number {

@@ -8,10 +8,10 @@ import { ratiosOf } from "./ratios.js";
 import type { Results, Row, TrialRow } from "./results.js";
 import { verdicts } from "./verdicts.js";
 
-/** Maximum characters of a reason in a table; the output file has all of it. */
+/** Maximum length of a failure reason in a table. The output file has the full text. */
 const WHY_MAX = 160;
 
-/** The results for a terminal. */
+/** Formats the results for a terminal. */
 export function report(results: Results): string {
   const parts: [string, Table][] = [];
   if (results.rows.length > 0) {
@@ -34,7 +34,7 @@ export function report(results: Results): string {
   return parts.map(([title, rows]) => `${title}\n${table(rows)}\n`).join("\n");
 }
 
-/** The results of a trial: a line for each system, with the median of each figure and its range. */
+/** Tabulates a trial's results: one row per system, with the median and range of each measurement. */
 export function trial({ systems }: Results, { trial: name, outcomes }: TrialRow): Table {
   const heads: readonly (readonly [figure: string, head: string])[] = Object.entries(trials[name].figures);
   return [
@@ -53,7 +53,7 @@ export function trial({ systems }: Results, { trial: name, outcomes }: TrialRow)
   ];
 }
 
-/** The median, with minimum and maximum where there are several runs. */
+/** Formats the median, plus the minimum and maximum if there were several runs. */
 function spread(outcome: TrialRow["outcomes"][number], figure: string): string {
   const found = valuesOf(outcome, figure);
   if (found.length === 0) return "–";
@@ -61,7 +61,7 @@ function spread(outcome: TrialRow["outcomes"][number], figure: string): string {
   return `${inDigits(median(found))}${range}`;
 }
 
-/** What failed or cannot be measured, and why. */
+/** Lists the failed and unsupported measurements, with reasons. */
 function failures({ systems, rows, trials: trialRows }: Results): Table {
   const titled = [
     ...rows.map((row) => ({ title: named(row).join(", "), outcomes: row.outcomes })),
@@ -80,7 +80,7 @@ function failures({ systems, rows, trials: trialRows }: Results): Table {
   ];
 }
 
-/** Throughput: a line for each case, with the ratio of Quorate's to that of each other system. */
+/** Tabulates throughput: one row per case, with the ratio of Quorate to each other system. */
 export function throughput({ systems, rows }: Results): Table {
   const peers = systems.slice(1);
   const head = [
@@ -99,7 +99,7 @@ export function throughput({ systems, rows }: Results): Table {
   ];
 }
 
-/** Latencies, processor time and memory: a line for each system in each case. */
+/** Tabulates latency, CPU time and memory: one row per system and case. */
 export function figures({ systems, rows }: Results): Table {
   const columns: readonly (readonly [head: string, of: (run: Run) => number])[] = [
     ["p50 ms", ({ p50Ms }) => p50Ms],
@@ -120,7 +120,7 @@ export function figures({ systems, rows }: Results): Table {
   ];
 }
 
-/** The client that drove each system in each case; a dash where it was not run. */
+/** Tabulates the client used for each system and case. A dash marks a case that was not run. */
 function clients({ systems, rows, trials: trialRows }: Results): Table {
   const clientsOf = (outcomes: readonly Outcome<unknown>[]): string[] =>
     systems.map((_, i) => {
@@ -140,12 +140,14 @@ function named({ case: name, size }: Row): [title: string, load: string] {
   return [cases[name].title, `${size.toLocaleString("en")} ${cases[name].unit}`];
 }
 
-/** The median of all runs; a dash where there are none. */
+/** Formats the median of all runs, or a dash if there were none. */
 function middle(outcome: Outcome<Run>, of: (run: Run) => number): string {
   return "unmeasured" in outcome ? "–" : inDigits(median(outcome.runs.map(of)));
 }
 
-/** Quorate's throughput divided by that of another system: the median of all rounds, and the quartiles. */
+/**
+ * Formats the ratio of Quorate's throughput to another system's, as the median and quartiles over all rounds.
+ */
 function ratio({ outcomes: [own, ...peers] }: Row, system: number): string {
   const ratios = ratiosOf(own, peers[system - 1], ({ perSecond }) => perSecond);
   ratios.sort((a, b) => a - b);

@@ -6,27 +6,27 @@ import type { Figures, Outcome } from "./outcome.js";
 
 /** All results of a comparison, as written with `--output`. */
 export interface Results {
-  /** ISO 8601. */
+  /** Date of the run, in ISO 8601 format. */
   readonly date: string;
   readonly machine: { readonly processors: number; readonly model: string; readonly node: string };
-  /** Measured milliseconds per run. */
+  /** Duration of the measurement in each run, in milliseconds. */
   readonly measuredMs: number;
   readonly rounds: number;
-  /** Quorate first. */
+  /** The compared systems, with Quorate first. */
   readonly systems: readonly { readonly name: SystemName; readonly title: string }[];
   readonly rows: readonly Row[];
   readonly trials: readonly TrialRow[];
 }
 
-/** One case at one size. */
+/** The results of one case at one load size. */
 export interface Row {
   readonly case: CaseName;
   readonly size: number;
-  /** In the order of `systems`. */
+  /** One outcome per system, in the order of `systems`. */
   readonly outcomes: readonly Outcome<Run>[];
 }
 
-/** One trial. */
+/** The results of one trial. */
 export interface TrialRow {
   readonly trial: TrialName;
   /** In the order of `systems`. Only Quorate's, if the trial has an absolute target. */

@@ -8,7 +8,7 @@ import { type Outcome, valuesOf } from "./outcome.js";
 import { ratiosOf } from "./ratios.js";
 import type { Results } from "./results.js";
 
-/** A bound for something that a comparison measures. */
+/** A performance target: an upper or lower bound on a measurement. */
 export interface Target {
   /** The case or trial that measures it. */
   readonly by: CaseName | TrialName;
@@ -17,7 +17,7 @@ export interface Target {
   readonly limit: number;
   /** The limit as text: a multiple of another system's result, or a value with a unit. */
   readonly says: string;
-  /** Undefined when it was not measured. */
+  /** Extracts the measured value from the results. Returns undefined if it was not measured. */
   readonly measured: (results: Results) => number | undefined;
 }
 
@@ -32,7 +32,7 @@ const measures = {
   "processor time of the servers": ({ serversMicros }: Run) => serversMicros,
 };
 
-/** A figure of Quorate relative to that of a peer, as the median of all rounds. */
+/** Defines a target for the median ratio of Quorate's result to another system's over all rounds. */
 function beside(
   [name, size]: readonly [CaseName, number],
   measure: keyof typeof measures,
@@ -58,7 +58,7 @@ function beside(
   };
 }
 
-/** The median of a figure that a trial found for Quorate. */
+/** Defines a target for the median of one of Quorate's results in a trial. */
 function found(trial: TrialName, figure: string, limit: number, bound: Target["bound"] = "at most"): Target {
   const figures: Readonly<Record<string, string>> = trials[trial].figures;
   return {
@@ -75,7 +75,10 @@ function found(trial: TrialName, figure: string, limit: number, bound: Target["b
   };
 }
 
-/** The targets for Quorate, on one machine and in one run with its peers. */
+/**
+ * Quorate's performance targets. They assume that all systems are measured on the same machine in the same
+ * run.
+ */
 export const targets: readonly Target[] = [
   beside(["put", 1_000], "throughput", "at least", 2.2),
   beside(["put", 1_000], "throughput", "at least", 2, "zookeeper"),
@@ -109,7 +112,9 @@ export const targets: readonly Target[] = [
   found("large-values", "leaderMissed", 0),
 ];
 
-/** The targets of `bench storage` at its default size: the highest ratio of Quorate's figure to etcd's. */
+/**
+ * Targets for `bench storage` at its default size, each as the maximum ratio of Quorate's result to etcd's.
+ */
 export const storageTargets: Readonly<Figures> = {
   slowPutMs: 0.8,
   slowGetMs: 0.2,

@@ -3,10 +3,7 @@ import type { Table } from "../table.js";
 import type { Results } from "./results.js";
 import { type Target, targets } from "./targets.js";
 
-/**
- * For each target whose case or trial was run: the measured value, and by how much the target was missed, if
- * it was.
- */
+/** Tabulates the measured value and any shortfall for each target whose case or trial was run. */
 export function verdicts(results: Results): Table {
   const run = new Set([...results.rows.map((row) => row.case), ...results.trials.map(({ trial }) => trial)]);
   return [
@@ -25,7 +22,10 @@ export function verdicts(results: Results): Table {
   ];
 }
 
-/** Whether a target was met; if not, by what share of the limit, or by how much where the limit is 0. */
+/**
+ * Describes whether a target was met. A miss is given relative to the limit, or as an absolute value if the
+ * limit is 0.
+ */
 export function verdict({ bound, limit }: Pick<Target, "bound" | "limit">, measured: number): string {
   const short = bound === "at least" ? limit - measured : measured - limit;
   if (short <= 0) return "met";

@@ -1,7 +1,7 @@
 import type { CaseName } from "../comparison/cases.js";
 import type { Target } from "../load/scenario.js";
 
-/** What a load generator is started with. */
+/** The parameters of a load generator. */
 export interface Assignment extends Target {
   readonly size: number;
   /** The folder in which the driver compiled its generator. */
@@ -16,14 +16,14 @@ export interface Way {
   readonly command: (assignment: Assignment) => readonly string[];
 }
 
-/** Why a system cannot be driven in a case. */
+/** The reason why a system cannot run a case. */
 export interface Unsupported {
   readonly unmeasured: string;
 }
 
-/** How to drive a system. */
+/** Generates load for one system. */
 export interface Driver {
-  /** Writes the first `keys` of the keys that the cases use. May leave files for the loads in `dir`. */
+  /** Preloads the first `keys` benchmark keys. May write files for the load generators to `dir`. */
   readonly prepare: (target: Target, keys: number, dir: string) => Promise<void>;
   readonly ways: Readonly<Partial<Record<CaseName, Way>>>;
 }

@@ -3,7 +3,7 @@ import type { Way } from "./driver.js";
 
 const PROGRAM = fileURLToPath(new URL("../load/program.js", import.meta.url));
 
-/** The client of the cases that measure only the servers. */
+/** Client label for the cases that measure only server performance. */
 export const BARE_CLIENT = "bare HTTP/2, responses not decoded";
 
 /** Generates load with a Node.js process that runs a scenario from `load/`. */

@@ -4,7 +4,7 @@ import type { Driver, Way } from "./driver.js";
 import { goClient } from "./go-client.js";
 import { BARE_CLIENT, nodeProgram } from "./node-program.js";
 
-/** A scenario on the SDK with its default options. */
+/** Runs a scenario through the SDK with default options. */
 export const throughSdk = (scenario: string): Way => nodeProgram("quorate", scenario, "the SDK");
 const [put, get] = [throughSdk("put"), throughSdk("get")];
 

@@ -5,8 +5,8 @@ import { type Scenario, STREAMS_MAX } from "./scenario.js";
 import { UnaryConnection } from "./unary-connection.js";
 
 /**
- * Unary calls without a client library, which measure only the servers. `requestOf` gets the number of the
- * call. A response shorter than `bytesMin` fails the load.
+ * Makes unary calls without a client library, so that only the servers are measured. `requestOf` receives the
+ * call's sequence number. Fails if a response is shorter than `bytesMin`.
  */
 export function bareCalls<Request extends Message>(
   { path, requestSerialize }: Pick<GrpcMethod<Request>, "path" | "requestSerialize">,

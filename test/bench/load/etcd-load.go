@@ -61,7 +61,7 @@ func timed(operation func()) work {
 	}
 }
 
-// An operation lasts from one client's release until the next holds the lock.
+// handOver measures the time from one client's release of the lock until the next client acquires it.
 func handOver(contenders int) work {
 	acquired, release := make(chan error), make(chan bool)
 	for i := 0; i < contenders; i++ {

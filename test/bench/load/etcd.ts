@@ -27,7 +27,7 @@ const list = (call: number) =>
     rangeEnd: Buffer.from(`${DIRECTORY}0`),
   });
 
-/** The loads on etcd that do not use its Go client. */
+/** The etcd scenarios that do not use etcd's Go client. */
 export const etcdScenarios: Readonly<Record<string, Scenario>> = {
   "put-fleet": bareCalls(kv.put, () => put, { callsPerConnection: 1 }),
   list: bareCalls(kv.range, () => list(0), WHOLE_LIST),

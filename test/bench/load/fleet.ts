@@ -1,6 +1,6 @@
-// Holds SDK clients with default options in a separate process: `node fleet.js COUNT ENDPOINT,…`. Prints how
-// many there are once all are connected. Then, for each line on stdin, it prints how many sessions have been
-// reported as lost, and how many connections have been dialled since.
+// Runs SDK clients with default options in a separate process: `node fleet.js COUNT ENDPOINT,…`. Prints the
+// client count once all are connected. Then, for each line on stdin, prints the number of lost sessions and
+// the number of reconnection attempts.
 
 import { subscribe } from "node:diagnostics_channel";
 import { createInterface } from "node:readline";

@@ -9,10 +9,12 @@ import { type LightSession, openLightSessions } from "./light-session.js";
 import { keyAt, VALUE } from "./scenario.js";
 
 const SESSIONS = 20;
-/** Puts in flight on each session while the capacity is measured, and for how many milliseconds. */
+/**
+ * Number of in-flight puts per session during the capacity measurement, and the duration of that measurement.
+ */
 const IN_FLIGHT = 100;
 const MEASURED_MS = 4_000;
-/** Milliseconds between two batches of a session, and the most puts in one. */
+/** Interval between a session's batches, and the maximum number of puts per batch. */
 const BATCH_MS = 10;
 const BATCH_MAX = 2_000;
 

@@ -1,7 +1,7 @@
 /** Length of the header of a gRPC message, in bytes. */
 export const MESSAGE_HEAD = 5;
 
-/** A gRPC message on the wire: the flag for "not compressed", its length, its bytes. */
+/** Frames a gRPC message: an "uncompressed" flag, the length, and the payload. */
 export function framed(message: Uint8Array): Buffer {
   const bytes = Buffer.allocUnsafe(MESSAGE_HEAD + message.length);
   bytes[0] = 0;

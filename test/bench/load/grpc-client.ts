@@ -6,8 +6,8 @@ import type { GrpcMethod } from "@quorate/proto";
 const MESSAGE_BYTES_MAX = 268_435_456;
 
 /**
- * A connection of its own to one node of Quorate or etcd, without the bookkeeping of a client library, which
- * would be measured too.
+ * A dedicated connection to one Quorate or etcd node. It avoids client library overhead, which would distort
+ * the measurement.
  */
 export class GrpcClient {
   readonly #client: Client;

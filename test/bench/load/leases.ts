@@ -8,17 +8,17 @@ import {
 import type { GrpcClient } from "./grpc-client.js";
 import { forEach } from "./loop.js";
 
-/** ID of the first lease: far from those that servers choose. */
+/** First lease ID, chosen to avoid collisions with server-generated IDs. */
 const FIRST_LEASE = 1_000_000_000;
 const GRANTS_IN_FLIGHT = 500;
 const leases = grpcServiceDefinition(LeaseService);
 
-/** `count` consecutive IDs from `first` on. */
+/** Returns `count` consecutive IDs starting at `first`. */
 export function leaseIds(count: number, first = FIRST_LEASE): bigint[] {
   return Array.from({ length: count }, (_, i) => BigInt(first + i));
 }
 
-/** Grants leases under these IDs, many at a time. */
+/** Grants leases with the given IDs concurrently. */
 export function grantAll(client: GrpcClient, ids: readonly bigint[], ttlSeconds: number): Promise<void> {
   const ttlMs = BigInt(ttlSeconds * 1_000);
   return forEach(ids, GRANTS_IN_FLIGHT, (leaseId) =>

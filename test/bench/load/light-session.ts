@@ -31,9 +31,9 @@ interface Pending {
 }
 
 /**
- * A session with the default TTL on a connection of its own, at a fraction of the SDK's CPU time, so that
- * thousands of clients can share a machine with the servers. It sends keepalives, and resumes on another node
- * when its stream breaks.
+ * A lightweight session with the default TTL and a dedicated connection. It uses far less CPU than the SDK,
+ * so thousands of clients can share a machine with the servers. It sends keepalives, and resumes on another
+ * node if its stream breaks.
  */
 export class LightSession {
   id = 0n;
@@ -57,7 +57,7 @@ export class LightSession {
     return new Promise((resolve) => new LightSession(endpoints, resolve));
   }
 
-  /** Sends an operation, again after a failover, and resolves with whether it succeeded. */
+  /** Sends an operation, retrying after a failover. Resolves to true if it succeeded. */
   run(request: Request): Promise<boolean> {
     if (this.#isExpired) return Promise.resolve(false);
     return new Promise((done) => {

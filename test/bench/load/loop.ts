@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 /** One iteration of a worker's loop. Calls `record` with the start time of each acknowledged operation. */
 export type Work = (worker: number, record: (beganMs: number) => void) => Promise<void>;
 
-/** Work that consists of one operation. */
+/** Wraps a single operation as timed work. */
 export function timed(operation: (worker: number) => Promise<unknown>): Work {
   return (worker, record) => {
     const beganMs = performance.now();
@@ -21,15 +21,15 @@ export interface Slice {
 }
 
 export interface SliceResult {
-  /** From the first call to the last response. */
+  /** Time from the first request to the last response. */
   readonly elapsedMicros: number;
   /** The latency of each operation. */
   readonly micros: readonly number[];
 }
 
 /**
- * The protocol of every load generator. It prints `ready`. Then it runs a slice for each input line
- * `COUNT MS PAUSE_MS`, and prints the result as a line of JSON, until its input ends.
+ * Implements the load generator protocol: prints `ready`, then runs one time slice for each input line `COUNT
+ * MS PAUSE_MS` and prints the result as a JSON line, until stdin closes.
  */
 export async function serveSlices(work: Work, workers: number): Promise<void> {
   process.stdout.write("ready\n");

@@ -1,4 +1,4 @@
-// The load on one system, as a separate process: `node program.js quorate|etcd SCENARIO ASSIGNMENT_JSON`.
+// The load generator process: `node program.js quorate|etcd SCENARIO ASSIGNMENT_JSON`.
 
 import type { Assignment } from "../drivers/driver.js";
 import { etcdScenarios } from "./etcd.js";

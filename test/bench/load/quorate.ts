@@ -41,7 +41,7 @@ function shared(operation: (client: Quorate, sdk: Sdk) => Promise<unknown>): Sce
   };
 }
 
-/** A light client for each worker, all at the leader. */
+/** Gives each worker its own lightweight client, connected to the leader. */
 const fleet: Scenario = async ({ leader }, size) => {
   const sessions = await openLightSessions([leader], size);
   const put = { case: "put", value: create(PutRequestSchema, { path: KEY, value: VALUE }) } as const;
@@ -54,7 +54,10 @@ const fleet: Scenario = async ({ leader }, size) => {
   };
 };
 
-/** One change at a time. An operation is its delivery to one watch, measured from the start of the put. */
+/**
+ * Writes one change at a time. Each delivery to a watch counts as an operation, timed from the start of the
+ * put.
+ */
 const fanOut: Scenario = async (target, size) => {
   const client = await connect(target);
   const fromRevision = (await client.put(KEY, VALUE)).revision + 1;
@@ -72,7 +75,10 @@ const fanOut: Scenario = async (target, size) => {
   };
 };
 
-/** An operation lasts from one client's release until the next holds the lock. Each queues again at once. */
+/**
+ * Measures the time from one client's release of the lock until the next acquires it. Clients requeue
+ * immediately.
+ */
 const handOver: Scenario = async (target, size) => {
   const clients = await Promise.all(Array.from({ length: size }, () => connect(target)));
   let isClosing = false;
@@ -107,7 +113,7 @@ const handOver: Scenario = async (target, size) => {
 
 let count = 0;
 
-/** The loads on Quorate's own API. */
+/** The scenarios that use Quorate's native API. */
 export const quorateScenarios: Readonly<Record<string, Scenario>> = {
   put: shared((client) => client.put(KEY, VALUE)),
   "put-fresh": shared((client) => client.put(`/bench/fresh/${process.pid}/${count++}`, VALUE)),

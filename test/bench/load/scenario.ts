@@ -8,7 +8,7 @@ export interface Target {
   readonly leader: string;
   /** The leader's etcd endpoint, if it differs from `leader`. */
   readonly byEtcd?: string | undefined;
-  /** The URL of the SDK, if not that of this checkout. */
+  /** Module URL of the SDK. Defaults to this checkout's SDK. */
   readonly sdk?: string | undefined;
 }
 
@@ -26,12 +26,10 @@ export interface Load {
   readonly close: () => unknown;
 }
 
-/** Connects, prepares what the case needs, and returns the load. The case says what `size` counts. */
+/** Connects, sets up the case and returns the load. The unit of `size` depends on the case. */
 export type Scenario = (target: Target, size: number) => Promise<Load>;
 
-/**
- * The keys that every system holds before it is measured: children of one directory, with values of 256 B.
- */
+/** Number of keys preloaded into each system. They share one directory and have 256-byte values. */
 export const KEYS = 1_000;
 export const DIRECTORY = "/bench/list";
 export const VALUE = new Uint8Array(256).fill(0x76);
@@ -40,10 +38,13 @@ export const WHOLE_LIST = { bytesMin: KEYS * VALUE.length };
 
 /** Maximum calls in flight on one connection, as h2load's documentation advises. */
 export const STREAMS_MAX = 50;
-/** Longer than a comparison, so that no lease expires during a measurement. */
+/** Exceeds the duration of a benchmark run, so that no lease expires during a measurement. */
 export const LEASE_TTL_SECONDS = 36_000;
 
-/** Milliseconds after a failover by which a session that did not resume has expired, at the default TTL. */
+/**
+ * How long to wait after a failover until every session that failed to resume has expired, at the default
+ * TTL.
+ */
 export const EXPIRED_MS = 15_000;
 
 /** The preloaded key with this index. */

@@ -1,6 +1,6 @@
-// Holds light sessions in a separate process: `node sessions.js COUNT ENDPOINT,…`. Prints how many there are
-// once all are open. Then, for each line on stdin, every session puts an ephemeral key,
-// and the number of successful puts is printed once all have finished.
+// Runs lightweight sessions in a separate process: `node sessions.js COUNT ENDPOINT,…`. Prints the session
+// count once all are open. Then, for each line on stdin, puts an ephemeral key in every session and prints
+// the number of successful puts.
 
 import { createInterface } from "node:readline";
 import { create } from "@bufbuild/protobuf";

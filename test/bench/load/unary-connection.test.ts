@@ -5,7 +5,7 @@ import { buffer } from "node:stream/consumers";
 import { expect, it, onTestFinished } from "vitest";
 import { UnaryConnection } from "./unary-connection.js";
 
-/** A server of Node's own HTTP/2, which checks every frame and header. Returns its address. */
+/** Starts a node:http2 server, which validates every frame and header, and returns its address. */
 async function serve(answer: (stream: ServerHttp2Stream, body: Buffer) => void): Promise<string> {
   const server = createServer();
   server.on("stream", async (stream, headers) => {

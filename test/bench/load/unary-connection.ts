@@ -10,27 +10,24 @@ const SETTINGS = 4;
 const PING = 6;
 const GOAWAY = 7;
 const WINDOW_UPDATE = 8;
-/** Flags: of SETTINGS and PING, of the last frame of a stream, of the last frame of headers. */
+/** HTTP/2 frame flags: ACK (for SETTINGS and PING), END_STREAM and END_HEADERS. */
 const ACK = 1;
 const END_STREAM = 1;
 const END_HEADERS = 4;
 const WINDOW_MAX = 2 ** 31 - 1;
-/**
- * Bytes that a server accepts on a connection before it extends the window: must be enough for all calls in
- * flight.
- */
+/** The server's initial connection flow-control window, in bytes. All in-flight requests must fit in it. */
 const SERVER_WINDOW = 65_535;
 
 interface Waiting {
-  /** Bytes of the response so far. */
+  /** Number of response bytes received so far. */
   bytes: number;
   readonly resolve: (bytes: number) => void;
   readonly reject: (error: Error) => void;
 }
 
 /**
- * Calls of one unary method over one HTTP/2 connection, nearly as cheap as h2load, but each with its own
- * message. It writes the frames itself, and only counts the bytes of a response.
+ * A minimal HTTP/2 client for one unary method. It is nearly as cheap as h2load, but can send a different
+ * message in each call. It encodes frames itself, and counts response bytes without decoding them.
  */
 export class UnaryConnection {
   readonly #socket: Socket;
@@ -71,7 +68,7 @@ export class UnaryConnection {
     return new Promise((resolve, reject) => this.#waiting.set(stream, { bytes: 0, resolve, reject }));
   }
 
-  /** Writes all frames of a turn of the event loop at once. */
+  /** Batches the frames of one event-loop iteration into a single write. */
   #send(...frames: Buffer[]): void {
     if (this.#unsent.length === 0) {
       setImmediate(() => {
@@ -142,11 +139,14 @@ function frame(type: number, flags: number, stream: number, payload: Buffer): Bu
   return Buffer.concat([head, payload]);
 }
 
-/** The headers of a gRPC call in HPACK, none of them indexed, so that they are the same for every call. */
+/**
+ * Encodes the gRPC request headers in HPACK without the dynamic table, so that every call can reuse the same
+ * bytes.
+ */
 function headerBlock(authority: string, path: string): Buffer {
   const text = (value: string): Buffer => Buffer.from([value.length, ...Buffer.from(value)]);
   return Buffer.concat([
-    // ":method: POST" and ":scheme: http" as indexes into the static table, the others with a literal or
+    // ":method: POST" and ":scheme: http" are static table entries. The other headers use a literal or
     // indexed name.
     Buffer.from([0x83, 0x86, 0x04]),
     text(path),

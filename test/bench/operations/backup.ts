@@ -14,7 +14,7 @@ const FILL_IN_FLIGHT = 2_000;
 const PUTS_IN_FLIGHT = 10;
 const NORMAL_SECONDS = 10;
 
-/** Backs up many keys while puts go on, and restores them. Fails when the restored cluster differs. */
+/** Backs up many keys under write load and restores them. Fails if the restored data differs. */
 export async function backup(keys: number): Promise<string> {
   const dir = mkdtempSync(join(tmpdir(), "quorate-backup-"));
   try {
@@ -64,7 +64,7 @@ async function ran(args: readonly string[], endpoints: readonly string[]): Promi
   return { stdout, seconds: (performance.now() - beganMs) / 1_000 };
 }
 
-/** A hash of all keys and values, at a revision or now. */
+/** Hashes all keys and values at `revision`, by default the current one. */
 async function digest(client: Quorate, revision?: number): Promise<{ keys: number; hash: string }> {
   const hash = createHash("sha256");
   let keys = 0;

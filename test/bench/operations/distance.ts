@@ -7,7 +7,7 @@ import { inDigits, median } from "../statistics.js";
 import { table } from "../table.js";
 import { launched } from "../trials/growth.js";
 
-/** Milliseconds one way, as within a region, a continent, and around the world. */
+/** One-way network delays in milliseconds, ranging from regional to intercontinental. */
 const DELAYS_MS = [25, 50, 100, 200];
 /** Value sizes in bytes, by their label in the table. */
 const SIZES = { "1 kB": 1_000, "100 kB": 100_000, "1 MB": 1_000_000 };
@@ -33,7 +33,7 @@ export async function distance(): Promise<string> {
   return table(rows);
 }
 
-/** Median milliseconds of each request. */
+/** Returns the median latency of each request type, in milliseconds. */
 async function measuredOver(delayMs: number): Promise<Map<string, number>> {
   await using cluster = await LocalCluster.start({
     proxied: true,

@@ -12,7 +12,7 @@ const USAGE = `npm run bench -- operations [names..] [options]
   --rate 1000         puts a second during the restarts
   --from FILE         the server that the restarts replace, for an upgrade: bundle/main.js of an older version`;
 
-/** Measures how operators' work affects clients. */
+/** Measures how maintenance operations affect clients. */
 export async function benchOperations(args: string[]): Promise<void> {
   const { values, positionals } = parseArgs({
     args,

@@ -7,12 +7,12 @@ import { inDigits, latenciesOf } from "../statistics.js";
 
 const CLIENTS = 6;
 const VALUE = new Uint8Array(256).fill(0x76);
-/** Keys that are put in rotation. */
+/** Number of keys that the puts cycle through. */
 const KEYS = 10_000;
-/** Pause before the first restart, so that code gets compiled, and after the last. */
+/** Pause before the first restart (for JIT warm-up) and after the last one. */
 const CALM_MS = 5_000;
 
-/** Starts puts at a steady rate, however long earlier ones take, as many independent clients do. */
+/** Issues puts at a fixed rate without waiting for earlier ones, to model many independent clients. */
 class SteadyRate {
   readonly #clients: readonly Quorate[];
   readonly #perSecond: number;
@@ -42,7 +42,7 @@ class SteadyRate {
     await Promise.all(running);
   }
 
-  /** A put is timed from when it was due, so that waiting for a stalled client counts too. */
+  /** Measures latency from the put's scheduled time, so that client stalls are included. */
   async #put(at: number, dueMs: number): Promise<void> {
     try {
       await this.#clients[at % this.#clients.length]?.put(`/bench/rolling/${at % KEYS}`, VALUE);
@@ -56,7 +56,7 @@ class SteadyRate {
   }
 }
 
-/** Restarts three nodes, the leader last, as docs/operations.md says. */
+/** Performs a rolling restart of three nodes, leader last, as described in docs/operations.md. */
 export async function rolling(perSecond: number, from: string): Promise<string> {
   await using cluster = await LocalCluster.start({ program: from });
   const clients = await Promise.all(Array.from({ length: CLIENTS }, () => cluster.connect()));

@@ -7,13 +7,13 @@ import type { Part } from "./program.js";
 
 const PROGRAM = fileURLToPath(new URL("program.js", import.meta.url));
 
-/** A user's program, as a process. It ends with this process, however that ends. */
+/** An application running as a child process. It always exits when this process does. */
 export class Child {
   readonly #process: ChildProcessByStdio<Writable, Readable, null>;
   readonly #ended: Promise<unknown>;
   readonly #ready: Promise<void>;
 
-  /** `told` gets each object that the program reports. */
+  /** `told` is called with each object that the program reports. */
   constructor(endpoints: readonly string[], part: Part, told: (what: object) => void = () => undefined) {
     this.#process = spawn(process.execPath, [PROGRAM, endpoints.join(), JSON.stringify(part)], {
       stdio: ["pipe", "pipe", "inherit"],

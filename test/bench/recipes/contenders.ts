@@ -14,8 +14,7 @@ const ACCIDENT_INTERVAL_MS = 10_000;
 const UNDISTURBED_MS_MAX = 1_000;
 
 /**
- * 200 contenders for one lock while leaders and programs are killed: each token must be higher than all
- * before it.
+ * Runs 200 contenders for one lock while killing leaders and clients. Fencing tokens must strictly increase.
  */
 export async function contenders(seconds: number): Promise<string> {
   await using cluster = await LocalCluster.start();

@@ -10,7 +10,7 @@ const INSTANCES_EACH = 20;
 const FOLLOWERS = 100;
 const KNOWN_MS_MAX = 60_000;
 
-/** 100 clients follow 1,000 instances, a fifth of which die at once. */
+/** Runs 100 clients that watch 1,000 service instances, and kills a fifth of the instances at once. */
 export async function discovery(): Promise<string> {
   await using cluster = await LocalCluster.start();
   const service = "/services/bench";

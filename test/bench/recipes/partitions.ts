@@ -6,7 +6,7 @@ import { machineMs } from "./clock.js";
 
 const WORKERS = 50;
 const PARTITIONS = 1_000;
-/** Longer than all workers need to join. */
+/** Timeout for all workers to join. */
 const SETTLED_MS_MAX = 120_000;
 
 interface Worker {
@@ -35,7 +35,7 @@ class Ownership {
   }
 }
 
-/** 50 workers share 1,000 partitions; in turns, one leaves and another joins. */
+/** Runs 50 workers that share 1,000 partitions, while workers alternately leave and join. */
 export async function partitions(seconds: number): Promise<string> {
   await using cluster = await LocalCluster.start();
   const ownership = new Ownership();

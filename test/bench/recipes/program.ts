@@ -3,16 +3,16 @@ import { connect, QuorateError } from "@quorate/sdk";
 import { machineMs } from "./clock.js";
 import { answerDefinition } from "./greeting.js";
 
-// A program that uses recipes, as a process that a trial can kill. Its arguments say what to do. It reports
-// on stdout in JSON lines, and shuts down cleanly when its stdin ends.
+// An application that uses recipes, run as a separate process so that a trial can kill it. Its arguments
+// select the task. It reports JSON lines on stdout, and shuts down cleanly when stdin closes.
 
-/** What a program is to do. */
+/** The task that a program performs. */
 export type Part =
   | { readonly kind: "contend"; readonly contenders: number; readonly key: string }
   | { readonly kind: "register"; readonly clients: number; readonly each: number; readonly service: string }
   | { readonly kind: "greet"; readonly service: string };
 
-/** One ownership of a lock, from its owner's point of view. */
+/** One lock acquisition, as seen by the holder. */
 export interface Grant {
   readonly token: number;
   readonly grantedMs: number;
@@ -20,7 +20,7 @@ export interface Grant {
 }
 
 const SESSION_TTL_MS = 5_000;
-/** Far longer than waiting for a turn takes: a timeout means that something is wrong. */
+/** Far longer than a normal wait for the lock, so a timeout indicates a bug. */
 const LOCK_TIMEOUT_MS = 60_000;
 
 const [endpoints = "", given = ""] = process.argv.slice(2);

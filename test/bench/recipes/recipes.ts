@@ -19,8 +19,8 @@ const trials = new Map<string, (seconds: number) => Promise<string>>([
 ]);
 
 /**
- * Measures the SDK's recipes with many participants, some of which die. Fails when a recipe breaks its
- * promise.
+ * Benchmarks the SDK's recipes with many participants, some of which are killed. Fails if a recipe violates
+ * its guarantees.
  */
 export async function benchRecipes(args: string[]): Promise<void> {
   const { values, positionals } = parseArgs({

@@ -9,7 +9,7 @@ const SERVERS = 3;
 const CALL_INTERVAL_MS = 5;
 const PHASE_MS = 5_000;
 
-/** A gRPC client finds three servers by the name of their service; one of them is killed. */
+/** Runs a gRPC client that resolves three servers by service name, and kills one of the servers. */
 export async function resolver(): Promise<string> {
   await using cluster = await LocalCluster.start();
   const part = { kind: "greet", service: "/services/greeting" } as const;

@@ -10,13 +10,16 @@ const GETS = 500;
 const PAGE_KEYS = 500n;
 const PAGES_MAX = 40;
 const PROBE_PAUSE_MS = 2;
-/** Percentage of the file that may stay cached; on tmpfs all of it does. */
+/** Maximum percentage of the file that may remain cached after eviction. On tmpfs, nothing can be evicted. */
 const CACHED_PERCENT_MAX = 10;
 
-/** Evicts the node's database from the page cache, and measures gets, a list, and small calls beside it. */
+/**
+ * Evicts the node's database from the page cache, then measures gets, a list, and small requests made during
+ * the list.
+ */
 export async function coldReads(node: StoreNode, database: string, objects: number): Promise<Figures> {
   const { client } = node;
-  // A connection of its own, so that small responses do not queue behind pages.
+  // Use a separate connection, so that small responses do not queue behind the list's pages.
   using other = new StoreClient(node.place.etcd);
   const lease = await other.grant();
   const get = (): Promise<unknown> => other.range(SMALL_KEY);

@@ -39,5 +39,5 @@ export const figures = {
 export type Figure = keyof typeof figures;
 export type Figures = Partial<Record<Figure, number>>;
 
-/** Runs a measurement if one of these cases was chosen, and records its figures, or a note if it fails. */
+/** Runs a measurement if any of `cases` was selected. Records its results, or a note if it fails. */
 export type Measure = (cases: readonly StorageCase[], measurement: () => Promise<Figures>) => Promise<void>;

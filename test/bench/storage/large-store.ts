@@ -11,10 +11,10 @@ import { StoreNode } from "./store-node.js";
 
 const MIB = 1_048_576;
 const SAMPLE_MS = 50;
-/** Milliseconds for the background work that a load or a start leaves behind. */
+/** How long to wait for background work to finish after loading data or starting a node. */
 const SETTLE_MS = 1_000;
 
-/** The size of the large store, and the puts in each call that fills it. */
+/** The size of the large store, and the number of puts per request used to fill it. */
 export interface Filling {
   readonly megabytes: number;
   readonly batch: number;
@@ -89,7 +89,7 @@ async function newMember(product: Product, node: StoreNode, objects: number): Pr
   return { memberCpuSeconds, memberPeakMiB };
 }
 
-/** CPU time of these servers during some work, and of the commands that the work runs. */
+/** Returns the CPU time that the servers use during `work`, plus that of any commands that `work` runs. */
 async function cpuSeconds(pids: readonly number[], work: () => Promise<unknown>): Promise<number> {
   const used = (): number => processorSeconds(pids) + endedChildrenSeconds();
   const before = used();

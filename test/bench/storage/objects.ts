@@ -2,9 +2,9 @@ import { randomBytes } from "node:crypto";
 import { forEach } from "../load/loop.js";
 import type { StoreClient } from "./store-client.js";
 
-/** Values have 2 to 20 kB, log-uniformly, as Kubernetes objects do: 7.8 kB on average. */
+/** Value sizes are log-uniform between 2 and 20 kB (7.8 kB on average), to model Kubernetes objects. */
 export const OBJECTS_PER_MB = 128;
-/** The range of all objects. */
+/** The key range that contains all objects. */
 export const OBJECTS_START = "/registry/";
 export const OBJECTS_END = Buffer.from("/registry0");
 /** A key with a small value, which is written last. */
@@ -15,7 +15,7 @@ const TEXT_BYTES = 4_194_304;
 
 const mixed = (number: number): number => Math.imul(number + 1, 2_654_435_761) >>> 0;
 
-/** The key of an object. Keys sort in another order than they are written in. */
+/** Returns an object's key. Key order differs from write order. */
 export function objectKey(number: number): string {
   return `${OBJECTS_START}pods/space-${number % 100}/worker-${mixed(number).toString(16).padStart(8, "0")}`;
 }
@@ -48,7 +48,7 @@ export async function fillAndChurn(client: StoreClient, objects: number, batch: 
   await client.put(SMALL_KEY, Buffer.from("1"));
 }
 
-/** @throws Error unless the node has that many objects. */
+/** @throws Error if the node does not have the expected number of objects. */
 export async function checkObjects(client: StoreClient, objects: number): Promise<void> {
   const { count } = await client.range(OBJECTS_START, {
     rangeEnd: OBJECTS_END,

@@ -5,7 +5,7 @@ import { CLI, root } from "../../cli/cli-run.js";
 export interface Place {
   readonly name: string;
   readonly dir: string;
-  /** Where it serves etcd's API. */
+  /** Address of the node's etcd API. */
   readonly etcd: string;
   readonly peer: string;
   readonly client: string;
@@ -28,9 +28,12 @@ export interface Product {
   readonly database: string;
 }
 
-/** The storage limit of both systems: above every size that is measured. */
+/** Storage quota for both systems, larger than any benchmarked store. */
 const SPACE_BYTES = String(64 * 1024 ** 3);
-/** etcd keeps this many log entries in memory. Its default of 100,000 would flatter Quorate. */
+/**
+ * etcd keeps this many log entries in memory. Its default of 100,000 would bias the comparison towards
+ * Quorate.
+ */
 const ETCD_SNAPSHOT_COUNT = "10000";
 
 const cli = (...args: string[]): string[] => [process.execPath, CLI, ...args];

@@ -12,13 +12,16 @@ export interface StorageResults extends Pick<Results, "date" | "machine"> {
   readonly megabytes: number;
   readonly batch?: number;
   readonly cases: readonly StorageCase[];
-  /** Quorate, then etcd if it was measured. */
+  /** Quorate's results, followed by etcd's if it was measured. */
   readonly systems: readonly { readonly title: string; readonly figures: Figures }[];
   /** What could not be measured, and why. */
   readonly notes: readonly string[];
 }
 
-/** A row for each figure of the chosen cases; beside etcd, with its ratio, target and verdict. */
+/**
+ * Builds a table with one row per measurement of the selected cases. If etcd was measured, adds the ratio,
+ * target and verdict.
+ */
 export function storageTable({ cases, systems }: StorageResults): Table {
   const isCompared = systems.length > 1;
   const names = (Object.keys(figures) as Figure[]).filter((name) => cases.includes(figures[name][0]));
@@ -43,14 +46,14 @@ function shown(value: number | undefined): string {
   return value === undefined ? "–" : inDigits(value);
 }
 
-/** The heading and the text of a run's section in docs/benchmark-results.md. */
+/** Returns the heading and body of the run's section in docs/benchmark-results.md. */
 export function storageSection(results: StorageResults): readonly [heading: string, text: string] {
   const isCompared = results.systems.length > 1;
   const batch = (results.batch ?? 1) > 1 ? ` --batch ${results.batch}` : "";
   const command = `npm run bench -- storage${isCompared ? " --peers etcd" : ""} --megabytes ${results.megabytes}${batch}`;
   const text = [
     `${measuredOn(results)}, by\n\`${command}\` ([method](performance.md#storage-benchmark)). Lower is better.`,
-    // Without the targets and verdicts.
+    // Omit the target and verdict columns.
     markdownTable(storageTable(results).map((row) => row.slice(0, 4))),
     ...results.notes,
   ];

@@ -10,13 +10,13 @@ import { elapsedMs } from "./store-client.js";
 import { StoreNode } from "./store-node.js";
 
 const SYNC_MS = 50;
-/** 25 calls of each kind a second. */
+/** Request interval: 25 requests of each kind per second. */
 const EVERY_MS = 40;
 const WARM_UP_MS = 4_000;
 const MEASURED_MS = 10_000;
 const STALL_MS = 3_000;
 const STALLS = 3;
-/** Milliseconds of writes before a stall and after it. */
+/** How long to write before and after a stall. */
 const AROUND_STALL_MS = 1_500;
 const VALUE = Buffer.alloc(64, "v");
 
@@ -24,7 +24,7 @@ const VALUE = Buffer.alloc(64, "v");
 export async function slowDiskCases(product: Product, measure: Measure): Promise<void> {
   await measure(["slow-disk"], () => withCluster(product, slowSyncs));
   await measure(["stalled-leader"], async () => {
-    // A new cluster each time: a system may avoid a node that has stalled before.
+    // Use a new cluster each time, because a system may avoid a node that has stalled before.
     const gapsMs: number[] = [];
     for (let i = 0; i < STALLS; i++) gapsMs.push(await withCluster(product, stallGapMs));
     return { stallGapMs: median(gapsMs) };

@@ -9,7 +9,10 @@ import { StoreNode } from "./store-node.js";
 const KEYS_PER_TRANSACTION = 100;
 const IN_FLIGHT = 8;
 
-/** The memory of stores whose values Quorate keeps in memory: the sizing formula rests on these figures. */
+/**
+ * Measures memory usage with values small enough for Quorate to keep in memory. The sizing formula is based
+ * on these results.
+ */
 export function smallValueCases(product: Product, measure: Measure): Promise<void> {
   return measure(["sizing"], async () => ({
     manyKeysMiB: await peakMiB(product, 1_000_000, 8),
@@ -17,7 +20,7 @@ export function smallValueCases(product: Product, measure: Measure): Promise<voi
   }));
 }
 
-/** The peak while a node is filled, and while it restarts. */
+/** Returns a node's peak memory usage across filling and restarting it. */
 async function peakMiB(product: Product, keys: number, valueBytes: number): Promise<number> {
   await using node = await StoreNode.named("n1");
   const serve = product.serve(node.place, { kind: "founded", founders: [node.place] });

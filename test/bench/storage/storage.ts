@@ -31,7 +31,7 @@ ${caseNames.map((name) => `  ${name.padEnd(20)}${storageCases[name]}`).join("\n"
 
 etcd, etcdctl, etcdutl and cc are taken from PATH.`;
 
-/** Measures slow disks and a large store. A case that fails leaves a note, and does not stop the others. */
+/** Benchmarks slow disks and a large store. A failed case is noted and does not stop the others. */
 export async function benchStorage(args: string[]): Promise<void> {
   const { values } = parseArgs({
     args,

@@ -19,11 +19,11 @@ import { GrpcClient } from "../load/grpc-client.js";
 const kv = grpcServiceDefinition(KV);
 const leases = grpcServiceDefinition(Lease);
 const maintenance = grpcServiceDefinition(Maintenance);
-/** Milliseconds after which a call fails, so that a hung server does not hang the benchmark. */
+/** Request timeout, so that a hung server does not hang the benchmark. */
 const REQUEST_TIMEOUT_MS = 120_000;
 const LEASE_TTL_SECONDS = 600n;
 
-/** One connection to etcd's API: both systems get their load through it. */
+/** A single-connection client of the etcd API, used to benchmark both systems. */
 export class StoreClient implements Disposable {
   readonly #grpc: GrpcClient;
 
@@ -31,7 +31,7 @@ export class StoreClient implements Disposable {
     this.#grpc = new GrpcClient(endpoint);
   }
 
-  /** Returns the revision. */
+  /** Puts a key and returns the new revision. */
   async put(key: string, value: Uint8Array, timeoutMs = REQUEST_TIMEOUT_MS): Promise<bigint> {
     const request = create(PutRequestSchema, { key: Buffer.from(key), value });
     return (await this.#grpc.call(kv.put, request, timeoutMs)).header?.revision ?? 0n;
@@ -54,7 +54,7 @@ export class StoreClient implements Disposable {
     await this.#grpc
       .call(kv.compact, create(CompactionRequestSchema, { revision, physical: true }), REQUEST_TIMEOUT_MS)
       .catch((error: unknown) => {
-        // Quorate also compacts by itself, and may be ahead.
+        // Quorate's auto-compaction may already have passed this revision.
         if (!String(error).includes("has been compacted")) throw error;
       });
   }
@@ -85,7 +85,7 @@ export class StoreClient implements Disposable {
   }
 }
 
-/** Milliseconds that a call takes. */
+/** Returns the duration of a call in milliseconds. */
 export async function elapsedMs(call: () => Promise<unknown>): Promise<number> {
   const beganMs = performance.now();
   await call();

@@ -9,13 +9,13 @@ import { spawnFollower } from "../systems/follower.js";
 import type { Place } from "./products.js";
 import { StoreClient } from "./store-client.js";
 
-/** Milliseconds within which a node must serve, even if it receives many gigabytes first. */
+/** Startup timeout, long enough for a node that must first receive many gigabytes. */
 const START_MS_MAX = 900_000;
-/** The pause between polls, as a share of the time waited so far: polls cost the node CPU time. */
+/** Poll interval as a fraction of the time waited so far. Frequent polls would use the node's CPU. */
 const POLL_SHARE = 0.03;
 const POLL_MS_MIN = 20;
 
-/** A node of either system, on free ports and in a temporary folder, until disposed of. */
+/** A Quorate or etcd node that runs on free ports in a temporary folder until it is disposed of. */
 export class StoreNode implements AsyncDisposable {
   readonly place: Place;
   /** Holds the data directory and the log. */
@@ -42,7 +42,7 @@ export class StoreNode implements AsyncDisposable {
     return this.#client;
   }
 
-  /** @throws Error with the end of its log when the node is not running. */
+  /** @throws Error with the tail of the node's log if the node is not running. */
   get pid(): number {
     const pid = this.#running?.pid;
     if (pid === undefined) throw this.#failure("has ended");
@@ -64,7 +64,7 @@ export class StoreNode implements AsyncDisposable {
     const beganMs = performance.now();
     for (let waitedMs = 0; this.#running && waitedMs < START_MS_MAX; waitedMs = performance.now() - beganMs) {
       await sleep(Math.max(POLL_MS_MIN, waitedMs * POLL_SHARE));
-      // A new connection each time: gRPC's backoff would be measured otherwise.
+      // Reconnect for each attempt, so that gRPC's backoff is not part of the measurement.
       this.#client[Symbol.dispose]();
       this.#client = new StoreClient(this.place.etcd);
       if (await serves(this.#client).catch(() => false)) return;

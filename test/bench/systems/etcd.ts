@@ -7,17 +7,14 @@ import type { Installed } from "./system.js";
 
 const run = promisify(execFile);
 const INSTALL = "apt-get install etcd-server etcd-client nghttp2-client";
-/**
- * Maximum size of the database: the default of 2 GB would end long runs; this is the most that etcd
- * recommends.
- */
+/** Database size quota, set to etcd's recommended maximum. Long runs would exceed the default of 2 GB. */
 const SPACE_BYTES = 8 * 1024 ** 3;
-/** Revisions kept in history: as many as in Quorate. */
+/** Number of revisions to retain, matching Quorate. */
 const REVISIONS_KEPT = 100_000;
 
 /**
- * {@link installedEtcd} for benchmarks.
- * @throws Error when etcd or the program that drives it is not installed.
+ * Like {@link installedEtcd}, but also requires the load generator.
+ * @throws Error if either is not installed.
  */
 export async function findEtcd(): Promise<Installed> {
   const etcd = await installedEtcd();
@@ -28,8 +25,8 @@ export async function findEtcd(): Promise<Installed> {
 }
 
 /**
- * Three etcd nodes of the Debian package. Everything that affects safety is at its default.
- * @throws Error when it is not installed.
+ * Returns a launcher for a three-node cluster of Debian's etcd, with default safety settings.
+ * @throws Error if etcd is not installed.
  */
 export async function installedEtcd(): Promise<Installed> {
   const { stdout } = await run("etcd", ["--version"]).catch((cause: unknown) => {

@@ -5,9 +5,9 @@ process.on("exit", () => {
   for (const child of running) child.kill("SIGKILL");
 });
 
-/** Starts a program that ends when this process does, however that ends. Linux only. */
+/** Spawns a program that is killed when this process exits for any reason. Linux only. */
 export function spawnFollower(command: readonly string[], options: SpawnOptions): ChildProcess {
-  // setpriv replaces itself by the program, which keeps the process id. The kernel kills it when this process
+  // setpriv execs the program, so the PID stays the same. The kernel kills the program when this process
   // dies.
   const child = spawn("setpriv", ["--pdeathsig", "KILL", ...command], options);
   running.add(child);

@@ -2,10 +2,10 @@ import type { ChildProcess } from "node:child_process";
 import { createInterface } from "node:readline";
 import { spawnFollower } from "./follower.js";
 
-/** Milliseconds after which a load is killed: longer than any case or trial. */
+/** Maximum lifetime of a load generator. It exceeds the duration of any case or trial. */
 export const LIFE_MS_MAX = 600_000;
 
-/** A load generator that is controlled by lines of text. */
+/** A load generator process controlled through a line-based protocol. */
 export class LineProcess implements Disposable {
   readonly #child: ChildProcess;
   readonly #lines: AsyncIterator<string>;
@@ -33,7 +33,7 @@ export class LineProcess implements Disposable {
     return this.line();
   }
 
-  /** Closes its input, and waits for it to exit. */
+  /** Closes the process's stdin and waits for it to exit. */
   async finish(): Promise<void> {
     this.#child.stdin?.end();
     while (!(await this.#lines.next()).done);

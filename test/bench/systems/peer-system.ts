@@ -17,9 +17,9 @@ export interface PeerNode {
 export interface Peer {
   readonly name: SystemName;
   readonly title: string;
-  /** The nodes, with their data below `dir`. */
+  /** Configures the nodes, with their data directories under `dir`. */
   readonly nodes: (dir: string) => Promise<readonly PeerNode[]>;
-  /** The status that the node at an endpoint reports. May throw while it does not answer. */
+  /** Fetches the status of the node at `endpoint`. May throw if the node does not respond. */
   readonly status: (endpoint: string) => Promise<PeerStatus>;
 }
 
@@ -31,7 +31,9 @@ interface PeerStatus {
 /** Maximum milliseconds for a peer to start or recover on a busy machine. */
 const START_MS_MAX = 60_000;
 
-/** A coordination service other than Quorate. Its processes end with this one, however that ends. */
+/**
+ * A cluster of a coordination service other than Quorate. Its processes always exit when this process does.
+ */
 export class PeerSystem implements System {
   readonly name: SystemName;
   readonly title: string;
@@ -88,7 +90,7 @@ export class PeerSystem implements System {
     await eventually(serves, `all nodes of ${this.title}`, START_MS_MAX);
   }
 
-  /** The status of each node; undefined where it does not answer. */
+  /** Fetches each node's status. The entry is undefined for a node that does not respond. */
   #ask(): Promise<(PeerStatus | undefined)[]> {
     return Promise.all(this.endpoints.map((endpoint) => this.#peer.status(endpoint).catch(() => undefined)));
   }

@@ -5,7 +5,10 @@ import type { Installed, System } from "./system.js";
 
 const DEFAULTS: LocalClusterOptions = { etcd: true };
 
-/** The server and the SDK of another built checkout, named after its folder. */
+/**
+ * Returns a baseline system that uses the server and SDK of another built checkout, and is named after its
+ * folder.
+ */
 export function baseline(checkout: string): Installed {
   const program = resolve(checkout, "server/bundle/main.js");
   const sdk = pathToFileURL(resolve(checkout, "sdk/dist/index.js")).href;
@@ -16,7 +19,7 @@ export function baseline(checkout: string): Installed {
   };
 }
 
-/** Three nodes, by default built from this checkout. */
+/** A three-node Quorate cluster, by default built from this checkout. */
 export class QuorateSystem implements System {
   readonly name = "quorate";
   readonly title = "Quorate";
@@ -28,7 +31,7 @@ export class QuorateSystem implements System {
     this.cluster = cluster;
   }
 
-  /** Speaks etcd's API, too, unless other options are given. */
+  /** Starts the cluster. The default options also enable the etcd API. */
   static async start(options = DEFAULTS, sdk?: string): Promise<QuorateSystem> {
     return new QuorateSystem(await LocalCluster.start(options), sdk);
   }

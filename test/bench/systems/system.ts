@@ -1,27 +1,27 @@
 /**
- * Three nodes of a coordination service, on free ports of this machine and in a temporary folder, until
- * disposed of.
+ * A three-node cluster of a coordination service. It runs on free local ports in a temporary folder until it
+ * is disposed of.
  */
 export interface System extends AsyncDisposable {
-  /** Its name, as in `--peers`. */
+  /** The name used in `--peers`. */
   readonly name: SystemName;
-  /** Its name and version, for display. */
+  /** Display name, including the version. */
   readonly title: string;
-  /** `host:port` for clients, of each node. */
+  /** Each node's client address, as `host:port`. */
   readonly endpoints: readonly string[];
   /** Each node's etcd endpoint, if it differs from its client endpoint. */
   readonly etcdEndpoints?: readonly string[];
-  /** The URL of its SDK, for a build of Quorate other than this checkout. */
+  /** Module URL of the SDK. Set only for a Quorate build from another checkout. */
   readonly sdk?: string | undefined;
   /** Process id of each running node. */
   readonly pids: readonly number[];
-  /** Index of the leader, and the store's revision, which counts the changes. */
+  /** Returns the index of the leader node and the store's revision, which counts its changes. */
   status(): Promise<{ readonly leader: number; readonly revision: number }>;
-  /** Ends a node, and waits until it is gone. */
+  /** Signals a node and waits for it to exit. */
   end(index: number, signal: "SIGKILL" | "SIGTERM"): Promise<void>;
-  /** Freezes a node, or lets it continue. */
+  /** Pauses or resumes a node. */
   signal(index: number, signal: "SIGSTOP" | "SIGCONT"): void;
-  /** Restarts a node that was ended. */
+  /** Restarts a stopped node. */
   launch(index: number): void;
   /** Waits until every node serves. */
   whole(): Promise<void>;

@@ -9,11 +9,11 @@ import { type Peer, PeerSystem } from "./peer-system.js";
 import type { Installed } from "./system.js";
 
 const INSTALL = "apt-get install zookeeper default-jdk-headless";
-/** Milliseconds without an answer after which a node counts as hung. */
+/** A node that does not respond within this time is considered hung. */
 const RESPONSE_TIMEOUT_MS = 2_000;
 const SYSTEM_JARS = "/usr/share/java";
 const JARS = [
-  // Jute first: the manifest of zookeeper.jar names the one in /usr/share/java.
+  // Jute must come first, because the manifest of zookeeper.jar refers to the copy in /usr/share/java.
   ...["zookeeper-jute", "zookeeper", "slf4j-api", "slf4j-nop", "netty-all"],
   ...["log4j-1.2", "commons-cli", "metrics-core", "snappy-java"],
 ].map((name) => {
@@ -22,8 +22,8 @@ const JARS = [
 });
 
 /**
- * Java without the performance data file, which it would leave in /tmp when killed. The class path comes
- * next.
+ * The Java command, to be followed by the class path. It disables the performance data file, which a killed
+ * JVM would leave in /tmp.
  */
 export const JAVA = ["java", "-XX:-UsePerfData", "-cp"] as const;
 
@@ -31,8 +31,8 @@ export const JAVA = ["java", "-XX:-UsePerfData", "-cp"] as const;
 export const CLASS_PATH = JARS.join(":");
 
 /**
- * Three ZooKeeper nodes of the Debian package. Everything that affects safety is at its default.
- * @throws Error when it is not installed.
+ * Returns a launcher for a three-node cluster of Debian's ZooKeeper, with default safety settings.
+ * @throws Error if ZooKeeper is not installed.
  */
 export async function findZooKeeper(): Promise<Installed> {
   const missing = JARS.find((jar) => !existsSync(jar));
@@ -56,7 +56,8 @@ export async function findZooKeeper(): Promise<Installed> {
         writeFileSync(join(dataDir, "myid"), String(id));
         const settings = [
           ...["tickTime=2000", "initLimit=10", "syncLimit=5", "admin.enableServer=false"],
-          // The default is sixty per address: fewer than the benchmark's contenders and watchers.
+          // The default limit of 60 connections per address is too low for the benchmark's contenders and
+          // watchers.
           ...["maxClientCnxns=0", `dataDir=${dataDir}`, `clientPort=${port}`, "clientPortAddress=127.0.0.1"],
           ...members,
         ];
@@ -70,7 +71,7 @@ export async function findZooKeeper(): Promise<Installed> {
     },
     status: async (endpoint) => {
       const answer = await ask(endpoint, "srvr");
-      // The lower half of a transaction id counts the changes under one leader.
+      // The low 32 bits of a zxid count the changes in the current leader's epoch.
       const [, count = "0"] = /^Zxid: 0x[0-9a-f]*?([0-9a-f]{1,8})$/m.exec(answer) ?? [];
       return { leads: /^Mode: leader$/m.test(answer), revision: Number.parseInt(count, 16) };
     },
@@ -78,7 +79,7 @@ export async function findZooKeeper(): Promise<Installed> {
   return { ...peer, start: () => PeerSystem.start(peer) };
 }
 
-/** The answer to one of ZooKeeper's four-letter words. */
+/** Sends a ZooKeeper four-letter command and returns the response. */
 async function ask(endpoint: string, word: string): Promise<string> {
   const [host, port] = endpoint.split(":");
   const socket = connect(Number(port), host);

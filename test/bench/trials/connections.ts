@@ -8,7 +8,7 @@ const CONNECTIONS = 300;
 const GETS = 1_000;
 const TIMES = 3;
 
-/** How long a busy node takes to accept a burst of connections. */
+/** Measures how long a busy node takes to accept a burst of connections. */
 export const connections = alone(
   {
     title: "300 new connections to a node with 1,000 gets in flight",

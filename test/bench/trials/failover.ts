@@ -12,20 +12,25 @@ import { succession } from "./leaderships.js";
 import type { Trial } from "./trial.js";
 import { writers } from "./writers.js";
 
-/** Number of failovers for Quorate, and for each peer, whose elections take so long that a few are enough. */
+/**
+ * Number of failovers for Quorate and for the other systems. The others elect so slowly that a few samples
+ * suffice.
+ */
 const TRIES = { usual: 20, quick: 3 };
 const PEER_TRIES = { usual: 5, quick: 1 };
-/** Number of partitions for Quorate: the effect is much like that of a frozen leader. */
+/** Number of network partitions for Quorate. Their effect is similar to that of a frozen leader. */
 const PARTITIONS = { usual: 10, quick: 2 };
-/** Seconds per failover of Quorate, including rest and restart, and seconds to start all systems. */
+/**
+ * Estimated duration of one Quorate failover, including the pause and restart, and of starting all systems.
+ */
 const TRY_SECONDS = 4;
 const START_SECONDS = 12;
-/** Milliseconds for a new client to find the leader and reach its full speed. */
+/** Time allowed for a new client to find the leader and reach full throughput. */
 const REST_MS = 1_100;
-/** Milliseconds of writing before the fault, and after the first write that succeeds again. */
+/** How long to write before the fault, and after writes succeed again. */
 const BEFORE_MS = 300;
 const AFTER_MS = 700;
-/** Milliseconds after which a system counts as unable to recover by itself. */
+/** A system that has not recovered within this time is considered unable to recover. */
 const BACK_MS_MAX = 60_000;
 
 const figures = {
@@ -35,7 +40,7 @@ const figures = {
   electedMs: "new leader after ms",
 };
 
-/** The longest time without an acknowledged write when the leader ends or hangs. */
+/** Measures the longest gap between acknowledged writes when the leader exits or hangs. */
 export function failover(name: keyof typeof faults): Trial {
   const fault: Fault = faults[name];
   return {
@@ -93,7 +98,7 @@ async function failOvers<Of extends System>(
   return outcomeOf(client, runs);
 }
 
-/** One failover; waits until the system has fully recovered. */
+/** Triggers one failover and waits until the system has fully recovered. */
 async function failOver<Of extends System>(
   system: Of,
   inject: (system: Of, leader: number) => () => Promise<void>,

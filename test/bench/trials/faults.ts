@@ -1,12 +1,12 @@
 import type { QuorateSystem } from "../systems/quorate.js";
 import type { System } from "../systems/system.js";
 
-/** A fault of the leader. */
+/** A fault to inject into the leader. */
 export interface Fault {
   readonly title: string;
   /** Injects the fault, and returns a function that heals it. */
   readonly inject: (system: System, leader: number) => () => Promise<void>;
-  /** Roughly how many seconds a peer takes to recover. */
+  /** Approximate recovery time of the other systems, in seconds. */
   readonly peerSeconds: number;
 }
 

@@ -6,10 +6,13 @@ import { LoadProcess } from "./load-process.js";
 import type { Trial } from "./trial.js";
 
 const CLIENTS = { usual: 2_500, quick: 500 };
-/** Gets in flight at each follower. */
+/** Number of concurrent get requests per follower. */
 const GETS = 500;
 
-/** Whether a fleet keeps its sessions when the leader is killed or freezes while the followers are busy. */
+/**
+ * Tests whether many clients keep their sessions when the leader is killed or frozen while the followers are
+ * busy.
+ */
 export function fleet(signal: "SIGKILL" | "SIGSTOP"): Trial {
   return alone(
     {

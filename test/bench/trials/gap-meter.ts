@@ -1,4 +1,4 @@
-/** A time without an acknowledged write, by the wall clock, which the servers' logs use too. */
+/** An interval without an acknowledged write. It uses wall-clock time, to match the server logs. */
 export interface Gap {
   readonly startMs: number;
   readonly endMs: number;
@@ -22,7 +22,7 @@ export class GapMeter {
     return this.#lastMs;
   }
 
-  /** The longest gap since the start or the previous call. */
+  /** Returns the longest gap since the previous call, or since the start. */
   takeLongest(): Gap {
     const gap = this.#gap;
     this.#gap = NONE;

@@ -15,7 +15,7 @@ const FILL_IN_FLIGHT = 2_000;
 const MEASURED = { size: 100, warmUpMs: 500, measuredMs: 2_000 } as const;
 const ROUNDS = { usual: 3, quick: 1 };
 
-/** The cost of a store with a million small keys, compared with one of ten thousand. */
+/** Compares the cost of a store of a million small keys with that of ten thousand. */
 export const growth = alone(
   {
     title: "many keys of 64 B",
@@ -65,8 +65,8 @@ async function fill(cluster: LocalCluster, keys: number): Promise<void> {
 }
 
 /**
- * Milliseconds from starting a node until it is ready: it has a leader, and has applied everything it knows
- * to be committed.
+ * Starts a node and returns the milliseconds until it is ready, meaning that it has a leader and has applied
+ * all entries that it knows are committed.
  */
 export async function launched(cluster: LocalCluster, index: number): Promise<number> {
   const revision = (await cluster.status(await cluster.waitForLeader()))?.revision ?? 0;

@@ -8,23 +8,26 @@ import { launched } from "./growth.js";
 import { countLeaderships } from "./leaderships.js";
 
 const VALUE = new Uint8Array(1_048_576).fill(0x76);
-/** Number of keys with such values: the snapshot for a node that was down contains them. */
+/** Number of keys with large values. They are part of the snapshot sent to the restarted node. */
 const KEYS = { usual: 100, quick: 30 };
 const IN_FLIGHT = 4;
 /**
- * Log entries kept, few enough that a node that was down needs the snapshot; and the number of small puts
- * that push older entries out.
+ * Number of log entries to retain, and number of small puts that push out older entries. Together they force
+ * the restarted node to catch up from a snapshot.
  */
 const LOG_ENTRIES_KEPT = 100;
 const OUTGROWING_PUTS = 500;
 /**
- * Large values written while the node catches up, and milliseconds between them. Limited in number, since
- * each one stays in the history that the node must receive: otherwise it might never catch up.
+ * Number of large values written while the node catches up, and the interval between them. Each adds to the
+ * history that the node must receive, so without a limit it might never catch up.
  */
 const PUTS = { usual: 200, quick: 60 };
 const PUT_EVERY_MS = 50;
 
-/** Puts of 1 MiB while a node that was down receives 100 MB: no node may lose its leader because of it. */
+/**
+ * Writes 1 MiB values while a restarted node receives 100 MB. The load must not make any node lose its
+ * leader.
+ */
 export const largeValues = alone(
   {
     title: "puts of 1 MiB while a node gets a snapshot of 100 such values",

@@ -7,14 +7,14 @@ interface Leadership {
   readonly self: boolean;
 }
 
-/** Total number of leader changes logged so far by all nodes but one. */
+/** Counts the leader changes logged so far, excluding one node's log. */
 export function countLeaderships(cluster: LocalCluster, except: number): number {
   return logged(cluster, except).length;
 }
 
 /**
- * How long after `sinceMs` the other nodes noticed that the leader was gone, and one of them became leader,
- * by their logs.
+ * Reads from the other nodes' logs how long after `sinceMs` they detected the loss of the leader and elected
+ * a new one.
  */
 export function succession(
   cluster: LocalCluster,

@@ -10,7 +10,7 @@ import { LIFE_MS_MAX, LineProcess } from "../systems/line-process.js";
 
 /** A process that puts load on a cluster during a trial. */
 export class LoadProcess extends LineProcess {
-  /** Starts a program of `load/`. */
+  /** Starts one of the programs in `load/`. */
   static start(
     name: "sessions" | "fleet" | "flood",
     size: number,
@@ -45,12 +45,12 @@ export class LoadProcess extends LineProcess {
     return load;
   }
 
-  /** The numbers in its next line of output. */
+  /** Reads the next output line and parses it as numbers. */
   async numbers(): Promise<number[]> {
     return (await this.line()).split(" ").map(Number);
   }
 
-  /** Sends a line, and returns the numbers of the response. */
+  /** Sends a line and parses the response as numbers. */
   async prompt(): Promise<number[]> {
     return (await this.request("")).split(" ").map(Number);
   }

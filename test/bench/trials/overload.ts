@@ -10,12 +10,12 @@ import { LoadProcess } from "./load-process.js";
 const HOLDERS = 200;
 const CONNECTING = 16;
 const SECONDS = { usual: 60, quick: 15 };
-/** Milliseconds after the overload at which latency must be normal again. */
+/** Latency must return to normal within this time after the overload ends. */
 const RECOVERY_MS = 5_000;
 /** Milliseconds for which latency is sampled. */
 const SAMPLED_MS = 2_000;
 
-/** Whether locks survive while other clients offer twice the load that the cluster can serve. */
+/** Tests whether locks survive while other clients offer twice the cluster's capacity. */
 export const overload = alone(
   {
     title: "200 lock holders during an overload",

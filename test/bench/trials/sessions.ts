@@ -6,10 +6,10 @@ import { alone } from "./alone.js";
 import { LoadProcess } from "./load-process.js";
 
 const SESSIONS = { usual: 10_000, quick: 2_000 };
-/** Milliseconds for which the servers are watched while the sessions are idle. */
+/** How long the servers are measured while the sessions are idle. */
 const IDLE_MS = 5_000;
 
-/** The cost of many sessions, each of its own client, and how they survive the loss of the leader. */
+/** Measures the cost of many sessions, one per client, and whether they survive a leader failure. */
 export const sessions = alone(
   {
     title: "light clients with a session each",
@@ -52,7 +52,7 @@ export const sessions = alone(
   },
 );
 
-/** Each session has one key, which is deleted with it. */
+/** Counts the ephemeral keys. Each live session owns exactly one. */
 async function countKeys({ cluster }: QuorateSystem): Promise<number> {
   await using client = await cluster.connect();
   return (await client.stat("/bench/sessions")).keys;

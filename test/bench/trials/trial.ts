@@ -4,13 +4,13 @@ import type { Installed } from "../systems/system.js";
 /** A benchmark other than a steady load, such as a failover. It starts its own clusters. */
 export interface Trial {
   readonly title: string;
-  /** What it measures: the name of each figure, with its unit. */
+  /** The name and unit of each measurement. */
   readonly figures: Readonly<Record<string, string>>;
-  /** Roughly how many seconds it takes with all peers. */
+  /** Estimates the duration in seconds when all systems are measured. */
   readonly seconds: (quick: boolean) => number;
   /**
-   * The outcomes in the order of the systems, at least Quorate's. Does not throw: a failure is reported in
-   * the system's outcome.
+   * Runs the trial and returns the outcomes in the order of `systems`, always including Quorate's. Failures
+   * are reported in the outcomes instead of being thrown.
    */
   readonly run: (systems: readonly Installed[], quick: boolean) => Promise<Outcome<Figures>[]>;
 }

@@ -7,7 +7,7 @@ import { overload } from "./overload.js";
 import { sessions } from "./sessions.js";
 import type { Trial } from "./trial.js";
 
-/** Every trial, in the order in which they are run, each with systems of its own. */
+/** All trials, in run order. Each starts its own clusters. */
 export const trials = {
   "failover-kill": failover("kill"),
   "failover-stop": failover("stop"),

@@ -26,20 +26,20 @@ export interface Writer {
   ) => Promise<AsyncDisposable>;
 }
 
-/** Timeout for a put of Quorate's client in milliseconds: the client retries by itself. */
+/** Timeout for a put through Quorate's SDK, which retries internally. */
 const REQUEST_TIMEOUT_MS = 60_000;
-/** Writers per etcd node, and how long each waits for an answer: together they send a request every 25 ms. */
+/** Number of writers per etcd node, and their request timeout. Together they send a request every 25 ms. */
 const ETCD_WRITERS = 8;
 const ETCD_TIMEOUT_MS = 200;
 /** Milliseconds until a failed write is retried. */
 const RETRY_MS = 5;
 /**
- * Sessions with ZooKeeper. Each waits a random time of up to a second before it reconnects, so with several
- * the first is back soon.
+ * Number of ZooKeeper sessions. Each waits a random time of up to a second before reconnecting, so using
+ * several shortens the time until the first one reconnects.
  */
 const ZOOKEEPER_SESSIONS = 10;
 
-/** How each system is written to during a failover: like a client for which availability matters most. */
+/** The writer used for each system during a failover. Each models a client tuned for availability. */
 export const writers: Readonly<Record<SystemName, Writer>> = {
   quorate: {
     client: "the SDK, one put after the other",

@@ -12,8 +12,8 @@ const LOADED_WITHIN_MS = 600_000;
 const LOG_ENTRIES_KEPT = 100;
 
 /**
- * Starts three nodes that hold a store. Its entries are written to the logs of the stopped nodes: the same as
- * if clients had made the changes, in a fraction of the time.
+ * Starts three nodes with a preloaded store. Entries are appended directly to the logs of the stopped nodes,
+ * which is equivalent to client writes but much faster.
  */
 export async function filledCluster(store: Store): Promise<LocalCluster> {
   const cluster = await LocalCluster.start({
@@ -43,7 +43,7 @@ export async function filledCluster(store: Store): Promise<LocalCluster> {
   }
 }
 
-/** Writes a store to logs, and returns the index of the last entry. */
+/** Appends a store's entries to the logs, and returns the index of the last entry. */
 async function fill(store: Store, logs: readonly string[]): Promise<number> {
   return await withBundleFolder(async (folder) => {
     const bundle = await rolldown({ input: join(root, "test/bench/turns/fill/fill.ts"), platform: "node" });

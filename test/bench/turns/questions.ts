@@ -54,7 +54,7 @@ async function byEtcd(cluster: LocalCluster, ask: (etcd: EtcdClient) => Promise<
   }
 }
 
-/** All keys from `from` to `to`, the newest first. */
+/** Builds a request for all keys from `from` to `to`, newest first. */
 function newestFirst(from: string, to: string): (etcd: EtcdClient) => Promise<unknown> {
   const { DESCEND: sortOrder } = RangeRequest_SortOrder;
   const range = { key: Buffer.from(from), rangeEnd: Buffer.from(to) };

@@ -6,7 +6,7 @@ import { type LongestTurn, LongTurns } from "./long-turns.js";
 import { questions } from "./questions.js";
 import { isStore, type Store, stores } from "./stores.js";
 
-/** Shown for a node without a long iteration. */
+/** Shown for a node that had no slow event-loop iteration. */
 const SHORT = "under 10";
 /** Timeout of a request. Counting a million keys in steps is slow on a busy machine. */
 const REQUEST_TIMEOUT_MS = 180_000;

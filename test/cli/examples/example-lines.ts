@@ -1,11 +1,11 @@
 /** One example of the command line reference. */
 export interface ExampleLine {
-  /** As in its heading, such as "lease grant". */
+  /** The command name from the example's heading, such as "lease grant". */
   readonly command: string;
   readonly line: string;
 }
 
-/** The examples in `docs/cli.md`, which is generated from the commands, in its order. */
+/** Extracts the examples from the generated `docs/cli.md`, in document order. */
 export function exampleLines(reference: string): ExampleLine[] {
   return reference.split(/^## /m).flatMap((section) => {
     const [command = ""] = section.split("\n", 1);

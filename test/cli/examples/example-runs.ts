@@ -1,18 +1,18 @@
 /** Overrides for an example that cannot run as printed, or does not exit with 0. */
 export interface ExampleRun {
-  /** Commands that run at the same time. */
+  /** Commands to run concurrently with the example. */
   readonly beside?: readonly string[];
   /** Output that each of the concurrent commands must print before the example starts. */
   readonly besidePrinted?: RegExp;
   /** Replacements for names and ports of other machines. */
   readonly instead?: readonly (readonly [printed: string, here: string])[];
-  /** The example runs until Ctrl-C, which is sent once it has printed this. */
+  /** For a long-running example: Ctrl-C is sent once the output matches this pattern. */
   readonly until?: RegExp;
   /** Exit code. Default 0. */
   readonly code?: number;
-  /** What its output must match, stderr included. */
+  /** Pattern that the combined stdout and stderr must match. */
   readonly prints?: RegExp;
-  /** For a shell other than bash. */
+  /** The shell to use instead of bash. */
   readonly shell?: "zsh" | "fish";
 }
 
@@ -27,7 +27,7 @@ export interface Place {
   readonly stoppedDir: string;
   /** The HTTP port of a node. */
   readonly httpUrl: string;
-  /** A node that speaks etcd's API. */
+  /** URL of a node's etcd API. */
   readonly etcdUrl: string;
   /** The endpoints of the cluster that replaces the one at `etcdUrl`. */
   readonly movedEndpoints: string;
@@ -37,7 +37,7 @@ export interface Place {
 const everySecond = "* * * * * *";
 const barrier = "quorate barrier /barriers/load-test --parties 5";
 
-/** Keyed by the line as printed. */
+/** Returns the run settings for the examples, keyed by the command line shown in the docs. */
 export const exampleRuns = ({
   endpoints,
   newEndpoints,

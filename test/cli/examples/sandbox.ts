@@ -15,7 +15,7 @@ const commands = {
   curl: 'echo "asked $*"',
   make: "echo built",
   ssh: 'shift; exec sh -c "$*"',
-  // Both are editors: they change the given file.
+  // Both programs stand in for editors, and modify the given file.
   code: 'for file; do :; done; echo "{\\"edited\\": \\"by code\\"}" > "$file"',
   vi: 'echo "{\\"edited\\": \\"by vi\\"}" > "$1"',
 };
@@ -34,27 +34,27 @@ const files = {
 
 /** Overrides for running a line. By default it runs to completion in bash. */
 export interface LineOptions {
-  /** For a line that runs until it is interrupted: Ctrl-C is sent once its output matches. */
+  /** For a long-running command: Ctrl-C is sent once the output matches this pattern. */
   readonly until?: RegExp | undefined;
   readonly shell?: string | undefined;
 }
 
-/** How one line ended. */
+/** The result of a finished command line. */
 export interface LineEnd {
   readonly code: number | null;
   readonly output: string;
 }
 
-/** A running line. */
+/** A running command line. */
 export interface RunningLine {
   readonly child: ChildProcess;
-  /** Its output so far, stderr included. */
+  /** Combined stdout and stderr so far. */
   readonly output: string;
   readonly ended: boolean;
 }
 
 /**
- * A folder in which the examples run as printed, in a shell. Disposing of it leaves no process and no file.
+ * A folder in which the examples run verbatim in a shell. Disposal kills its processes and removes its files.
  */
 export class Sandbox implements AsyncDisposable {
   readonly dir = mkdtempSync(join(tmpdir(), "quorate-examples-"));
@@ -82,7 +82,7 @@ export class Sandbox implements AsyncDisposable {
     chmodSync(join(this.dir, name), 0o755);
   }
 
-  /** Runs a line until it ends. */
+  /** Runs a command line to completion. */
   async run(line: string, { until, shell }: LineOptions = {}): Promise<LineEnd> {
     const running = this.start(line, shell);
     try {

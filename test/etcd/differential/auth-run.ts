@@ -8,7 +8,7 @@ const users = ["root", "ann", "bob"] as const;
 const password = "correct horse";
 const withoutToken = { code: status.INVALID_ARGUMENT, details: "etcdserver: user name is empty" };
 
-/** A server whose authentication is on until this is disposed of, with a client for each caller. */
+/** Enables authentication on a server until disposal, and holds a client for each caller. */
 export class Authenticating implements AsyncDisposable {
   readonly #clients: Readonly<Record<Caller, EtcdClient>>;
 
@@ -41,7 +41,7 @@ export class Authenticating implements AsyncDisposable {
     }
     const answers: unknown[] = [];
     for (const { by, kind, request } of steps) answers.push(await this.#ask(by, kind, request));
-    // Quorate's revision rises with changes of users and roles, too.
+    // Unlike etcd's, Quorate's revision also increases when users or roles change.
     return { answers: answers.map((answer) => plain(answer, { base: undefined })), watches: [] };
   }
 

@@ -5,7 +5,7 @@ import type { UnaryName } from "../etcd-client.js";
 export const callers = ["root", "ann", "bob", "nobody"] as const;
 export type Caller = (typeof callers)[number];
 
-/** A call while authentication is on. */
+/** A request made with authentication enabled. */
 export interface AuthStep {
   readonly by: Caller;
   readonly kind: UnaryName | "keepAlive" | "watch";
@@ -14,7 +14,7 @@ export interface AuthStep {
 
 /** The roles that steps add and delete. */
 export const roles = ["one", "two"] as const;
-/** The user that steps add and delete. The others stay, since each login takes a tenth of a second. */
+/** The only user that steps add and delete. The other users are kept, because each login takes 100 ms. */
 export const guest = "cy";
 
 /** The leases that every run begins with. */
@@ -36,8 +36,8 @@ const range = (key: string, rangeEnd = ""): object => ({
 const keys = ["/a", "/a/x", "/a/y", "/ab", "/b/x", "/b/c/x", "k", "d/x", "\0", "\x01z"];
 const key = fc.constantFrom(...keys.map((each) => Buffer.from(each)));
 /**
- * No two permissions have the same first key: etcd would keep both when one of them is granted again with
- * another type. See docs/etcd.md.
+ * All permissions have distinct start keys. Otherwise, regranting one with a different type would make etcd
+ * keep both. See docs/etcd.md.
  */
 const singles = ["/a/x", "/a/y", "/b/x", "/b/c/x", "k", "d/x"].map((each) => range(each));
 const ranges = [
@@ -77,7 +77,7 @@ const txn = fc.record({
     asked.map((some) => ({ ...some, target: 0, result: 1, targetUnion: { case: "version", value: 0n } })),
     { maxLength: 1 },
   ),
-  // An empty transaction is all that etcd serves without a token.
+  // Avoid empty transactions, the only request that etcd serves without a token.
   success: fc.array(operation, { minLength: 1, maxLength: 1 }),
   failure: fc.array(operation, { maxLength: 1 }),
 });

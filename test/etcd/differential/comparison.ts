@@ -18,7 +18,7 @@ const faults = [
 const allowed: readonly ((ours: unknown, etcds: unknown, step: unknown) => boolean)[] = [
   // A transaction that may write a key twice, which etcd detects only in some cases.
   (ours) => isError(ours, "etcdserver: duplicate key given in txn request"),
-  // During an alarm, etcd overlooks the puts of nested transactions.
+  // During an alarm, etcd fails to reject puts in nested transactions.
   (ours, _, step) =>
     isError(ours, "etcdserver: mvcc: database space exceeded") &&
     /"requestTxn".*"requestPut"/.test(textOf(step)),
@@ -34,7 +34,7 @@ function isError(answer: unknown, details: string): boolean {
   return typeof answer === "object" && answer !== null && "details" in answer && answer.details === details;
 }
 
-/** How two transcripts compare. */
+/** The result of comparing two transcripts. */
 export interface Compared {
   /** Number of steps whose responses matched, or differed only as {@link allowed}. */
   readonly steps: number;
@@ -70,7 +70,7 @@ export function textOf(value: unknown): string {
   });
 }
 
-/** How much to compare. */
+/** Parameters of a comparison run. */
 export interface Comparison {
   readonly seed: number;
   /** Number of generated request sequences for keys, leases and watches. */

@@ -18,7 +18,7 @@ export interface Transcript {
 
 /** The range of all keys. */
 export const all = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) } as const;
-/** Written at the end of a run. */
+/** Sentinel key written at the end of a run. */
 const last = Buffer.from("zz-last");
 /** The first lease ID of a run: small, around 2^53, near the 64-bit maximum, or negative. */
 const firstLeases = [1_000_000_000n, 2n ** 53n - 2n, 2n ** 63n - 4n, -(2n ** 63n) - 1n];
@@ -78,7 +78,7 @@ const PROGRESS_REQUEST_MS = 20;
 /** Milliseconds after which a stream that reports no progress is cancelled. */
 const SYNCED_WITHIN_MS = 20_000;
 
-/** Watches on one stream. */
+/** A set of watches that share one stream. */
 class Watches {
   readonly #call: WatchCall;
   readonly #compacted = new Set<unknown>();

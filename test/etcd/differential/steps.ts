@@ -36,11 +36,11 @@ export type Step =
   | { readonly kind: "locks"; readonly request: Contention }
   | { readonly kind: "watch"; readonly request: Watch };
 
-/** One lease takes a lock, another waits for it, and the first gives it up. */
+/** A lock contention: one lease acquires a lock, a second waits, and the first releases it. */
 export interface Contention {
   readonly holder: { readonly lease: bigint };
   readonly waiter: { readonly lease: bigint };
-  /** Whether the holder's lease is revoked, instead of an Unlock. */
+  /** Whether the lock is released by revoking the holder's lease instead of calling Unlock. */
   readonly revokes: boolean;
 }
 
@@ -140,7 +140,7 @@ const { txn } = fc.letrec<{ txn: Txn; operation: NonNullable<Txn["success"]>[num
 
 type Operations = NonNullable<Txn["success"]>;
 
-/** The operations of a branch in their order, with those of both branches of nested transactions. */
+/** Flattens a branch into its operations, in order, including both branches of nested transactions. */
 function flattened(branch: Operations = []): Operations {
   return branch.flatMap((operation) =>
     operation.request?.case === "requestTxn"
@@ -149,7 +149,10 @@ function flattened(branch: Operations = []): Operations {
   );
 }
 
-/** etcd 3.5.30 panics if a put is to keep the value or lease of a key that its transaction has deleted. */
+/**
+ * etcd 3.5.30 panics if a put uses ignore_value or ignore_lease on a key deleted earlier in the same
+ * transaction.
+ */
 function mayCrashEtcd(branch: Operations | undefined): boolean {
   const requests = flattened(branch).map(({ request }) => request);
   const firstDelete = requests.findIndex((request) => request?.case === "requestDeleteRange");
@@ -179,7 +182,7 @@ const contention: fc.Arbitrary<Contention> = fc
     revokes,
   }));
 
-/** A few operations in a row. */
+/** Generates a short sequence of operations. */
 export const steps: fc.Arbitrary<readonly Step[]> = fc.array(
   fc.oneof(
     { weight: 32, arbitrary: step("put", put) },

@@ -20,7 +20,7 @@ export class Checks {
   }
 }
 
-/** @throws Error saying what is wrong, unless `holds`. */
+/** @throws Error with the message `otherwise` if `holds` is false. */
 export function must(holds: boolean, otherwise: string): void {
   if (!holds) throw new Error(otherwise);
 }

@@ -3,7 +3,7 @@ import type { Store } from "./store.js";
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
-/** Changes keys of a store through the JSON gateway, at whichever node answers. */
+/** Modifies keys through the JSON gateway of any node that responds. */
 export class Keys {
   readonly #urls: readonly string[];
 

@@ -5,7 +5,7 @@ import type { Store } from "./store.js";
 const EVERY_MS = 30_000;
 const GONE_MS = 5_000;
 
-/** Kills whichever node of a store leads, every 30 seconds, and starts it again, until disposed of. */
+/** Kills and restarts the store's current leader every 30 seconds until disposal. */
 export class LeaderKills implements AsyncDisposable {
   count = 0;
   readonly #ending = new AbortController();

@@ -1,4 +1,4 @@
-// npm run ecosystem -- TRIAL [options]; --help
+// Usage: npm run ecosystem -- TRIAL [options]. See --help.
 import yargs from "yargs";
 import { hideBin } from "yargs/helpers";
 import { leaveNothing } from "../../bench/leave-nothing.js";

@@ -2,13 +2,13 @@ import { accessSync, constants } from "node:fs";
 import { delimiter, join } from "node:path";
 import { postgresPrograms } from "../../gate/postgres-programs.js";
 
-/** A program that a trial runs, and where it comes from. */
+/** A program that a trial requires, and how to install it. */
 export interface Needed {
   readonly program: string;
   readonly from: string;
 }
 
-/** How to get a package of conda-forge without touching the system. */
+/** Returns instructions for installing a conda-forge package without modifying the system. */
 export const condaForge = (name: string): string =>
   `micromamba create -p ~/programs -c conda-forge ${name}, then put ~/programs/bin on PATH`;
 

@@ -6,7 +6,7 @@ export type StoreName = "quorate" | "etcd";
 
 /** Three nodes that serve etcd's API, on free ports of this machine. */
 export class Store implements AsyncDisposable {
-  /** `host:port` of etcd's API, of each node. */
+  /** Each node's etcd API address, as `host:port`. */
   readonly endpoints: readonly string[];
   readonly system: System;
 
@@ -15,7 +15,7 @@ export class Store implements AsyncDisposable {
     this.endpoints = endpoints;
   }
 
-  /** @throws Error when etcd is asked for, and not installed. */
+  /** @throws Error if `name` is etcd and etcd is not installed. */
   static async start(name: StoreName): Promise<Store> {
     if (name === "etcd") {
       const system = await (await installedEtcd()).start();
@@ -29,7 +29,7 @@ export class Store implements AsyncDisposable {
     return this.endpoints.map((endpoint) => `http://${endpoint}`);
   }
 
-  /** Kills the leader without warning. Resolves to its index. */
+  /** Kills the leader with SIGKILL and returns its index. */
   async killLeader(): Promise<number> {
     const { leader } = await this.system.status();
     await this.system.end(leader, "SIGKILL");

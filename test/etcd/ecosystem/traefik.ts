@@ -13,7 +13,7 @@ import type { Store } from "./store.js";
 
 export const needed: readonly Needed[] = [{ program: "traefik", from: condaForge("traefik") }];
 
-/** A service that answers every request with its name. */
+/** Starts a service that responds to every request with its own name. */
 async function service(name: string): Promise<{ readonly server: Server; readonly url: string }> {
   const server = createServer((_request, response) => void response.end(name)).listen(0, "127.0.0.1");
   await once(server, "listening");

@@ -36,7 +36,7 @@ export async function contend(
     history.add({ kind: "covered", text: `sdk ${kind}` });
   };
   while (!signal.aborted) {
-    // Faults make calls fail. The run fails if no round succeeds.
+    // Errors are expected during faults. The run fails only if no round succeeds.
     await round().catch(() => undefined);
     await sleep(random.integer(10, 100));
   }

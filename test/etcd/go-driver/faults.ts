@@ -3,7 +3,7 @@ import type { LocalCluster } from "../../cluster/local-cluster.js";
 import type { Random } from "../../simulator/world/random.js";
 import type { History } from "./history.js";
 
-/** Begins a fault at one node, and returns the function that ends it. */
+/** Injects a fault into one node and returns a function that clears it. */
 type Fault = (cluster: LocalCluster, node: number) => Promise<() => void>;
 
 const faults: Readonly<Record<string, Fault>> = {
@@ -26,7 +26,10 @@ const faults: Readonly<Record<string, Fault>> = {
   },
 };
 
-/** Injects one fault after another for this long, mostly at the leader. Some outlast the clients' leases. */
+/**
+ * Injects faults one at a time for the given duration, mostly into the leader. Some last longer than the
+ * clients' lease TTL.
+ */
 export async function injectFaults(
   cluster: LocalCluster,
   history: History,

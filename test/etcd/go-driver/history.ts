@@ -9,7 +9,7 @@ import {
   type Operation,
 } from "@quorate/jepsen-style";
 
-/** In microseconds of the monotonic clock. `completedAt` is 0 if the outcome is unknown. */
+/** Monotonic timestamps in microseconds. `completedAt` is 0 if the outcome is unknown. */
 interface Times {
   readonly invokedAt: number;
   readonly completedAt: number;
@@ -21,7 +21,7 @@ export type Observation =
   | ({ readonly kind: "counter"; readonly call: CounterCall } & Times)
   | { readonly kind: "violation" | "covered"; readonly text: string };
 
-/** The clock of observations. */
+/** Returns the current time on the clock used to timestamp observations. */
 export const now = (): number => Number(process.hrtime.bigint() / 1_000n);
 
 /** The observations of all clients of a run. */
@@ -39,7 +39,7 @@ export class History {
     else this.coverage.set(seen.text, (this.coverage.get(seen.text) ?? 0) + 1);
   }
 
-  /** What the clients and the checkers have found. An undecided check counts as a violation. */
+  /** Returns the violations found by clients and checkers. An inconclusive check counts as a violation. */
   violations(): string[] {
     return [...this.#violations, ...check(lockModel, this.#locks), ...check(counterModel(), this.#counters)];
   }

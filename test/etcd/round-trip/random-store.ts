@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type { Quorate, Right } from "@quorate/sdk";
 import type { EtcdClient } from "../etcd-client.js";
 
-/** An administrator's clients of both APIs. */
+/** Clients for both APIs, authenticated as an administrator. */
 export interface Clients {
   readonly quorate: Quorate;
   readonly etcd: EtcdClient;
@@ -41,7 +41,9 @@ const texts = [
 ];
 const rights: readonly Right[] = ["list", "read", "watch", "write", "delete", "quota"];
 
-/** Writes random keys, leases, users, roles and quotas through both APIs. The same seed writes the same. */
+/**
+ * Writes random keys, leases, users, roles and quotas through both APIs. The data is determined by the seed.
+ */
 export class RandomStore {
   readonly #seed: number;
   #draws = 0;
@@ -61,7 +63,7 @@ export class RandomStore {
     }
   }
 
-  /** Returns a token of each of Quorate's users. */
+  /** Creates the users, and returns a token for each native Quorate user. */
   async #users({ quorate, etcd }: Clients): Promise<string[]> {
     const tokens: string[] = [];
     for (let at = 0; at < 4; at += 1) {
@@ -104,7 +106,7 @@ export class RandomStore {
         ids.push(Number((await etcd.withToken(token).call("leaseGrant", { TTL, ID })).ID));
       ids.push((await quorate.grantLease(3_600_000 + this.#below(1_000))).id);
     }
-    // One lease has no keys.
+    // Leave one lease without keys.
     return ids.slice(1);
   }
 
@@ -128,7 +130,7 @@ export class RandomStore {
     return Buffer.from(this.#some(4, () => this.#pick(strangeBytes)).join(""), "latin1");
   }
 
-  /** From one to `most` items. */
+  /** Generates between one and `most` items. */
   #some<Item>(most: number, make: () => Item): Item[] {
     return Array.from({ length: 1 + this.#below(most) }, make);
   }

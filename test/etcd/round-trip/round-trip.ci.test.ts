@@ -27,7 +27,7 @@ async function withClients<Found>(
   }
 }
 
-/** All keys in order, read through etcd's API, which shows their bytes. */
+/** Reads all keys in order through the etcd API, which exposes their raw bytes. */
 async function keysOf({ etcd }: Pick<Clients, "etcd">) {
   const { kvs } = await etcd.call("range", { key: Buffer.of(0), rangeEnd: Buffer.of(0) });
   const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString("latin1");
@@ -85,7 +85,7 @@ it.each(seeds)(
     source.launch(late);
     expect(await withClients(source, late, token, contentsOf)).toEqual(written);
 
-    // The command line and the server each have their own code that writes a backup.
+    // The CLI and the server have separate backup implementations.
     const [ofCommand, ofServer] = [join(source.dir, "command"), join(source.dir, "server")];
     await run(source, ["backup", "create", ofCommand, "--token", token]);
     await writeFile(ofServer, await withClients(source, late, token, ({ etcd }) => etcd.snapshot()));

@@ -1,7 +1,10 @@
 import { includes } from "../data.js";
 import type { Results } from "./pairing.js";
 
-/** The checks that succeeded in `before`, and now fail or return something else. New fields are allowed. */
+/**
+ * Returns the checks that succeeded in `before` but now fail or return a different result. New fields are
+ * allowed.
+ */
 export function regressions(before: Results, now: Results): string[] {
   return [...before].flatMap(([name, expected]) => {
     if ("error" in expected) return [];
@@ -12,7 +15,7 @@ export function regressions(before: Results, now: Results): string[] {
   });
 }
 
-/** The checks that fail. */
+/** Returns the failed checks. */
 export function failures(results: Results): string[] {
   return [...results].flatMap(([name, result]) => ("error" in result ? `${name}: ${result.error}` : []));
 }

@@ -27,7 +27,7 @@ const prefixPermission: Scenario = async ({ connect, check, cluster }) => {
   await check("recursive delete", async () => (await client.delete("/app", { recursive: true })).deleted);
 };
 
-/** Consecutive IDs of the size that etcd generates, which round to the same number. */
+/** Consecutive IDs as large as those that etcd generates. They round to the same JavaScript number. */
 const wideIds = { "/a": "7587869753155676939", "/b": "7587869753155676940" };
 
 const importedLeases: Scenario = async ({ connect, check, run, sdk: { compare } }) => {
@@ -64,5 +64,5 @@ const importedLeases: Scenario = async ({ connect, check, run, sdk: { compare } 
   });
 };
 
-/** Scenarios in which the SDK uses what came through the etcd API. */
+/** Scenarios in which the SDK accesses data created through the etcd API. */
 export const etcdScenarios = { "prefix permission": prefixPermission, "imported leases": importedLeases };

@@ -5,9 +5,9 @@ import { etcdScenarios } from "./etcd-scenarios.js";
 import { nativeScenarios } from "./native-scenarios.js";
 import { resultsOf } from "./pairing.js";
 
-// Runs the scenarios in all four pairings of two versions' clients and servers. What works with the old
-// client and the old server must give the same result in the others, and everything must work with the new
-// ones.
+// Runs the scenarios for all four combinations of old and new clients and servers. A check that passes with
+// the old client and server must give the same result in every combination. All checks must pass with the new
+// client and server.
 
 const args = process.argv.slice(2);
 if (args.length > 2 || args.some((arg) => arg.startsWith("-"))) {

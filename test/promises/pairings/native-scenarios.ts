@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { collect, post, type Scenario, startNode } from "./pairing.js";
 
-/** A JSON value with types in place of its values. */
+/** Replaces each primitive in a JSON value with its type name. */
 function shapeOf(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return typeof value;
   return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, shapeOf(field)]));

@@ -33,7 +33,7 @@ export type Scenario = (pairing: Pairing) => Promise<void>;
 /** The result of each check, by name. */
 export type Results = Map<string, { readonly value: unknown } | { readonly error: string }>;
 
-/** Runs each scenario on a cluster of its own. */
+/** Runs each scenario on a separate cluster. */
 export async function resultsOf(
   scenarios: Readonly<Record<string, Scenario>>,
   versions: Versions,

@@ -20,8 +20,8 @@ const WATCH = "/quorate.v1.WatchService/Watch";
 const UNARY = "/quorate.v1.KVService/";
 
 /**
- * Milliseconds of true time that a session or watch may outlive its user, token or permission, once the
- * server has applied the removal. docs/security.md guarantees this limit.
+ * Maximum time, on the global clock, that a session or watch may stay open after the server applies the
+ * removal of its user, token or permission. docs/security.md guarantees this limit.
  */
 const ENDS_MS = 1_000;
 
@@ -81,7 +81,7 @@ export class AccessCheck {
     this.#nodes = new NodeRights(book, revisionAt);
   }
 
-  /** A server received a message of a call. */
+  /** Records a request message received by a server. */
   requested(
     process: Process,
     path: string,
@@ -146,7 +146,7 @@ export class AccessCheck {
     }
   }
 
-  /** A call has ended on its server. */
+  /** Records that a call has ended on the server. */
   closed(call: object): void {
     this.#calls.delete(call);
   }
@@ -275,7 +275,10 @@ export class AccessCheck {
   }
 }
 
-/** Whether a token belongs to an existing user, or may be missing because authentication is off. */
+/**
+ * Returns whether the token belongs to an existing user, or is not required because authentication is
+ * disabled.
+ */
 function isKnown(state: RightsState, token: string | undefined): boolean {
   if (!state.on) return true;
   const record = token === undefined ? undefined : state.tokens.get(token);
@@ -296,7 +299,9 @@ function ofStore({ case: name, value }: { readonly case: string | undefined; rea
   return isOfStore ? ({ case: name, value } as Asked) : undefined;
 }
 
-/** The revision whose permissions apply to a response: the revision of a read, or the one before a write. */
+/**
+ * Returns the revision at which to check permissions: a read's own revision, or the revision before a write.
+ */
 function revisionOf(result: OperationResult["result"]): number | undefined {
   switch (result.case) {
     case "get":

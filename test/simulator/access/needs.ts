@@ -11,7 +11,7 @@ export interface Need {
 /** An operation on the store, as encoded in a message. */
 export type Asked = TxnOperation["operation"];
 
-/** All permissions that an operation requires, according to docs/security.md. */
+/** Returns the permissions that an operation requires, according to docs/security.md. */
 export function needsOf(asked: Asked): Need[] {
   switch (asked.case) {
     case "get":

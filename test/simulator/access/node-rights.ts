@@ -21,7 +21,7 @@ export class NodeRights {
     this.#revisionAt = revisionAt;
   }
 
-  /** The server's current permissions; undefined until its state has been observed. */
+  /** Returns the server's current permissions, or undefined if its state has not been observed yet. */
   now(process: Process, nowMs: number): RightsState | undefined {
     const revision = this.#revisionAt(process);
     if (revision === undefined) return undefined;
@@ -32,7 +32,7 @@ export class NodeRights {
     return state;
   }
 
-  /** Every version of the permissions that the server has had since `sinceMs`, including the current one. */
+  /** Returns every version of the server's permissions since `sinceMs`, including the current one. */
   since(process: Process, sinceMs: number, nowMs: number): readonly RightsState[] {
     this.now(process, nowMs);
     const known = this.#known.get(process) ?? [];

@@ -44,7 +44,7 @@ export class PermissionHistory {
     return this.#states[this.#states.length - 1] ?? nobody;
   }
 
-  /** The user to whom the token was issued; "" for an unknown token. */
+  /** Returns the user to whom the token was issued, or "" for an unknown token. */
   ownerOf(token: string): string {
     return this.#owners.get(token) ?? "";
   }
@@ -74,12 +74,12 @@ export class PermissionHistory {
     this.#states.push({ revision, on, users: tables.user, roles: tables.role, tokens: tables.token });
   }
 
-  /** The permissions at a revision. */
+  /** Returns the permissions at a revision. */
   at(revision: number): RightsState {
     return this.#states[this.#positionAt(revision)] ?? nobody;
   }
 
-  /** Every version of the permissions between two revisions. */
+  /** Returns every version of the permissions between two revisions. */
   between(from: number, to: number): readonly RightsState[] {
     return this.#states.slice(this.#positionAt(from), this.#positionAt(to) + 1);
   }

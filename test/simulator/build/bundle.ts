@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { type Plugin, rolldown } from "rolldown";
 import type { Mutation } from "../mutations/mutation.js";
 
-/** The root of the checkout, from this file or its compiled copy. */
+/** The checkout's root directory. Works from both this file and its compiled copy. */
 export const root = findRoot();
 
 function findRoot(): string {
@@ -36,7 +36,7 @@ const replacedFiles: ReadonlyMap<string, string> = new Map([
   version,
 ]);
 
-/** Workspaces, resolved to their source. */
+/** Maps each workspace to its source path. */
 const workspaces: ReadonlyMap<string, string> = new Map([
   ["@quorate/proto", join(root, "proto/src/index.ts")],
   ["@quorate/proto/etcd", join(root, "proto/src/etcd.ts")],
@@ -128,7 +128,10 @@ export function applyEdits(mutation: Mutation, file: string, source: string): st
   return code;
 }
 
-/** Calls `work` with a folder for bundles inside the checkout, so that they can import packages. */
+/**
+ * Calls `work` with a folder for bundles. The folder is inside the checkout, so that bundles can import its
+ * packages.
+ */
 export async function withBundleFolder<Result>(work: (folder: string) => Promise<Result>): Promise<Result> {
   const parent = join(root, "test", "dist");
   await mkdir(parent, { recursive: true });
@@ -141,8 +144,8 @@ export async function withBundleFolder<Result>(work: (folder: string) => Promise
 }
 
 /**
- * Bundles the simulation, mutated if asked to, as one module in `folder`, and returns its path. It contains
- * the real source of servers and clients, with time, randomness, network and disk replaced.
+ * Bundles the simulation into one module in `folder`, with an optional mutation, and returns its path. The
+ * bundle contains the real server and client code, with simulated time, randomness, network and disk.
  */
 export async function bundleSimulation(folder: string, mutation?: Mutation): Promise<string> {
   const bundle = await rolldown({
@@ -167,7 +170,7 @@ export async function bundleSimulation(folder: string, mutation?: Mutation): Pro
   return file;
 }
 
-/** A short hash of a bundle's code. Runs with the same hash can be combined, even across machines. */
+/** Returns a short hash of a bundle's code. Runs with the same hash can be combined, even across machines. */
 export async function nameOfCode(bundle: string): Promise<string> {
   const text = await readFile(bundle, "utf8");
   const code = text.slice(0, text.lastIndexOf("//# sourceMappingURL="));

@@ -30,20 +30,20 @@ export interface ClientSummary {
   readonly operationsUnknown: number;
   readonly watches: number;
   readonly watchEvents: number;
-  /** Events synthesized in place of compacted changes. */
+  /** Number of events synthesized to replace compacted changes. */
   readonly watchEventsSynthesized: number;
   readonly watchMarks: number;
   /** How often caches and configurations were checked. */
   readonly copiesSeen: number;
   readonly locksGranted: number;
-  /** Locks and leaderships granted to etcd clients. */
+  /** Number of locks and leaderships granted to etcd clients. */
   readonly etcdGranted: number;
   /** Number of lock waits that failed with FENCED because their queue entries were deleted. */
   readonly lockWaitsFenced: number;
   /** How often the SDK confirmed to a lock holder that it was still the owner. */
   readonly stillOwned: number;
   readonly sharedGranted: number;
-  /** Service instances that re-registered after losing their registration unintentionally. */
+  /** Number of service instances that re-registered after losing their registration unintentionally. */
   readonly instancesRestored: number;
   /** Number of read-modify-write transactions. */
   readonly transactions: number;
@@ -57,7 +57,7 @@ export interface ClientSummary {
   readonly idsTaken: number;
   readonly proclamations: number;
   readonly sessionsExpired: number;
-  /** Undefined before the end of the run. */
+  /** Result of the linearizability check. Undefined until the run ends. */
   readonly linearizability: LinearizabilitySummary | undefined;
   /** Number of keys checked for linearizability, and of those for which the search hit its step limit. */
   readonly paths: number;
@@ -70,7 +70,7 @@ export interface ClientBounds {
   readonly watchServedMsMax: number;
 }
 
-/** The invariants as seen by clients: operations, watches, leases, locks and sessions. */
+/** Checks the client-visible invariants of operations, watches, leases, locks and sessions. */
 export class ClientChecks {
   readonly #history: ReferenceHistory;
   readonly #leases: LeaseTimes;

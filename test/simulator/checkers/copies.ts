@@ -139,7 +139,7 @@ export class Copies {
   }
 }
 
-/** The value that a reader parses from a document; undefined for an invalid one. */
+/** Parses a document as a reader would. Returns undefined if it is invalid. */
 function numberOf(text: string): number | undefined {
   const value = Number(text);
   return Number.isNaN(value) ? undefined : value;

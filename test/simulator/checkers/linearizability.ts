@@ -25,8 +25,9 @@ export interface LinearizabilitySummary {
 }
 
 /**
- * LIN by search: checks that the operations on each path have a legal order, using only the clients' requests
- * and responses. It relies on neither revisions nor the reference history, so it cross-checks both.
+ * Checks linearizability (LIN) by searching for a valid order of the operations on each path, using only
+ * client requests and responses. It relies on neither revisions nor the reference history, so it cross-checks
+ * both.
  */
 export function checkLinearizability(
   records: Iterable<OperationRecord>,

@@ -2,13 +2,13 @@ import type { Answer, Call, ClientEvent } from "../observation.js";
 
 type OperationEvent = Extract<ClientEvent, { operation: number }>;
 
-/** How an operation ended; one still pending at the end of a run is unknown. */
+/** The outcome of an operation. It is unknown if the operation is still pending when the run ends. */
 export type Ending =
   | { readonly kind: "unknown" }
   | { readonly kind: "failed"; readonly code: string }
   | { readonly kind: "ok"; readonly answer: Answer; readonly at: number };
 
-/** An operation of a client. */
+/** A recorded client operation. */
 export interface OperationRecord {
   readonly id: number;
   readonly client: string;
@@ -25,12 +25,12 @@ export class OperationLog {
   readonly #records = new Map<number, OperationRecord>();
   #position = 0;
 
-  /** All operations, in invocation order. */
+  /** Returns all operations in invocation order. */
   all(): Iterable<OperationRecord> {
     return this.#records.values();
   }
 
-  /** Number of operations with the given outcome. */
+  /** Counts the operations with the given outcome. */
   count(kind: Ending["kind"]): number {
     let count = 0;
     for (const { ending } of this.#records.values()) if (ending.kind === kind) count += 1;
@@ -38,9 +38,8 @@ export class OperationLog {
   }
 
   /**
-   * Records an event and returns its operation. `revision` is that of the newest state of any node.
-   * @throws Error when no operation matches the event: a defect of the simulation, not of the code under
-   * test.
+   * Records an event and returns its operation. `revision` is the highest revision on any node.
+   * @throws Error if no operation matches the event, which indicates a simulator bug.
    */
   event(event: OperationEvent, revision: number): OperationRecord {
     this.#position += 1;

@@ -197,8 +197,8 @@ export class RevisionOrder {
   }
 
   /**
-   * A write of `path` was acknowledged with a revision: that change must exist, and belong to this operation
-   * alone.
+   * Checks that an acknowledged write of `path` matches a change at its revision, and that no other operation
+   * matches that change.
    */
   #claim(record: OperationRecord, path: string, revision: number): Change {
     const change = this.#history.changeAt(path, revision);

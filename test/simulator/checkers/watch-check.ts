@@ -230,7 +230,10 @@ export class WatchCheck {
     return { kind: "changes", position: this.#history.positionOf(reached + 1), reached };
   }
 
-  /** The position of a started watch. If its start is unknown, assumes the latest possible one, `upTo`. */
+  /**
+   * Returns the position of a started watch. If its start revision is unknown, assumes the latest possible
+   * one, `upTo`.
+   */
   #started(upTo: number, what: string): Changes {
     const stage = this.#stage;
     switch (stage.kind) {

@@ -28,7 +28,7 @@ class RelistRun extends WatchRun {
     return { ...this.change("/w/d", 7), kind, path, entry, revision, synthesized: true };
   }
 
-  /** The events that the watch missed after revision 3. */
+  /** Returns the events that the watch missed after revision 3. */
   missed(): WatchEventSeen[] {
     return [
       this.synthesized("put", "/w/d"),

@@ -185,7 +185,7 @@ export class RelistCheck {
   }
 }
 
-/** The last delivery for a key, as of `upTo` or earlier. */
+/** Returns the last event delivered for a key at or before `upTo`. */
 function lastOf({ delivered }: Begun, path: string, upTo = Number.POSITIVE_INFINITY): Delivery | undefined {
   return delivered.get(path)?.findLast(({ at }) => at <= upTo);
 }

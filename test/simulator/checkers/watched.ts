@@ -5,7 +5,7 @@ import type { ClientEvent, WatchEventSeen } from "../observation.js";
 
 export type Opened = Extract<ClientEvent, { kind: "watchOpened" }>;
 
-/** The part of the history that one watch is to deliver. */
+/** The part of the history that one watch must deliver. */
 export class Watched {
   readonly opened: Opened;
   readonly history: ReferenceHistory;
@@ -30,12 +30,12 @@ export class Watched {
     return this.opened.initial && this.wants("put");
   }
 
-  /** Every watched key that ever existed. */
+  /** Yields every watched key that ever existed. */
   *keys(): Generator<string> {
     for (const key of this.history.keys()) if (this.matches(key)) yield key;
   }
 
-  /** The first change to deliver at this position of the history or later. */
+  /** Returns the first change that the watch must deliver at or after `position` in the history. */
   nextFrom(position: number): { readonly change: Change; readonly position: number } | undefined {
     const { changes } = this.history;
     // Filter by revision too, because a future start revision has no position in the history yet.

@@ -10,8 +10,8 @@ interface Written {
 }
 
 /**
- * LIN: a write reported as not applied never takes effect. EO: no value and no tag is written twice. Both
- * rely on each value being written by one operation only.
+ * Checks that a write reported as not applied never takes effect (LIN), and that no value or tag is written
+ * twice (EO). Both checks assume that every operation writes a unique value.
  */
 export function checkWrittenValues(records: Iterable<OperationRecord>, history: ReferenceHistory): void {
   const counts = new Map<string, number>();

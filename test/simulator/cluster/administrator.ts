@@ -8,7 +8,7 @@ import type { World } from "../world/world.js";
 import type { SimulatedCluster } from "./cluster.js";
 import { clientAddress, nextPeerPort, peerAddress, type SimulatedNode } from "./simulated-node.js";
 
-/** Minimum number of voters for a removal, and maximum for an addition. */
+/** Random membership changes keep the cluster size within these bounds. */
 const VOTERS_MIN = 3;
 const VOTERS_MAX = 5;
 /**
@@ -117,7 +117,7 @@ export class Administrator implements Administration {
     return !this.busy && this.#transfer(undefined);
   }
 
-  /** Lets current tasks finish; starts nothing new. */
+  /** Stops starting new tasks and lets current ones finish. */
   heal(): void {
     this.#healed = true;
   }
@@ -184,8 +184,7 @@ export class Administrator implements Administration {
       abandoned: () => node.leaving || node.retired,
       moved: () => {
         node.peerPort = port;
-        // The restart comes later; by then, the node may already have been restarted on its new port by
-        // chance.
+        // By the time this restart runs, another fault may already have restarted the node on its new port.
         this.#restarts++;
         this.#world.after(this.#random.between(0, RESTART_MAX_MS), undefined, "move", () => {
           this.#restarts--;

@@ -49,10 +49,10 @@ const PLACEMENT_SALT = 8;
  * calls.
  */
 const STOP_MAX_MS = 10_000;
-/** Election timeouts within which a leader confirms a renewal or fails it. */
+/** Maximum time for a leader to confirm or fail a lease renewal, in election timeouts. */
 const RENEWAL_TIMEOUTS = 2;
 
-/** The servers: started, killed and restarted, each with its own disk. */
+/** Starts, kills and restarts the simulated servers, each of which has its own disk. */
 export class SimulatedCluster {
   readonly nodes = new Map<string, SimulatedNode>();
   readonly #world: World;
@@ -60,7 +60,7 @@ export class SimulatedCluster {
   readonly #random: Random;
   readonly #options: SimulationOptions;
   readonly #observer: Observer;
-  /** Called with errors that no fault explains. */
+  /** Called with errors that were not caused by an injected fault. */
   readonly #failed: (error: unknown) => void;
   /** Called once, for the next node that becomes leader. */
   onNextLeader: ((node: SimulatedNode) => void) | undefined;
@@ -220,7 +220,7 @@ export class SimulatedCluster {
     });
   }
 
-  /** Creates a process with a disk; `ended` is called when it ends by itself. */
+  /** Creates a process with a disk. `ended` is called if the process exits on its own. */
   #processOn(host: string, disk: SimulatedDisk, ended: (error: unknown) => void): Process {
     this.boots++;
     this.#network.powerBack(host);
@@ -246,7 +246,7 @@ export class SimulatedCluster {
     if (!process.alive) return;
     this.#world.trace.note(this.#world.nowMs, node.name, "ends", () => String(error));
     if (node.damaged || isRemoval(node, error)) {
-      // As intended: a node that lost its data or was removed must not take part again under the same id.
+      // This exit is expected: a node that lost its data or was removed must not rejoin with the same ID.
       this.kill(node, false);
       return;
     }
@@ -299,7 +299,10 @@ export class SimulatedCluster {
     });
   }
 
-  /** Kills the process, like SIGKILL, or with `power` the whole machine, whose unsynced writes are lost. */
+  /**
+   * Kills the process, like SIGKILL. With `power`, simulates a power failure, which also loses unsynced
+   * writes.
+   */
   kill(node: SimulatedNode, power: boolean): void {
     const { process } = node;
     if (process === undefined || !process.alive) return;
@@ -310,7 +313,7 @@ export class SimulatedCluster {
     if (id !== undefined) this.#observer.died(id, power, this.#world.nowMs);
   }
 
-  /** All nodes lose power at the same moment, and restart. */
+  /** Cuts power to all nodes at once and restarts them. */
   powerCycle(): void {
     const { live } = this;
     for (const node of live) this.kill(node, true);
@@ -342,8 +345,8 @@ export class SimulatedCluster {
   }
 
   /**
-   * Stops a node in an orderly way, and restarts it later. It is killed if that takes too long, or when
-   * `endStops` is called.
+   * Stops a node gracefully and restarts it later. Kills it if the shutdown times out or `endStops` is
+   * called.
    */
   stopForAWhile(node: SimulatedNode, downMs: number): void {
     const { process, server } = node;
@@ -359,7 +362,7 @@ export class SimulatedCluster {
     this.#world.after(STOP_MAX_MS, undefined, "stops too slowly", over);
   }
 
-  /** Kills processes that were told to stop and still run. */
+  /** Kills processes that are still shutting down. */
   endStops(): void {
     for (const over of [...this.#stops.values()]) over();
   }
@@ -396,7 +399,7 @@ export class SimulatedCluster {
     );
   }
 
-  /** A short description of every node. */
+  /** Returns a short description of every node. */
   describe(): string {
     return describeNodes([...this.nodes.values()]);
   }

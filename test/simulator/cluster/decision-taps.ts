@@ -8,7 +8,7 @@ import type { Process } from "../world/process.js";
 import { currentProcess, currentWorld } from "../world/world.js";
 import { Knowledge } from "./knowledge.js";
 
-/** The dependencies of the checks on servers' automatic decisions. */
+/** Dependencies for checking the decisions that servers make automatically. */
 export interface DecisionChecker {
   readonly decisions: Decisions;
   /** Whether any node in the current process's cluster still has the data of member `id`. */

@@ -1,6 +1,6 @@
 import type { SimulatedNode } from "./simulated-node.js";
 
-/** A short description of every node. */
+/** Returns a short description of every node. */
 export function describeNodes(nodes: readonly SimulatedNode[]): string {
   const nameOf = (id: number): string => nodes.find((node) => node.id === id)?.name ?? String(id);
   return nodes

@@ -12,11 +12,11 @@ import { Unexpected } from "./unexpected.js";
 /** What DirectoryCopies needs to start processes. */
 export interface DirectoryCopiesParts {
   readonly world: World;
-  /** Creates a process with a disk; `ended` is called when it ends by itself. */
+  /** Creates a process with a disk. `ended` is called if the process exits on its own. */
   readonly processOn: (host: string, disk: SimulatedDisk, ended: (error: unknown) => void) => Process;
-  /** The options for starting a node on a host. */
+  /** Returns the options for starting a node on a host. */
   readonly serverOptions: (node: SimulatedNode, host: string) => ServerOptions;
-  /** Called with errors that no fault explains. */
+  /** Called with errors that were not caused by an injected fault. */
   readonly failed: (error: unknown) => void;
 }
 

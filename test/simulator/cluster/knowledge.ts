@@ -35,7 +35,10 @@ export class Knowledge {
     return this.#low.get(id);
   }
 
-  /** Milliseconds since a member last responded to this leader, or since the election if it never has. */
+  /**
+   * Returns the milliseconds since a member last responded to this leader, or since the election if it never
+   * has.
+   */
   silentForMs(id: number, nowMs: number): number {
     return nowMs - (this.#heardMs.get(id) ?? this.#ledSinceMs);
   }

@@ -19,7 +19,7 @@ const nodes = new WeakMap<Process, Node>();
 /** Called when a leader's process receives a message from a member. */
 let heard: (from: number, process: Process) => void = () => undefined;
 
-/** The node in a server's process, once it takes part in its cluster. */
+/** Returns the Node in a server process, or undefined until it has joined its cluster. */
 export function nodeOf(process: Process): Node | undefined {
   return nodes.get(process);
 }
@@ -47,7 +47,7 @@ PeerCalls.prototype.receive = function (this: PeerCalls, from, messages): void {
  */
 export class LeaderContactCheck {
   readonly #silentMsMax: number;
-  /** When each member was last heard by a leader, was the leader itself, or was unable to run. */
+  /** The last time each member reached a leader, was the leader itself, or was unable to run. */
   readonly #since = new Map<number, number>();
   /** How often a node without leader contact was required to cancel its watches. Used to measure coverage. */
   unheard = 0;

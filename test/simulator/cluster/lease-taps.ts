@@ -7,7 +7,7 @@ import { currentProcess, currentWorld } from "../world/world.js";
 /** The renewals of one lease that are in flight on a process. */
 interface InFlight {
   count: number;
-  /** Since when at least one renewal has been in flight, in local milliseconds. */
+  /** Local time, in milliseconds, since which at least one renewal has been in flight. */
   readonly sinceMs: number;
 }
 
@@ -44,7 +44,7 @@ class Renewals {
     this.#passedOn.delete(request);
   }
 
-  /** Milliseconds for which a renewal of the lease has been pending; undefined for none. */
+  /** Returns how many milliseconds a renewal of the lease has been pending, or undefined if none is. */
   forMs(id: number, nowMs: number): number | undefined {
     const known = this.#underWay.get(id);
     return known === undefined ? undefined : nowMs - known.sinceMs;

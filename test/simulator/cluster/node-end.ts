@@ -3,7 +3,7 @@ import { InvariantViolation } from "../../../server/src/raft/index.js";
 import { DiskFailure, SimulatedCrash } from "../disk/disk-faults.js";
 import type { SimulatedNode } from "./simulated-node.js";
 
-/** Whether the node stopped at data that only a newer version can read, or was too old to join. */
+/** Returns whether the node exited because it found data from a newer version, or was too old to join. */
 export function isTooNew(error: unknown): boolean {
   return error instanceof UnknownFormat || String(error).includes("too old for this cluster");
 }

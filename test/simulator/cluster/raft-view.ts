@@ -5,7 +5,7 @@ import type { Process } from "../world/process.js";
 import { currentProcess } from "../world/world.js";
 
 const cores = new WeakMap<Process, RaftCore>();
-/** Number of pre-vote rounds started by each Raft. */
+/** Number of pre-vote rounds started by each Raft core. */
 const campaigns = new WeakMap<RaftCore, number>();
 const { resetElectionTimer, becomePreCandidate } = RaftCore.prototype;
 
@@ -20,12 +20,12 @@ RaftCore.prototype.becomePreCandidate = function (this: RaftCore): void {
   becomePreCandidate.call(this);
 };
 
-/** The Raft of a server's process; undefined before it exists. */
+/** Returns the Raft core of a server process, or undefined if it has not been created yet. */
 export function coreOf(process: Process): RaftCore | undefined {
   return cores.get(process);
 }
 
-/** A live view of a node's Raft, for the observer. */
+/** A live view of a node's Raft state, for the observer. */
 export class RaftView implements NodeView {
   readonly name: string;
   readonly boot: number;
@@ -109,7 +109,7 @@ export class RaftView implements NodeView {
     return configurationIndex <= this.lastIndex && this.entryAt(configurationIndex)?.kind === "configuration";
   }
 
-  /** The entry at an index within the log. */
+  /** Returns the log entry at `index`. */
   entryAt(index: number): LogEntry | undefined {
     return this.#core.log.entries(index, index, 1)[0];
   }

@@ -52,7 +52,8 @@ export class Reach {
   }
 
   /**
-   * Since when a running node has had no path to a majority, in either direction; undefined while it has one.
+   * Returns the time at which a running node lost its path to a majority, in either direction, or undefined
+   * if it has one.
    */
   cutOffSince(node: SimulatedNode): number | undefined {
     const { process } = node;
@@ -64,7 +65,7 @@ export class Reach {
     return this.#since(this.#cutOff, node.name, isCutOff ? `${node.name} ${node.boots}` : undefined);
   }
 
-  /** Since when a client has been unable to reach any node that has a path to a majority. */
+  /** Returns the time since which a client has been unable to reach any node with a path to a majority. */
   lostSince(client: Process): number | undefined {
     const direct = this.#cluster.live.filter(({ name }) => this.#touches(client.host, name));
     const isLost =

@@ -6,11 +6,11 @@ import { currentProcess } from "../world/world.js";
 
 /** Callbacks for the steps of a linearizable read, with the process in which each happens. */
 export interface ReadListener {
-  /** A node asks Raft for a read index. */
+  /** Called when a node requests a read index from Raft. */
   began(process: Process, context: number): void;
   /** Called when a leader confirms the read index for request `context` of node `nodeId`. */
   confirmed(process: Process, nodeId: number, context: number, index: number): void;
-  /** A client asks a node for a read. Returns a function to call when it is served. */
+  /** Called when a node receives a client's read. Returns a function to call once the read is served. */
   collected(process: Process): () => void;
 }
 

@@ -7,7 +7,7 @@ import type { SimulatedNode } from "./simulated-node.js";
  * fault tolerance does not decrease.
  */
 export class RemovalCheck {
-  /** The newest configuration that a leader has committed. */
+  /** Log index of the newest configuration that a leader has committed. */
   #index = 0;
   #voters: readonly number[] = [];
 

@@ -23,7 +23,7 @@ const SLACK = 1.25;
 export class ReplicationCheck {
   readonly #network: Network;
   readonly #stuckMsMax: number;
-  /** Since when each follower has been stuck, by leader, term, follower and match index. */
+  /** The time at which each follower became stuck, keyed by leader, term, follower and match index. */
   #since = new Map<string, number>();
   /** Number of checks that found a follower reporting stalled replication. Used to measure coverage. */
   stalled = 0;

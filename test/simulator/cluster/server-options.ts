@@ -21,7 +21,7 @@ import {
  */
 const DISK_SPACE_MIN_BYTES = 1_000_000;
 
-/** The options for a node's process on a host; `endpoints` are the current client endpoints of the nodes. */
+/** Builds the options for a node's process on a host. `endpoints` are the nodes' current client endpoints. */
 export function serverOptions(
   node: SimulatedNode,
   host: string,
@@ -70,7 +70,7 @@ export function serverOptions(
   };
 }
 
-/** A server's logger, which writes to the trace. */
+/** Creates a server logger that writes to the trace. */
 export function loggerOf(world: World, process: Process): Logger {
   return pino(
     { level: "info", timestamp: false, base: null, messageKey: "said" },

@@ -11,12 +11,12 @@ export interface SimulatedNode {
   readonly name: string;
   readonly disk: SimulatedDisk;
   readonly logEntriesKept: number;
-  /** Its configured zone and leader priority. */
+  /** The node's configured zone and leader priority. */
   readonly zone: string;
   readonly leaderPriority: number;
-  /** The initial cluster it was given; empty for a node that joins. */
+  /** The configured initial members. Empty for a node that joins an existing cluster. */
   readonly initialCluster: ServerOptions["initialCluster"];
-  /** Whether it is started as a node that joins. */
+  /** Whether the node is started in join mode. */
   joins: boolean;
   /** The peer port for the node's next start. Changing it does not update `initialCluster` on any node. */
   peerPort: number;
@@ -26,7 +26,7 @@ export interface SimulatedNode {
   server: RunningServer | undefined;
   view: RaftView | undefined;
   boots: number;
-  /** Its member id, once known. */
+  /** The member ID, once known. */
   id: number | undefined;
   /** Whether the node is permanently stopped, because it was removed or lost its disk. */
   retired: boolean;
@@ -34,7 +34,7 @@ export interface SimulatedNode {
   leaving: boolean;
   /** Whether the node's data were destroyed, in which case it must refuse to start. */
   damaged: boolean;
-  /** Whether a supervisor restarts it when it ends by itself. */
+  /** Whether a supervisor restarts the node when it exits on its own. */
   supervised: boolean;
 }
 

@@ -24,7 +24,7 @@ StateMachine.restore = (...given): StateMachine => {
 
 const revisions = new WeakMap<Process, number>();
 
-/** The revision of a server's state; undefined before it has applied or received anything. */
+/** Returns the revision of a server's state, or undefined if it has not applied or received anything yet. */
 export function revisionAt(process: Process): number | undefined {
   return revisions.get(process);
 }

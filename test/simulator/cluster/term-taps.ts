@@ -8,8 +8,8 @@ type TermListener = (process: Process, term: number) => void;
 let told: TermListener = () => undefined;
 
 /**
- * From now on, reports the sender's current term for each message, right after a server's Raft has processed
- * it.
+ * Registers a listener that receives the sender's current term right after a server's Raft core processes
+ * each message.
  */
 export function observeTerms(then: TermListener): void {
   told = then;
@@ -23,8 +23,8 @@ Raft.prototype.step = function (this: Raft, from, message): void {
 };
 
 /**
- * Undefined for reads, which have no term, and for votes: a candidate may be ignored, and a pre-vote is for a
- * future term.
+ * Returns the sender's term. Returns undefined for reads, which have no term, and for votes, because a
+ * candidate may be ignored and a pre-vote carries a future term.
  */
 function termOfSender(message: Message): number | undefined {
   switch (message.kind) {

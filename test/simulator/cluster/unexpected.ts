@@ -1,9 +1,8 @@
-/** A process ended for a reason that no fault explains. */
+/** Thrown when a process exits for a reason other than an injected fault. */
 export class Unexpected extends Error {
   override readonly name = "Unexpected";
   /**
-   * ASSERT when the code itself found an invariant violated; LIVE when a voter stopped at data it cannot
-   * read.
+   * ASSERT if the server's own invariant check failed. LIVE if a voter exited on data that it cannot read.
    */
   readonly kind: "ASSERT" | "LIVE" | "UNEXPECTED";
 

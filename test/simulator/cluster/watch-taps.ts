@@ -13,7 +13,7 @@ export function captureWatches(): void {
   };
 }
 
-/** How many watches that require a leader a server's process is serving. */
+/** Returns the number of open watches on a server process that require a leader. */
 export function watchesAt(process: Process): number {
   return hubs.get(process)?.leaderBoundCount ?? 0;
 }

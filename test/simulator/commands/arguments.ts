@@ -3,13 +3,13 @@ export const EXIT_CODES = {
   ok: 0,
   /** An invariant was violated or, when testing mutations, one was not caught. */
   violated: 1,
-  /** Too little happened for the run to prove anything. */
+  /** The run did not reach the minimum activity counts, so it is inconclusive. */
   missedFloors: 2,
   /** The arguments are invalid, or the simulation itself failed. */
   unusable: 3,
 } as const;
 
-/** Returns a check that each of these options, if given, is a whole number and not below its minimum. */
+/** Returns a validator that requires each given option to be an integer no lower than its minimum. */
 export function wholeNumbers(
   least: Readonly<Record<string, number>>,
 ): (given: Readonly<Record<string, unknown>>) => true {
@@ -23,7 +23,7 @@ export function wholeNumbers(
   };
 }
 
-/** Ends the command when its arguments are invalid, or when it fails for any reason other than a finding. */
+/** Exits on invalid arguments, or on any error other than an invariant violation. */
 export function fail(message: string | undefined, error?: Error): never {
   console.error(error?.message ?? message);
   console.error("--help says what can be given");

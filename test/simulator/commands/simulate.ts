@@ -139,7 +139,7 @@ function isProduct(file: string): boolean {
   return file.startsWith("server/src/") || file.startsWith("sdk/src/");
 }
 
-/** Returns the exit code. */
+/** Runs the simulations and returns the exit code. */
 async function simulate(folder: string): Promise<number> {
   // Create the file now, so that an invalid path fails before a long run.
   if (given.hashes !== undefined) writeFileSync(given.hashes, "");

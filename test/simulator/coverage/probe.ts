@@ -2,7 +2,7 @@ import { type Profiler, Session } from "node:inspector";
 import { pathToFileURL } from "node:url";
 import { type MessagePort, parentPort, workerData } from "node:worker_threads";
 
-/** Arguments of a thread that reports which code it ran. */
+/** Arguments for a worker thread that collects code coverage. */
 export interface Probed {
   readonly bundle: string;
   /** Whether to collect block coverage. Function coverage alone has negligible overhead. */

@@ -8,8 +8,8 @@ import type { Probed, RanFunctions } from "./probe.js";
 const probe = join(root, "test", "dist", "simulator", "coverage", "probe.js");
 
 /**
- * A thread that runs a bundle and can report which of its code ran; with `detailed`, each line, which makes
- * it slower.
+ * A worker thread that runs a bundle and collects coverage. `detailed` enables line coverage, which is
+ * slower.
  */
 export class ProbedWorker extends Worker {
   readonly #port: MessagePort;
@@ -21,7 +21,7 @@ export class ProbedWorker extends Worker {
     this.#port = port1;
   }
 
-  /** The code that has run since the start. To be called once. */
+  /** Returns the coverage since the thread started. Call it only once. */
   async ran(): Promise<RanFunctions> {
     const answered = once(this.#port, "message");
     this.#port.postMessage("ran");

@@ -11,11 +11,11 @@ interface WrittenFunction {
   reached: boolean;
 }
 
-/** The code of one file that was reached. */
+/** Coverage of one source file. */
 interface FileReach {
   /** The file's functions, keyed by source position. */
   readonly functions: Map<string, WrittenFunction>;
-  /** Lines with code, counted from 1, and whether any of it ran. */
+  /** Maps the 1-based number of each code line to whether any part of it ran. */
   readonly lines: Map<number, boolean>;
 }
 
@@ -27,7 +27,7 @@ interface Origin {
 
 const MAP = "//# sourceMappingURL=data:application/json;charset=utf-8;base64,";
 
-/** The functions and lines of a bundle's sources that ran in any of the threads. */
+/** Function and line coverage of a bundle's sources, merged across threads. */
 export class ReachedCode {
   readonly #bundle: string;
   readonly #root: string;
@@ -109,7 +109,7 @@ export class ReachedCode {
     return known;
   }
 
-  /** The last line of the bundle that begins at or before an offset. */
+  /** Returns the bundle line that contains `offset`. */
   #lineAt(offset: number): number {
     let [low, high] = [0, this.#lineStarts.length];
     while (high - low > 1) {
@@ -129,7 +129,7 @@ export class ReachedCode {
   }
 
   /**
-   * The outermost named functions that never ran, by file. Files in which nothing ran are omitted, since they
+   * Lists the outermost named functions that never ran, by file. Omits files in which nothing ran, since they
    * are not simulated.
    */
   unusedFunctions(): string[] {
@@ -143,7 +143,7 @@ export class ReachedCode {
       });
   }
 
-  /** The totals, then the unreached code by file. */
+  /** Formats the coverage totals, followed by each file's uncovered code. */
   text(): string {
     const files = [...this.#files].sort(([a], [b]) => (a < b ? -1 : 1));
     const functions = files.flatMap(([, each]) => [...each.functions.values()]);
@@ -173,7 +173,7 @@ function missedIn(file: string, { functions, lines }: FileReach): string[] {
   ];
 }
 
-/** Line numbers as ranges: "3-5, 9". */
+/** Formats line numbers as ranges, such as "3-5, 9". */
 function spans(numbers: readonly number[]): string {
   const found: [first: number, last: number][] = [];
   for (const each of numbers) {

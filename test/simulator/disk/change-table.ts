@@ -59,7 +59,7 @@ export class ChangeTable {
     }
   }
 
-  /** Every row, in order. */
+  /** Yields every row in order. */
   *all(): Generator<Change> {
     for (const row of this.#rows) if (row !== undefined) yield row;
   }

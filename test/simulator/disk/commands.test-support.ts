@@ -7,7 +7,7 @@ import {
   StateMachine,
 } from "../../../server/src/state-machine/index.js";
 
-/** A put of a short text, in the form in which the log's codec decodes it. */
+/** Builds a put of a short string, in the form that the log codec decodes to. */
 export function put(key: string, text = "", options: Partial<Put> = {}): Put {
   return {
     kind: "put",
@@ -22,12 +22,12 @@ export function put(key: string, text = "", options: Partial<Put> = {}): Put {
   };
 }
 
-/** A delete of one key. */
+/** Builds a delete of one key. */
 export function del(key: string, returnPrevious: boolean): DeleteRange {
   return { kind: "delete", key, end: undefined, subtree: false, returnPrevious };
 }
 
-/** A read of every key from `key` on. */
+/** Builds a read of all keys starting at `key`. */
 export function readFrom(key: string): Range {
   return {
     kind: "range",
@@ -41,7 +41,7 @@ export function readFrom(key: string): Range {
   };
 }
 
-/** True when a key was written more than `version` times since it was created. */
+/** Builds a comparison that holds if the key's version is greater than `version`. */
 export function isNewerThan(key: string, version: number): Compare {
   return {
     key,
@@ -52,7 +52,7 @@ export function isNewerThan(key: string, version: number): Compare {
   };
 }
 
-/** A state machine without storage. */
+/** Creates a state machine without storage. */
 export function newMachine(): StateMachine {
   return new StateMachine({ change: () => undefined });
 }

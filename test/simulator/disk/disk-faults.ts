@@ -2,11 +2,11 @@
 export interface DiskFaults {
   /** The process dies before the write has any effect. */
   readonly crashBefore: number;
-  /** The process dies when the write is visible but not synced: the next power failure may undo it. */
+  /** The process dies after the write is visible but before it is synced, so a power failure may undo it. */
   readonly crashUnsynced: number;
-  /** The process dies when the write is durable, before it is acknowledged. */
+  /** The process dies after the write is durable but before it is acknowledged. */
   readonly crashAfter: number;
-  /** The sync reports an error. Whether the write took effect, and durably, is random. */
+  /** The sync fails. Whether the write is applied, and whether it is durable, is chosen at random. */
   readonly syncError: number;
   /** The disk becomes full, and stays so for a few writes. */
   readonly full: number;
@@ -21,7 +21,10 @@ export interface DiskFaults {
    * Maximum time to copy the state database, in milliseconds. With 0, a copy takes two event-loop iterations.
    */
   readonly copyMsMax: number;
-  /** The disk reports writes as synced that are not. No software survives this on a majority of nodes. */
+  /**
+   * The disk acknowledges syncs without making writes durable. No system can tolerate this on a majority of
+   * nodes.
+   */
   readonly liesAboutSync: boolean;
 }
 
@@ -46,7 +49,7 @@ export const noFaults: DiskFaults = {
  */
 const FULL_WRITES_MAX = 12;
 
-/** The process died at a crash point, or is already dead and must not do anything more. */
+/** Thrown when a process hits a crash point, or tries to act after it has died. */
 export class SimulatedCrash extends Error {
   override readonly name = "SimulatedCrash";
 }
@@ -147,25 +150,25 @@ export class FaultSource {
   }
 
   /**
-   * How many of `count` unsynced operations survive a power failure: a prefix, since they reach the disk in
-   * order.
+   * Returns how many of `count` unsynced operations survive a power failure. They reach the disk in order, so
+   * the survivors are a prefix.
    */
   survivors(count: number): number {
     return Math.floor(this.#random() * (count + 1));
   }
 
-  /** Duration of a sync, in milliseconds. */
+  /** Returns the duration of a sync, in milliseconds. */
   syncMs(): number {
     const { slow, slowMsMin, slowMsMax } = this.#faults;
     return this.#happens(slow) ? slowMsMin + this.#random() * (slowMsMax - slowMsMin) : 0;
   }
 
-  /** Duration of a copy of the state, in milliseconds. */
+  /** Returns the time needed to copy the state, in milliseconds. */
   copyMs(): number {
     return this.#faults.copyMsMax === 0 ? 0 : this.#random() * this.#faults.copyMsMax;
   }
 
-  /** Total duration of the writes since the last call, in milliseconds. */
+  /** Returns the total duration of the writes since the last call, in milliseconds. */
   takeLatencyMs(): number {
     const latencyMs = this.#latencyMs;
     this.#latencyMs = 0;

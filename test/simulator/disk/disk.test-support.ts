@@ -9,7 +9,7 @@ export const ROOT = "/simulated/n1";
 export const LOG = `${ROOT}/log`;
 export const STATE = `${ROOT}/state.db`;
 
-/** A disk with a process, which becomes the current one. */
+/** Creates a disk and a process for it, and makes that process current. */
 export function startDisk(seed: number, options: Partial<DiskOptions> = {}): SimulatedDisk {
   const disk = new SimulatedDisk({ root: ROOT, random: new Random(seed).next, ...options });
   disk.boot();
@@ -37,14 +37,14 @@ export function withoutSync(disk: SimulatedDisk, work: () => void): void {
   }
 }
 
-/** The machine loses power, and its process restarts. */
+/** Simulates a power failure and restarts the process. */
 export function failPower(disk: SimulatedDisk): void {
   disk.crash({ power: true });
   disk.boot();
 }
 
 /**
- * Replaces a file with a text, as the server does; `synced` says whether the bytes are synced before the
+ * Replaces a file's contents the way the server does. `synced` controls whether the data is synced before the
  * rename.
  */
 export function replaceFile(file: string, text: string, synced = true): void {

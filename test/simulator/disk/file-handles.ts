@@ -4,8 +4,8 @@ import { writeFileSync } from "./file-system.js";
 import { OpenFile, type OpenFlags } from "./open-file.js";
 import { currentDisk, turn } from "./simulated-disk.js";
 
-// Replaces node:fs/promises: the part that the server uses, on the current process's disk. Every call takes
-// effect in a later turn of the event loop, like the real ones.
+// Implements the subset of node:fs/promises that the server uses, on the current process's simulated disk. As
+// in Node, every call takes effect in a later event-loop iteration.
 
 /** A file that a process has open. */
 export class FileHandle {
@@ -74,7 +74,7 @@ export class FileHandle {
   }
 }
 
-/** Opens a file of the current process. */
+/** Opens a file on the current process's disk. */
 export async function open(path: string, flags: OpenFlags = "r", _mode?: number): Promise<FileHandle> {
   const disk = currentDisk();
   const boot = disk.bootNumber;

@@ -5,10 +5,10 @@ import { OpenFile, type OpenFlags } from "./open-file.js";
 import { currentDisk, currentDiskIfAny, type SimulatedDisk } from "./simulated-disk.js";
 import { noSuch } from "./volume.js";
 
-// Replaces node:fs: the part that the server uses, on the current process's disk. Other files, such as the
-// server's package.json, are those of the real machine, and read-only.
+// Implements the subset of node:fs that the server uses, on the current process's simulated disk. Other
+// paths, such as the server's package.json, map read-only to the real file system.
 
-/** The real module. Not imported, since this one replaces it. */
+/** The real node:fs. An import would resolve to this replacement module. */
 const machine = process.getBuiltinModule("node:fs");
 
 type Path = string | URL;
@@ -18,7 +18,7 @@ function pathOf(path: Path): string {
   return resolve(typeof path === "string" ? path : fileURLToPath(path));
 }
 
-/** The disk that holds a path, if it is on the current process's disk; throws when that process is dead. */
+/** Returns the current process's disk if it contains `path`. Throws if the process is dead. */
 function diskOf(path: string): SimulatedDisk | undefined {
   const disk = currentDiskIfAny();
   if (disk?.holds(path) !== true) return undefined;
@@ -214,7 +214,7 @@ export function statSync(path: Path): FileStatus {
   return { size: inode?.bytes.length ?? 0, isFile: () => !directory, isDirectory: () => directory };
 }
 
-/** Free space, in blocks of one byte. */
+/** Reports free space, with a block size of one byte. */
 export function statfsSync(path: Path): { readonly bavail: number; readonly bsize: number } {
   return { bavail: ownDisk("statfs", pathOf(path)).freeBytes, bsize: 1 };
 }

@@ -15,7 +15,7 @@ type Holding =
   | { readonly kind: "bytes"; readonly file: PlainFile; readonly state: StateDatabase | undefined }
   | { readonly kind: "state"; readonly database: StateDatabase; encoded: Uint8Array | undefined };
 
-/** One file, independent of its name; it may have none. */
+/** A file's contents, independent of any directory entry. The file may be unlinked. */
 export class Inode {
   #holding: Holding = { kind: "bytes", file: new PlainFile(), state: undefined };
 
@@ -26,7 +26,7 @@ export class Inode {
     return copy;
   }
 
-  /** The content as a process reads it; valid until the next change. */
+  /** The contents visible to processes. Valid until the next modification. */
   get bytes(): Uint8Array {
     const holding = this.#holding;
     if (holding.kind === "bytes") return holding.file.bytes;
@@ -34,7 +34,7 @@ export class Inode {
     return holding.encoded;
   }
 
-  /** The file as plain bytes, about to be written to; a database is converted to its bytes. */
+  /** Returns the file as writable raw bytes. A database is first converted to its byte encoding. */
   get plain(): PlainFile {
     const holding = this.#holding;
     const file = holding.kind === "bytes" ? holding.file : new PlainFile(this.bytes);
@@ -42,7 +42,7 @@ export class Inode {
     return file;
   }
 
-  /** The bytes to be synced; undefined for a database, which syncs itself. */
+  /** The raw file to sync. Undefined for a database, which handles its own syncs. */
   get syncable(): PlainFile | undefined {
     return this.#holding.kind === "bytes" ? this.#holding.file : undefined;
   }

@@ -21,7 +21,7 @@ export class LogTap {
     this.#observer = observer;
   }
 
-  /** The bytes of one write to a log file became durable. */
+  /** Called when a write to a log file becomes durable. */
   durable(written: Uint8Array): void {
     const bytes = Buffer.from(written.buffer, written.byteOffset, written.length);
     const found = bytes.length === 0 ? undefined : lookAt(bytes, 0);
@@ -38,7 +38,7 @@ export class LogTap {
     const entries: LogEntry[] = [];
     for (const record of readRecords(body)) {
       if (record.kind === "hardState") hardState = record.hardState;
-      // Copied, since a fault may later change the bytes in the file.
+      // Copy the data, because a fault may later corrupt the file's bytes.
       if (record.kind === "entry") entries.push({ ...record.entry, data: new Uint8Array(record.entry.data) });
       if (record.kind === "cut") this.#observer.onLogCut?.(record.start);
       if (record.kind === "checkpoint" && record.isReset)

@@ -38,7 +38,7 @@ export class OpenFile {
     return this.#inode("fstat").bytes.length;
   }
 
-  /** The whole content, as a copy. */
+  /** Returns a copy of the file's contents. */
   readAll(): Buffer {
     return Buffer.from(this.#inode("read").bytes);
   }

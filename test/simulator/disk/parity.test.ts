@@ -28,7 +28,7 @@ afterEach(() => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-/** What comes out of a call: its value, or the error's type and message. */
+/** Returns a call's result, or the type and message of the error it throws. */
 function outcome<Value>(call: () => Value): Value | string {
   try {
     return call();

@@ -50,20 +50,23 @@ class Content {
   }
 }
 
-/** A file of bytes: the content that processes see, and the one that survives a power failure. */
+/**
+ * A regular file. Tracks both the contents visible to processes and the contents that survive a power
+ * failure.
+ */
 export class PlainFile {
   readonly #visible: Content;
   readonly #durable: Content;
-  // The operations that lead from the durable content to the visible one.
+  // Operations that are visible but not yet durable.
   #unsynced: Operation[] = [];
 
   constructor(bytes: Uint8Array = new Uint8Array(0)) {
-    // Not slice(): on a Buffer, it does not copy.
+    // Avoid slice(), which does not copy when called on a Buffer.
     this.#visible = new Content(new Uint8Array(bytes));
     this.#durable = new Content(new Uint8Array(bytes));
   }
 
-  /** The content as processes see it; valid until the next change. */
+  /** The contents visible to processes. Valid until the next modification. */
   get bytes(): Uint8Array {
     return this.#visible.view;
   }
@@ -82,13 +85,12 @@ export class PlainFile {
     this.#unsynced.push(operation);
   }
 
-  /** An fsync with this outcome. Returns the data of the writes that became durable. */
+  /** Simulates an fsync with the given outcome. Returns the data of the writes that became durable. */
   sync(durability: Durability): Uint8Array[] {
     const operations = this.#unsynced;
     if (durability === "unsynced") return [];
     this.#unsynced = [];
-    // After a failed sync, the operating system marks the pages clean: the next one succeeds without writing
-    // them.
+    // After a failed sync, the OS marks the pages clean, so the next sync succeeds without writing them.
     if (durability === "failed") return [];
     for (const operation of operations) this.#durable.apply(operation);
     return operations.flatMap((operation) => (operation.kind === "write" ? [operation.data] : []));

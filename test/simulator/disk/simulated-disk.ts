@@ -36,16 +36,16 @@ export interface Crash {
 /** The data lost in a crash. */
 export interface CrashLoss {
   readonly stateWrites: number;
-  /** Creations, removals and renames of files. */
+  /** Number of lost file creations, removals and renames. */
   readonly nameOperations: number;
 }
 
 /** The part of the disk to damage. */
 export type Decay =
   | { readonly kind: "state" }
-  /** Bits of one byte flip. */
+  /** Flips bits in one byte. */
   | { readonly kind: "bits"; readonly path: string; readonly offset: number; readonly bits: number }
-  /** A sector becomes all zeros. */
+  /** Zeroes a sector. */
   | { readonly kind: "sector"; readonly path: string; readonly offset: number }
   /** A file is truncated. */
   | { readonly kind: "end"; readonly path: string; readonly length: number };
@@ -60,7 +60,7 @@ export interface LogFile {
 /** Highest of the descriptors reserved for a process's standard streams. */
 const LAST_STREAM = 2;
 
-/** Size of a disk in bytes: runs use so little that all of it counts as free. */
+/** Disk capacity in bytes. Runs use so little that the whole disk is reported as free. */
 const CAPACITY_BYTES = 2 ** 40;
 
 /** How often a stalled sync checks whether the fault has ended, in milliseconds. */
@@ -70,7 +70,7 @@ const STALL_POLL_MS = 50;
 export interface DiskOptions {
   /** The directory that contains everything on the disk; other paths belong to the real machine. */
   readonly root: string;
-  /** Draws numbers in [0, 1): the only source of randomness. */
+  /** Returns a number in [0, 1). This is the disk's only source of randomness. */
   readonly random: () => number;
   /**
    * Whether opening the state database checkpoints it, so that only durable data are read. Must match the
@@ -91,13 +91,13 @@ export class SimulatedDisk implements LogObserver {
   readonly descriptors = new Map<number, OpenFile>();
   /** The lock files that the process holds. */
   readonly locks = new Set<string>();
-  /** Called when a write of the log became durable. */
+  /** Called when a log write becomes durable. */
   onLogWrite: ((hardState: HardState | undefined, entries: readonly LogEntry[]) => void) | undefined;
-  /** Called when a reset of the log became durable. */
+  /** Called when a log reset becomes durable. */
   onLogReset: ((position: LogPosition) => void) | undefined;
   /** Called when the removal of the log's prefix up to `start` became durable. */
   onLogCut: ((start: LogPosition) => void) | undefined;
-  /** Called when the state as of an applied index became durable. */
+  /** Called when the state at an applied index becomes durable. */
   onStateWrite: ((appliedIndex: number) => void) | undefined;
   /** Called when the process dies at a crash point, before SimulatedCrash is thrown. */
   onCrash: ((point: CrashPoint) => void) | undefined;
@@ -120,7 +120,7 @@ export class SimulatedDisk implements LogObserver {
     return this.#source.faults;
   }
 
-  /** Sets the faults from now on. */
+  /** Sets the faults for subsequent operations. */
   set faults(faults: DiskFaults) {
     this.#source.faults = faults;
   }
@@ -135,7 +135,7 @@ export class SimulatedDisk implements LogObserver {
     this.#alive = true;
   }
 
-  /** Number of the current or latest process. */
+  /** Sequence number of the current or most recent process. */
   get bootNumber(): number {
     return this.#boot;
   }
@@ -155,7 +155,7 @@ export class SimulatedDisk implements LogObserver {
     this.volume.clear();
   }
 
-  /** Replaces the content with a copy of another disk's, as processes see it. */
+  /** Replaces this disk's contents with a copy of another disk's visible contents. */
   copyOf(other: SimulatedDisk): void {
     this.#endProcess();
     this.volume.copyOf(other.volume);
@@ -167,10 +167,7 @@ export class SimulatedDisk implements LogObserver {
     this.locks.clear();
   }
 
-  /**
-   * Must be called first by every operation of a process; `boot` is the number of that process, if the caller
-   * knows it.
-   */
+  /** Every disk operation must call this first. `boot` is the calling process's boot number, if known. */
   enter(boot: number = this.#boot): void {
     if (!this.#alive || boot !== this.#boot) throw new SimulatedCrash("the process is dead");
   }
@@ -196,7 +193,10 @@ export class SimulatedDisk implements LogObserver {
     return this.root.startsWith(`${path}/`);
   }
 
-  /** Makes one atomic write, subject to faults: `apply` is called with its durability, or not at all. */
+  /**
+   * Performs one atomic write with fault injection. Calls `apply` with the write's durability, unless a fault
+   * prevents the write.
+   */
   write(kind: WriteKind, apply: (durability: Durability) => void): void {
     const fate = this.#source.fate(syncing.has(kind), !kind.startsWith("background"));
     switch (fate.kind) {
@@ -228,7 +228,7 @@ export class SimulatedDisk implements LogObserver {
     return this.faults.lowOnSpace ? 0 : CAPACITY_BYTES;
   }
 
-  /** Draws a setting that may differ between nodes. */
+  /** Picks a random value for a setting that may differ between nodes. */
   pick(choices: readonly [number, ...number[]]): number {
     return choices[this.#source.survivors(choices.length - 1)] ?? choices[0];
   }
@@ -245,7 +245,7 @@ export class SimulatedDisk implements LogObserver {
     throw new SimulatedCrash(`the process died at a write: ${point}`);
   }
 
-  /** Total duration of the writes since the last call, in milliseconds. */
+  /** Returns the total duration of the writes since the last call, in milliseconds. */
   takeLatencyMs(): number {
     return this.#source.takeLatencyMs();
   }
@@ -278,14 +278,14 @@ export class SimulatedDisk implements LogObserver {
 
   // ---- Access from outside ----
 
-  /** The bytes of one write to a file became durable. */
+  /** Called when a write to a file becomes durable. */
   becameDurable(path: string, written: Uint8Array): void {
     if (dirname(path).endsWith(LOG_FOLDER)) this.#tap.durable(written);
   }
 
   /**
-   * The log; undefined when there is none.
-   * @throws CorruptData when it is damaged.
+   * Reads the log. Returns undefined if there is none.
+   * @throws CorruptData if the log is corrupt.
    */
   log(): LogContents | undefined {
     const files = this.logFiles;
@@ -304,8 +304,8 @@ export class SimulatedDisk implements LogObserver {
   }
 
   /**
-   * Damages a part of the disk. Only while no process is running: the next one finds the damage when it opens
-   * its files.
+   * Corrupts part of the disk. Call it only while no process is running. The next process finds the
+   * corruption when it opens its files.
    */
   decay(decay: Decay): void {
     switch (decay.kind) {
@@ -338,7 +338,7 @@ export class SimulatedDisk implements LogObserver {
 const LOG_FOLDER = "/log";
 const SEGMENT = /\/log\/(\d{12})\.log$/;
 
-/** Segment number of a path; 0 if it is not a segment. */
+/** Returns the segment number in a path, or 0 if the path is not a segment. */
 function numberOf(path: string): number {
   return Number(SEGMENT.exec(path)?.[1] ?? 0);
 }
@@ -350,19 +350,19 @@ export function turn(): Promise<void> {
 
 let current: SimulatedDisk | undefined;
 
-/** Sets the disk of the process that runs from now on. */
+/** Sets the disk of the process that is about to run. */
 export function setCurrentDisk(disk: SimulatedDisk | undefined): void {
   current = disk;
 }
 
-/** The current process's disk; undefined outside of every process. */
+/** Returns the current process's disk, or undefined if no simulated process is executing. */
 export function currentDiskIfAny(): SimulatedDisk | undefined {
   return current;
 }
 
 /**
- * The current process's disk.
- * @throws Error outside of every process.
+ * Returns the current process's disk.
+ * @throws Error if no simulated process is executing.
  */
 export function currentDisk(): SimulatedDisk {
   if (current === undefined) throw new Error("no simulated process is running");

@@ -21,7 +21,7 @@ import type { Inode } from "./inode.js";
 import { currentDisk, type SimulatedDisk, turn } from "./simulated-disk.js";
 import type { StateDatabase } from "./state-database.js";
 
-/** Behaves as the state in SQLite does, on the current process's disk. */
+/** A model of the SQLite state store, kept on the current process's disk. */
 export class SimulatedState implements StateStorage {
   readonly #disk: SimulatedDisk;
   readonly #path: string;

@@ -4,7 +4,7 @@ import { lockDirectory } from "./directory-lock.js";
 import { SimulatedState } from "./simulated-state.js";
 
 /**
- * How servers keep their data on the current process's disk: the log with the real code, the state with a
+ * Server storage on the current process's disk. The log uses the real implementation, and the state uses a
  * model of SQLite.
  */
 export const simulatedStorage: NodeStorage = {

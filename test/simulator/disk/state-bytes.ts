@@ -19,12 +19,12 @@ export interface StateContent {
   readonly historyId: string | undefined;
 }
 
-/** Header of an encoded state; a SHA-256 of the rest follows, and then the rest, as JSON. */
+/** Header of an encoded state. It is followed by the SHA-256 of the JSON body, and then the body. */
 const MAGIC = "quorate simulated state 1\n";
 /** Length of a SHA-256 in hexadecimal digits, plus the newline. */
 const DIGEST_LENGTH = 65;
 
-/** Property that holds bytes in JSON, in base64. */
+/** Name of the JSON property that holds base64-encoded bytes. */
 const BYTES = "$bytes";
 
 /** Encodes a state. Equal content always gives equal bytes, however the engine represents its numbers. */
@@ -33,7 +33,7 @@ export function encodeState(content: StateContent): Uint8Array {
   return Buffer.from(`${MAGIC}${digestOf(body)}\n${body}`);
 }
 
-/** Decodes a state; undefined when the bytes are damaged, torn or something else. */
+/** Decodes a state. Returns undefined if the bytes are corrupt, incomplete or in another format. */
 export function decodeState(bytes: Uint8Array): StateContent | undefined {
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
   if (!text.startsWith(MAGIC)) return undefined;
@@ -61,7 +61,7 @@ function digestOf(body: string): string {
   return createHash("sha256").update(body).digest("hex");
 }
 
-/** Reads the property itself: `value` has already been through Buffer's toJSON, whose output is long. */
+/** Reads the original property, because `value` has already been expanded by Buffer's verbose toJSON. */
 function replace(this: Readonly<Record<string, unknown>>, key: string, value: unknown): unknown {
   const original = this[key];
   if (!(original instanceof Uint8Array)) return value;

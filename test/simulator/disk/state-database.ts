@@ -34,7 +34,7 @@ const empty: StateContent = {
  * The tables of state.db. A transaction is atomic, and durable once a sync that began after it has finished.
  */
 export class StateDatabase {
-  /** Whether one of its pages is damaged. */
+  /** Whether a database page is corrupt. */
   rotten = false;
   #tables: Tables;
   // The durable tables, and the transactions committed since the last sync.
@@ -55,7 +55,7 @@ export class StateDatabase {
     this.#durable = copyOf(this.#tables);
   }
 
-  /** The state in these bytes; undefined when they do not contain one. */
+  /** Decodes a database. Returns undefined if the bytes are not a valid encoded state. */
   static decode(bytes: Uint8Array): StateDatabase | undefined {
     const content = decodeState(bytes);
     return content === undefined ? undefined : new StateDatabase(content);
@@ -118,7 +118,7 @@ export class StateDatabase {
     apply(this.#tables, delta);
   }
 
-  /** Ends a sync that began after the first `count` transactions. Returns whether they are durable now. */
+  /** Completes a sync that covers the first `count` transactions. Returns whether they are now durable. */
   synced(count: number, durability: Durability): boolean {
     if (durability === "failed") this.#givenUp = true;
     if (durability !== "durable" || this.#givenUp) return false;
@@ -127,14 +127,17 @@ export class StateDatabase {
   }
 
   /**
-   * A checkpoint copies the whole write-ahead log into the database and syncs that: everything is durable.
+   * Makes all transactions durable, as copying the write-ahead log into the database and syncing it would.
    */
   checkpoint(): void {
     this.#givenUp = false;
     this.synced(this.#pending.length, "durable");
   }
 
-  /** Returns to the durable content and a prefix of the later transactions. Returns how many were lost. */
+  /**
+   * Simulates a power failure, which keeps only a prefix of the unsynced transactions. Returns the number
+   * lost.
+   */
   losePower(survivors: (count: number) => number): number {
     const count = this.#pending.length;
     const kept = this.#givenUp || count === 0 ? 0 : survivors(count);

@@ -8,11 +8,11 @@ interface NameOperation {
   readonly added: { readonly path: string; readonly inode: Inode } | undefined;
 }
 
-/** The names in one directory: those that processes see, and those that survive a power failure. */
+/** A directory. Tracks both the entries visible to processes and the entries that survive a power failure. */
 class Directory {
   readonly names = new Map<string, Inode>();
   readonly #durable = new Map<string, Inode>();
-  // The operations that lead from the durable names to `names`.
+  // Operations that are reflected in `names` but not yet durable.
   #unsynced: NameOperation[] = [];
 
   do(operation: NameOperation): void {
@@ -28,7 +28,9 @@ class Directory {
     if (durability === "durable") this.#keep(this.#unsynced.length);
   }
 
-  /** Returns to the durable names and a prefix of the later operations. Returns how many were lost. */
+  /**
+   * Simulates a power failure, which keeps only a prefix of the unsynced operations. Returns the number lost.
+   */
   losePower(survivors: (count: number) => number): number {
     const count = this.#unsynced.length;
     const kept = count === 0 ? 0 : survivors(count);
@@ -62,7 +64,7 @@ export interface VolumeLoss {
 export class Volume {
   readonly #directories = new Map<string, Directory>();
 
-  /** Makes a directory and its parents. Returns whether it is new. */
+  /** Creates a directory and its parents. Returns false if it already existed. */
   makeDirectory(path: string): boolean {
     if (this.#directories.has(path)) return false;
     const parent = dirname(path);
@@ -79,34 +81,34 @@ export class Volume {
     return this.#directories.get(dirname(path))?.names.get(path);
   }
 
-  /** Names of the files and directories in a directory. */
+  /** Lists the names of a directory's files and subdirectories. */
   list(path: string): string[] {
     const below = [...this.#directories.keys()].filter((each) => each !== path && dirname(each) === path);
     return [...this.#parent(`${path}/.`).names.keys(), ...below].sort();
   }
 
-  /** Makes an empty file, replacing any with that name. */
+  /** Creates an empty file, replacing any existing file at `path`. */
   create(path: string): Inode {
     const inode = new Inode();
     this.#parent(path).do({ removed: undefined, added: { path, inode } });
     return inode;
   }
 
-  /** Removes a file. Returns whether there was one. */
+  /** Removes a file. Returns whether it existed. */
   remove(path: string): boolean {
     if (this.find(path) === undefined) return false;
     this.#parent(path).do({ removed: path, added: undefined });
     return true;
   }
 
-  /** Removes a directory with everything in and below it. */
+  /** Removes a directory recursively. */
   removeDirectory(path: string): void {
     for (const each of [...this.#directories.keys()]) {
       if (each === path || each.startsWith(`${path}/`)) this.#directories.delete(each);
     }
   }
 
-  /** Renames a file within its directory, replacing any with the new name. */
+  /** Renames a file within its directory, replacing any existing file at `to`. */
   rename(from: string, to: string): void {
     const inode = this.find(from);
     if (inode === undefined) throw noSuch("rename", from);
@@ -119,12 +121,12 @@ export class Volume {
     this.#parent(`${path}/.`).sync(durability);
   }
 
-  /** Every file that has a name. */
+  /** Yields every linked file with its path. */
   *inodes(): Generator<readonly [path: string, inode: Inode]> {
     for (const directory of this.#directories.values()) yield* directory.names;
   }
 
-  /** Makes this a durable copy of another volume, as processes see it. */
+  /** Replaces this volume's contents with a durable copy of another volume's visible contents. */
   copyOf(other: Volume): void {
     this.clear();
     for (const [path, directory] of other.#directories) {
@@ -155,7 +157,7 @@ export class Volume {
   }
 }
 
-/** The operating system's error for a missing file. */
+/** Creates an ENOENT error. */
 export function noSuch(call: string, path: string): DiskFailure {
   return new DiskFailure("ENOENT", `ENOENT: no such file or directory, ${call} '${path}'`);
 }

@@ -54,7 +54,7 @@ export function slowDns({ network: { names }, random }: Scene): boolean {
   return names !== undefined;
 }
 
-/** Empties the disk of a node, if the others are a majority in every configuration that a node uses. */
+/** Wipes a node's disk, provided that the other nodes form a majority in every configuration in use. */
 export function loseVolume(scene: Scene): boolean {
   const { cluster, random } = scene;
   const nodes = [...cluster.nodes.values()];

@@ -2,7 +2,7 @@ import type { SimulatedNode } from "../cluster/simulated-node.js";
 import { between } from "./links.js";
 import { type Scene, touchable } from "./scene.js";
 
-/** Minimum number of voters for which removals could give each of two halves a majority. */
+/** Minimum number of voters at which member removals could give both sides of a partition a majority. */
 const VOTERS_MIN = 4;
 /** Maximum number of leaders that are cut off one after another. */
 const LEADERS_MAX = 3;

@@ -90,7 +90,7 @@ function isNoted(
   );
 }
 
-/** How often a process was started on a directory. */
+/** Returns the number of times a process has started on the disk's data directory. */
 function startsOf(disk: SimulatedDisk): number {
   return Number(fieldOf(disk, "identity.json", "starts") ?? 0);
 }

@@ -6,7 +6,7 @@ import { pickSome, type Scene, touchable } from "./scene.js";
 
 type ActiveFault = Partial<DiskFaults>;
 
-/** The current faults of each disk: when one ends, the others remain. */
+/** The active faults of each disk, tracked so that clearing one leaves the others in effect. */
 const activeFaults = new WeakMap<SimulatedNode, Set<ActiveFault>>();
 
 /**
@@ -26,9 +26,7 @@ export function failDisk(scene: Scene, fault: ActiveFault): boolean {
 const ALL_LOW_SHARE = 0.5;
 const FULL_SHARE = 0.3;
 
-/**
- * Leaves one disk, or all, with less free space than required, for long enough that all nodes learn of it.
- */
+/** Makes one disk or all disks low on space, for long enough that every node learns of it. */
 export function fillDisks(scene: Scene): boolean {
   const { random } = scene;
   const nodes = touchable(scene);
@@ -57,7 +55,7 @@ function addDiskFault(scene: Scene, node: SimulatedNode, fault: ActiveFault, ms:
   });
 }
 
-/** Ends all faults of the node's disk. */
+/** Clears all faults on the node's disk. */
 export function mend(world: World, node: SimulatedNode, options: DiskTimes): void {
   activeFaults.delete(node);
   node.disk.faults = usualDisk(options);

@@ -1,12 +1,12 @@
 import type { SimulatedCluster } from "../cluster/cluster.js";
 
-/** Milliseconds after which a leader that has not handed over is asked again. */
+/** Interval at which an unsuccessful leadership transfer is retried. */
 const RETRY_MS = 1_000;
 
 /** The current leadership. */
 interface Leadership {
   readonly term: number;
-  /** When the leader is to hand over, in true time. */
+  /** Simulation time at which the leader should transfer leadership. */
   untilMs: number;
 }
 
@@ -21,14 +21,17 @@ export class LeadershipRotation {
   #leadership: Leadership | undefined;
   #changes = 0;
 
-  /** `handOver` asks the leader to hand over to any other voter, and returns whether that was started. */
+  /**
+   * `handOver` requests a leadership transfer to any other voter, and returns whether the request was
+   * started.
+   */
   constructor(cluster: Pick<SimulatedCluster, "leader">, leadershipMs: number, handOver: () => boolean) {
     this.#cluster = cluster;
     this.#leadershipMs = leadershipMs;
     this.#handOver = handOver;
   }
 
-  /** Number of leaders after the first one. */
+  /** Number of leader changes. */
   get changes(): number {
     return this.#changes;
   }

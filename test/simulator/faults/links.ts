@@ -22,14 +22,14 @@ const bothWays = (a: string, b: string): Pair[] => [
   [b, a],
 ];
 
-/** Every link, in both directions, between the two sides. */
+/** Returns all links between the two groups of hosts, in both directions. */
 export function between(side: readonly string[], others: readonly string[]): Pair[] {
   return side.flatMap((a) => others.flatMap((b) => bothWays(a, b)));
 }
 
 /**
- * Creates two halves, with or without a bridge that sees both, or a ring in which each node sees only its
- * neighbours.
+ * Partitions the cluster into two halves, optionally with a bridge node that reaches both, or into a ring in
+ * which each node reaches only its neighbours.
  */
 export function partitionSome(scene: Scene): boolean {
   const { random } = scene;
@@ -71,8 +71,8 @@ export function isolateLeader(scene: Scene): boolean {
 }
 
 /**
- * Cuts off the next leader soon after its election, alone or with a minority. Counted only when that happens,
- * since there may be no next leader.
+ * Isolates the next leader soon after its election, alone or with a minority. The fault is counted only then,
+ * because there may be no further election.
  */
 export function cutOffNextLeader(scene: Scene): boolean {
   const { random, cluster, later, happened } = scene;

@@ -12,8 +12,8 @@ const DOWN_MAX_MS = 2_000;
 type FileDecay = Exclude<Decay, { readonly kind: "state" }>;
 
 /**
- * One node loses power, and a part of its log is damaged. If the damage is detectable, it must refuse to
- * start, and is replaced; if it starts, it must still have everything it ever synced.
+ * Cuts power to one node and corrupts part of its log. If the corruption is detectable, the node must refuse
+ * to start and is replaced. If it starts, it must still have all data that it synced.
  */
 export function rotLog(scene: Scene): boolean {
   const { cluster, random, administration } = scene;

@@ -1,10 +1,7 @@
 import { between } from "./links.js";
 import { type Scene, touchable } from "./scene.js";
 
-/**
- * Milliseconds for which a minority is cut off: longer than any bound within which clients of the majority
- * must be served.
- */
+/** Duration of the minority partition. It exceeds every deadline for serving clients on the majority side. */
 const CUT_OFF_MIN_MS = 24_000;
 const CUT_OFF_MAX_MS = 32_000;
 
@@ -15,9 +12,9 @@ const CUT_OFF_MAX_MS = 32_000;
 const endsAtMs = new WeakMap<object, number>();
 
 /**
- * Cuts a minority of the servers off for a long time, often including the leader, with no other faults. Some
- * clients see all servers, some only one side. Clients that see a healthy majority must be served, and calls
- * waiting at a node without one must fail.
+ * Partitions off a minority of the servers, often including the leader, for a long time and with no other
+ * faults. Some clients reach all servers and some only one side. Clients that reach a healthy majority must
+ * be served, and requests pending on a node without a quorum must fail.
  */
 export function cutOffMinority(scene: Scene): boolean {
   const { random, cluster, network, world, later } = scene;

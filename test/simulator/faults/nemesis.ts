@@ -112,8 +112,8 @@ export class Nemesis {
   }
 
   /**
-   * As soon as all initial members know a leader, and before the log mentions them, one of them loses its
-   * disk.
+   * Wipes an initial member's disk after all initial members know a leader, but before the log has any record
+   * of them.
    */
   loseDiskEarly(): void {
     loseDiskEarly(this.#scene);

@@ -52,8 +52,8 @@ export function oneConnection(scene: Scene): boolean {
 }
 
 /**
- * Resets connections between running servers, like a firewall: one or both of a pair, or all of the leader's.
- * To the other side, it looks as if the process had ended.
+ * Resets connections between running servers, as a firewall might: one or both connections between two nodes,
+ * or all of the leader's. Each side sees the same error as if its peer had exited.
  */
 export function resetConnections({ cluster, network, random }: Scene): boolean {
   const { leader } = cluster;

@@ -40,7 +40,7 @@ export function stopSome(scene: Scene): boolean {
   return true;
 }
 
-/** Number of overlapping pauses of each process: it resumes after the last one. */
+/** Number of overlapping pauses per process. A process resumes when its last pause ends. */
 const pauses = new WeakMap<Process, number>();
 
 function pauseFor({ world, network, later }: Scene, process: Process, ms: number): void {
@@ -64,13 +64,10 @@ export function pauseSome(scene: Scene): boolean {
   return true;
 }
 
-/**
- * Milliseconds between the end of one hang and the next one: time for the node to catch up, and for clients
- * to reconnect.
- */
+/** Minimum time between hangs, which lets the node catch up and clients reconnect. */
 const HANG_PAUSE_MS = 3_000;
 
-/** Earliest time of the next hang in each world, in true milliseconds. */
+/** Earliest simulation time at which the next hang may start, per run. */
 const hangFreeMs = new WeakMap<World, { atMs: number }>();
 
 /** Hangs one node at a time, for up to three session TTLs. */
@@ -101,7 +98,7 @@ export function killSomeClient({ random, clients, killClient }: Scene): boolean 
   return true;
 }
 
-/** Restarts one node of an older version with the newest one. */
+/** Upgrades one outdated node by restarting it with the newest version. */
 export function upgradeSome(scene: Scene): boolean {
   const { cluster, random } = scene;
   const node = pickSome(touchable(scene).filter(isOlder), random);

@@ -14,10 +14,10 @@ export interface Victims {
   readonly cluster: SimulatedCluster;
   readonly options: SimulationOptions;
   readonly random: Random;
-  /** Processes of the running clients. */
+  /** Returns the processes of the running clients. */
   clients(): readonly Process[];
   killClient(process: Process): void;
-  /** The actions of an administrator, through the SDK. */
+  /** Performs administrative actions through the SDK. */
   readonly administration: Administration;
   /** The newest incarnation of `member` from which `node` accepted a message; 0 for none. */
   acceptedIncarnation(node: number, member: number): number;
@@ -36,13 +36,13 @@ export interface Administration {
   replaceLost(node: SimulatedNode): boolean;
   /** Sends removal requests for `nodes` to the node `asked`, one for each idle administrator client. */
   removeThrough(asked: SimulatedNode, nodes: readonly SimulatedNode[]): boolean;
-  /** From now on requests may go to any node again. */
+  /** Allows requests to go to any node again. */
   askAnybody(): void;
 }
 
 /** The context passed to fault injectors, valid until all faults are healed. */
 export interface Scene extends Victims {
-  /** Runs something after a delay, unless everything was healed by then. */
+  /** Calls `run` after a delay, unless all faults have been healed by then. */
   later(delayMs: number, label: string, run: () => void): void;
   /** Counts a scheduled fault when it occurs. */
   happened(kind: FaultKind): void;
@@ -58,7 +58,10 @@ export function someLive({ cluster, random }: Victims): SimulatedNode | undefine
   return leader !== undefined && random.chance(0.4) ? leader : pickSome(cluster.live, random);
 }
 
-/** The nodes that faults may still affect: neither retired, nor about to be removed and down for good. */
+/**
+ * Returns the nodes eligible for faults. Excludes retired nodes and nodes that are permanently down pending
+ * removal.
+ */
 export function touchable({ cluster }: Victims): SimulatedNode[] {
   return [...cluster.nodes.values()].filter(
     ({ retired, leaving, process }) => !retired && (!leaving || process?.alive === true),

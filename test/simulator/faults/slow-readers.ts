@@ -1,6 +1,6 @@
 import { pickSome, type Scene } from "./scene.js";
 
-/** Makes a client read its watches so slowly, for a while, that they fall behind. */
+/** Temporarily slows a client's reads so that its watches fall behind. */
 export function slowReader({ clients, network, options, random, later }: Scene): boolean {
   const process = pickSome(clients(), random);
   if (process === undefined) return false;

@@ -2,7 +2,10 @@ import type { NodeView, Observer } from "../observation.js";
 
 const nothing = (): void => undefined;
 
-/** Only counts elections: the other checks cannot handle two clusters with the same members. */
+/**
+ * An observer that only counts elections, because the other checks cannot handle two clusters with the same
+ * members.
+ */
 export class ElectionCount implements Observer {
   readonly #leaders = new Set<string>();
   readonly booted = nothing;

@@ -10,8 +10,9 @@ export interface BoundClient {
 }
 
 /**
- * HISTORY: nothing read, watched or requested in one history is continued in another. An era ends when a
- * cluster loses its data and is formed anew. Each value names the era and history of its writer.
+ * HISTORY: no read, watch or request that began under one history ID continues under another. An era is the
+ * lifetime of one cluster, and ends when the cluster loses its data and is bootstrapped again. Every value
+ * records its writer's era and history ID.
  */
 export class HistoryCheck {
   /** The time at which each earlier generation of the cluster lost its data, in milliseconds. */
@@ -25,7 +26,7 @@ export class HistoryCheck {
     return this.#ends.has(era);
   }
 
-  /** A value for the client to write. */
+  /** Generates a value tagged with the client's era and history ID. */
   valueOf({ era, history }: BoundClient, number: number): string {
     return `${era}/${history}/${number}`;
   }

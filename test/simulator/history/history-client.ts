@@ -43,7 +43,7 @@ export class HistoryClient implements BoundClient {
   history = "";
   /** Number of successful calls. */
   answers = 0;
-  /** Whether all its calls and watches have ended. */
+  /** Whether all of the client's calls and watches have ended. */
   over = false;
   readonly #options: HistoryClientOptions;
   readonly #waiting = new Set<string>();
@@ -195,7 +195,7 @@ export class HistoryClient implements BoundClient {
       } catch (error) {
         if (!(error instanceof QuorateError)) throw error;
         ({ code } = error);
-        // A watch that was never served has no position yet, and so nothing to lose.
+        // A watch that was never established has no position yet, so it cannot have missed events.
         if (code === "COMPACTED") continue;
         if (!this.#options.mixed && code === "HISTORY_CHANGED") this.#options.book.toldOfChange(this, what);
         this.#options.book.endedBy(this, code, what);

@@ -159,9 +159,7 @@ export class HistoryRun {
     });
   }
 
-  /**
-   * All nodes lose their disks at the same moment, and form a new cluster, with the same addresses and token.
-   */
+  /** Wipes all disks at once. The nodes then bootstrap a new cluster with the same addresses and token. */
   #loseEverything(): void {
     const lost = this.#cluster;
     lost.supervising = false;

@@ -25,8 +25,8 @@ import { violated } from "./violation.js";
 import { WriteOrder } from "./write-order.js";
 
 /**
- * The invariants of applying entries. The first node to apply an entry defines the reference history, and is
- * checked against the rules for commands; every other node is checked against the first.
+ * Checks applied entries. The first node to apply an entry defines the reference history, and is checked
+ * against the command semantics. All other nodes are compared with the first.
  */
 export class AppliedChecks {
   readonly history = new ReferenceHistory();

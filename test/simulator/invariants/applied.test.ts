@@ -7,7 +7,7 @@ import {
 } from "../../../server/src/state-machine/index.js";
 import { command, del, HandMadeRun, onSession, put, violationOf } from "./hand-made-run.test-support.js";
 
-/** The outcome with its first result replaced. */
+/** Replaces the first result of an outcome. */
 const withResult =
   (result: Result) =>
   (outcome: Applied): Applied => ({ ...outcome, results: [result, ...outcome.results.slice(1)] });

@@ -6,14 +6,14 @@ import { violated } from "./violation.js";
  * leader.
  */
 const HOPS = 12;
-/** Maximum number of operations in flight from all clients, each in a log entry of its own. */
+/** Maximum number of operations in flight across all clients, each in a separate log entry. */
 const ENTRIES_AT_ONCE = 40;
 /** Milliseconds allowed for a rejected first attempt and the backoff before the retry. */
 const RETRY_MS = 250;
-/** Upper limit of a random delay, as a multiple of its mean: exceeded once in 20,000 times. */
+/** Assumed upper bound on a random delay, as a multiple of its mean. One delay in 20,000 exceeds it. */
 const LONG_DELAY = 10;
 
-/** What determines the latency of an operation. */
+/** The parameters that determine operation latency. */
 export interface CalmConditions {
   readonly latencyMs: number;
   readonly jitterMs: number;
@@ -37,7 +37,7 @@ export function calmLatencyMs(conditions: CalmConditions): number {
   return RETRY_MS + HOPS * lateMs + rounds * (2 * usualMs + 2 * syncMs);
 }
 
-/** The errors of an operation that the cluster did not serve. */
+/** Error codes that mean the cluster failed to serve an operation. */
 const unserved: ReadonlySet<string> = new Set([
   "NO_QUORUM",
   "UNAVAILABLE",

@@ -10,7 +10,10 @@ export interface CommandEffect {
   readonly changes: readonly Change[];
 }
 
-/** The revision to which a command raised the store without changing a key; 0 for other commands. */
+/**
+ * Returns the new revision if the command raised the store's revision without changing a key, and 0
+ * otherwise.
+ */
 export function raisedBy({ body }: Command, result: Result): number {
   return body.kind === "raise" && result.kind !== "error" ? body.revision : 0;
 }

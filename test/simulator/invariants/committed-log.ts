@@ -1,11 +1,11 @@
 import type { NodeView } from "../observation.js";
 import { violated } from "./violation.js";
 
-/** How far the log was committed in one term. */
+/** The highest log position committed during one term. */
 export interface CommittedIn {
-  /** The term of the leader that committed. */
+  /** The term of the leader that committed the entry. */
   readonly committerTerm: number;
-  /** The last committed entry, and its own term. */
+  /** Index and term of the last committed entry. */
   index: number;
   term: number;
 }
@@ -24,12 +24,12 @@ export class CommittedLog {
     return this.#terms.length - 1;
   }
 
-  /** Term of a committed entry; undefined past the last. */
+  /** Returns the term of a committed entry, or undefined if `index` is not committed. */
   termOf(index: number): number | undefined {
     return this.#terms[index];
   }
 
-  /** The furthest commit by leaders of terms before `term`; undefined when there was none. */
+  /** Returns the highest position committed in any term before `term`, or undefined if there is none. */
   before(term: number): CommittedIn | undefined {
     let furthest: CommittedIn | undefined;
     for (const each of this.#byCommitter) {

@@ -14,10 +14,10 @@ interface Applied {
  * every node.
  */
 export class Configurations {
-  // In increasing order of index.
+  // The applied configurations, in index order.
   readonly #applied: Applied[] = [];
 
-  /** A node applied an entry of kind "configuration". */
+  /** Records that a node applied a configuration entry. */
   applied(entry: LogEntry): void {
     if (entry.index <= (this.#applied.at(-1)?.index ?? 0)) return;
     const { members } = decodeConfiguration(entry.data);

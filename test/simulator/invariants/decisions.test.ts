@@ -3,7 +3,7 @@ import { Knowledge } from "../cluster/knowledge.js";
 import { Decisions } from "./decisions.js";
 import { violationOf } from "./hand-made-run.test-support.js";
 
-/** The invariant that a decision violates, if any. */
+/** Returns the invariant that a decision violates, if any. */
 function judged(decide: (decisions: Decisions) => void): string | undefined {
   return violationOf(() => decide(new Decisions({ electionTimeoutMs: 500, removeDeadAfterMs: 2_000 })));
 }

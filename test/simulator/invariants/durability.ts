@@ -4,7 +4,10 @@ import type { CommittedLog } from "./committed-log.js";
 import type { DurableDisk } from "./durable-disk.js";
 import { violated } from "./violation.js";
 
-/** DUR, on the disks: a committed entry is durable on a quorum, and a disk that holds it keeps it. */
+/**
+ * Checks durability (DUR) on disk: every committed entry is durable on a quorum, and no disk loses a
+ * committed entry.
+ */
 export class Durability {
   readonly #committed: CommittedLog;
   readonly #disks: ReadonlyMap<number, DurableDisk>;
@@ -69,7 +72,9 @@ export class Durability {
     });
   }
 
-  /** A node may apply only entries that its own disk holds: its state must not get ahead of its log. */
+  /**
+   * Checks that a node applies only entries on its own disk, so that its state never gets ahead of its log.
+   */
   checkApplied(disk: DurableDisk, { index, term }: LogPosition): void {
     if (disk.held(index, term)) return;
     violated("DUR", `node ${disk.nodeId} applies entry ${index} before it is on its disk`, {
@@ -79,7 +84,7 @@ export class Durability {
     });
   }
 
-  /** The log may only drop entries that the state on disk covers. */
+  /** Checks that the log drops only entries already reflected in the on-disk state. */
   checkCut(disk: DurableDisk, start: LogPosition): void {
     if (start.index <= disk.stateIndex) return;
     violated(
@@ -93,7 +98,7 @@ export class Durability {
     );
   }
 
-  /** A node that starts must have every committed entry that its disk holds. */
+  /** Checks that a starting node has loaded every committed entry on its disk. */
   checkBoot(node: NodeView, disk: DurableDisk): void {
     const held = this.#lastOn(disk, this.#committed.index);
     if (held !== undefined && held.index >= node.firstIndex && node.termAt(held.index) !== held.term) {

@@ -28,7 +28,9 @@ export class DurableDisk {
     return this.#start.index + this.#terms.length;
   }
 
-  /** Term of an entry, or of the start; undefined outside the log. */
+  /**
+   * Returns the term at `index`, which may be the `start` position, or undefined if it is outside the log.
+   */
   termAt(index: number): number | undefined {
     if (index === this.#start.index) return this.#start.term;
     return this.#terms[index - this.#start.index - 1];
@@ -52,7 +54,7 @@ export class DurableDisk {
     this.vote = vote;
   }
 
-  /** Writes entries, which replace everything from the first one's index on. */
+  /** Writes entries, first truncating the log at the index of the first new entry. */
   write(entries: readonly LogEntry[]): void {
     const first = entries[0];
     if (first === undefined) return;
@@ -67,7 +69,7 @@ export class DurableDisk {
     this.#start = start;
   }
 
-  /** A snapshot replaced everything except the hard state. */
+  /** Records a snapshot installation, which replaces everything except the hard state. */
   install(position: LogPosition): void {
     this.#terms = [];
     this.#start = position;

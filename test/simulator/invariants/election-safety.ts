@@ -1,7 +1,7 @@
 import type { NodeView } from "../observation.js";
 import { violated } from "./violation.js";
 
-/** The start of a leadership. */
+/** A record of a node becoming leader. */
 export interface Leadership {
   readonly nodeId: number;
   readonly sinceMs: number;
@@ -17,17 +17,17 @@ export class ElectionSafety {
     return this.#leaders.size;
   }
 
-  /** True time of the last election, 0 before the first. */
+  /** Simulation time of the last election, or 0 if there has been none. */
   get lastElectionMs(): number {
     return this.#lastElectionMs;
   }
 
-  /** The leader of a term. */
+  /** Returns the leader of a term, if any. */
   leaderOf(term: number): Leadership | undefined {
     return this.#leaders.get(term);
   }
 
-  /** A node became the leader of its term. */
+  /** Records that a node became the leader of its term. */
   elected({ id, term }: NodeView, trueMs: number): void {
     const other = this.#leaders.get(term);
     if (other !== undefined) {

@@ -3,7 +3,7 @@ import type { Entry } from "../../../server/src/state-machine/index.js";
 
 const decoder = new TextDecoder();
 
-/** The value of an entry as text; undefined when there is none. */
+/** Returns an entry's value as text, or undefined if there is no entry. */
 export function textOf(entry: Pick<Entry, "value"> | undefined): string | undefined {
   return entry === undefined ? undefined : decoder.decode(valueToBytes(entry.value));
 }

@@ -42,8 +42,8 @@ export class EqualState {
 }
 
 /**
- * DUR, at the end: a node that has applied everything has the state that results from all changes, and so
- * every acknowledged write.
+ * Checks durability (DUR) at the end of a run: a fully caught-up node's state must reflect all changes, and
+ * therefore every acknowledged write.
  */
 export function checkFinalState(nodeId: number, machine: StateMachine, history: ReferenceHistory): void {
   const all = { kind: "range", key: "", end: "", limit: 0, revision: 0 } as const;

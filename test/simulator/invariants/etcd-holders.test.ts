@@ -8,7 +8,7 @@ const path = "/l";
 const LEASE = 0xa;
 const key = `${path}/a`;
 
-/** A lock whose queue changes once per millisecond: revision N is applied at N ms. */
+/** Creates a lock whose queue changes once per millisecond, so revision N is applied at N ms. */
 function lock() {
   const history = new ReferenceHistory();
   const queues = new OwnershipQueues(history.live);

@@ -9,10 +9,11 @@ type EtcdEvent = Extract<ClientEvent, { kind: `etcd${string}` }>;
 type Granted = Extract<EtcdEvent, { kind: "etcdGranted" }>;
 
 /**
- * MUTEX, for clients of etcd's API. A client that is granted a lock or leadership owned it, in the queue of
- * both APIs, at some moment during its call. It then keeps its entry until it releases it, its lease ends or
- * another client deletes it: in particular, no earlier call that was cancelled removes the entry. A leader
- * that `Leader` or `Observe` reports led at some moment after the request was sent.
+ * Checks mutual exclusion (MUTEX) for etcd API clients. A client that is granted a lock or leadership must
+ * have owned it at some point during its call, according to the queue that both APIs share. Its queue entry
+ * must remain until it releases the lock, its lease ends or another client deletes the entry. In particular,
+ * an earlier cancelled call must not remove the entry. A leader reported by `Leader` or `Observe` must have
+ * been the leader at some point after the request was sent.
  */
 export class EtcdHolders {
   readonly #history: ReferenceHistory;
@@ -35,7 +36,7 @@ export class EtcdHolders {
     return this.#granted;
   }
 
-  /** A client asked to delete a key, other than by releasing its own lock. */
+  /** Records a request to delete a key, other than a client's release of its own lock. */
   deleteRequested(key: string): void {
     this.#broken.add(key);
   }

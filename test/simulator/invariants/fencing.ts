@@ -3,8 +3,8 @@ import type { OwnershipQueues } from "./ownership-queue.js";
 import { violated } from "./violation.js";
 
 /**
- * FENCE: a mutation with a fence is applied if, at its place in the log, the ownership is held under its
- * token, and is refused with FENCED otherwise.
+ * FENCE: a fenced mutation is applied if its token belongs to the lock's owner at that log position.
+ * Otherwise it is rejected with FENCED.
  */
 export class Fencing {
   readonly #queues: OwnershipQueues;

@@ -74,7 +74,7 @@ export class HandMadeRun {
   });
   readonly nodes: readonly [HandMadeNode, HandMadeNode, HandMadeNode];
   trueMs = 1_000;
-  /** Milliseconds for which an entry is in all logs before it is committed. */
+  /** Delay between an entry reaching all logs and being committed, in milliseconds. */
   commitMs = 0;
   #operations = 0;
 
@@ -114,14 +114,14 @@ export class HandMadeRun {
     return { index, term, kind: "commands", data: encoder.encode(text) };
   }
 
-  /** Appends an entry to a node's log and disk; it replaces everything from its index on. */
+  /** Appends an entry to a node's log and disk, replacing any entries at or after its index. */
   append(node: HandMadeNode, entry: LogEntry): void {
     node.log = [...node.log.slice(0, entry.index - node.firstIndex), entry];
     this.persist(node, undefined, entry);
     this.step(node);
   }
 
-  /** A node applies an entry; the test may falsify the outcome. */
+  /** Applies an entry on a node. The test may tamper with the outcome. */
   apply(
     node: HandMadeNode,
     entry: LogEntry,
@@ -136,7 +136,7 @@ export class HandMadeRun {
     return outcome;
   }
 
-  /** Runs commands through the log of all nodes. */
+  /** Commits and applies the commands on all nodes. */
   run(...commands: Command[]): Applied {
     return this.runFalsified(commands);
   }
@@ -156,7 +156,7 @@ export class HandMadeRun {
     return outcome;
   }
 
-  /** Puts a text and returns the revision. */
+  /** Puts a string value and returns the revision. */
   put(key: string, text: string, options: Partial<Put> = {}): number {
     const [result] = this.run(command(put(key, text, options))).results;
     if (result?.kind !== "put") throw new Error(`not put: ${JSON.stringify(result)}`);
@@ -174,7 +174,7 @@ export class HandMadeRun {
     return Number(result.lease);
   }
 
-  /** The entry of a key, as a client would see it. */
+  /** Returns a key's entry as a client would see it. */
   see(key: string, revision = 0): EntrySeen | undefined {
     const range = { kind: "range", key, end: undefined, limit: 0, revision } as const;
     const read = this.nodes[0].machine.read({
@@ -193,7 +193,7 @@ export class HandMadeRun {
     this.observer.clientEvent({ ...event, client: "c1", trueMs: this.trueMs });
   }
 
-  /** A client makes a call; the returned id identifies it when it ends. */
+  /** Records a client call and returns the ID with which to report its completion. */
   invoke(call: Call): number {
     this.#operations += 1;
     this.client({ kind: "invoked", operation: this.#operations, call });
@@ -236,7 +236,7 @@ export function del(key: string): CommandBody {
   return { kind: "delete", key, end: undefined, subtree: false, returnPrevious: false };
 }
 
-/** The invariant that `what` violates; undefined for none. */
+/** Runs `what` and returns the invariant that it violates, if any. */
 export function violationOf(what: () => unknown): InvariantName | undefined {
   try {
     const returned = what();

@@ -3,9 +3,9 @@ import type { CommittedLog } from "./committed-log.js";
 import { violated } from "./violation.js";
 
 /**
- * LC: entries committed in a term are in the log of every leader of a later term. With log matching it is
- * enough to check the last such entry. Entries committed in a term later than the leader's own do not count:
- * such a leader won its election late, with old votes, and can commit nothing.
+ * Leader completeness (LC): an entry committed in one term is in the log of every leader of a later term.
+ * Given log matching, checking the last such entry is sufficient. Entries committed in a term after the
+ * leader's own are ignored, because such a leader was elected by delayed votes and cannot commit anything.
  */
 export function checkLeaderCompleteness(leader: NodeView, committed: CommittedLog): void {
   const last = committed.before(leader.term);

@@ -4,9 +4,9 @@ type LeaseEvent = Extract<ClientEvent, { lease: number }>;
 
 interface Holding {
   readonly client: string;
-  /** When the client learned of the lease, in true time. */
+  /** When the client learned of the lease, in simulation time. */
   readonly sinceMs: number;
-  /** When the client stopped renewing the lease, in true time; undefined while it still renews it. */
+  /** When the client stopped renewing the lease, in simulation time; undefined while it still renews it. */
   releasedMs: number | undefined;
   /** Whether the client was notified that the lease may have ended, or revoked it itself. */
   told: boolean;
@@ -19,7 +19,7 @@ interface Holding {
 export class LeaseOwners {
   readonly #holdings = new Map<number, Holding>();
 
-  // By client: when it last resumed after a pause.
+  // The time at which each client last resumed from a pause.
   readonly #resumedMs = new Map<string, number>();
 
   /** Records that a client owns a lease or session. */
@@ -28,7 +28,7 @@ export class LeaseOwners {
     this.#holdings.set(lease, { client, sinceMs: trueMs, releasedMs: undefined, told: false });
   }
 
-  /** A client resumed after a pause. */
+  /** Records that a client resumed from a pause. */
   resumed(client: string, trueMs: number): void {
     this.#resumedMs.set(client, trueMs);
   }
@@ -60,7 +60,7 @@ export class LeaseOwners {
     }
   }
 
-  /** A client has died or closed, and no longer keeps anything alive. */
+  /** Records that a client died or closed, and so no longer renews its leases. */
   ended(client: string, trueMs: number): void {
     for (const holding of this.#holdings.values()) {
       if (holding.client === client) holding.releasedMs ??= trueMs;
@@ -79,7 +79,10 @@ export class LeaseOwners {
     return holding?.releasedMs === undefined ? holding?.client : undefined;
   }
 
-  /** The running client that keeps a lease alive and was never told that it may have ended. */
+  /**
+   * Returns the running client, if any, that renews the lease and has not been notified that it may have
+   * expired.
+   */
   unaware(lease: number): string | undefined {
     const holding = this.#holdings.get(lease);
     if (holding === undefined || holding.told || holding.releasedMs !== undefined) return undefined;

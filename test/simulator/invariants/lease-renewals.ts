@@ -3,7 +3,7 @@
  * checkpointed. The lease must not expire until such a keepalive completes or times out.
  */
 export class LogRenewals {
-  // By lease: when its latest renewal was first applied, in true time.
+  // The simulation time at which each lease's latest renewal was first applied.
   readonly #appliedMs = new Map<number, number>();
   #count = 0;
   #overdue = 0;
@@ -25,7 +25,7 @@ export class LogRenewals {
     if (trueMs > dueMs) this.#overdue += 1;
   }
 
-  /** When an entry last renewed a lease, in true time; 0 when none did. */
+  /** Returns the simulation time at which a log entry last renewed the lease, or 0 if none has. */
   lastMs(lease: number): number {
     return this.#appliedMs.get(lease) ?? 0;
   }

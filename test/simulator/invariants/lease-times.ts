@@ -10,7 +10,7 @@ import { violated } from "./violation.js";
 
 /** Bounds for clock drift, and for how late a lease may end. */
 export interface LeaseBounds {
-  /** Maximum deviation of a healthy node's clock rate from true time, as a fraction. */
+  /** Maximum deviation of a healthy node's clock rate from simulation time, as a fraction. */
   readonly clockDriftMax: number;
   /**
    * The grace period for an abandoned lease in a healed cluster, in milliseconds: enough for a few elections.
@@ -103,7 +103,7 @@ export class LeaseTimes {
     return this.#expired;
   }
 
-  /** How often the log recorded that a lease has less than its TTL left. */
+  /** Number of logged checkpoints of a lease's remaining TTL. */
   get checkpoints(): number {
     return this.#checkpoints;
   }
@@ -231,12 +231,12 @@ export class LeaseTimes {
     this.#owners.holds(client, lease, trueMs);
   }
 
-  /** A client resumed after a pause. */
+  /** Records that a client resumed from a pause. */
   clientResumed(client: string, trueMs: number): void {
     this.#owners.resumed(client, trueMs);
   }
 
-  /** A client has died or closed, and no longer keeps anything alive. */
+  /** Records that a client died or closed, and so no longer renews its leases. */
   clientEnded(client: string, trueMs: number): void {
     this.#owners.ended(client, trueMs);
   }
@@ -352,7 +352,10 @@ export class LeaseTimes {
     });
   }
 
-  /** The earliest true time at which the leader of a term may end a lease, given the known renewals. */
+  /**
+   * Returns the earliest simulation time at which a term's leader may expire the lease, given the known
+   * renewals.
+   */
   #mayEndMs({ id, ttlMs, grantedMs, renewedMs, checkpoint }: LeaseRecord, term: number): number {
     const leaderSinceMs = this.#elections.leaderOf(term)?.sinceMs ?? 0;
     const givenMs = checkpoint.term < term ? checkpoint.remainingMs : checkpoint.beforeMs;
@@ -361,8 +364,8 @@ export class LeaseTimes {
   }
 
   /**
-   * A client that was not paused must learn by its own clock, up to clock drift, that its lease may have
-   * ended.
+   * Checks that a client that was not paused detected the possible expiry of its lease in time, using its own
+   * clock. Allows for clock drift.
    */
   #checkToldInTime(record: LeaseRecord, trueMs: number): void {
     const { id, ttlMs, end } = record;
@@ -379,7 +382,7 @@ export class LeaseTimes {
     });
   }
 
-  /** By how much the clocks of a client and a leader can differ over a TTL. */
+  /** Returns the maximum drift between a client's clock and the leader's over one TTL. */
   #driftMs({ ttlMs }: LeaseRecord): number {
     const { clockDriftMax } = this.#bounds;
     return ttlMs / (1 - clockDriftMax) - ttlMs / (1 + clockDriftMax);

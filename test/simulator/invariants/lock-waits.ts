@@ -41,7 +41,7 @@ export class LockWaits {
     this.#entries = entries;
   }
 
-  /** Number of waits that ended because their entries were deleted. */
+  /** Number of lock waits that ended because the waiter's queue entry was deleted. */
   get fenced(): number {
     return this.#fenced;
   }

@@ -13,9 +13,9 @@ interface Known {
 const INDEX_SPAN = 2 ** 32;
 
 /**
- * LM: two logs that have an entry with the same index and term are identical up to there. It is enough that
- * the same index and term always come with the same content and the same previous term: the rest follows by
- * induction.
+ * Log matching (LM): if two logs contain an entry with the same index and term, they are identical up to that
+ * entry. By induction, it is sufficient to check that entries with the same index and term have the same
+ * content and the same previous term.
  */
 export class LogMatching {
   readonly #known = new Map<number, Known>();
@@ -50,7 +50,7 @@ export class LogMatching {
     }
   }
 
-  /** When an entry was first written to a disk, in milliseconds of true time. */
+  /** Returns the simulation time at which an entry was first written to any disk. */
   sinceMs({ index, term }: LogEntry): number | undefined {
     return this.#known.get(term * INDEX_SPAN + index)?.sinceMs;
   }

@@ -20,7 +20,7 @@ export function checkStep(track: NodeTrack, node: NodeView): void {
   if (node.term === track.term) checkVote(node.id, node.term, track.vote, node.vote);
 }
 
-/** A node received a message with a term: it must be in that term or a later one (paper, section 5.1). */
+/** Checks that a node's term is at least that of a message it has received (Raft paper, section 5.1). */
 export function checkTermReceived({ id, role, term }: NodeView, told: number): void {
   if (term >= told) return;
   violated("MONO", `node ${id}, ${role} of term ${term}, was told of term ${told}, and stays in its own`, {

@@ -6,7 +6,7 @@ import type { Membership, NodeView } from "../observation.js";
 export class NodeTrack {
   readonly id: number;
   boot: number;
-  /** Whether its process is running. */
+  /** Whether the node's process is running. */
   up = true;
   role: Role = "follower";
   term: number;
@@ -51,7 +51,10 @@ export class NodeTrack {
     this.role = "follower";
   }
 
-  /** Whether the node looks the same as before: most steps change nothing that matters to an invariant. */
+  /**
+   * Returns whether the node's tracked state is unchanged. Most steps change nothing that an invariant
+   * depends on.
+   */
   same(node: NodeView): boolean {
     return (
       this.commitIndex === node.commitIndex &&

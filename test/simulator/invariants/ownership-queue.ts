@@ -102,7 +102,7 @@ export class OwnershipQueues {
     this.#live = live;
   }
 
-  /** Tracks a key from now on. */
+  /** Starts tracking a key. */
   follow(key: string, trueMs: number): void {
     if (!this.#queues.has(key)) this.#queues.set(key, new OwnershipQueue(key, this.#live, trueMs));
   }
@@ -115,12 +115,12 @@ export class OwnershipQueues {
     return this.#queues.get(key)?.tokens(rule) ?? [];
   }
 
-  /** The session of a tracked key's owner; undefined for none. */
+  /** Returns the session that owns a tracked key, or undefined if it has no owner. */
   sessionOf(key: string): number | undefined {
     return this.#queues.get(key)?.ownerLease;
   }
 
-  /** The period of ownership under a token. */
+  /** Returns the ownership period that has the given fencing token. */
   owner(key: string, token: number): Owner | undefined {
     return this.#queues.get(key)?.owner(token);
   }

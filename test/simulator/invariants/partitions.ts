@@ -12,7 +12,7 @@ type PartitionEvent = Extract<
 const locks = `${groupPath}/partitions/`;
 const assignment = `${groupPath}/workers`;
 
-/** Maximum milliseconds for which a worker may still believe that it owns a lost partition: clocks drift. */
+/** How long clock drift may let a worker believe that it still owns a lost partition. */
 const UNAWARE_MS_MAX = 100;
 /**
  * Maximum milliseconds for which partitions may move or have no worker after the healed cluster has settled.
@@ -38,7 +38,7 @@ export class Partitions {
   readonly #workers = new Set<string>();
   /** When each client started to leave the group. */
   readonly #leavingMs = new Map<string, number>();
-  /** What each client works on: the paths and tokens of the partitions. */
+  /** The paths and tokens of the partitions that each client is processing. */
   readonly #works = new Map<string, Set<string>>();
   /** The worker of each partition. */
   #assigned: ReadonlyMap<number, string> = new Map();

@@ -11,13 +11,13 @@ const unserved: ReadonlySet<string> = new Set([
 
 /** Milliseconds for a partitioned server to reconnect to its peers: one dial timeout plus the retry delay. */
 const PEER_REDIAL_MS = 4_000;
-/** Milliseconds until a client notices that its connection hangs: a ping and its timeout. */
+/** Time for a client to detect a hung connection: the ping interval plus the ping timeout. */
 const PING_MS = 8_000;
-/** Milliseconds within which a client has tried every other server, and was accepted by one. */
+/** Time for a client to try every other server and connect to one. */
 const CLIENT_MOVE_MS = 5_000;
 /** Milliseconds for an operation to time out, and for querying its outcome. */
 const GIVE_UP_MS = 8_000;
-/** Milliseconds between two progress marks of a quiet watch, including the server's polling interval. */
+/** Interval between progress notifications on an idle watch, including the server's polling interval. */
 const MARK_MS = 6_000;
 
 /**
@@ -28,15 +28,15 @@ const LONGEST_TIMEOUT = 1.6;
 /** Number of split votes before an election succeeds. */
 const SPLITS = 3;
 
-/** What the bounds are computed from. */
+/** The timing parameters from which the bounds are computed. */
 export interface Clocks {
   readonly electionTimeoutMs: number;
   readonly clockDriftMax: number;
 }
 
 /**
- * Maximum durations, in milliseconds of true time, once the cause of a delay is gone. Each is the sum of the
- * successive waits in the code, according to its constants; none is measured.
+ * Upper bounds on recovery times after the cause of a delay is removed, in milliseconds of simulation time.
+ * Each is derived by adding up the timeouts in the code, not by measurement.
  */
 export function progressBounds({ electionTimeoutMs, clockDriftMax }: Clocks) {
   const slowest = 1 / (1 - clockDriftMax);
@@ -59,7 +59,7 @@ export function progressBounds({ electionTimeoutMs, clockDriftMax }: Clocks) {
   };
 }
 
-/** The state of a client at a check. */
+/** A client's state at the time of a periodic check. */
 export interface ClientStatus {
   /** The client's host name, which stays the same across its sessions. */
   readonly host: string;
@@ -71,7 +71,7 @@ export interface ClientStatus {
   readonly lostSinceMs: number | undefined;
 }
 
-/** The state of a server at a check. */
+/** A server's state at the time of a periodic check. */
 export interface ServerStatus {
   readonly name: string;
   readonly watches: number;

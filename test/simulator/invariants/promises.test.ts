@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { NodePromise } from "../observation.js";
 import { HandMadeRun, violationOf } from "./hand-made-run.test-support.js";
 
-/** Node 1 led term 1, in which entries 1 and 2 went to all disks. */
+/** Creates a run in which node 1 led term 1 and entries 1 and 2 are on all disks. */
 function ledRun(): HandMadeRun {
   const run = new HandMadeRun();
   run.put("/a", "1");

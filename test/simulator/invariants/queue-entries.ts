@@ -8,13 +8,13 @@ export function isByHand({ key, createRevision }: Pick<Entry, "key" | "createRev
   return !isSequential(key.slice(0, key.lastIndexOf("/")), { key, createRevision });
 }
 
-/** A contender's entry, from creation to deletion. */
+/** A lock contender's queue entry, tracked from creation to deletion. */
 export interface ContenderEntry {
   readonly key: string;
-  /** Its fencing token. */
+  /** The entry's fencing token. */
   readonly token: number;
   readonly lease: number;
-  /** When it was deleted, in true time; undefined while it exists. */
+  /** Simulation time of the entry's deletion. Undefined while it exists. */
   goneMs: number | undefined;
   /** Whether another client overwrote the entry, which may then outlive its contender's session. */
   rewritten: boolean;
@@ -22,12 +22,12 @@ export interface ContenderEntry {
 
 const named = /^attempt (\d+)\b/;
 
-/** The value that a contender writes into its entry to identify it. */
+/** Returns the value that identifies an acquisition attempt in its queue entry. */
 export function contenderValue(attempt: number): string {
   return `attempt ${attempt}`;
 }
 
-/** The contenders' entries in all queues, by attempt, according to the log. */
+/** Tracks the entries of all lock queues from the log, keyed by acquisition attempt. */
 export class QueueEntries {
   readonly #byAttempt = new Map<number, ContenderEntry>();
   readonly #byKey = new Map<string, ContenderEntry>();

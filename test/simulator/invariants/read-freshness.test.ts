@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { HandMadeRun, violationOf } from "./hand-made-run.test-support.js";
 
-/** Two entries are committed, of which node 3 has not applied the second. */
+/** Creates a run with two committed entries. Node 3 has not applied the second. */
 function run(): HandMadeRun {
   const made = new HandMadeRun();
   made.put("/a", "1");

@@ -3,14 +3,14 @@ import type { CommittedLog } from "./committed-log.js";
 import { violated } from "./violation.js";
 
 /**
- * READ: a linearizable read reflects everything committed on any node when it began. Checked where reads are
- * confirmed, since clients rarely expose a stale read: they would have to ask for exactly the path that
- * changed.
+ * READ: a linearizable read reflects every entry that was committed on any node when the read began. This is
+ * checked when the leader confirms the read, because a client would notice a stale read only if it read
+ * exactly the path that changed.
  *
- * This holds for every commit, acknowledged or not. The leader that confirms the read was answered by a
- * majority after it began, so no later leader can have committed earlier; the commits of previous leaders are
- * below the first entry of its own term, which is committed before it confirms anything; and it knows its own
- * commits.
+ * The invariant covers unacknowledged commits too. A majority responded to the confirming leader after the
+ * read began, so no later leader can have committed anything before then. Earlier leaders' commits precede
+ * the first entry of this leader's term, which it commits before confirming any read. Finally, the leader
+ * knows its own commits.
  */
 export class ReadFreshness {
   readonly #committed: CommittedLog;
@@ -22,7 +22,7 @@ export class ReadFreshness {
     this.#committed = committed;
   }
 
-  /** The last entry that a read beginning now must reflect. */
+  /** Index of the last entry that a read starting now must reflect. */
   get floor(): number {
     return this.#committed.index;
   }

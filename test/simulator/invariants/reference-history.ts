@@ -7,9 +7,9 @@ import { violated } from "./violation.js";
 export interface AppliedEntry {
   readonly entry: LogEntry;
   readonly outcome: Applied;
-  /** The store's revision afterwards. */
+  /** The store's revision after the entry was applied. */
   readonly revision: number;
-  /** When the first node applied it, in true time. */
+  /** Simulation time at which the entry was first applied. */
   readonly trueMs: number;
 }
 
@@ -34,7 +34,7 @@ export class ReferenceHistory {
     return this.#entries.length;
   }
 
-  /** The revision of the newest state of any node. */
+  /** The highest revision on any node. */
   get revision(): number {
     return this.#firstChange.length - 1;
   }
@@ -44,7 +44,7 @@ export class ReferenceHistory {
     return this.#compactedRevision;
   }
 
-  /** An applied entry. */
+  /** Returns the applied entry at `index`. */
   entry(index: number): AppliedEntry | undefined {
     return this.#entries[index - 1];
   }
@@ -54,7 +54,7 @@ export class ReferenceHistory {
     for (const change of changes) this.#addChange(change, trueMs);
   }
 
-  /** Records revisions without changes, up to this one. */
+  /** Advances the history to `revision` without recording any changes. */
   raise(revision: number, trueMs: number): void {
     while (this.revision < revision) {
       this.#firstChange.push(this.changes.length);
@@ -68,38 +68,38 @@ export class ReferenceHistory {
     this.#entries.push({ entry, outcome, revision: this.revision, trueMs });
   }
 
-  /** When a revision was first applied; undefined for a future one. */
+  /** Returns the time at which a revision was first applied, or undefined for a future revision. */
   appliedMs(revision: number): number | undefined {
     return this.#appliedMs[revision];
   }
 
-  /** Position in `changes` of the first change of this revision or a later one. */
+  /** Returns the position in `changes` of the first change at or after `revision`. */
   positionOf(revision: number): number {
     return this.#firstChange[Math.max(0, revision)] ?? this.changes.length;
   }
 
-  /** Every key that ever existed. */
+  /** Returns every key that ever existed. */
   keys(): Iterable<string> {
     return this.#versions.keys();
   }
 
-  /** All versions of a key, deletes included, in order. */
+  /** Returns all versions of a key in order, including deletions. */
   versions(key: string): readonly Change[] {
     return this.#versions.get(key) ?? [];
   }
 
-  /** The change of a key at exactly this revision. */
+  /** Returns the change made to `key` at exactly `revision`, if any. */
   changeAt(key: string, revision: number): Change | undefined {
     const version = this.#latest(key, revision);
     return version?.revision === revision ? version : undefined;
   }
 
-  /** The entry of a key as of a revision; undefined when it did not exist. */
+  /** Returns a key's entry as of `revision`, or undefined if the key did not exist then. */
   entryAt(key: string, revision: number): Entry | undefined {
     return this.#latest(key, revision)?.entry;
   }
 
-  /** The revision that superseded the version of a key current at `revision`; undefined if there is none. */
+  /** Returns the revision of the first change to `key` after `revision`, or undefined if there is none. */
   supersededAt(key: string, revision: number): number | undefined {
     const versions = this.versions(key);
     return versions[countUpTo(versions, revision)]?.revision;
@@ -110,7 +110,10 @@ export class ReferenceHistory {
     return versions[countUpTo(versions, revision) - 1];
   }
 
-  /** Revisions must increase by one per transaction, and a change must continue the previous version. */
+  /**
+   * Records a change. Revisions must increase by one per transaction, and the change must follow from the
+   * key's previous version.
+   */
   #addChange(change: Change, trueMs: number): void {
     const { key, revision, entry } = change;
     if (revision === this.revision + 1) {
@@ -155,7 +158,7 @@ function checkContinues(before: Entry | undefined, entry: Entry, revision: numbe
   });
 }
 
-/** Number of versions up to this revision. */
+/** Counts the versions at or before `revision`. */
 function countUpTo(versions: readonly Change[], revision: number): number {
   const last = versions.at(-1);
   if (last === undefined || last.revision <= revision) return versions.length;

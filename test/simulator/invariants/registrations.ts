@@ -39,7 +39,7 @@ interface Instance {
 export class Registrations {
   // The instances, by key.
   readonly #instances = new Map<string, Instance>();
-  /** Since when each key has existed, in true time. */
+  /** The simulation time at which each existing key was created. */
   readonly #presentSince = new Map<string, number>();
   /** The path of every key that ever existed. */
   readonly #existed = new Set<string>();

@@ -6,7 +6,7 @@ import { violated } from "./violation.js";
 
 type RoundEvent = Extract<ClientEvent, { kind: "roundEntered" | "roundLeft" | "idTaken" }>;
 
-/** Maximum milliseconds, in a settled cluster, for which enough parties may wait before they proceed. */
+/** Maximum time for a barrier to open in a settled cluster, once enough parties are waiting. */
 const OPENS_MS_MAX = 6_000;
 
 /** The barrier round of a party's entry; 0 while the party is waiting. */
@@ -39,7 +39,7 @@ export class Rounds {
     return this.#ended;
   }
 
-  /** Number of ids given out. */
+  /** Number of IDs allocated. */
   get ids(): number {
     return this.#ids.size;
   }

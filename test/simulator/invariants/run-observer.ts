@@ -31,15 +31,15 @@ import { checkPromise } from "./promises.js";
 import { ReadFreshness } from "./read-freshness.js";
 import { InvariantViolated, violated } from "./violation.js";
 
-/** What the checks need to know about the run. */
+/** The run parameters that the checks depend on. */
 export interface ObserverOptions extends LeaseBounds, Clocks, CalmConditions {
   /**
    * Maximum number of candidates that the linearizability search examines for one path before it gives up.
    */
   readonly partitionStepsMax: number;
   /**
-   * Maximum milliseconds of true time until a node serves a watch, after it was opened or the cluster has
-   * settled.
+   * Maximum simulation time for a node to start serving a watch, counted from when the watch was opened or
+   * the cluster settled.
    */
   readonly watchServedMsMax: number;
 }
@@ -48,17 +48,17 @@ export interface ObserverOptions extends LeaseBounds, Clocks, CalmConditions {
 export interface RunEnd {
   /** The nodes that were healed and had time to catch up. */
   readonly healed: readonly NodeView[];
-  /** Since when there have been no faults, in true time. */
+  /** Simulation time at which all faults were healed. */
   readonly healedMs: number;
   /**
-   * Since when all healed nodes have had a leader and the same log, in true time. Elections continue for a
-   * while after healing.
+   * Since when all healed nodes have had a leader and the same log, in simulation time. Elections continue
+   * for a while after healing.
    */
   readonly settledMs: number;
   readonly trueMs: number;
 }
 
-/** Counts of what happened in a run: shows whether it tested anything at all. */
+/** Event counts for a run, used to verify that it exercised the system. */
 export interface RunSummary extends ClientSummary {
   readonly boots: number;
   readonly elections: number;
@@ -121,7 +121,7 @@ export class RunObserver implements Observer {
     return this.#violation;
   }
 
-  /** When the first violation happened, in true time. */
+  /** When the first violation happened, in simulation time. */
   get violationMs(): number {
     return this.#violationMs;
   }
@@ -327,8 +327,8 @@ export class RunObserver implements Observer {
   }
 
   /**
-   * The abandoned leases that still exist in the healed cluster: the run continues until they are gone. One
-   * that lives too long is a violation.
+   * Returns the abandoned leases that still exist in the healed cluster. The run continues until they expire.
+   * Reports a violation if one lives too long.
    */
   ownerlessLeases(healedMs: number, trueMs: number): number[] {
     const found: number[] = [];
@@ -337,8 +337,8 @@ export class RunObserver implements Observer {
   }
 
   /**
-   * Runs the checks that need the whole run. By now the watches and locks of running clients have had time to
-   * settle. Returns the first violation of the run, if any.
+   * Runs the end-of-run checks and returns the run's first violation, if any. The watches and locks of
+   * running clients must have had time to settle.
    */
   finish({ healed, healedMs, settledMs, trueMs }: RunEnd): InvariantViolated | undefined {
     try {

@@ -26,7 +26,7 @@ function sameFields(left: Omit<Entry, "key">, right: Omit<Entry, "key">): boolea
   );
 }
 
-/** The user recorded for a change; "" for none. */
+/** Returns the user recorded for a change, or "" if there is none. */
 export function userOf({ entry, deletedBy }: Change): string {
   return (entry === undefined ? deletedBy : entry.user) ?? "";
 }
@@ -42,7 +42,7 @@ export function sameChange(left: Change, right: Change): boolean {
   );
 }
 
-/** Whether two results of a command are equal, as far as a session remembers them. */
+/** Compares two command results, considering only the fields that a session stores. */
 export function sameResult(left: Result, right: Result): boolean {
   if (left === right) return true;
   if (left.kind !== right.kind) return false;

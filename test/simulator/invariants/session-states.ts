@@ -14,7 +14,7 @@ const followers: Readonly<Record<State, readonly State[]>> = {
 
 /**
  * SESSION: a session connects once, then alternates between suspended and resumed until it expires or is
- * closed, and never comes back. No state is reported twice.
+ * closed. It never resumes after that. No state is reported twice in a row.
  */
 export class SessionStates {
   readonly #states = new Map<number, State>();

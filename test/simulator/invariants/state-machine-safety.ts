@@ -3,8 +3,8 @@ import { sameContents } from "./log-matching.js";
 import { violated } from "./violation.js";
 
 /**
- * SMS: all nodes apply the same entry at each index (Raft paper, figure 3). `first` is the one that the first
- * node applied.
+ * Checks state machine safety (SMS): all nodes apply the same entry at each index (Raft paper, figure 3).
+ * `first` is the entry that was first applied at this index.
  */
 export function checkStateMachineSafety(nodeId: number, first: LogEntry, entry: LogEntry): void {
   if (first.term === entry.term && sameContents(first, entry)) return;

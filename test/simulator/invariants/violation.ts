@@ -1,41 +1,41 @@
 /** The invariants that a run is checked against. */
 export type InvariantName =
-  /** One leader per term. */
+  /** Election safety: there is at most one leader per term. */
   | "ES"
   /** Log matching. */
   | "LM"
-  /** A leader holds everything committed. */
+  /** Leader completeness: a leader's log contains all committed entries. */
   | "LC"
-  /** The same command at each applied index. */
+  /** State machine safety: all nodes apply the same command at each index. */
   | "SMS"
   /** Term, commit index and applied index never decrease. */
   | "MONO"
   /** Only one process acts as a member: the newest incarnation that a node has seen. */
   | "ID"
-  /** Whatever is acknowledged or committed survives. */
+  /** Durability: acknowledged or committed writes are never lost. */
   | "DUR"
-  /** Each mutation takes effect once. */
+  /** Exactly once: no mutation is applied twice. */
   | "EO"
   | "ORDER"
-  /** Equal state at equal index. */
+  /** All nodes have the same state at the same applied index. */
   | "HASH"
-  /** Linearizable, and a definite error means that nothing happened. */
+  /** Operations are linearizable, and one that fails with a definite error has no effect. */
   | "LIN"
   /** A read reflects everything committed when it began. */
   | "READ"
   /** Watches are ordered, complete, unique and atomic. */
   | "WATCH"
-  /** Local copies equal the original at their revision. */
+  /** A client-side cache matches the store at the cache's revision. */
   | "COPY"
-  /** Leases end in time, and nothing outlives them. */
+  /** Leases expire on time, and nothing attached to a lease outlives it. */
   | "LEASE"
-  /** A granted lock is owned, by one client. */
+  /** A client that is granted a lock is its only owner. */
   | "MUTEX"
-  /** No outdated token is accepted. */
+  /** Stale fencing tokens are rejected. */
   | "FENCE"
   /** Read-modify-write transactions are serializable, and applied once. */
   | "STM"
-  /** The parties of a barrier proceed together, in the right number. */
+  /** A barrier releases the required number of parties together. */
   | "BARRIER"
   /** No ID is allocated twice. */
   | "IDS"

@@ -5,9 +5,9 @@ import { violated } from "./violation.js";
 export const CALL_PREFIX = "call ";
 
 /**
- * ORDER: the writes of a session take effect in the order of their calls. That order is known from the values
- * of the workload `pipelines`, and from the sequence numbers of all writes. Writes that were proposed below
- * the feature level of this guarantee are exempt.
+ * ORDER: a session's writes take effect in the order in which they were issued. The check derives that order
+ * from the values written by the `pipelines` workload and from the sequence numbers of all writes. Writes
+ * proposed before the cluster reached the required feature level are exempt.
  */
 export class WriteOrder {
   readonly #lastSequence = new Map<number, number>();

@@ -7,7 +7,7 @@ import { root } from "../build/bundle.js";
 import type { Mutation } from "./mutation.js";
 import { mutations } from "./registry.js";
 
-/** The compiler's errors about a name, a member or an export that does not exist. */
+/** Matches compiler errors about an unknown name, member or export. */
 const UNKNOWN_NAME = /^(\S+)\(\d+,\d+\): error TS(?:2304|2305|2339|2551|2552|2663|2724): .*/gm;
 
 /** Mutations that can be applied together, and the files that result. */

@@ -16,7 +16,10 @@ const acquisition = "server/src/api/etcd/concurrency/acquisition.ts";
 const kvMethods = "server/src/api/etcd/kv/kv-methods.ts";
 const watchStream = "server/src/api/etcd/watch/watch-stream.ts";
 
-/** Bugs of the etcd adapter that violate an invariant. Those in `etcd.ts` only differ from etcd. */
+/**
+ * Bugs in the etcd adapter that violate an invariant. The mutations in `etcd.ts` only make its behaviour
+ * differ from etcd's.
+ */
 export const etcdGuaranteeMutations: readonly Mutation[] = [
   bug(
     "etcd-entries-not-in-queue",

@@ -8,7 +8,7 @@ function simulated(name: string, wrong: string, violates: readonly Promised[], .
   return { name, wrong, violates, caughtBy: "simulator", edits };
 }
 
-/** A mutation that the tests beside the edited file catch. */
+/** Defines a mutation that is caught by the unit tests next to the edited file. */
 function tested(name: string, wrong: string, edit: Edit): Mutation {
   const tests = [edit.file.replace(/\.ts$/, ".test.ts")];
   return { name, wrong, violates: ["ASSERT"], caughtBy: "unit tests", tests, edits: [edit] };
@@ -21,7 +21,7 @@ function sentAfterWrite(kind: string): Edit {
   return { file: QUEUE, find, replace: `${find}\n${send}` };
 }
 
-/** Bugs between a write of the log and the end of its sync. */
+/** Bugs in the window between a log write and the completion of its sync. */
 export const groupCommitMutations: readonly Mutation[] = [
   simulated(
     "acknowledged-during-sync",

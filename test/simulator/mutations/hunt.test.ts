@@ -23,7 +23,7 @@ function resultOf(seed: number, invariant: string | undefined): SeedResult {
   };
 }
 
-/** A pool in which each seed violates the invariant that `violatedBy` names. */
+/** Creates a fake pool in which each seed violates the invariant that `violatedBy` returns. */
 function poolOf(violatedBy: (seed: number) => string | undefined): Pick<Pool, "run"> {
   return {
     async run(seeds, _overrides, onResult) {

@@ -5,11 +5,11 @@ import type { Mutation } from "./mutation.js";
 export interface Caught {
   /** The invariant that was violated, or the test whose assertion failed. */
   readonly by: string;
-  /** How many seeds it took, counted from the first; undefined outside the simulator. */
+  /** Number of seeds needed to catch the mutation. Undefined if it was not tested in the simulator. */
   readonly seeds: number | undefined;
 }
 
-/** The number of crashed runs after which a mutation is taken to cause nothing but crashes. */
+/** After this many crashed runs, the mutation is assumed to cause only crashes. */
 const CRASHES_MAX = 25;
 
 /**

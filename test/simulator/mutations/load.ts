@@ -10,7 +10,7 @@ function tested(name: string, wrong: string, tests: string, edit: Edit): Mutatio
   return { name, wrong, violates: ["LIVE"], caughtBy: "unit tests", tests: [tests], edits: [edit] };
 }
 
-/** Bugs that show with many clients or contenders. */
+/** Bugs that appear only with many clients or lock contenders. */
 export const loadMutations: readonly Mutation[] = [
   {
     name: "every-contender-notified",

@@ -11,7 +11,7 @@ export interface TestResult {
   readonly failureMessages: readonly string[];
 }
 
-/** How the message of a failed `expect`, property or invariant begins. */
+/** Matches the start of the error message from a failed `expect`, property or invariant. */
 const ASSERTION =
   /^(?:AssertionError|InvariantViolat(?:ion|ed)\b|Error: (?:expected |state machine invariant broken|Property failed|promise (?:resolved|rejected)|Snapshot))/;
 
@@ -30,7 +30,7 @@ export function judgeTests(results: readonly TestResult[]): Caught | undefined {
   throw new Error(`"${crashed.fullName.trim()}" failed, but by no assertion: ${crashed.failureMessages[0]}`);
 }
 
-/** Runs the mutation's own tests against the mutated source, and judges them by `judgeTests`. */
+/** Runs the mutation's tests against the mutated source and evaluates the results with `judgeTests`. */
 export async function huntInTests(mutation: Mutation): Promise<Caught | undefined> {
   const child = spawn(
     process.execPath,

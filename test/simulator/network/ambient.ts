@@ -2,7 +2,7 @@ import type { Network } from "./network.js";
 
 let network: Network | undefined;
 
-/** The network of the current simulation. */
+/** Returns the network of the current simulation. */
 export function currentNetwork(): Network {
   if (network === undefined) throw new Error("no simulation is running");
   return network;

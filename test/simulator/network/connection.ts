@@ -9,7 +9,7 @@ export interface Keepalive {
 
 /** Callbacks for one side of a connection. */
 export interface ConnectionHandler {
-  /** The connection was lost, for `reason`. */
+  /** Called when the connection is lost. */
   broken(reason: string): void;
 }
 
@@ -120,17 +120,20 @@ export class Connection {
     return process === this.#client.process ? this.#there : this.#back;
   }
 
-  /** Whether anything that `process` sends now is held back. */
+  /** Returns whether data that `process` sends is currently blocked. */
   holds(process: Process): boolean {
     return this.#forgotten || isBlocked(this.#linksFrom(process)) || this.#hangs(this.#sideOf(process));
   }
 
-  /** The largest write of `process` that gets through. */
+  /** Returns the size of the largest write by `process` that the link can deliver. */
   bytesMax(process: Process): number {
     return this.#linksFrom(process)[0].bytesMax;
   }
 
-  /** Whether a segment is too large for the link: TCP sends it again and again, and later ones wait. */
+  /**
+   * Returns whether a segment is too large for the link. TCP then retransmits it indefinitely, which blocks
+   * later segments.
+   */
   #hangs({ process, held }: Side): boolean {
     const bytesMax = this.bytesMax(process);
     return bytesMax < Number.POSITIVE_INFINITY && held.some(({ bytes }) => bytes > bytesMax);
@@ -141,7 +144,7 @@ export class Connection {
     return this.#network.latencyMs(link) + lane.extraMs;
   }
 
-  /** Number of segments of `process` that are held back. */
+  /** Returns the number of blocked segments sent by `process`. */
   heldOf(process: Process): number {
     return this.#sideOf(process).held.length;
   }
@@ -209,7 +212,7 @@ export class Connection {
     this.#network.world.at(atMs, to.process, segment.label, deliver, segment.detail, this);
   }
 
-  /** `process` closes its end; the other side is notified in order, after all earlier segments. */
+  /** Closes the end owned by `process`. The peer is notified after all earlier segments have arrived. */
   close(process: Process, reason: string): void {
     const side = this.#sideOf(process);
     if (!side.open) return;

@@ -4,16 +4,19 @@ import { currentProcess, type World } from "../world/world.js";
 /** Host name prefix of the second cluster, whose nodes resolve the shared member names to these hosts. */
 export const TWIN_PREFIX = "twin-";
 
-/** Share of slow lookups that fail. */
+/** Fraction of slow lookups that fail. */
 const FAILURE_SHARE = 0.3;
 
-/** The IP addresses of containers, and a DNS that is stale for a while after they change, or slow. */
+/**
+ * Simulates container IP addresses and DNS. Lookups can be slow, or return stale records after an address
+ * changes.
+ */
 export class Names {
   readonly #world: World;
   readonly #random: Random;
   readonly #staleMsMax: number;
   readonly #ips = new Map<string, string>();
-  /** Outdated records, by the host that resolves and the host that is resolved. */
+  /** Stale DNS records, keyed by the querying host and the queried host. */
   readonly #stale = new Map<string, { readonly ip: string; readonly untilMs: number }>();
   #allocated = 0;
   #slow = { delayMs: 0, untilMs: 0 };

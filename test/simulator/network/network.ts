@@ -7,7 +7,7 @@ import { Names } from "./names.js";
 import { Replays } from "./replays.js";
 import { SlowReaders } from "./slow-readers.js";
 
-/** Faults of messages that may be lost: those between servers, which Raft treats as datagrams. */
+/** Fault rates for Raft messages between servers, which Raft treats as unreliable datagrams. */
 export interface MessageFaults {
   readonly lossRate: number;
   readonly duplicationRate: number;
@@ -39,12 +39,12 @@ export interface Link {
   /** Cached from `blocks` and `delays`, since it is read for every message. */
   blocked: boolean;
   extraMs: number;
-  /** The largest write that gets through. */
+  /** Size of the largest write that the link delivers, in bytes. */
   bytesMax: number;
   readonly connections: Set<Connection>;
 }
 
-/** A directed link, by its hosts. */
+/** A directed link, identified by its source and destination hosts. */
 export type Pair = readonly [from: string, to: string];
 
 /** "there" is from the dialer to the acceptor, and "back" is the reverse. */
@@ -53,7 +53,7 @@ export type Direction = "there" | "back";
 /** One direction of all present and future connections that one host dials to another. */
 export type Lane = readonly [dialer: string, acceptor: string, direction: Direction];
 
-/** Milliseconds after which dialing a silent host fails, as in gRPC. */
+/** Timeout for dialing an unresponsive host. Matches gRPC's. */
 const CONNECT_TIMEOUT_MS = 20_000;
 
 /** Hosts, the directed links between them, and the connections over them. */
@@ -155,8 +155,8 @@ export class Network {
   }
 
   /**
-   * One direction of the connections that `dialer` dials: its delays add to the link's, and it fails
-   * independently.
+   * Returns one direction of the connections from `dialer` to `acceptor`. Its delay is added to the link's,
+   * and it can fail independently of the link.
    */
   lane(dialer: string, acceptor: string, direction: Direction): Link {
     const key = `${dialer} ${acceptor} ${direction}`;
@@ -177,17 +177,17 @@ export class Network {
     return lane;
   }
 
-  /** Latency of one message on a link. */
+  /** Returns the latency for one message on a link. */
   latencyMs(link: Link): number {
     return link.baseMs + link.extraMs + this.random.exponential(link.jitterMs);
   }
 
-  /** Whether nothing gets from one host to the other. */
+  /** Returns whether all traffic from one host to the other is blocked. */
   isBlocked(from: string, to: string): boolean {
     return this.#links.get(from)?.get(to)?.blocked ?? false;
   }
 
-  /** Whether everything gets from one host to the other without extra delay. */
+  /** Returns whether all traffic from one host to the other is delivered without extra delay. */
   isClear(from: string, to: string): boolean {
     if (this.names?.isSettled === false) return false;
     const link = this.#links.get(from)?.get(to);
@@ -222,8 +222,8 @@ export class Network {
   }
 
   /**
-   * Blocks these links until the returned function is called; as with TCP, data in transit wait, and
-   * connections notice after a while.
+   * Blocks the links until the returned function is called. As with TCP, data in transit is held, and
+   * connections detect the outage only after a delay.
    */
   block(pairs: readonly Pair[]): () => void {
     return this.#block(pairs.map(([from, to]) => this.link(from, to)));
@@ -256,7 +256,7 @@ export class Network {
     for (const connection of [...link.connections]) connection.flowing();
   }
 
-  /** Resets the connections that `dialer` has dialed to the other host, at both ends. Returns how many. */
+  /** Resets both ends of every connection from `dialer` to `acceptor`. Returns the number of connections. */
   reset(dialer: string, acceptor: string): number {
     const connections = [...this.lane(dialer, acceptor, "there").connections];
     for (const connection of connections) connection.reset();
@@ -264,8 +264,8 @@ export class Network {
   }
 
   /**
-   * Makes a middlebox forget these connections, like a NAT table after a restart: both ends believe that they
-   * are open, but no more bytes get through. New connections work. Returns how many.
+   * Blackholes existing connections, like a NAT that has lost its table: both ends consider them open, but no
+   * data is delivered. New connections work. Returns the number of affected connections.
    */
   forget(dialer: string, acceptor: string): number {
     const connections = [...this.lane(dialer, acceptor, "there").connections];
@@ -273,7 +273,7 @@ export class Network {
     return connections.length;
   }
 
-  /** The process was paused: pings to it go unanswered. */
+  /** Records that a process is paused and no longer responds to pings. */
   paused(process: Process): void {
     for (const link of this.#links.get(process.host)?.values() ?? []) {
       for (const connection of link.connections) connection.stalled();
@@ -304,7 +304,7 @@ export class Network {
     };
   }
 
-  /** Restores every link, without faults. */
+  /** Clears the faults on every link. */
   heal(): void {
     this.messageFaults = noFaults;
     this.slowReaders.heal();
@@ -339,8 +339,8 @@ export class Network {
   }
 
   /**
-   * Connects. `done` is called in the client's process, without a connection if the dial is refused or times
-   * out.
+   * Opens a connection. `done` runs in the client's process, and receives no connection if the attempt is
+   * refused or times out.
    */
   dial(
     client: Process,

@@ -1,7 +1,7 @@
 import type { World } from "../world/world.js";
 import type { Network } from "./network.js";
 
-/** Milliseconds after which a message is delivered again: in the same term or a few terms later. */
+/** Delay before a message is replayed, so that it arrives in the same term or a few terms later. */
 const REPLAY_MIN_MS = 100;
 const REPLAY_MAX_MS = 5_000;
 /** Maximum number of messages awaiting replay from one host to another. Only the newest are kept. */

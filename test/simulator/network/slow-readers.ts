@@ -20,7 +20,7 @@ export class SlowReaders {
     return this.#pausesMs.has(process);
   }
 
-  /** Milliseconds to pause before the next message of a call; 0 for none. */
+  /** Returns how many milliseconds to pause before reading a call's next message, or 0 for no pause. */
   pauseMs(process: Process, path: string): number {
     return path === PUSHED ? (this.#pausesMs.get(process) ?? 0) : 0;
   }

@@ -10,14 +10,14 @@ export interface Passage {
   readonly lossy: boolean;
   /** Transmission time of the write, in milliseconds. */
   readonly bytesMs: number;
-  /** Its size, for links that lose large writes; 0 to pass any link. */
+  /** Size of the write, checked by links that drop large writes. A size of 0 passes every link. */
   readonly bytes: number;
   readonly detail?: () => string;
 }
 
 const plain: Passage = { lossy: false, bytesMs: 0, bytes: 0 };
 
-/** Share of reads that return only a part of the bytes that have arrived. */
+/** Fraction of reads that return only part of the available bytes. */
 const PARTIAL_SHARE = 0.2;
 /** Half of the partial reads return at most this many bytes, and so end inside a header. */
 const SHORT_READ_BYTES = 5;
@@ -29,13 +29,13 @@ const PIECE_MS = 250;
 const ends = new WeakMap<Connection, SimulatedSocket[]>();
 
 /**
- * One end of a TCP connection without keepalives: it never notices a silent peer by itself. Bytes are read in
- * chunks that have nothing to do with the writes.
+ * One end of a TCP connection without keepalives, so it cannot detect an unresponsive peer. Read boundaries
+ * are independent of write boundaries.
  */
 export class SimulatedSocket extends Socket {
   protected readonly owner: Process = currentProcess();
   protected connection: Connection | undefined;
-  /** Writes from before the connection was established. */
+  /** Writes queued before the connection was established. */
   readonly #early: (() => void)[] = [];
   #unread: Buffer = Buffer.alloc(0);
   #readsLater = false;
@@ -50,7 +50,7 @@ export class SimulatedSocket extends Socket {
     return this;
   }
 
-  /** Makes this socket its process's end of an established connection. */
+  /** Attaches this socket to an established connection. */
   attach(connection: Connection): this {
     this.connection = connection;
     ends.set(connection, [...(ends.get(connection) ?? []), this]);
@@ -70,7 +70,7 @@ export class SimulatedSocket extends Socket {
     return true;
   }
 
-  /** Called for each write; decides how it travels. */
+  /** Called for each write. Returns how the network should treat it. */
   protected written(_bytes: Buffer): Passage {
     return plain;
   }
@@ -126,7 +126,7 @@ export class SimulatedSocket extends Socket {
     return this;
   }
 
-  /** Bytes that have arrived and were not read yet are lost, as after a reset. */
+  /** Destroys the socket. Unread bytes are discarded, as after a TCP reset. */
   override destroy(): this {
     if (this.destroyed) return this;
     this.connection?.close(this.owner, "the socket was closed");

@@ -56,7 +56,7 @@ export class Clients {
     world.runIn(process, () => void operator.run(endpoints()).catch(fail));
   }
 
-  /** Starts a new client after a delay; it knows the current endpoints. */
+  /** Starts a new client after a delay, with the current endpoints. */
   start(afterMs: number): void {
     const { world, options, random: chance, endpoints: known, fail } = this.#surroundings;
     const name = `c${++this.#number}`;
@@ -93,7 +93,7 @@ export class Clients {
     });
   }
 
-  /** A client reports an event. */
+  /** Handles an event reported by a client. */
   told(event: ClientEvent): void {
     const { world, observer, fail } = this.#surroundings;
     world.trace.note(world.nowMs, event.client, event.kind, () => JSON.stringify(event, abbreviate));

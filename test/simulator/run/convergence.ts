@@ -16,18 +16,18 @@ const SERVES_ON_MS = 2_000;
 /** Milliseconds within which a settled cluster serves every watch. */
 export const WATCHES_SETTLE_MS = 6_000;
 /**
- * Milliseconds within which clients notice dead connections through their pings: a machine without power does
- * not close them.
+ * Time for clients to detect dead connections by ping. A machine that loses power does not close its
+ * connections.
  */
 const DEAD_CONNECTIONS_FOUND_MS = 14_000;
-/** Milliseconds for served watches to deliver the remaining events, and for nodes to apply them. */
+/** Time allowed for active watches to deliver the remaining events, and for nodes to apply them. */
 const LAST_DELIVERIES_MS = 2_000;
 /** Additional milliseconds for the last leases to end while leaders change. */
 const ROTATION_MAX_MS = 30_000;
 /** Milliseconds between two checks for convergence. */
 const POLL_INTERVAL_MS = 250;
 
-/** The end of a run: everything is healed, and must settle. */
+/** The final phase of a run, in which all faults are healed and the cluster must converge. */
 export class Convergence {
   readonly #run: RunParts;
   healedMs = 0;
@@ -180,7 +180,7 @@ export class Convergence {
     }
   }
 
-  /** A set of voters so small that the others are a majority in every configuration. */
+  /** Picks a set of voters small enough that the rest form a majority in every configuration. */
   #minority(): SimulatedNode[] {
     const nodes = [...this.#run.cluster.nodes.values()].filter(({ retired }) => !retired);
     const voters = this.#run.cluster.leader?.view?.configuration().voters ?? [];

@@ -31,9 +31,10 @@ export const swarmFaultKinds = [
 ] as const;
 
 /**
- * All kinds of faults. Upgrades only occur where nodes start with an older version, hanging nodes only
- * without other faults, and long partitions of a minority only with few others. Low disk space, connection
- * resets and narrow links are drawn separately. The last four occur only among containers.
+ * All fault kinds. Upgrades occur only in runs that start with an older version, node hangs only in runs
+ * without other faults, and long minority partitions only in runs with few other faults. Low disk space,
+ * connection resets and links that drop large writes are selected separately. The last four kinds occur only
+ * in runs that simulate containers.
  */
 export const faultKinds = [
   ...swarmFaultKinds,

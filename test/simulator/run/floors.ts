@@ -1,7 +1,7 @@
 import { faultKinds } from "./fault-kinds.js";
 import type { Summary } from "./summary.js";
 
-/** Minimum activity of a run over many seeds, as an average per seed: anything less would prove nothing. */
+/** Minimum average activity per seed. A batch of seeds with less activity is inconclusive. */
 const floorsPerSeed: Readonly<Record<string, number>> = {
   operations: 50,
   elections: 2,
@@ -13,10 +13,7 @@ const floorsPerSeed: Readonly<Record<string, number>> = {
   membershipChanges: 1,
 };
 
-/**
- * Maximum share of paths on which the linearizability search may give up: an undecided path was neither
- * refuted nor proved.
- */
+/** Maximum fraction of paths for which the linearizability search may give up without a verdict. */
 const UNDECIDED_PART_MAX = 0.005;
 
 /** Minimum number of seeds for meaningful averages; with fewer, nothing is checked. */
@@ -28,8 +25,8 @@ export function missedFloors(summary: Summary): string[] {
   const done: Readonly<Record<string, number>> = {
     operations: summary.count("operationsOk"),
     elections: summary.count("elections"),
-    // Lost, duplicated and delayed messages are not included: they are counted individually, and alone would
-    // reach any minimum.
+    // Exclude lost, duplicated and delayed messages. They are counted per message, so they alone would
+    // satisfy any minimum.
     faults: faultKinds.reduce((sum, kind) => sum + (summary.faults.get(kind) ?? 0), 0),
     snapshots: summary.count("snapshotsInstalled"),
     expiries: summary.count("leasesExpired"),

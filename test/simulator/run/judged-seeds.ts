@@ -30,7 +30,7 @@ export interface Judgement {
   readonly traces: ReadonlyMap<number, string>;
 }
 
-/** Runs `count` seeds from `first` on, and prints what happened in them. */
+/** Runs `count` seeds starting at `first` and prints a summary. */
 export async function judgeSeeds(pool: Pool, first: number, count: number): Promise<Judgement> {
   const summary = new Summary();
   const themes = new ThemeFloors();

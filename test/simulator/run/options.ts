@@ -10,7 +10,7 @@ import { rareWorkloads, type WorkloadKind, workloadKinds } from "./workload-kind
 
 export type { LastingKind, WorkloadKind } from "./workload-kinds.js";
 
-/** All options of a run: the same options give the same run. */
+/** The options that fully determine a run. */
 export interface SimulationOptions {
   readonly seed: number;
   /** The scenario that the run focuses on. */
@@ -18,9 +18,9 @@ export interface SimulationOptions {
   /** Number of initial members. */
   readonly nodes: number;
   readonly clients: number;
-  /** Milliseconds of true time with faults. */
+  /** Duration of the fault injection phase, in simulated milliseconds. */
   readonly safetyMs: number;
-  /** Milliseconds of true time for the healed cluster to converge. */
+  /** Time allowed for the healed cluster to converge, in simulated milliseconds. */
   readonly livenessMs: number;
   readonly heartbeatMs: number;
   readonly electionTimeoutMs: number;
@@ -33,7 +33,7 @@ export interface SimulationOptions {
   readonly largeEntryMs: number;
   /** Values of `--peer-frames`, assigned to the nodes round-robin. */
   readonly peerFrames: readonly ("on" | "off")[];
-  /** Whether connections for frames are refused, so that nodes fall back to gRPC. */
+  /** Whether framed peer connections are refused, so that nodes fall back to gRPC. */
   readonly grpcOnlyProxy: boolean;
   /** Rates at which Raft messages are lost, duplicated and reordered. */
   readonly lossRate: number;
@@ -50,11 +50,11 @@ export interface SimulationOptions {
   readonly logEntriesKept: readonly number[];
   /** Each node gets one of these leader priorities. */
   readonly leaderPriorities: readonly number[];
-  /** Who promotes nodes that joined to voters: an administrator or the leader. */
+  /** Whether learners are promoted to voters by an administrator or by the leader. */
   readonly promotion: (typeof promotions)[number];
   /**
-   * Milliseconds of silence after which a dead voter may be removed once another has replaced it; 0 for
-   * never.
+   * How long a voter must be unresponsive before it may be removed, once it has a replacement. 0 disables
+   * removal.
    */
   readonly removeDeadAfterMs: number;
   /**
@@ -80,9 +80,9 @@ export interface SimulationOptions {
   readonly historyKeptMs: number;
   /** Maximum size of the store in bytes; 0 for unlimited. */
   readonly spaceBytesMax: number;
-  /** Maximum deviation of any process's clock rate from true time, as a fraction. */
+  /** Maximum deviation of any process's clock rate from simulation time, as a fraction. */
   readonly clockDriftMax: number;
-  /** Mean milliseconds between two turns of a server's event loop: simulates a busy machine. */
+  /** Mean delay between a server's event-loop iterations, to simulate a busy machine. */
   readonly turnDelayMs: number;
   /** Whether administrators may request several membership changes at the same time. */
   readonly concurrentChanges: boolean;
@@ -101,9 +101,7 @@ export interface SimulationOptions {
   readonly powerCycle: boolean;
   /** Milliseconds between changes of leader once everything is healed; 0 for none. */
   readonly leadershipMs: number;
-  /**
-   * Whether an initial member loses its disk as soon as there is a leader, and comes back as one that joins.
-   */
+  /** Whether an initial member loses its disk as soon as a leader is elected, and restarts in join mode. */
   readonly losesDiskEarly: boolean;
   /** Mean milliseconds between two operations of a client. */
   readonly thinkMs: number;
@@ -112,7 +110,7 @@ export interface SimulationOptions {
   /** Mean milliseconds between changes of users, roles and tokens; 0 turns authentication off. */
   readonly rightsMs: number;
   readonly sessionTtlMs: number;
-  /** Factor for the duration of faults. */
+  /** Multiplier for fault durations. */
   readonly tempo: number;
   /** Mean milliseconds between two faults of each kind; missing kinds do not occur. */
   readonly faults: Readonly<Partial<Record<FaultKind, number>>>;
@@ -133,7 +131,7 @@ const leaderships = [0, 3_000, 5_000];
 /** In most clusters all nodes have the same priority. */
 const priorities = [[LEADER_PRIORITY_USUAL], [LEADER_PRIORITY_USUAL], [0, LEADER_PRIORITY_USUAL, 100]];
 
-/** Milliseconds with faults, unless a theme sets more. */
+/** Default duration of the fault injection phase. A theme may extend it. */
 const SAFETY_MS = 20_000;
 /** Salts for forks of the options' random source; each must be unique. */
 const VERSIONS_SALT = 1;
@@ -164,7 +162,7 @@ const ETCD_SHARE = 0.1;
 const NARROW_THEME_SHARE = 0.03;
 /** Share of runs that focus on containers. */
 const CONTAINERS_SHARE = 0.1;
-/** Share of runs, over all kinds of faults, in which disks are sometimes low on space. */
+/** Fraction of mixed-fault runs in which disks sometimes run low on space. */
 const LOW_SPACE_SHARE = 0.3;
 /** Share of runs in which connections between running servers are reset. */
 const RESET_SHARE = 0.4;
@@ -177,7 +175,7 @@ const framings = [["on"], ["on"], ["on"], ["on"], ["on", "on", "off"], ["off"]] 
 export function drawOptions(seed: number, overrides: Overrides = {}): SimulationOptions {
   const random = new Random(seed * 2 + 1);
   const nodes = random.chance(0.7) ? 3 : 5;
-  // From occasional faults to a storm with one election after another.
+  // Ranges from occasional faults to faults so frequent that elections happen back to back.
   const tempo = random.pick([1, 1, 0.4, 0.15]);
   const density = random.pick([0.2, 0.4, 0.6]);
   const faults: Partial<Record<FaultKind, number>> = {};

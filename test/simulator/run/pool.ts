@@ -38,8 +38,8 @@ export class Pool {
   }
 
   /**
-   * Starts `seeds` in order, and reports each result as it arrives; when `told` returns false, no more are
-   * started. Resolves when every started run has ended.
+   * Starts the seeds in order and passes each result to `told`. Stops starting seeds once `told` returns
+   * false. Resolves when all started runs have finished.
    */
   async run(
     seeds: Iterable<number>,
@@ -112,7 +112,7 @@ function runOn(worker: Worker, seed: number, overrides: Overrides): Promise<Seed
   });
 }
 
-/** `count` consecutive numbers from `first` on. */
+/** Yields `count` consecutive seeds starting at `first`. */
 export function* seedsFrom(first: number, count: number): Iterable<number> {
   for (let seed = first; seed < first + count; seed++) yield seed;
 }

@@ -35,12 +35,12 @@ export function passToPreferredLeader(parts: RunParts): boolean {
   return false;
 }
 
-/** The ids of all voters, according to the leader. */
+/** Returns the IDs of all voters, according to the leader. */
 function votersIn({ cluster }: RunParts): readonly number[] {
   return cluster.leader?.view?.configuration().voters ?? [];
 }
 
-/** The running voters. */
+/** Returns the running voters. */
 function votersOf(parts: RunParts): SimulatedNode[] {
   const voters = votersIn(parts);
   return parts.cluster.live.filter(({ view }) => view !== undefined && voters.includes(view.id));

@@ -3,7 +3,10 @@ import type { Random } from "../world/random.js";
 import type { SimulationOptions } from "./options.js";
 import { allNewest, NEWEST_VERSION } from "./versions.js";
 
-/** Clients that compete for the same keys, and often do not learn the outcome of their operations. */
+/**
+ * Returns options under which clients contend for the same keys and often do not learn the outcome of their
+ * operations.
+ */
 export function contended(random: Random): Partial<SimulationOptions> {
   return {
     clients: 4,
@@ -71,9 +74,9 @@ export function sharedWork(random: Random): Partial<SimulationOptions> {
 }
 
 /**
- * Users whose roles, rights and tokens change all the time while clients use registers, on servers that lag
- * behind and lose connections, but never hang. Some servers start with an older version that does not record
- * who changed a key, and are upgraded.
+ * Returns options under which roles, permissions and tokens change constantly while clients use registers.
+ * Servers lag and lose connections, but never hang. Some start with an older version that does not record who
+ * changed a key, and are later upgraded.
  */
 export function usersAndRights(random: Random): Partial<SimulationOptions> {
   const isMixed = random.chance(0.3);

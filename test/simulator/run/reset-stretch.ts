@@ -28,7 +28,7 @@ export function passResets(parts: RunParts): void {
   const { voters } = leader.view.configuration();
   const others = cluster.live.filter((node): node is LedNode => isLedBy(node, leader.view));
   const followers = others.filter(({ view }) => voters.includes(view.id));
-  // Without the follower that is cut off, the leader still needs a majority.
+  // The leader must keep its majority when one follower is disconnected.
   if (followers.length <= voters.length / 2) return;
   const follower = random.fork(RESET_STRETCH_SALT).pick(followers);
   const { term } = leader.view;

@@ -15,7 +15,7 @@ export interface ViolationReport {
 export interface SeedResult {
   readonly seed: number;
   readonly options: SimulationOptions;
-  /** Equal for two runs with the same options. */
+  /** Hash of the event trace. Runs with the same options have the same hash. */
   readonly traceHash: string;
   readonly violation: ViolationReport | undefined;
   readonly simulatedMs: number;

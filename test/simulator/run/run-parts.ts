@@ -8,7 +8,7 @@ import type { World } from "../world/world.js";
 import type { Clients } from "./clients.js";
 import type { SimulationOptions } from "./options.js";
 
-/** The parts of a run that its stages work with. */
+/** The components shared by the phases of a run. */
 export interface RunParts {
   readonly options: SimulationOptions;
   readonly random: Random;
@@ -19,10 +19,10 @@ export interface RunParts {
   readonly nemesis: Nemesis;
   readonly observer: RunObserver;
   readonly clients: Clients;
-  /** Whether an invariant was violated: then the run stops. */
+  /** Whether an invariant has been violated, which stops the run. */
   readonly failed: boolean;
   readonly fail: (error: unknown) => void;
-  /** Runs until this moment, unless the run has failed. */
+  /** Advances the simulation to `untilMs`, unless the run has failed. */
   readonly runUntil: (untilMs: number) => void;
   /** Runs for `ms`, with periodic progress checks. */
   readonly pass: (ms: number) => void;

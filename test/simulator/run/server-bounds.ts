@@ -29,7 +29,7 @@ export interface DrawnBounds extends Partial<ReaderBounds> {
   readonly logQueueBytesMax: number;
 }
 
-/** Bounds for data waiting for slow clients, and for how their watches catch up. */
+/** Limits on the data buffered for slow clients, and on watch catch-up. */
 interface ReaderBounds {
   readonly streamUnsentBytesMax: number;
   readonly watchCatchUpChangesMax: number;

@@ -35,9 +35,8 @@ const FORMATION_MS = 1_500;
 /** Number of trace events in the report of a violation. */
 const TRACED_EVENTS = 4_000;
 /**
- * Maximum milliseconds for which an abandoned lease may outlast twice its TTL in a healed cluster: a few
- * elections, after the 20,000 ms that a peer may wait for a connection whose first packet was lost to a
- * fault.
+ * How long an abandoned lease may survive beyond twice its TTL in a healed cluster. Allows for a peer's 20 s
+ * connect timeout, in case a fault dropped the first packet, plus a few elections.
  */
 const LEASE_LATE_MAX_MS = 30_000;
 /** Maximum number of candidates that the linearizability search examines for one path. */

@@ -30,7 +30,7 @@ export class Summary {
     }
   }
 
-  /** Simulated seconds per real second of one core. */
+  /** Simulated seconds per second of real time on one core. */
   get speed(): number {
     return this.realMs === 0 ? 0 : this.simulatedMs / this.realMs;
   }
@@ -39,7 +39,7 @@ export class Summary {
     return this.counts.get(name) ?? 0;
   }
 
-  /** The whole summary as text. */
+  /** Formats the summary as text. */
   text(): string {
     const list = (sums: ReadonlyMap<string, number>): string =>
       [...sums]

@@ -2,10 +2,7 @@ import { faultKinds } from "./fault-kinds.js";
 import type { SeedResult } from "./result.js";
 import type { Theme } from "./themes.js";
 
-/**
- * Minimum activity of a theme's runs, as an average per seed: a theme in which nothing happens proves
- * nothing.
- */
+/** Minimum average activity per seed for each theme. A theme with less activity is inconclusive. */
 const floorsPerSeed: Readonly<Record<"operationsOk" | "elections", number>> = {
   operationsOk: 20,
   // Excludes each cluster's first election. With about twenty seeds, the average is sometimes off by half.
@@ -15,17 +12,17 @@ const floorsPerSeed: Readonly<Record<"operationsOk" | "elections", number>> = {
 /** Minimum number of a theme's seeds for meaningful averages. */
 const THEME_SEEDS_MIN = 20;
 /**
- * Number of seeds after which every kind of fault must have occurred: each is drawn in at least a fifth of
- * the runs, upgrades in a twelfth.
+ * Number of seeds after which every fault kind must have occurred. Upgrades are selected in one run in
+ * twelve, and every other kind in at least one in five.
  */
 const FAULT_SEEDS_MIN = 300;
 /** Number of seeds after which even the rarest events must have occurred. */
 const RAREST_SEEDS_MIN = 1_000;
 
-/** Faults of messages, which are not among the injected kinds. */
+/** Per-message faults, which are counted separately from the scheduled fault kinds. */
 const messageFaults = ["messageLoss", "messageDuplication", "messageReordering", "messageReplay"] as const;
 
-/** Counts that are rare, or come from few runs, but must not be zero. */
+/** Counters of events that are rare or limited to a few runs, but must occur at least once. */
 const rareCounts = [
   "watchEventsSynthesized",
   "watchMarks",
@@ -82,7 +79,7 @@ export class ThemeFloors {
     }
   }
 
-  /** Describes what occurred too rarely; empty for nothing. */
+  /** Returns a message for each kind of event that occurred too rarely. */
   missedFloors(): string[] {
     const lacking: string[] = [];
     for (const [theme, done] of this.#themes) {

@@ -37,8 +37,8 @@ export function drawTheme(random: Random): Theme {
 }
 
 /**
- * Rare bugs need many faults of a few kinds in a row, which is unlikely when all kinds are mixed. Returns the
- * options that concentrate a run on a theme, to override those drawn for it.
+ * Returns option overrides that focus a run on one theme. Rare bugs need a long sequence of faults of a few
+ * kinds, which is unlikely when all kinds are mixed.
  */
 export function concentrate(theme: Theme, random: Random): Partial<SimulationOptions> {
   return settings[theme](random);
@@ -123,7 +123,7 @@ const settings: Readonly<Record<Theme, (random: Random) => Partial<SimulationOpt
     historyRevisionsKept: random.pick([20, 1_000, 1_000]),
     historyKeptMs: random.pick([0, 0, 5_000]),
     thinkMs: random.pick([30, 60]),
-    // Replies so small that what a client has read may end in the middle of a transaction.
+    // Use responses small enough that a client may have read only part of a transaction.
     bounds: { ...drawBounds(random), ...drawReaderBounds(random), watchReplyBytesMax: 200 },
     faults: {
       slowReader: random.pick([500, 1_000]),
@@ -154,8 +154,8 @@ const settings: Readonly<Record<Theme, (random: Random) => Partial<SimulationOpt
     workloads: random.chance(0.5) ? ["watches", "registers"] : ["watches", "locks", "leases"],
   }),
   /**
-   * Logs so short that a node needs a snapshot after a brief absence, on links so slow that leaders change
-   * meanwhile.
+   * Keeps logs short, so that a node needs a snapshot after a brief outage, and links slow, so that the
+   * leader changes during the transfer.
    */
   snapshots: (random) => ({
     nodes: random.chance(0.5) ? 5 : 3,
@@ -350,7 +350,7 @@ const settings: Readonly<Record<Theme, (random: Random) => Partial<SimulationOpt
   etcd: etcdClients,
 };
 
-/** Late renewals of leases, with changing leaders and slow commits. */
+/** Returns options for late lease renewals combined with leader changes and slow commits. */
 function lateRenewals(random: Random): Partial<SimulationOptions> {
   return {
     clients: 4,
@@ -375,8 +375,8 @@ function lateRenewals(random: Random): Partial<SimulationOptions> {
 }
 
 /**
- * Whether faults are so limited that no session or lease kept alive by a client may expire: at most one node
- * hangs at a time, the rest being a majority, and network, disks and clocks are sound.
+ * Returns whether the faults are mild enough that no renewed session or lease may expire: at most one node
+ * hangs at a time, the other nodes form a majority, and the network, disks and clocks are healthy.
  */
 export function keepsLeases(options: SimulationOptions): boolean {
   const { faults, nodes, lossRate, duplicationRate, reorderingRate, replayRate } = options;
@@ -423,8 +423,8 @@ function swarmOfChanges(random: Random): Pick<SimulationOptions, "nodes" | "faul
 }
 
 /**
- * Removals requested from leaders that are cut off, with few other faults, so that each side can finish its
- * changes.
+ * Returns options under which member removals are sent to partitioned leaders. Other faults are rare, so that
+ * each side can finish its changes.
  */
 function contested(random: Random): Pick<SimulationOptions, "nodes" | "faults"> {
   return {

@@ -1,6 +1,9 @@
 import type { SeedResult } from "./result.js";
 
-/** The trace hash of each run: equal if two runs, or two versions of the code, did the same. */
+/**
+ * Collects each run's trace hash. Equal hashes mean that two runs, or two versions of the code, behaved
+ * identically.
+ */
 export class TraceHashes {
   readonly #hashes = new Map<number, string>();
 
@@ -15,7 +18,7 @@ export class TraceHashes {
     return [...this.#hashes.keys()];
   }
 
-  /** One line per seed, in order, so that `diff` shows which runs differ. */
+  /** Formats one line per seed, in seed order, so that `diff` shows which runs differ. */
   text(): string {
     return [...this.#hashes]
       .sort(([a], [b]) => a - b)

@@ -34,7 +34,7 @@ export class UnusedOptions {
     }
   }
 
-  /** One line for each kind of option that has something unused. */
+  /** Returns one report line for each category of options that was not fully exercised. */
   text(): string[] {
     const fixed = [...this.#values].flatMap(([path, values]) =>
       values.size > 1 || constant.has(path) ? [] : [path],

@@ -4,17 +4,17 @@ import type { SimulationOptions } from "./options.js";
 
 /** The versions of the nodes in a run, identified by the newest command format that each knows. */
 export interface Versions {
-  /** Each initial member starts with one of these. */
+  /** The versions that initial members may start with. */
   readonly founders: readonly number[];
-  /** Each node that joins later starts with one of these, until it has to be upgraded. */
+  /** The versions that joining nodes may run until they must be upgraded. */
   readonly joiners: readonly number[];
   /** Mean milliseconds between two upgrades. */
   readonly upgradeMs: number;
-  /** Whether initial members that were not upgraded by the end stay as they are. */
+  /** Whether initial members that still run an old version at the end of the run are left on it. */
   readonly stayMixed: boolean;
 }
 
-/** Share of the runs that begin with older versions. */
+/** Fraction of runs that start with older versions. */
 const MIXED_SHARE = 0.08;
 
 /** The newest version: the default for every node, and the target of upgrades. */
@@ -22,7 +22,7 @@ export const NEWEST_VERSION = NEWEST_LEVEL;
 
 const newest = [NEWEST_VERSION];
 
-/** No node has an older version. */
+/** All nodes run the newest version. */
 export const allNewest: Versions = { founders: newest, joiners: newest, upgradeMs: 5_000, stayMixed: false };
 
 export function drawVersions(random: Random): Versions {
@@ -37,7 +37,7 @@ export function drawVersions(random: Random): Versions {
   };
 }
 
-/** Further options that a run needs for nodes to have these versions. */
+/** Returns the additional options required to run nodes with the given versions. */
 export function mixed(
   { faults }: Pick<SimulationOptions, "faults">,
   { founders, joiners, upgradeMs, stayMixed }: Versions,

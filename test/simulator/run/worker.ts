@@ -12,7 +12,7 @@ export interface RunRequest {
 }
 
 /**
- * Runs one seed to its end. Must be called from a turn of the event loop, never from a promise's
+ * Runs one seed to completion. Must be called directly from an event-loop callback, never from a promise
  * continuation.
  */
 export function runSeed({ seed, overrides }: RunRequest): SeedResult {

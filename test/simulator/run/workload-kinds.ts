@@ -1,7 +1,7 @@
 /** Workloads that any run may have. */
 export const workloadKinds = ["registers", "strings", "watches", "locks", "leases", "elections"] as const;
 
-/** Workloads drawn separately, with the share of runs that have each. */
+/** Workloads that are selected independently, each with the fraction of runs that include it. */
 export const rareWorkloads = { sentinels: 0.2, sharedLocks: 0.2, copies: 0.3 } as const;
 
 /** Workloads that continue across session expiries. */
@@ -9,7 +9,7 @@ const lastingKinds = ["services", "partitions", "messages", "jobs"] as const;
 
 export type LastingKind = (typeof lastingKinds)[number];
 
-/** Workloads that only runs of certain themes have. */
+/** Workloads used only by specific themes. */
 const themedWorkloads = [
   "bursts",
   "pipelines",

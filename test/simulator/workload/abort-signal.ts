@@ -1,5 +1,6 @@
 /**
- * Calls back once when the signal is aborted, or at once if it already is: a listener alone would miss that.
+ * Calls `listener` once when the signal is aborted. Unlike a plain event listener, it also fires immediately
+ * if the signal is already aborted.
  */
 export function onAbort(signal: AbortSignal, listener: () => void): void {
   if (signal.aborted) listener();

@@ -2,7 +2,7 @@ import { connect, MembershipRefused, type Quorate, QuorateError } from "@quorate
 import type { SimulationOptions } from "../run/options.js";
 import { currentProcess } from "../world/world.js";
 
-/** A task for an administrator's program, which does one at a time. */
+/** An administrative task. Each program runs one task at a time. */
 export type Task =
   | { readonly kind: "transfer"; readonly to: string | undefined }
   /** Adds a member, starts its node, and promotes it or waits for automatic promotion. */
@@ -24,7 +24,7 @@ export type Task =
     }
   | { readonly kind: "remove"; readonly name: string; readonly removed: () => void };
 
-/** Pause between two attempts at a step, which is repeated until it succeeds, and timeout of each. */
+/** Retry delay and per-attempt timeout. Each step is retried until it succeeds. */
 const PAUSE_MS = 300;
 const CALL_TIMEOUT_MS = 3_000;
 
@@ -34,7 +34,7 @@ async function seeVote(quorate: Quorate, name: string): Promise<void> {
   if (member?.learner !== false) throw new MembershipRefused(`${name} has no vote yet`);
 }
 
-/** An administrator's program: carries out tasks through the SDK, with as many retries as necessary. */
+/** Runs administrative tasks through the SDK, retrying as often as necessary. */
 export class AdministrationProgram {
   readonly #queue: Task[] = [];
   /** Number of tasks about to be submitted. */

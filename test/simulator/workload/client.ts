@@ -35,7 +35,7 @@ import { runUnboundedWaits } from "./unbounded-waits.js";
 import { runVandal } from "./vandal.js";
 import { runWatches } from "./watches.js";
 
-/** What the loop of a workload needs. */
+/** The context passed to a workload's loop. */
 export interface ClientContext {
   readonly quorate: Quorate;
   /** The endpoints that the client was started with. */
@@ -44,11 +44,11 @@ export interface ClientContext {
   readonly random: Random;
   /** Mean milliseconds between two operations. */
   readonly thinkMs: number;
-  /** Whether no new operations may be started on this session. */
+  /** Returns true once the workload must stop starting operations on this session. */
   readonly stopping: () => boolean;
   /** Whether the whole run is ending. */
   readonly ending: () => boolean;
-  /** Waits, by the client's own clock. */
+  /** Sleeps for `ms`, measured on the client's clock. */
   readonly sleep: (ms: number) => Promise<void>;
 }
 

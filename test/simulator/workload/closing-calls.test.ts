@@ -8,7 +8,7 @@ describe("the final liveness calls to a member", () => {
   beforeEach(() => setCurrentWorld(new World()));
   afterEach(() => setCurrentWorld(undefined));
 
-  /** A member that serves everything. */
+  /** A fake client for which every request succeeds. */
   const serving: ClosingClient = {
     sessionId: 1,
     sessionSignal: new AbortController().signal,

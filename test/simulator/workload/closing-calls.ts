@@ -12,7 +12,7 @@ export const CLOSING_CALLS_MAX_MS = 10_000;
 /** One key in each watched subtree, so that every open watch must deliver an event. */
 const paths = ["/r/a", "/s/closing", "/l/closing/closing"] as const;
 
-/** The part of a client that the calls need. */
+/** The client methods used by the end-of-run requests. */
 export interface ClosingClient
   extends Pick<Quorate, "sessionId" | "sessionSignal" | "put" | "get" | "close"> {
   lease(ttlMs: number): Promise<ClosingLease>;
@@ -33,7 +33,7 @@ export class ClosingCalls {
   readonly #connect: (endpoint: string) => Promise<ClosingClient>;
   readonly #isBounded: boolean;
 
-  /** `isBounded` if clients may have used up the store's space. */
+  /** Set `isBounded` if clients may have exhausted the store's space quota. */
   constructor(ids: RunIds, tell: (event: ClientEvent) => void, isBounded: boolean, connectTo = connectOnly) {
     this.#ids = ids;
     this.#tell = tell;
@@ -46,7 +46,7 @@ export class ClosingCalls {
     return [...this.#waiting].map(([member, step]) => `${member} does not serve a fresh client: ${step}`);
   }
 
-  /** Makes the calls at one member. Whatever fails remains in `missing`. */
+  /** Sends the end-of-run requests to one member. Failures are reported through `missing`. */
   async make(member: string, endpoint: string): Promise<void> {
     this.#waiting.set(member, "session");
     const recorder = new Recorder(`closing-${member}`, this.#ids, (event) => {
@@ -89,7 +89,7 @@ export class ClosingCalls {
     return true;
   }
 
-  /** If the space is used up, refusing the write for that reason counts as serving it. */
+  /** If the space quota is exhausted, an out-of-space rejection also counts as a served request. */
   async #put(quorate: ClosingClient, recorder: Recorder, member: string, path: string): Promise<boolean> {
     const value = recorder.freshValue();
     const written = await recorder.call({ f: "put", path, value, fence: undefined }, async () => {

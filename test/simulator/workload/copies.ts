@@ -8,7 +8,7 @@ export const configPath = "/c";
 
 type Schema = Parameters<Quorate["config"]>[1][string];
 
-/** Mean milliseconds between reading a configuration and publishing another in its place. */
+/** Mean delay between reading a configuration and publishing its replacement. */
 const THOUGHT_MS = 100;
 /**
  * Chance that a client waits for its cache to reach the newest revision it has seen, and the timeout in
@@ -29,7 +29,7 @@ const schemas = { left: number, right: number };
 
 /** Chance of writing an invalid document directly, bypassing validation. */
 const INVALID_CHANCE = 0.1;
-/** Chance of publishing an earlier state again. */
+/** Probability of rolling back to an earlier configuration. */
 const ROLLBACK_CHANCE = 0.15;
 
 /** Concurrently exercises a cache and a configuration, reopening each every few seconds. */
@@ -105,7 +105,7 @@ async function keepConfig(context: ClientContext, untilMs: number): Promise<void
   recorder.tell({ kind: "copyEnded", copy });
 }
 
-/** Publishes a new state or an earlier one, or writes an invalid document by hand. */
+/** Publishes a new configuration, rolls back to an earlier one, or writes an invalid document directly. */
 async function publish(
   { quorate, random, recorder, sleep }: ClientContext,
   copy: number,

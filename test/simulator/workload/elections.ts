@@ -11,7 +11,7 @@ export const electionPath = "/e/a";
 /** Chance that a leader announces a new value. */
 const PROCLAIMS_CHANCE = 0.5;
 
-/** Candidates for one leadership, with fenced writes by the leader. */
+/** Campaigns in a shared election, and makes fenced writes while it is the leader. */
 export async function runElections(context: ClientContext): Promise<void> {
   const { quorate, recorder, random, thinkMs, stopping, sleep } = context;
   while (!stopping()) {

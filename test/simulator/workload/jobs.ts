@@ -3,7 +3,7 @@ import { currentProcess } from "../world/world.js";
 import { type LastingSurroundings, untilOpen } from "./lasting-client.js";
 import type { Recorder } from "./recorder.js";
 
-/** The job that all clients schedule for every second, and one of them runs. */
+/** Path of a job that every client schedules once per second, but that only one client runs. */
 export const jobPath = "/j/report";
 
 /**
@@ -41,7 +41,7 @@ export async function runJobs(surroundings: LastingSurroundings): Promise<void> 
   }
 }
 
-/** Deletes the owner's entry, as an operator does when a run hangs. */
+/** Deletes the lock holder's key, as an operator would for a hung job. */
 async function breakLock(quorate: Quorate, recorder: Recorder): Promise<void> {
   try {
     const { nodes } = await quorate.list(jobPath, { limit: 1 });

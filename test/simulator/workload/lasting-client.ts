@@ -2,7 +2,7 @@ import { connect, type Quorate, type StateChange } from "@quorate/sdk";
 import { onAbort } from "./abort-signal.js";
 import type { Recorder } from "./recorder.js";
 
-/** The environment of a program that lasts as long as its process, over any number of sessions. */
+/** The context of a workload that runs for the lifetime of its process, across sessions. */
 export interface LastingSurroundings {
   readonly endpoints: readonly string[];
   readonly recorder: Recorder;

@@ -14,7 +14,7 @@ const SHARED_CHANCE = 0.3;
  */
 const LEAVES_CHANCE = 0.3;
 
-/** Leases with keys attached: kept alive for a while, then revoked or left to expire. */
+/** Grants leases with attached keys, renews them for a while, and then revokes them or lets them expire. */
 export async function runLeases(context: ClientContext): Promise<void> {
   const { quorate, recorder, random, thinkMs, stopping, sleep } = context;
   for (let round = 0; !stopping(); round++) {

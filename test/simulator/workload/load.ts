@@ -1,7 +1,7 @@
 import { connect, type Quorate } from "@quorate/sdk";
 import type { ClientContext } from "./client.js";
 
-/** Mean milliseconds between two puts of a client to a node: several per heartbeat. */
+/** Mean interval between a client's puts to one node, short enough for several per heartbeat. */
 const PUT_PAUSE_MS = 20;
 /**
  * Mean milliseconds between reads at each node. Reads are rare so that read-index messages cannot mask

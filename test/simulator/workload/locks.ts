@@ -14,7 +14,7 @@ const HOLDS_ON_CHANCE = 0.05;
 /** Chance that a client breaks the lock before it tries to acquire it. */
 const BREAKS_CHANCE = 0.2;
 
-/** Locks held for a while, with fenced writes under them, some of them deliberately late. */
+/** Acquires and holds locks, and makes fenced writes, some of them deliberately late. */
 export async function runLocks(context: ClientContext): Promise<void> {
   const { quorate, recorder, random, thinkMs, stopping, ending, sleep } = context;
   while (!stopping()) {
@@ -37,11 +37,11 @@ export async function runLocks(context: ClientContext): Promise<void> {
       }
       // Sometimes hold the lock until it is lost, to test the loss notification.
       if (random.chance(HOLDS_ON_CHANCE)) await sleepUntil(context, () => lock.signal.aborted);
-      // At the end of the run the lock is kept, for the last checks.
+      // Keep the lock at the end of the run, for the final checks.
       if (ending()) return;
       await lock.release();
       recorder.tell({ kind: "lockReleased", attempt, path });
-      // A write after the release must be refused, whoever holds the lock by then.
+      // A fenced write after the release must be rejected, regardless of who holds the lock now.
       if (random.chance(0.2)) await fencedWrite(context, fence);
     } catch (error) {
       if (!(error instanceof QuorateError)) throw error;
@@ -54,7 +54,7 @@ async function sleepUntil({ sleep, stopping }: ClientContext, over: () => boolea
   while (!over() && !stopping()) await sleep(100);
 }
 
-/** Deletes the owner's entry, as an operator does when an owner hangs; the owner must be told. */
+/** Deletes the lock holder's key, as an operator would for a hung client. The holder must be notified. */
 async function breakLock({ quorate, recorder }: ClientContext, lockPath: string): Promise<void> {
   try {
     const { nodes } = await quorate.list(lockPath);
@@ -69,7 +69,7 @@ async function breakLock({ quorate, recorder }: ClientContext, lockPath: string)
   }
 }
 
-/** A put, a delete or a transaction that takes effect only while the lock is held. */
+/** Sends a put, delete or transaction that takes effect only while the lock is held. */
 async function fencedWrite(context: ClientContext, fence: Ownership): Promise<void> {
   const drawn = context.random.next();
   if (drawn < 0.6) await fencedPut(context, fence);
@@ -95,7 +95,7 @@ async function fencedTxn({ quorate, recorder }: ClientContext, { key, token }: O
   });
 }
 
-/** A put that takes effect only while the lock or leadership is held. */
+/** Sends a put that takes effect only while the lock or leadership is held. */
 export async function fencedPut({ quorate, recorder }: ClientContext, fence: Ownership): Promise<void> {
   const path = `/f${fence.key}`;
   const value = recorder.freshValue();

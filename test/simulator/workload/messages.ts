@@ -6,16 +6,14 @@ import type { Recorder } from "./recorder.js";
 /** The queue that all clients send to and receive from. */
 export const queuePath = "/m/orders";
 
-/**
- * Mean milliseconds between two messages of a client: few enough to finish all of them soon after the faults.
- */
+/** Mean interval between a client's messages, long enough that the queue drains soon after the faults end. */
 const SEND_MS = 800;
-/** Maximum milliseconds of work on a message. */
+/** Maximum time to process a message. */
 const WORK_MAX_MS = 300;
-/** Chance that the work on a message fails. */
+/** Probability that processing a message fails. */
 const FAILS_CHANCE = 0.2;
 
-/** A program that sends messages and works on those of all clients, until its process ends. */
+/** Sends messages and processes messages from all clients until the process ends. */
 export async function runMessages(surroundings: LastingSurroundings): Promise<void> {
   const { recorder, ending } = surroundings;
   const { random } = currentProcess();

@@ -2,7 +2,7 @@ import { connect, type Quorate, QuorateError, type Right, type RoleRule } from "
 import { currentProcess } from "../world/world.js";
 import { registerPaths } from "./registers.js";
 
-/** The users as whom programs log in. Each has a register of the same name, "/r/a" for "a". */
+/** The users that clients log in as. Each has a register named after it, such as "/r/a" for user "a". */
 const users = ["a", "b", "c"] as const;
 const roles = ["first", "second", "third"] as const;
 const rights: readonly Right[] = ["list", "read", "watch", "write", "delete"];
@@ -16,7 +16,7 @@ const PAUSE_MS = 100;
 /** Salt for a fork of a client's random source; must be unique. */
 const USER_SALT = 21;
 
-/** The users' tokens, as handed out by their operator, outside the cluster. */
+/** The users' tokens, which the operator distributes out of band. */
 export class Credentials {
   readonly #secrets = new Map<string, string>();
 
@@ -24,7 +24,7 @@ export class Credentials {
     this.#secrets.set(user, secret);
   }
 
-  /** The user's token, as its programs send it; an invalid one before any was handed out. */
+  /** Returns the token that the user's clients send, or an invalid token if none has been issued yet. */
   secretOf(user: string): string {
     return this.#secrets.get(user) ?? "none";
   }
@@ -115,7 +115,7 @@ export class Operator {
     await quorate.auth.setRole(role, { rules });
   }
 
-  /** Creates a token, and deletes the user's others, sometimes before the new one exists. */
+  /** Creates a token and deletes the user's other tokens, sometimes before the new one exists. */
   async #replaceToken(quorate: Quorate, user: string): Promise<void> {
     const tokens: { readonly id: string; readonly user: string }[] = [];
     await this.#once(async () => {

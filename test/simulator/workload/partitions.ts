@@ -13,7 +13,7 @@ const WORK_INTERVAL_MS = 100;
 /** Longer than any client pause, so that draining a partition never times out. */
 const DRAIN_MS = 60_000;
 
-/** A program that works on partitions, leaves the group and comes back, until its process ends. */
+/** Processes partitions, repeatedly leaving and rejoining the group, until the process ends. */
 export async function runPartitions(surroundings: LastingSurroundings): Promise<void> {
   const { recorder, ending } = surroundings;
   const { random } = currentProcess();
@@ -49,7 +49,7 @@ export async function runPartitions(surroundings: LastingSurroundings): Promise<
   }
 }
 
-/** Whether the work was told to stop. */
+/** Returns whether the worker has been signalled to stop. */
 function shouldStop(signal: AbortSignal, partition: Partition): boolean {
   // Reading `signal` checks the clock, so a process that was paused detects a loss before its timers run.
   partition.signal;
@@ -60,7 +60,7 @@ async function stay({ signal }: PartitionWorker, untilMs: number, ending: () => 
   while (!ending() && !signal.aborted && performance.now() < untilMs) await sleep(WORK_INTERVAL_MS);
 }
 
-/** Why the partition is no longer owned; undefined while it is. */
+/** Returns the reason why the partition was lost, or undefined if it is still owned. */
 function lossOf({ signal }: Partition): string | undefined {
   return signal.aborted ? String(signal.reason?.code) : undefined;
 }

@@ -2,10 +2,10 @@ import { CALL_PREFIX } from "../invariants/write-order.js";
 import type { ClientContext } from "./client.js";
 
 const WRITES_PER_BURST = 10;
-/** Share of the writes that time out almost at once, and so are abandoned while in flight. */
+/** Fraction of writes that time out almost immediately, and so are abandoned in flight. */
 const ABANDONED_SHARE = 0.2;
 
-/** Numbered puts that are not awaited one by one. The invariant ORDER checks their order in the log. */
+/** Pipelines numbered puts without awaiting each one. The ORDER invariant checks their order in the log. */
 export async function runPipelines(context: ClientContext): Promise<void> {
   const { quorate, recorder, random, thinkMs, stopping, sleep } = context;
   let calls = 0;

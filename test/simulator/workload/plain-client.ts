@@ -13,7 +13,7 @@ export const PLAIN_CALL_MAX_MS = 10_000;
  * the responses to its own calls.
  */
 export class PlainClient {
-  /** Describes what is still missing; undefined when nothing is. */
+  /** Describes the work that has not completed yet. Undefined once all of it has. */
   missing: string | undefined = "it has not begun";
 
   async run(endpoint: string, cutOff: () => void): Promise<void> {

@@ -25,7 +25,7 @@ export class Recorder {
   revisionSeen = 0;
   /** Number of operations waiting for a response. */
   pending = 0;
-  /** Asks for the outcome of a mutation; undefined before there is a session. */
+  /** Queries the outcome of a mutation. Undefined until a session exists. */
   outcome: ((mutation: MutationId) => Promise<MutationOutcome>) | undefined;
 
   constructor(client: string, ids: RunIds, tell: (event: ClientEvent) => void) {
@@ -38,7 +38,7 @@ export class Recorder {
     return currentWorld().nowMs;
   }
 
-  /** A value that no other operation of the run writes. */
+  /** Returns a value that is unique within the run. */
   freshValue(): string {
     return `v${++this.#ids.value}`;
   }

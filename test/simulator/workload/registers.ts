@@ -1,7 +1,7 @@
 import { compare, op, type ReadOptions } from "@quorate/sdk";
 import type { ClientContext } from "./client.js";
 
-/** Paths of the registers: few, so that clients compete. */
+/** The register paths. There are only a few, to create contention. */
 export const registerPaths = ["/r/a", "/r/b", "/r/c"] as const;
 
 /** Chance that a list is read page by page. */
@@ -14,8 +14,8 @@ const LONG_CHANCE = 0.05;
 const filling = ".".repeat(1_500);
 
 /**
- * Operations on single registers and pairs of them: put, all kinds of get, delete, compare-and-swap,
- * transactions.
+ * Runs puts, all kinds of gets, deletes, compare-and-swaps and transactions on one or two registers at a
+ * time.
  */
 export async function runRegisters(context: ClientContext): Promise<void> {
   const { random, thinkMs, stopping, sleep } = context;
@@ -45,7 +45,7 @@ async function read(context: ClientContext, path: string): Promise<void> {
   });
 }
 
-/** A read at a recent revision, which may have been compacted. */
+/** Reads at a recent revision, which may have been compacted. */
 async function readPast(context: ClientContext, path: string): Promise<void> {
   const { quorate, recorder, random } = context;
   const revision = Math.max(1, recorder.revisionSeen - random.integer(0, 8));

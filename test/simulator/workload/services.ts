@@ -10,13 +10,13 @@ export const servicePath = "/d/orders";
 const REGISTERED_MS = 10_000;
 /** Chance that an instance's health check fails. */
 const UNHEALTHY_CHANCE = 0.1;
-/** Milliseconds between two checks whether the run is ending. */
+/** Interval for checking whether the run is ending. */
 const POLL_INTERVAL_MS = 250;
 
 /**
- * A program that offers a service until its process ends: one client, on any number of sessions, that
- * registers an instance, leaves and comes back, and follows the other instances. At the end of the run it
- * stays registered, for the last checks.
+ * Repeatedly registers and deregisters a service instance while watching the other instances. Uses one
+ * client, across any number of sessions, until the process ends. The instance stays registered at the end of
+ * the run, for the final checks.
  */
 export async function runServices(surroundings: LastingSurroundings): Promise<void> {
   const { recorder, ending } = surroundings;
@@ -67,7 +67,7 @@ async function leave(registration: Registration, recorder: Recorder, drainMs: nu
   recorder.tell({ kind: "instanceLeft", path, deleted });
 }
 
-/** Opens the client, and follows the service. */
+/** Connects the client and starts watching the service's instances. */
 async function open(surroundings: LastingSurroundings): Promise<Quorate | undefined> {
   const { recorder } = surroundings;
   const quorate = await openLasting(surroundings);

@@ -4,11 +4,12 @@ import { LeaseClock } from "../../../sdk/src/lease/lease-clock.js";
 import { currentWorld } from "../world/world.js";
 import type { ClientContext } from "./client.js";
 
-/** Interval between keepalives as a fraction of the shortest TTL: from the usual one to nearly too late. */
+/** Keepalive intervals as fractions of the shortest TTL, ranging from the default to just before expiry. */
 const cadences = [1 / 3, 0.6, 0.85];
 
 /**
- * Leases renewed together by one keepalive, as a program with many leases would do through the plain service.
+ * Renews several leases with one keepalive request, as an application with many leases would through the raw
+ * gRPC service.
  */
 export class SharedKeepalives {
   readonly #context: ClientContext;
@@ -89,7 +90,7 @@ export class SharedKeepalives {
     this.#clocks.get(id)?.stop();
   }
 
-  /** The lease may have ended, and is not renewed any more. */
+  /** Stops renewing a lease that may have expired. */
   #lost(id: number): void {
     const { recorder } = this.#context;
     const clock = this.#clocks.get(id);

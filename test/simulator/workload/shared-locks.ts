@@ -7,7 +7,7 @@ export const readWriteLockPath = "/w/a";
 export const semaphorePath = "/s/a";
 export const PERMITS = 2;
 
-/** Chance that a client wants to write, and chance that it wants a permit instead of the lock. */
+/** Probability of requesting the write lock, and of requesting a semaphore permit instead of a lock. */
 const WRITES_CHANCE = 0.3;
 const PERMIT_CHANCE = 0.4;
 /**

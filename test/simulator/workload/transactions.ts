@@ -5,7 +5,7 @@ import type { ClientContext } from "./client.js";
 export const accounts = ["/x/a", "/x/b", "/x/c"] as const;
 /** Two keys for detecting write skew, modelled on guards: either may go off duty, but never both. */
 export const guards = ["/g/a", "/g/b"] as const;
-/** Where each transaction writes its unique tag. */
+/** The key to which each transaction writes its unique tag. */
 export const tagPath = "/x/tag";
 
 /** Probability of a write-skew transaction on `guards`, instead of a transfer between accounts. */
@@ -53,7 +53,7 @@ async function balance(tx: Transaction, path: string): Promise<number> {
   return Number((await tx.get(path))?.text() ?? 0);
 }
 
-/** Writes only one key, depending on the value of the other. */
+/** Returns a transaction that writes one key based on the value of another. */
 function relieve({ random }: ClientContext): (tx: Transaction) => Promise<void> {
   const [own, other] = random.shuffled(guards);
   return async (tx) => {

@@ -4,7 +4,7 @@ import { onAbort } from "./abort-signal.js";
 import type { ClientContext } from "./client.js";
 import { lockPaths } from "./locks.js";
 
-/** Milliseconds between a client's checks whether to start a new wait. */
+/** Interval at which a client checks whether to start a new wait. */
 const POLL_MS = 200;
 
 /**

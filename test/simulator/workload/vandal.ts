@@ -35,8 +35,8 @@ const acts: readonly Act[] = [
 ];
 
 /**
- * Deletes, rewrites and recreates entries of locks and elections: those of owners and waiters, and those
- * created by hand earlier.
+ * Deletes, overwrites and recreates the queue entries of locks and elections. Targets entries of owners and
+ * waiters, and entries that were written directly earlier.
  */
 export async function runVandal(context: ClientContext, meanMs: number): Promise<void> {
   const { random, stopping, ending, sleep } = context;

@@ -8,7 +8,7 @@ const watched = [
   { path: "/l", recursive: true },
 ] as const;
 
-/** The options of a watch that must be given; the rest are drawn. */
+/** The watch options that the caller must supply. The others are chosen at random. */
 interface Start {
   readonly path: string;
   readonly recursive: boolean;
@@ -21,15 +21,18 @@ interface Start {
   readonly held: ReadonlySet<string> | undefined;
 }
 
-/** The state of a watch while it is followed. */
+/** The state of an open watch. */
 interface Following {
-  /** Whether each event is taken as soon as the SDK has it. */
+  /** Whether the client consumes each event as soon as the SDK receives it. */
   readonly eager: boolean;
   /** The existing keys, according to the events delivered. */
   readonly held: Set<string>;
 }
 
-/** Watches of every kind, each for a while: through reconnects, restarts, compactions and slow readers. */
+/**
+ * Opens watches of every kind and keeps each open for a while, across reconnects, restarts, compactions and
+ * slow reads.
+ */
 export async function runWatches(context: ClientContext): Promise<void> {
   const { random, stopping, sleep } = context;
   let next: Start | undefined;
@@ -41,7 +44,7 @@ export async function runWatches(context: ClientContext): Promise<void> {
   }
 }
 
-/** Mean milliseconds between a watch and the one that continues from its bookmark. */
+/** Mean delay between closing a watch and resuming from its bookmark. */
 const AWAY_MS = 2_000;
 
 async function someStart(context: ClientContext): Promise<Start> {
@@ -98,7 +101,7 @@ async function watchFor(context: ClientContext, start: Start, ms: number): Promi
     const state = await Promise.race([ended, context.sleep(POLL_INTERVAL_MS).then(() => "open" as const)]);
     if (state === "ended") break;
     if (context.ending() && eager) {
-      // Left open: by the end of the run it must have delivered everything.
+      // Leave the watch open. It must have delivered every change by the end of the run.
       clearTimeout(timer);
       return undefined;
     }
@@ -111,7 +114,7 @@ async function watchFor(context: ClientContext, start: Start, ms: number): Promi
   return { path, recursive, initial: false, fromRevision: revision + 1, held: isWhole ? held : undefined };
 }
 
-/** Milliseconds between two checks whether the run is ending. */
+/** Interval for checking whether the run is ending. */
 const POLL_INTERVAL_MS = 500;
 
 async function follow(
@@ -144,9 +147,7 @@ async function follow(
   return "ended";
 }
 
-/**
- * The first revision, a past one, the next one, a future one, or the one up to which history was compacted.
- */
+/** Picks a start revision: the first, a past, the next, a future or the compacted revision. */
 async function someRevision(context: ClientContext): Promise<number | undefined> {
   const { quorate, random } = context;
   if (random.chance(0.15)) return 1;

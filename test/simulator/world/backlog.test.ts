@@ -39,7 +39,7 @@ describe("the backlog of a paused process", () => {
     }
     expect(orders.size).toBeGreaterThan(50);
     expect(orders).toContain("012345678");
-    // The timers, then one connection after the other.
+    // Timers run first, followed by each connection's events in turn.
     expect(orders).toContain("036147258");
     expect(orders).toContain("036258147");
   });

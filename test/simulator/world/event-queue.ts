@@ -1,11 +1,11 @@
-/** Something scheduled for a moment of true time. */
+/** An event scheduled at a simulation time. */
 export interface Scheduled {
   readonly atMs: number;
   /** Breaks ties: events scheduled first happen first. */
   readonly order: number;
 }
 
-/** A binary heap by time, then by order of scheduling. */
+/** A binary heap ordered by time, with ties broken by scheduling order. */
 export class EventQueue<Event extends Scheduled> {
   readonly #heap: Event[] = [];
 

@@ -1,7 +1,7 @@
 import { type Cancellable, currentProcess, currentWorld } from "./world.js";
 
-// Replaces Node's globals for the code of server, SDK and workloads: uses the current process's time and
-// randomness.
+// Replaces Node's globals in server, SDK and workload code, so that they use the current simulated process's
+// clock and random source.
 
 /** Replaces `process.pid`, which would make each run of a seed differ. */
 export const pid = 1;
@@ -9,7 +9,7 @@ export const pid = 1;
 /** A pending timer, with the part of Node's API that is used. */
 export class Timer {
   scheduled: Cancellable | undefined;
-  /** Schedules a timeout, from now. */
+  /** Schedules the timeout relative to the current time. */
   start: (() => void) | undefined;
 
   refresh(): this {
@@ -51,7 +51,7 @@ export function setTimeout<Arguments extends unknown[]>(
       }
     });
   };
-  // Above some 24 days, Node's timers fire at once. None of ours is that long.
+  // Node fires timers longer than about 24 days immediately. No timer in this project is that long.
   timer.start = () => {
     deadlineMs = process.monotonicMs(world.nowMs) + Math.max(1, delayMs);
     arm();

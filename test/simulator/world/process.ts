@@ -16,9 +16,11 @@ export class Process {
   /** Handles uncaught exceptions. */
   readonly onUncaught: (error: unknown) => void;
   alive = true;
-  /** True time until which the process cannot run: its disk is slow, or it is paused (infinite). */
+  /**
+   * Simulation time until which the process is blocked on a slow disk. Infinity while the process is paused.
+   */
   blockedUntilMs = 0;
-  /** True time until which its disk is slow, whether or not the process is also paused. */
+  /** Simulation time until which the process's disk is busy, regardless of any pause. */
   busyUntilMs = 0;
   /**
    * Events that became due while the process was blocked, in order. They run once disk writes and pauses have
@@ -29,15 +31,15 @@ export class Process {
   wasBlocked = false;
   /** Random source for reordering the backlog. */
   readonly orders: Random;
-  /** The scheduled end of the wait for the disk, if anything waits for it. */
+  /** The scheduled wake-up at the end of the disk wait, if any events are waiting. */
   wake: { cancelled: boolean } | undefined;
-  /** Mean true milliseconds between two turns of its event loop: 0 for an idle machine. */
+  /** Mean delay between event-loop iterations, in simulated milliseconds. 0 models an idle machine. */
   turnDelayMs = 0;
   /** Earliest time of the next event-loop iteration. Iterations run in the order requested. */
   nextTurnMs = 0;
   /** Number of events run so far. */
   steps = 0;
-  /** Called when `steps` reaches `at`: for a crash between any two events. */
+  /** Calls `run` when `steps` reaches `at`. Used to inject a crash between any two events. */
   stepAlarm: { readonly at: number; readonly run: () => void } | undefined;
 
   #rate = 1;
@@ -55,7 +57,7 @@ export class Process {
     this.#wallOffsetMs = 1_700_000_000_000 + random.between(-60_000, 60_000);
   }
 
-  /** Local milliseconds per true millisecond. */
+  /** Rate of the process's clock relative to simulation time. */
   get clockRate(): number {
     return this.#rate;
   }

@@ -6,7 +6,7 @@ export class Random {
     this.#state = seed >>> 0;
   }
 
-  /** Uniform in [0, 1). */
+  /** Returns a uniformly distributed number in [0, 1). */
   readonly next = (): number => {
     this.#state = (this.#state + 0x6d2b79f5) >>> 0;
     let mixed = Math.imul(this.#state ^ (this.#state >>> 15), this.#state | 1);
@@ -14,7 +14,7 @@ export class Random {
     return ((mixed ^ (mixed >>> 14)) >>> 0) / 4_294_967_296;
   };
 
-  /** An independent source, so that additional draws from one do not shift those from the other. */
+  /** Returns an independent generator, so that drawing more numbers from one does not affect the other. */
   fork(salt: number): Random {
     return new Random(Math.imul(this.#state ^ 0x9e3779b9, salt * 2 + 1) ^ (salt * 0x85ebca6b));
   }
@@ -27,7 +27,7 @@ export class Random {
     return low + this.next() * (high - low);
   }
 
-  /** A whole number from `low` to `high`, inclusive. */
+  /** Returns an integer from `low` to `high`, inclusive. */
   integer(low: number, high: number): number {
     return low + Math.floor(this.next() * (high - low + 1));
   }
@@ -51,7 +51,10 @@ export class Random {
     return result;
   }
 
-  /** Exponentially distributed: the time until the next event when events are `mean` apart on average. */
+  /**
+   * Returns an exponentially distributed value, such as the time between events that are `mean` apart on
+   * average.
+   */
   exponential(mean: number): number {
     return -Math.log(1 - this.next()) * mean;
   }

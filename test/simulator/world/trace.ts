@@ -41,13 +41,13 @@ export class Trace {
     this.#b = (Math.imul(this.#b, 5) + (this.#a ^ (this.#a >>> 15))) | 0;
   }
 
-  /** 16 hexadecimal digits that stand for everything recorded so far. */
+  /** A hash of all events recorded so far, as 16 hex digits. */
   get hash(): string {
     const hex = (value: number): string => (value >>> 0).toString(16).padStart(8, "0");
     return hex(this.#a) + hex(this.#b);
   }
 
-  /** The last events, oldest first. */
+  /** Returns the last `count` events, oldest first. */
   last(count: number): string[] {
     const noted: Noted[] = [...this.#ring.slice(this.#next), ...this.#ring.slice(0, this.#next)];
     return noted.slice(-count).map(({ atMs, host, text, detail }) => {

@@ -14,7 +14,7 @@ interface WorldEvent extends Scheduled {
   cancelled: boolean;
 }
 
-/** Something scheduled that can be cancelled. */
+/** A handle for cancelling a scheduled event. */
 export interface Cancellable {
   cancelled: boolean;
 }
@@ -56,7 +56,10 @@ export class World {
     return this.#events;
   }
 
-  /** Schedules `run` in `process`, or outside every process; `lane` is the connection that it comes over. */
+  /**
+   * Schedules `run` in `process`, or in the simulator itself if `process` is undefined. `lane` identifies the
+   * connection on which the event arrives.
+   */
   at(
     atMs: number,
     process: Process | undefined,
@@ -74,7 +77,7 @@ export class World {
     return this.at(this.#nowMs + Math.max(0, delayMs), process, label, run);
   }
 
-  /** Schedules `run` right after the current event, at the same moment. */
+  /** Schedules `run` immediately after the current event, without advancing time. */
   soon(process: Process | undefined, label: string, run: () => void): Cancellable {
     const event = this.#event(this.#nowMs, process, label, run, undefined, undefined);
     this.#immediate.push(event);
@@ -117,7 +120,7 @@ export class World {
     const event = this.#queue.pop();
     if (event === undefined) return undefined;
     if (event.atMs > untilMs) {
-      // Put back into the queue, since something earlier may be scheduled before the next run.
+      // Requeue the event, because an earlier one may be scheduled before the next call to `run`.
       this.#queue.push(event);
       return undefined;
     }
@@ -169,7 +172,7 @@ export class World {
     }
   }
 
-  /** Runs code of `process` now, including all callbacks that this queues. */
+  /** Runs `work` in `process` immediately, along with all callbacks that it queues. */
   runIn(process: Process, work: () => void): void {
     const outer = this.current;
     this.current = process;
@@ -202,7 +205,7 @@ export class World {
     this.#runBacklog(process);
   }
 
-  /** The process waits for its disk for `ms`. */
+  /** Blocks the process on disk I/O for `ms` milliseconds. */
   block(process: Process, ms: number): void {
     process.busyUntilMs = Math.max(process.busyUntilMs, this.#nowMs + ms);
     if (ms >= STANDSTILL_MIN_MS) process.wasBlocked = true;
@@ -222,7 +225,7 @@ export class World {
     this.#runBacklog(process);
   }
 
-  /** Ends a process: none of its code runs any more. */
+  /** Terminates a process. None of its code runs afterwards. */
   end(process: Process, how: "exit" | "power"): void {
     if (!process.alive) return;
     process.alive = false;
@@ -234,7 +237,7 @@ export class World {
 
 let world: World | undefined;
 
-/** The world of the current simulation. */
+/** Returns the World of the current simulation. */
 export function currentWorld(): World {
   if (world === undefined) throw new Error("no simulation is running");
   return world;

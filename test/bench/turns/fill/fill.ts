@@ -1,5 +1,5 @@
-// node fill.mjs STORE FOLDER...: writes a store's entries to the logs of stopped nodes, whose last entries
-// must be the same
+// Usage: node fill.mjs STORE FOLDER... Appends the entries that create a store to the logs of stopped nodes.
+// All logs must end with the same entry.
 import { encodeBatch } from "../../../../server/src/codec/command-codec.js";
 import type { LogEntry } from "../../../../server/src/raft/index.js";
 import type { CommandBody, Put } from "../../../../server/src/state-machine/index.js";
@@ -57,7 +57,7 @@ const bodies = stores[store];
 if (first === undefined || bodies === undefined) throw new Error("usage: fill.mjs STORE FOLDER...");
 const term = first.term(first.lastIndex());
 let group: LogEntry[] = [];
-/** Many entries in one write, since each is synced. */
+/** Batch many entries per write, because every write is synced. */
 const write = (): void => {
   for (const log of logs) log.write(undefined, group);
   group = [];

@@ -16,7 +16,7 @@ const sources = new URL(
 );
 export const source = (name: string): string => fileURLToPath(new URL(name, sources));
 
-/** Where Debian has the sources of Go's packages. */
+/** The directory where Debian installs Go package sources. */
 const GO_PATH = "/usr/share/gocode";
 
 export const needed: readonly Needed[] = [
@@ -35,7 +35,7 @@ export async function tryPythonClient(python: string, endpoint: string): Promise
   await run(python, [source("by_python.py"), endpoint]);
 }
 
-/** Calls the JSON gateway by curl. */
+/** Calls the JSON gateway with curl. */
 export async function tryGateway(url: string): Promise<void> {
   await run("sh", [source("gateway.sh"), url]);
 }
@@ -45,7 +45,7 @@ export function hasGoClient(): boolean {
   return isInstalled("go") && existsSync(`${GO_PATH}/src/go.etcd.io/etcd/clientv3`);
 }
 
-/** The environment in which Go finds those sources. */
+/** Returns the environment for building against Debian's Go package sources. */
 export function goEnvironment(): NodeJS.ProcessEnv {
   return { ...process.env, GO111MODULE: "off", GOPATH: GO_PATH };
 }

@@ -25,7 +25,7 @@ export interface WatchEvent {
   readonly object: KubernetesObject;
 }
 
-/** A call that the API server refused. */
+/** An error response from the API server. */
 export class ApiError extends Error {
   readonly status: number;
 
@@ -35,7 +35,7 @@ export class ApiError extends Error {
   }
 }
 
-/** Calls a Kubernetes API server by HTTP. */
+/** An HTTP client for a Kubernetes API server. */
 export class Api {
   readonly #options: RequestOptions;
 
@@ -46,7 +46,8 @@ export class Api {
   }
 
   /**
-   * Makes a call once. `type` is the media type of the body or, without one, that of the response.
+   * Sends a request without retries. `type` is the media type of the request body or, if there is no body, of
+   * the response.
    * @throws ApiError
    */
   async call<Answer>(
@@ -99,7 +100,7 @@ export class Api {
     return await this.insist("GET", path, undefined, type);
   }
 
-  /** Changes the fields that `change` has, and no others. */
+  /** Applies `change` as a merge patch, leaving other fields unchanged. */
   async merge(path: string, change: object): Promise<KubernetesObject> {
     return await this.insist("PATCH", path, change, "application/merge-patch+json");
   }

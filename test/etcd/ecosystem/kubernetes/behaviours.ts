@@ -9,7 +9,7 @@ const OBJECTS = 300;
 const PODS = 20;
 /** Long enough for two compactions, which the API server asks for every 20 seconds. */
 const COMPACTIONS_MS = 45_000;
-/** Milliseconds that controllers may take for their work on a busy machine. */
+/** Timeout for controllers to reconcile on a busy machine. */
 const WAIT_TIMEOUT_MS = 120_000;
 
 /** Exercises the Kubernetes features that depend on the store, in a separate namespace. */
@@ -97,8 +97,8 @@ export async function checkBehaviours(api: Api, checks: Checks, name: string): P
         .catch((thrown: unknown) => thrown);
       return error instanceof ApiError && error.status === 404;
     };
-    // Kubernetes takes up to a minute to collect the pods of a machine that is gone, and then up to another
-    // until it looks at the namespace again.
+    // Kubernetes takes up to a minute to garbage-collect the pods of a deleted node, and up to another minute
+    // to recheck the namespace.
     const fromMs = performance.now();
     const pods = `/api/v1/namespaces/${name}/pods`;
     await eventually(

@@ -21,8 +21,7 @@ export const needed: readonly Needed[] = [
 const START_MS_MAX = 180_000;
 
 /**
- * API server, controllers and scheduler, without any machine to run pods on. Each is started again when it
- * ends by itself.
+ * Runs the API server, controller manager and scheduler, without worker nodes. Each is restarted if it exits.
  */
 export class ControlPlane implements AsyncDisposable {
   readonly api: Api;
@@ -105,7 +104,7 @@ export class ControlPlane implements AsyncDisposable {
     }
   }
 
-  /** Keeps a program running, as the system of a real machine would. */
+  /** Runs a program and restarts it when it exits, like an init system. */
   #keep(program: string, flags: readonly string[], dir: string): void {
     const run = async (): Promise<void> => {
       while (!this.#isEnding) {

@@ -1,4 +1,4 @@
-/** Where the ConfigMaps of a namespace are. */
+/** Returns the API path of a namespace's ConfigMaps. */
 export const configMaps = (namespace: string): string => `/api/v1/namespaces/${namespace}/configmaps`;
 
 export function configMap(name: string, data: Readonly<Record<string, string>>): object {

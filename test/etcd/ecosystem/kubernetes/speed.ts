@@ -101,7 +101,7 @@ async function measure(name: StoreName): Promise<Figures> {
   };
 }
 
-/** Compares the speed of Kubernetes on Quorate with that on etcd, in turns, and prints the medians. */
+/** Benchmarks Kubernetes alternately on Quorate and on etcd, and prints the medians. */
 export async function compareKubernetes(rounds: number): Promise<void> {
   const figures: Record<StoreName, Figures[]> = { quorate: [], etcd: [] };
   for (let round = 1; round <= rounds; round += 1) {

@@ -4,10 +4,13 @@ import { type Checks, must } from "../checks.js";
 import { checkBehaviours } from "../kubernetes/behaviours.js";
 import type { ControlPlane } from "../kubernetes/control-plane.js";
 
-/** Checks that a control plane works. `namespace` is a name that it has not used yet. */
+/** Checks that a control plane works. `namespace` must be an unused namespace name. */
 export type ClusterCheck = (plane: ControlPlane, namespace: string) => Promise<void>;
 
-/** The built-in checks, or a shell command that finds the cluster through `KUBECONFIG` and exits with 0. */
+/**
+ * Returns the built-in check, or one that runs a shell command. The command finds the cluster through
+ * `KUBECONFIG` and must exit with 0.
+ */
 export function clusterCheck(checks: Checks, command: string | undefined): ClusterCheck {
   if (command === undefined) return ({ api }, namespace) => checkBehaviours(api, checks, namespace);
   return ({ kubeconfig }) =>

@@ -45,7 +45,8 @@ export async function objects(api: Api, field: "resourceVersion" | "uid"): Promi
 }
 
 /**
- * The revisions, version and lease of every key in a store. An object's resourceVersion is its mod revision.
+ * Returns the revisions, version and lease of every key in a store. An object's resourceVersion is its mod
+ * revision.
  */
 export async function keys(endpoint: string): Promise<Map<string, string>> {
   const client = new EtcdClient(endpoint);

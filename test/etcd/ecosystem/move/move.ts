@@ -19,13 +19,13 @@ export const needed: readonly Needed[] = [
   ...["etcd", "etcdctl", "etcdutl"].map((program) => ({ program, from: condaForge("etcd") })),
 ];
 
-/** Milliseconds that the first copy may take. */
+/** Timeout for the initial copy. */
 const IMPORT_MS_MAX = 1_800_000;
 
-/** Six nodes and Kubernetes share one machine. */
+/** Use a long timeout, because six nodes and Kubernetes share one machine. */
 const LONG_TIMEOUT = ["--timeout", "60s"];
 
-/** What the API server reported of its objects before the cut-over. */
+/** The API server's view of its objects before the cut-over. */
 interface Before {
   readonly versions: ReadonlyMap<string, string>;
   readonly uids: ReadonlyMap<string, string>;
@@ -144,7 +144,7 @@ async function importLive(etcd: Store, store: Store, checks: Checks, megabytes: 
   return before;
 }
 
-/** A restore and `make-mirror` write keys anew, so objects are recognized by their uid. */
+/** Objects are matched by UID, because a restore and `make-mirror` rewrite keys at new revisions. */
 async function checkRestarted(
   store: Pick<Store, "urls">,
   checks: Checks,

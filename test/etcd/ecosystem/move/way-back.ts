@@ -10,17 +10,17 @@ import { keys } from "./contents.js";
 
 const run = promisify(execFile);
 
-/** Milliseconds that the copy into etcd may take. */
+/** Timeout for the copy into etcd. */
 const COPY_MS_MAX = 1_800_000;
 
-/** A new etcd of one node. */
+/** A new single-node etcd cluster. */
 export interface ReturnedEtcd extends AsyncDisposable {
   readonly endpoint: string;
 }
 
 /**
- * Follows "The way back" of docs/replacing-etcd.md: starts an empty etcd above `revision`, and copies all
- * keys into it from the etcd port `from`.
+ * Follows "The way back" in docs/replacing-etcd.md: starts an empty etcd whose revision is above `revision`,
+ * and copies all keys into it from the etcd endpoint `from`.
  */
 export async function returnToEtcd(dir: string, from: string, revision: number): Promise<ReturnedEtcd> {
   const snapshot = join(dir, "empty.db");

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { postgresPrograms } from "../../../gate/postgres-programs.js";
 
-/** The name of the cluster, below which Patroni keeps its keys. */
+/** The cluster name, which Patroni uses in its key prefix. */
 export const CLUSTER = "trial";
 /** The TTL of the primary's lease in seconds: the minimum that Patroni allows. */
 export const TTL_SECONDS = 20;
@@ -14,7 +14,7 @@ export interface MemberPorts {
   readonly rest: number;
 }
 
-/** For programs that connect to a member's PostgreSQL. */
+/** Environment for programs that connect to a member's PostgreSQL server. */
 export const environment = {
   ...process.env,
   PGPASSWORD: PASSWORD,
@@ -22,7 +22,7 @@ export const environment = {
   PGDATABASE: "postgres",
 };
 
-/** The configuration of a member. `stores` are the endpoints of etcd's API. */
+/** Builds a member's configuration. `stores` are the etcd API endpoints. */
 export function configurationOf(
   name: string,
   { postgres, rest }: MemberPorts,

@@ -9,7 +9,7 @@ import { CLUSTER, environment } from "./configuration.js";
 import { Member, type Seen } from "./member.js";
 
 const run = promisify(execFile);
-/** How long members may take to copy a database, or to be told of a change, on a busy machine. */
+/** Timeout for members to copy a database or learn of a change on a busy machine. */
 const WAIT_TIMEOUT_MS = 180_000;
 
 /** Three members of one PostgreSQL cluster. */
@@ -74,7 +74,7 @@ export class Ensemble implements AsyncDisposable {
     };
   }
 
-  /** Runs patronictl, which finds the cluster in the store. Resolves to what it writes. */
+  /** Runs patronictl, which discovers the cluster through the store, and returns its output. */
   async control(...args: readonly string[]): Promise<string> {
     const file = this.members[0]?.configurationFile ?? "";
     const [command = "", ...rest] = args;
@@ -84,7 +84,7 @@ export class Ensemble implements AsyncDisposable {
     return stdout;
   }
 
-  /** Executes a statement at a member. Resolves to what it prints. */
+  /** Executes an SQL statement on a member and returns its output. */
   async sql({ ports }: Member, statement: string): Promise<string> {
     const args = [
       "-h",

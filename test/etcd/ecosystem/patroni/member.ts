@@ -4,7 +4,7 @@ import { eventually } from "../../../cluster/eventually.js";
 import { Running } from "../running.js";
 import { configurationOf, type MemberPorts } from "./configuration.js";
 
-/** PostgreSQL does not run as root. */
+/** PostgreSQL refuses to run as root. */
 export const nobody = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
 
 /** A member, as Patroni reports it. */
@@ -15,7 +15,7 @@ export interface Seen {
   readonly timeline?: number;
 }
 
-/** A PostgreSQL server, and the Patroni that looks after it. */
+/** A PostgreSQL server and the Patroni process that manages it. */
 export class Member {
   readonly name: string;
   readonly ports: MemberPorts;
@@ -58,7 +58,7 @@ export class Member {
     if (pid !== undefined) process.kill(pid, "SIGKILL");
   }
 
-  /** The id of PostgreSQL's main process, while it runs. */
+  /** Returns the postmaster's PID, or undefined if it is not running. */
   #server(): number | undefined {
     try {
       const [pid = ""] = readFileSync(join(this.#dir, "data", "postmaster.pid"), "utf8").split("\n");
@@ -69,7 +69,7 @@ export class Member {
     }
   }
 
-  /** The members as this one sees them; none while it does not answer. */
+  /** Returns this member's view of the membership, or an empty list if it does not respond. */
   async members(): Promise<readonly Seen[]> {
     try {
       const response = await fetch(`http://127.0.0.1:${this.ports.rest}/cluster`);

@@ -7,9 +7,7 @@ import { TTL_SECONDS } from "./configuration.js";
 import { Ensemble } from "./ensemble.js";
 import { Writers } from "./writers.js";
 
-/**
- * Milliseconds after which a primary that cannot renew its lease has lost it, and another one has taken over.
- */
+/** Time by which a primary that cannot renew its lease has lost it and been replaced. */
 const FAILOVER_MS = (TTL_SECONDS + 10) * 1_000;
 
 const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;

@@ -24,7 +24,7 @@ interface Acknowledged {
 export class Writers {
   /** The acknowledged writes, by row number. */
   readonly #rows = new Map<number, Acknowledged>();
-  /** Who is the primary of each timeline. */
+  /** The name of each timeline's primary. */
   readonly #primaries = new Map<number, string>();
   readonly #ending = new AbortController();
   readonly #loops: readonly Promise<void>[];
@@ -40,7 +40,7 @@ export class Writers {
     return this.#rows;
   }
 
-  /** The timeline and member that took the last row. */
+  /** The timeline and member that acknowledged the last row. */
   get latest(): Acknowledged | undefined {
     return this.#latest;
   }

@@ -23,7 +23,7 @@ const requestTimeout = 5 * time.Second
 
 type fields = map[string]interface{}
 
-// A worker repeats one kind of round, with its own connection and random numbers.
+// A worker runs one kind of test round in a loop, with its own connection and random source.
 type worker struct {
 	client *clientv3.Client
 	random *rand.Rand

@@ -13,7 +13,7 @@ const (
 	electionName = "/driver/election"
 )
 
-// An ownership is an entry for which Lock or Campaign has returned.
+// An ownership is a lock or leadership for which Lock or Campaign has returned.
 type ownership struct {
 	name, key string
 	token     int64

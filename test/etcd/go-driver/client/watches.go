@@ -11,7 +11,7 @@ import (
 	"go.etcd.io/etcd/etcdserver/api/v3rpc/rpctypes"
 )
 
-// A put has a value, and a delete has none.
+// An event is a watch event. Only puts have a value.
 type event struct {
 	key, value, previous string
 	revision             int64
@@ -142,7 +142,7 @@ func (each *watch) receive(responses clientv3.WatchChan, last string) {
 		before := delivered
 		for _, change := range response.Events {
 			got := event{string(change.Kv.Key), string(change.Kv.Value), "", change.Kv.ModRevision}
-			// Version 3.4.23 of the client resumes at the revision of a progress notification, not after it.
+			// Client version 3.4.23 resumes at the revision of a progress notification instead of the next one.
 			if got.revision == progress && got.revision == before {
 				continue
 			}

@@ -16,10 +16,11 @@ FrameReader.prototype.next = function (this: FrameReader, bytesMax): Buffer | un
 };
 
 /**
- * The socket of a node that receives frames.
+ * The receiving socket of the framed peer transport.
  *
- * FRAMES: however the bytes are chunked, the node reads exactly the frames that were sent, in order, each as
- * soon as it is complete. While it reads, it closes the connection only in response to a complete frame.
+ * FRAMES: regardless of how the bytes are chunked, the node reads exactly the frames that were sent, in
+ * order, each as soon as it is complete. During a read, only a complete frame may cause it to close the
+ * connection.
  */
 export class CalledSocket extends SimulatedSocket {
   readonly #stream = new FrameStream();

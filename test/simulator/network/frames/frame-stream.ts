@@ -1,6 +1,6 @@
 import { Metadata } from "@grpc/grpc-js";
 
-// The format of frames, read independently of the server's code, which is under test.
+// A frame parser that is independent of the server's implementation, which is under test.
 
 /** The gRPC method that the framed transport stands in for. */
 export const EXCHANGE = "/quorate.v1.PeerService/Exchange";
@@ -29,7 +29,7 @@ export class FrameStream {
   }
 }
 
-/** The metadata in the first frame of a call. */
+/** Parses the metadata in a call's first frame. */
 export function metadataIn(payload: Buffer): Metadata {
   const metadata = new Metadata();
   for (const [key, value] of Object.entries(JSON.parse(payload.toString()))) metadata.set(key, String(value));

@@ -7,7 +7,7 @@ import { ClientCall, type Deserialize, type Serialize } from "./client-call.js";
 
 type Options = { readonly deadline?: number | Date };
 
-/** An interceptor of calls. */
+/** A client interceptor. */
 type Interceptor = (options: object, next: () => Started) => Started;
 type Started = { start(metadata: Metadata): void };
 
@@ -39,7 +39,7 @@ export class Client {
     return typeof value === "number" ? value : otherwise;
   }
 
-  /** The metadata of a call after the interceptor has added to it. */
+  /** Runs the interceptor and returns the call's resulting metadata. */
   #started(given: Metadata): Metadata {
     const [interceptor] = this.#options.interceptors ?? [];
     if (interceptor === undefined) return given;

@@ -8,14 +8,14 @@ export interface Status {
   readonly metadata: Metadata;
 }
 
-/** The server side of a call, as the client side calls it through the network. */
+/** The server side of a call, which the client side invokes over the simulated network. */
 export interface RemoteServerCall {
   message(message: unknown): void;
   halfClosed(): void;
   reset(): void;
 }
 
-/** The client side of a call, as the server side calls it. */
+/** The client side of a call, which the server side invokes over the simulated network. */
 export interface RemoteClientCall {
   /** Whether new messages wait until the client reads them. */
   readonly isSlow: boolean;
@@ -28,16 +28,13 @@ export interface RemoteClientCall {
 /** Number of unsent messages at which a stream signals backpressure. */
 export const HELD_MESSAGES_MAX = 16;
 
-/** A method of a service, as registered and called. */
+/** Serializes and deserializes the messages of a service method. */
 export interface Codec {
   readonly serialize: (message: never) => Buffer;
   readonly deserialize: (bytes: Buffer) => unknown;
 }
 
-/**
- * Whether a request carries only kinds of peer messages that may be lost, duplicated or delayed: those of
- * Raft.
- */
+/** Returns whether a request contains only Raft messages, which may be lost, duplicated or delayed. */
 export function isLossy(path: string, message: unknown): boolean {
   if (!path.endsWith("/Exchange")) return false;
   const { messages } = message as { messages: readonly { message: { case: string | undefined } }[] };
@@ -59,7 +56,7 @@ const raftKinds = new Set([
 /** Every Nth log entry counts as large. The choice must be the same for all followers. */
 const LARGE_EVERY = 8;
 
-/** How many large log entries a message carries. */
+/** Counts the large log entries in a message. */
 export function largeEntriesIn(path: string, message: unknown): number {
   if (!path.endsWith("/Exchange")) return 0;
   let large = 0;
@@ -70,7 +67,7 @@ export function largeEntriesIn(path: string, message: unknown): number {
   return large;
 }
 
-/** A message as text, for the trace. */
+/** Formats a message for the trace. */
 export function describe(message: unknown): string {
   return JSON.stringify(message, (key, value: unknown) => {
     if (key === "$typeName") return undefined;
@@ -83,7 +80,7 @@ export function describe(message: unknown): string {
 
 const DESCRIBED_MAX = 400;
 
-/** Whether a message travels as bytes. */
+/** Returns whether a message is sent in encoded form. */
 export function isEncoded(message: unknown): message is { readonly encoded: Buffer } {
   return typeof message === "object" && message !== null && "encoded" in message && !isMessage(message);
 }

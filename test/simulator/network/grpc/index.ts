@@ -1,4 +1,4 @@
-// Replaces @grpc/grpc-js: the part that server and SDK use, over the simulated network.
+// Implements the subset of @grpc/grpc-js that the server and SDK use, over the simulated network.
 import type { Metadata } from "@grpc/grpc-js";
 
 export { connectivityState, Metadata, status } from "@grpc/grpc-js";
@@ -15,7 +15,7 @@ interface Starting {
   start(metadata: Metadata, listener: unknown, next: (metadata: Metadata) => void): void;
 }
 
-/** A call that an interceptor adds metadata to: clients identify themselves that way. */
+/** Lets an interceptor add metadata to a call, which is how clients identify themselves. */
 export class InterceptingCall {
   readonly #next: Pick<InterceptingCall, "start">;
   readonly #starting: Starting;

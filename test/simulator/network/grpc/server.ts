@@ -33,7 +33,7 @@ type Options = Readonly<Record<`grpc.${string}`, number>> & {
 
 const serverOf = new WeakMap<Connection, Server>();
 
-/** A call arrived at the server side of a connection. */
+/** Handles an incoming call on the server side of a connection. */
 export function acceptCall(
   connection: Connection,
   path: string,
@@ -46,7 +46,7 @@ export function acceptCall(
   return server.accept(connection, path, metadata, host, client);
 }
 
-/** A gRPC server at one or more addresses of its process. */
+/** A simulated gRPC server that listens on one or more addresses. */
 export class Server {
   readonly #process: Process = currentProcess();
   readonly #options: Options;
@@ -202,7 +202,7 @@ class ServerCall extends EventEmitter implements RemoteServerCall {
     } else this.#handler = handler;
   }
 
-  /** Messages that arrive before anybody reads are kept, as in a Node stream. */
+  /** Buffers messages until a reader is attached, as a Node stream does. */
   #awaitReader(): void {
     this.#paused = true;
     const listen = (event: string | symbol): void => {
@@ -213,7 +213,7 @@ class ServerCall extends EventEmitter implements RemoteServerCall {
     this.on("newListener", listen);
   }
 
-  /** Whether the client has gone away. */
+  /** Whether the client has cancelled the call or disconnected. */
   get cancelled(): boolean {
     return this.#cancelled;
   }
@@ -237,7 +237,7 @@ class ServerCall extends EventEmitter implements RemoteServerCall {
     if (this.#over) return false;
     this.#sentInitial = true;
     const { path } = this.#method;
-    // Encoded at once, since the message refers to values in the server's state. The client decodes the
+    // Encode immediately, because the message references values in the server's state. The client decodes the
     // bytes.
     const travels = { encoded: Buffer.from(this.#method.responseSerialize(message as never)) };
     // The server may write a plain object that only encodes to a message. Decode it for the checkers.
@@ -326,7 +326,7 @@ class ServerCall extends EventEmitter implements RemoteServerCall {
     this.abandon();
   }
 
-  /** The client has gone away. */
+  /** Called when the client cancels the call or disconnects. */
   abandon(): void {
     if (this.#over) return;
     this.#cancelled = true;
@@ -356,7 +356,7 @@ class ServerCall extends EventEmitter implements RemoteServerCall {
     else run();
   }
 
-  /** The requests of a client stream, in order. */
+  /** Yields the requests of a client stream in order. */
   async *[Symbol.asyncIterator](): AsyncGenerator<unknown> {
     const messages: unknown[] = [];
     let over = false;

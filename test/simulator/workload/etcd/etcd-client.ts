@@ -24,11 +24,13 @@ const channelOptions = {
   "grpc.max_reconnect_backoff_ms": 1_000,
 };
 
-/** Deadlines of calls, in milliseconds. The short ones often pass while the server is still working. */
+/**
+ * Call deadlines in milliseconds. The short ones often expire while the server is still processing the call.
+ */
 const deadlinesMs = [5, 50, 500, 1_000, 1_000, 1_000, 2_000, 2_000, 2_000, 2_000];
 /** Chance that the client cancels a call instead of giving it a deadline. */
 const CANCELS_CHANCE = 0.3;
-/** Chances that the next call goes to another node, after a success and after a failure. */
+/** Probability of switching nodes after a successful call, and after a failed one. */
 const MOVES_CHANCE = 0.1;
 const FAILS_OVER_CHANCE = 0.6;
 /** Chance that a call asks to fail at once on a node without a leader (`WithRequireLeader`). */
@@ -37,7 +39,7 @@ const REQUIRES_LEADER_CHANCE = 0.3;
 /** The client side of a streaming call. */
 export interface EtcdStream<Input extends DescMessage> {
   send(request: MessageInitShape<Input>): void;
-  /** No response is delivered after this. */
+  /** Cancels the stream. No further responses are delivered. */
   cancel(): void;
   /** Resolves when the stream has ended, for whatever reason. */
   readonly ended: Promise<void>;
@@ -138,7 +140,7 @@ export function textOf(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString("latin1");
 }
 
-/** The range of all keys below a path. */
+/** Returns the key range of everything under `path`. */
 export function prefixOf(path: string): { readonly key: Uint8Array; readonly rangeEnd: Uint8Array } {
   return { key: bytesOf(`${path}/`), rangeEnd: bytesOf(`${path}0`) };
 }

@@ -13,7 +13,7 @@ import {
   SpaceExceeded,
 } from "@quorate/sdk";
 
-/** The errors that etcd's clients recognize by their text. After one of them, a request has had no effect. */
+/** Errors that etcd clients recognize by their message. Each guarantees that the request had no effect. */
 const rejections: Readonly<Record<string, (text: string) => QuorateError>> = {
   "etcdserver: mvcc: required revision has been compacted": (text) => new Compacted(text, 0),
   "etcdserver: mvcc: required revision is a future revision": (text) => new FutureRevision(text, 0),
@@ -23,7 +23,7 @@ const rejections: Readonly<Record<string, (text: string) => QuorateError>> = {
   "etcdserver: too many requests": (text) => new Overloaded(text),
 };
 
-/** After these statuses, a request may or may not take effect. */
+/** Status codes that leave the outcome of a request unknown. */
 const undecided: ReadonlySet<status> = new Set([
   status.UNAVAILABLE,
   status.DEADLINE_EXCEEDED,
@@ -31,8 +31,8 @@ const undecided: ReadonlySet<status> = new Set([
 ]);
 
 /**
- * Converts the failure of an etcd call to the SDK's error of the same meaning, so that the checkers judge
- * both APIs alike. A failure that no correct client should see becomes `Internal`, which violates CODE.
+ * Converts an etcd error to the equivalent SDK error, so that the checkers treat both APIs alike. An error
+ * that a correct client should never receive becomes `Internal`, which violates the CODE invariant.
  */
 export function toQuorateError({ code, details, metadata }: ServiceError): QuorateError {
   const rejection = rejections[details];

@@ -4,10 +4,10 @@ import { bytesOf, EtcdClient } from "./etcd-client.js";
 
 /** TTLs that clients request, in seconds. */
 const ttls = [1n, 2n, 3n];
-/** Keepalives sent in the time of one TTL. */
+/** Number of keepalives sent per TTL. */
 const KEEPALIVES_PER_TTL = 4;
 
-/** A lease of etcd's API that is kept alive on a stream until `end` is called, like a session of clientv3. */
+/** An etcd lease that is renewed on a keepalive stream until `end` is called, like a clientv3 session. */
 export class EtcdLease {
   readonly id: bigint;
   /** Whether a keepalive has reported that the lease no longer exists. */
@@ -15,11 +15,11 @@ export class EtcdLease {
   readonly #context: ClientContext;
   readonly #etcd: EtcdClient;
   readonly #timer: NodeJS.Timeout;
-  /** When the keepalive that waits for a response was sent, in true time. */
+  /** Simulation time at which the outstanding keepalive was sent. */
   #sentMs: number | undefined;
   #stream;
 
-  /** Resolves with undefined when the grant fails. */
+  /** Grants a lease. Resolves to undefined on failure. */
   static async grant(context: ClientContext, etcd: EtcdClient): Promise<EtcdLease | undefined> {
     const { recorder, random } = context;
     const sentMs = recorder.trueMs;
@@ -58,7 +58,7 @@ export class EtcdLease {
     }
   }
 
-  /** Moves to another node if the previous keepalive has had no response. */
+  /** Sends a keepalive, switching nodes if the previous one received no response. */
   #keepAlive(): void {
     if (this.#sentMs !== undefined) {
       this.#stream.cancel();
@@ -80,7 +80,7 @@ export class EtcdLease {
   }
 }
 
-/** Leases with a key attached: kept alive for a while, then revoked or left to expire. */
+/** Grants leases with an attached key, renews them for a while, and then revokes them or lets them expire. */
 export async function runEtcdLeases(context: ClientContext): Promise<void> {
   const { recorder, random, thinkMs, stopping, sleep } = context;
   const etcd = new EtcdClient(context);

@@ -17,15 +17,15 @@ import {
 const waitsMs = [20, 100, 300, 1_000, 3_000];
 /** Maximum number of calls that a client makes with one lease. */
 const CALLS_PER_LEASE_MAX = 8;
-/** Mean milliseconds for which a lock is held: the short ones keep the queue moving. */
+/** Mean lock hold times in milliseconds. The short ones keep the queue moving. */
 const holdsMs = [50, 200, 1_000];
 
-/** etcd clients that contend for the locks that the SDK's clients use too. */
+/** Runs an etcd client that contends for the same locks as the SDK clients. */
 export function runEtcdLocks(context: ClientContext): Promise<void> {
   return contend(context, lockPaths, [lockService, lockService, clientSide]);
 }
 
-/** etcd clients that campaign against the SDK's candidates, and follow who leads. */
+/** Runs an etcd client that campaigns against the SDK candidates and observes the leader. */
 export async function runEtcdElections(context: ClientContext): Promise<void> {
   await Promise.all([
     contend(context, [electionPath], [electionService, electionService, clientSide]),
@@ -55,7 +55,7 @@ async function contend(context: ClientContext, paths: readonly string[], protoco
   etcd.close();
 }
 
-/** Resolves with undefined when the call fails. */
+/** Acquires the lock or leadership. Resolves to undefined on failure. */
 async function acquire(
   { recorder, random }: ClientContext,
   contender: Contender,
@@ -122,7 +122,7 @@ async function tokenOf(
   }
 }
 
-/** Asks for the leader, once or on a stream. */
+/** Queries the election's leader with a unary or streaming call. */
 async function followLeaders(context: ClientContext): Promise<void> {
   const { recorder, random, thinkMs, stopping, sleep } = context;
   const etcd = new EtcdClient(context);

@@ -29,16 +29,16 @@ export interface Grant {
   readonly proclaim?: () => Promise<unknown>;
 }
 
-/** One way to acquire a lock or leadership. It rejects after about `withinMs`, and may be called again. */
+/** A method of acquiring a lock or leadership. Rejects after about `withinMs`, and may be retried. */
 export type Protocol = (contender: Contender, withinMs: number) => Promise<Grant>;
 
-/** The Lock service. */
+/** Acquires a lock through etcd's Lock service. */
 export const lockService: Protocol = async ({ etcd, path, lease }, withinMs) => {
   const { key } = await etcd.call(Lock.method.lock, { name: bytesOf(path), lease }, withinMs);
   return { key: textOf(key), token: undefined, release: () => etcd.call(Lock.method.unlock, { key }) };
 };
 
-/** The Election service. */
+/** Campaigns through etcd's Election service. */
 export const electionService: Protocol = async ({ etcd, path, lease }, withinMs) => {
   const request = { name: bytesOf(path), lease, value: bytesOf("candidate") };
   const { leader } = await etcd.call(Election.method.campaign, request, withinMs);
@@ -52,8 +52,8 @@ export const electionService: Protocol = async ({ etcd, path, lease }, withinMs)
 };
 
 /**
- * The protocol of clientv3's `concurrency` package, which uses only KV and Watch: create `<path>/<lease in
- * hex>` unless it exists, wait until every older key below the path is deleted, and check that the own key
+ * Implements the protocol of clientv3's `concurrency` package with only KV and Watch: creates `<path>/<lease
+ * in hex>` if absent, waits until all older keys under the path are deleted, and checks that its own key
  * still exists.
  */
 export const clientSide: Protocol = async ({ etcd, path, lease }, withinMs) => {
@@ -78,7 +78,7 @@ export const clientSide: Protocol = async ({ etcd, path, lease }, withinMs) => {
   return { key: textOf(key), token: Number(token), release: () => etcd.call(KV.method.deleteRange, { key }) };
 };
 
-/** Resolves with the create revision of the entry. */
+/** Creates the contender's key if absent, and returns its create revision. */
 async function enter(etcd: EtcdClient, key: Uint8Array, lease: bigint): Promise<bigint> {
   const response = await etcd.call(KV.method.txn, {
     compare: [{ key, target: CompareTarget.CREATE, targetUnion: { case: "createRevision", value: 0n } }],

@@ -20,7 +20,7 @@ const actions: readonly Action[] = [read, read, readPast, list, put, put, remove
 /** Chance that a read is serializable. */
 const SERIALIZABLE_CHANCE = 0.15;
 
-/** Range, Put, DeleteRange and Txn on the registers that the SDK's clients use too. */
+/** Runs Range, Put, DeleteRange and Txn on the same registers as the SDK clients. */
 export async function runEtcdRegisters(context: ClientContext): Promise<void> {
   const { random, thinkMs, stopping, sleep } = context;
   const etcd = new EtcdClient(context);
@@ -35,7 +35,7 @@ function someStaleness({ random }: ClientContext): { readonly minRevision: numbe
   return random.chance(SERIALIZABLE_CHANCE) ? { minRevision: 0 } : undefined;
 }
 
-/** Resolves with undefined when the read fails. */
+/** Reads a register. Resolves to undefined on failure. */
 async function read(
   context: ClientContext,
   etcd: EtcdClient,
@@ -138,7 +138,7 @@ function modified(path: string, result: CompareResult, revision: number): Compar
   return { key: bytesOf(path), result, target: CompareTarget.MOD, targetUnion };
 }
 
-/** A put, or a delete if there is no value. */
+/** Builds a put, or a delete if `value` is undefined. */
 function writeOf(path: string, value: string | undefined): Operation {
   const key = bytesOf(path);
   return value === undefined

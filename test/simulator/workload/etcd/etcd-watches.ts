@@ -17,15 +17,15 @@ const watched = [
 
 /** Milliseconds after which a client tries another node, if its watch has not been created. */
 const CREATED_MAX_MS = 1_000;
-/** Milliseconds between two streams of a watch, and between two checks whether the run is ending. */
+/** Delay before reopening a watch stream. Also the interval for checking whether the run is ending. */
 const PAUSE_MS = 100;
 /** Mean milliseconds for which a watch stays open. */
 const WATCH_MS = 3_000;
-/** Chances, at each check, that a client requests progress, and that it moves its watch to another node. */
+/** Probability, per poll, of requesting a progress notification, and of moving the watch to another node. */
 const REQUESTS_PROGRESS_CHANCE = 0.1;
 const MOVES_CHANCE = 0.03;
 
-/** Watches through etcd's API, from now, from the past and from the future. */
+/** Opens etcd watches that start at the current, a past or a future revision. */
 export async function runEtcdWatches(context: ClientContext): Promise<void> {
   const { random, stopping, ending, sleep } = context;
   const etcd = new EtcdClient(context);
@@ -44,7 +44,7 @@ export async function runEtcdWatches(context: ClientContext): Promise<void> {
   etcd.close();
 }
 
-/** A watch that continues on a new stream after the last revision it received, as those of clientv3 do. */
+/** A watch that resumes on a new stream after the last revision it received, like a clientv3 watch. */
 class ResumingWatch {
   isOver = false;
   readonly #context: ClientContext;
@@ -94,12 +94,12 @@ class ResumingWatch {
     this.#stream.send({ requestUnion: { case: "progressRequest", value: {} } });
   }
 
-  /** Continues on another node. */
+  /** Resumes the watch on another node. */
   move(): void {
     this.#stream.cancel();
   }
 
-  /** Ends the watch, because of an error with this code or because the client wants to. */
+  /** Ends the watch. `code` is the error code, or undefined if the client cancelled it. */
   end(code: string | undefined): void {
     if (this.isOver) return;
     this.isOver = true;

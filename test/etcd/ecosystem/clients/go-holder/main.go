@@ -1,5 +1,5 @@
-// Holds a lock of etcd's package concurrency, and moves to the endpoints that it then reads from stdin.
-// Panics if it loses the lease or the lock, or if the next fencing token is not higher.
+// Acquires a lock with etcd's concurrency package, then switches to the endpoints read from stdin. Panics if
+// it loses the lease or the lock, or if the next fencing token is not higher.
 package main
 
 import (

@@ -97,7 +97,7 @@ func leases(ctx context.Context, client *clientv3.Client) {
 	must(left.Count == 0, "the key of a revoked lease", left)
 }
 
-// Ten sessions add to a counter, which would come out too low without the lock.
+// locks increments a counter from ten sessions. Without mutual exclusion, updates would be lost.
 func locks(ctx context.Context, client *clientv3.Client) {
 	const sessions, times = 10, 5
 	var all sync.WaitGroup
