@@ -285,16 +285,18 @@ it("a list returns a bounded page, and reports that more nodes exist", async () 
       unnumbered,
       (answer) => answers.push(answer),
     );
-  // The second request is served from the cache.
+  // The repeated request is served from the cache.
   for (const [after, limit] of [
     ["", 0n],
     ["/d/c", 0n],
     ["", 100n],
     ["", 0n],
-  ] as const)
+  ] as const) {
+    const before = answers.length;
     list(after, limit);
-  // On a busy machine, the lists may take more than one event-loop iteration.
-  while (answers.length < 4) await new Promise((resolve) => setImmediate(resolve));
+    // On a busy machine a list takes several event-loop iterations, and a concurrent one could overtake it.
+    while (answers.length === before) await new Promise((resolve) => setImmediate(resolve));
+  }
   const wire = codecOf(ListResponseSchema);
   const pages = answers.flatMap((answer) =>
     answer.case === "list" ? [wire.decode(wire.encode(answer.value))] : [],
