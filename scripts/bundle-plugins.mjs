@@ -12,8 +12,8 @@ const filesOf = (module) =>
 const library = "./protobuf.js";
 
 /**
- * Moves the descriptors, and the library that reads them, into a file of their own. Building them takes a
- * tenth of a short command's time, and only messages with fields unknown to this version need them.
+ * Moves the protobuf descriptors and library into a lazily loaded file. Building the descriptors takes a
+ * tenth of a short command's run time, and only messages with unknown fields need them.
  */
 export const descriptorsApart = {
   name: "descriptors-apart",
@@ -64,8 +64,8 @@ export const descriptors = {
 };
 
 /**
- * Makes gRPC look for a colon before it asks Node.js whether a string is an IPv6 address: compiling that
- * regular expression takes Node.js 20 a tenth of a short command's time.
+ * Makes grpc-js skip `net.isIPv6` for strings without a colon. On Node.js 20, compiling that function's
+ * regular expression takes a tenth of a short command's run time.
  */
 export const colonFirst = {
   name: "colon-first",

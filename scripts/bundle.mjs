@@ -31,7 +31,7 @@ const cli = {
     // Entry points that run as child processes. They must be in the same folder as the file that spawns them.
     guardian: "commands/lock/guardian.js",
     "follow-parent": "commands/dev/follow-parent.js",
-    // For the rare messages that need descriptors.
+    // The protobuf library, loaded only for the rare messages that the generated codecs cannot handle.
     protobuf: "protobuf.js",
   },
   external: [],

@@ -1,6 +1,6 @@
 /**
- * Replaces `performance` in the bundle. Node.js loads its own together with all its observers, which takes
- * longer than parsing the command line.
+ * Replaces the global `performance` in the bundle. The built-in one also loads Node.js's performance
+ * observers, which takes longer than parsing the command line.
  */
 export const performance = {
   /** Monotonic milliseconds since an arbitrary origin. */

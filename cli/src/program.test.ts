@@ -67,7 +67,7 @@ describe("the command line", () => {
     expect(stderr).toMatch(/^quorate: [^\n]*\n$/);
   });
 
-  it("supports the original completion script, and prints no errors during completion", async () => {
+  it("supports completion scripts from older versions, and prints no errors during completion", async () => {
     const complete = (...words: string[]): ReturnType<typeof run> =>
       run(["--get-yargs-completions", "quorate", ...words]);
     expect(await complete("le")).toEqual({ code: 0, stdout: "lease\n", stderr: "" });

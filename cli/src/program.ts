@@ -34,12 +34,12 @@ export async function runCli(
   }
 }
 
-/** The flag that the original `quorate completion` script passes, followed by the whole command line. */
+/** The flag that completion scripts from older versions pass, followed by the whole command line. */
 const installedCompletion = "--get-yargs-completions";
 
 /**
- * Handles a call from the original completion script. Errors are suppressed, because the script shows all
- * output to the user.
+ * Handles a call from an older version's completion script. Errors are suppressed, because the script shows
+ * all output to the user.
  */
 async function completeAsInstalled(words: readonly string[], terminal: Terminal): Promise<ExitCode> {
   await runCli(["complete", "--bare", "--", ...words], { ...terminal, error: () => undefined });
@@ -119,8 +119,8 @@ function formatOf(command: Command, format: OutputFormat, asked: boolean): Outpu
 }
 
 /**
- * Commands that manage contexts must work even if the environment names a missing one. So must commands that
- * talk to no cluster, which ignore those settings altogether.
+ * Returns the environment variables that apply to a command. Commands that manage contexts or need no cluster
+ * must work even if `QUORATE_CONTEXT` names a missing context.
  */
 function environmentOf({ local, keepsContexts }: Command, { env }: Terminal): Terminal["env"] {
   if (local === true) return {};

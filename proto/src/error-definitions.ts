@@ -7,8 +7,8 @@ export type WireErrorCode = Exclude<keyof typeof ErrorCode, "UNSPECIFIED">;
 type ClientErrorCode = "COMPARE_FAILED" | "INVALID_DOCUMENT" | "CLOSED";
 
 /**
- * Marks a HISTORY_CHANGED error of a cluster that kept its history ID. Released servers distinguish that case
- * only by this text, so it must not change.
+ * The text of a HISTORY_CHANGED error from a cluster that lost writes but kept its history ID. Released
+ * servers signal this case only by this text, so it must not change.
  */
 export const rollbackMessage = "the cluster has lost acknowledged writes";
 

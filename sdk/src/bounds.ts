@@ -2,14 +2,14 @@ const values = {
   /** Maximum pending operations per client. Further calls fail with OVERLOADED, to bound memory use. */
   pendingOperationsMax: 65_536,
   /**
-   * How many further operations a client may issue while the result of an abandoned mutation is retained for
-   * `outcome`. The servers retain all later results too. This is half the pending limit, so that it never
-   * causes a rejection.
+   * After a mutation fails with OutcomeUnknown, the servers keep its result for `outcome()` until the client
+   * has issued this many more operations. They must keep all later results too. This is half of
+   * `pendingOperationsMax`, so that it never causes a rejection.
    */
   doubtSpanMax: 32_768,
   /** Maximum writes in flight: a few times the size of a node's proposal batch. */
   writeWindowMax: 8_192,
-  /** The write window after a rejection, and its minimum under overload. */
+  /** The limit on writes in flight (the write window) after a rejection, and its minimum under overload. */
   writeWindowMin: 32,
   /** Writes slower than this shrink the write window. Well below the default timeout. */
   writeLatencyTargetMs: 1_000,
@@ -61,8 +61,8 @@ const values = {
    */
   largeFleetSessions: 256,
   /**
-   * Replace `dialTimeoutMs` and `welcomeTimeoutMs` in a cluster with many sessions, where early retries only
-   * add load.
+   * Used instead of `dialTimeoutMs` and `welcomeTimeoutMs` in a cluster with many sessions, where early
+   * retries only add load.
    */
   largeFleetDialTimeoutMs: 2_500,
   largeFleetWelcomeTimeoutMs: 5_000,

@@ -109,7 +109,7 @@ export class FakeNode {
 
   /** Listens, on the previous port if there was one. */
   async start(): Promise<this> {
-    // With channelz off, grpc-js's forceShutdown leaves its open connections alive.
+    // Leave channelz enabled: without it, grpc-js's forceShutdown does not close open connections.
     const server = new Server();
     const connect: handleBidiStreamingCall<SessionRequest, SessionReply> = (call) => this.#connect(call);
     const watch: handleBidiStreamingCall<WatchRequest, WatchReply> = (call) => this.watches.serve(call);

@@ -39,8 +39,8 @@ const values = {
    */
   responseBytesMax: 4_194_304,
   /**
-   * The response limit of a transaction in a protocol without paging. A range read initially reserves this
-   * much.
+   * Maximum bytes of a transaction response in the etcd API, which has no paging. A range read initially
+   * reserves this much memory.
    */
   unpagedResponseBytesMax: 67_108_864,
   /**
@@ -200,8 +200,8 @@ const values = {
    */
   queuedMsMax: 2_000,
   /**
-   * The queueing timeout behind writes that read many stored values: enough to move a full store to another
-   * lease.
+   * Maximum milliseconds that a request may be queued behind writes that read many stored values. Long enough
+   * to attach every key of a full store to another lease.
    */
   queuedBehindValuesMsMax: 30_000,
   /**
@@ -253,8 +253,8 @@ const values = {
    */
   sessionsFollowMs: 500,
   /**
-   * The additional wait per session, and its overall maximum, in milliseconds: a large fleet moves at this
-   * pace.
+   * Extra milliseconds that a stopping node waits per session for clients to move to other nodes, and the
+   * upper limit on that wait.
    */
   sessionLeaveMs: 2,
   sessionsLeaveMsMax: 2_500,

@@ -338,9 +338,9 @@ class Server implements RunningServer {
 }
 
 /**
- * Cleans up after a failed start that created this identity in an empty directory. An initial member
- * registers with its peers only once it listens, so none knows it yet. The directory is kept if the node
- * joined, since it has claimed its member, or if a peer has registered here and relies on this node's record.
+ * Empties the data directory again after a failed first start. That is safe for an initial member, which no
+ * peer has recorded yet. The directory is kept if the node joined an existing cluster, which has already
+ * recorded it, or if it holds a peer's registration.
  */
 function takeBack(directory: DataDirectory, made: Identity): void {
   if (made.founders.length > 0 && !existsSync(directory.peersFile)) emptyDataDirectory(directory, made);

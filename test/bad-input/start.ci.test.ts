@@ -222,8 +222,8 @@ describe("unusable data directories", () => {
   it("rejects the data directory of another node", async () => {
     const both = "n1=127.0.0.1:1,n2=127.0.0.1:2";
     const identity = JSON.parse(readFileSync(join(cluster.node(0).dataDir, "identity.json"), "utf8"));
-    // Get the two-node cluster's ID from the error with which its n1 rejects the one-node cluster's
-    // directory.
+    // Start n1 of the two-node cluster on the one-node cluster's directory. The error message contains the
+    // two-node cluster's ID.
     const end = await runServer(
       withFlags(sound, { "data-dir": cluster.node(0).dataDir, "initial-cluster": both }),
     );

@@ -9,7 +9,9 @@ import { LongTurns } from "./turns/long-turns.js";
 const TIMES = 10;
 /** Number of pages to scroll through: more keys than the console keeps in memory. */
 const SCROLLED = 60;
-/** Time for the event-loop meter, which reports a long iteration a few samples later. */
+/**
+ * Time to wait for the nodes' event-loop monitor, which logs a long iteration a few samples after it ends.
+ */
 const AFTERWARDS_MS = 1_000;
 
 /** Records the time from navigation until the tree's first row is drawn. */

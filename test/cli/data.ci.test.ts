@@ -261,7 +261,8 @@ describe("a subtree", () => {
     expect((await client.stat("/moved")).keys).toBe(3);
     expect((await client.stat("/cp")).keys).toBe(0);
     expect((await quorate(["mv", "/moved", "/moved/deeper"])).code).toBe(2);
-    // The root contains every destination, and a key copied into the root keeps its name.
+    // Copying "/" always fails, since every destination is inside it. Copying a subtree to "/" puts its
+    // children at the top level.
     expect((await quorate(["cp", "/", "/all"])).stderr).toContain("cannot copy / into itself (/all)");
     await client.put("/hoist/hoisted", "up");
     await output(["cp", "/hoist", "/", "--overwrite"]);

@@ -65,7 +65,7 @@ describe("a process that blocks its event loop for longer than its session's TTL
     let asked = 0;
     const token = (): string => {
       asked += 1;
-      // The first call is for the session, and the second for the thread.
+      // The first token request is for the session, and the second for the keepalive thread.
       if (asked === 2) stop.abort();
       return "any";
     };

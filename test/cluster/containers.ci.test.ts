@@ -36,7 +36,8 @@ it("survives calls from the added member of an installation with another scope",
   await twin.shutDown(0);
   twin.launch(0, ["--cluster-scope", "own", "--data-dir", join(twin.dir, "own")]);
   await waitForReadiness(twin, 0);
-  // Each start of the caller is rejected once more, which leaves time to check the previous call.
+  // Each restart of the added node causes another rejected peer call. Restart it twice, so that the receiving
+  // node has time to react to the first call.
   const rejections = () => twin.log(added).split("belongs to another installation").length;
   for (let starts = 0; starts < 2; starts++) {
     await twin.kill(added);

@@ -47,7 +47,8 @@ beforeEach(async () => {
   client = await cluster.connect({ session: false });
 });
 afterEach(async () => {
-  // This timeout is shorter than the node's own for a stalled reader, which would also remove the copy.
+  // Wait for less than the node's stalled-reader timeout, which would also remove the snapshot's temporary
+  // copy.
   await eventually(() => !hasCopy(), "the copy to be removed", 30_000);
   await client.close();
 });

@@ -124,8 +124,8 @@ it("recovery from one survivor keeps acknowledged writes, notifies old clients, 
   }
   await client.put("/after", "1");
 
-  // Old clients may fail only after their outage timeout, and would keep waiting if an old member were
-  // running.
+  // Check the old clients before starting an old member. They may fail only after their outage timeout, and
+  // would keep waiting if they could reach that member.
   expect(await refused).toBeInstanceOf(HistoryChanged);
   expect(await watched[survivor]).toBeInstanceOf(HistoryChanged);
   await Promise.all(watchers.map((client) => client.close()));

@@ -132,7 +132,8 @@ it("transfers snapshots with large values to an upgraded node, and from that nod
   };
   await catchUp(0, SERVER, 2);
   await catchUp(1, before, 0);
-  // The second round starts each node on the state format of the upgraded cluster.
+  // Restart each node again after the upgrade, to check that it can load the state that the upgraded cluster
+  // wrote.
   for (const index of [1, 2, 0, 1, 2]) {
     await restart(cluster, index, SERVER);
     await using local = await cluster.connectTo(index, { requestTimeoutMs: 30_000 });

@@ -72,7 +72,7 @@ describe.runIf(program !== undefined)("configurations in the console", () => {
     await page.getByRole("button", { name: "Restore keys…" }).click();
     await page.getByRole("button", { name: "Restore 5 keys" }).click();
     await page.getByRole("dialog").waitFor({ state: "detached" });
-    // The first version of each list is the state that the console wrote.
+    // Skip the newest version in each list, which the console's rename or restore created.
     const earlier = [(await versionsAt("/new")).slice(1), (await versionsAt("/lost")).slice(1)];
     expect(earlier).toEqual([old, lost]);
 

@@ -25,8 +25,8 @@ const orphaned = (): void => process.exit(1);
 process.once("disconnect", orphaned);
 
 /**
- * Whether an outage explains an error, including the combined error of a block and its `await using`
- * disposal.
+ * Whether an error is expected during an outage. For a SuppressedError from `await using`, both wrapped
+ * errors must be.
  */
 function isOutage(error: unknown): boolean {
   if (error instanceof Error && "suppressed" in error && "error" in error) {

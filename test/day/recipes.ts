@@ -46,7 +46,10 @@ export const requests: Readonly<Record<string, Recipe>> = {
 /** Names of the programs. */
 export const programs: readonly string[] = Array.from({ length: PROGRAMS }, (_, i) => `worker-${i + 1}`);
 
-/** Recipes in which any one program does the work, with their parts. */
+/**
+ * Recipes whose work is shared among the programs, each with the parts that must report success. "anybody"
+ * means that one program suffices.
+ */
 const shared: Readonly<Record<string, readonly string[]>> = {
   election: ["anybody"],
   partitions: Array.from({ length: PARTITIONS }, (_, id) => `partition ${id}`),

@@ -32,8 +32,8 @@ async function pass(until: number | (() => boolean)): Promise<void> {
 }
 
 /**
- * Returns the documented recipe that contains this call, as a function. It disposes of nothing, as in a
- * program that keeps running.
+ * Returns the code block in docs/recipes.md that contains `call`, as a function. `await using` is replaced
+ * with `const`, so that its resources stay open after it returns.
  */
 async function recipe(call: string): Promise<(quorate: Quorate) => Promise<unknown>> {
   const blocks = codeBlocks(readFileSync(join(root, "docs/recipes.md"), "utf8"));

@@ -38,8 +38,8 @@ export interface Surface {
 }
 
 /**
- * `enders` toggle authentication, and are never called. `reachOut` methods make nodes dial an address, so
- * they get only well-formed messages with local addresses.
+ * The RPCs in `enders` enable or disable authentication, so the fuzzer never calls them. Those in `reachOut`
+ * make nodes dial an address, so they get only well-formed messages with local addresses.
  */
 const enders: ReadonlySet<string> = new Set(
   [AuthService.method.enable, AuthService.method.disable].map(pathOf),

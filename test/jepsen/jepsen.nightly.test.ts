@@ -72,7 +72,8 @@ describe("quorate-jepsen", () => {
     expect(code).toBe(0);
     await cluster.waitForAgreement();
 
-    // The final reads alone do not show that the workload did anything during the run.
+    // The operation counts must exclude the final reads, which do not show that the workload did anything
+    // during the run.
     const reads = run.historyOf("bank").filter(({ f, type }) => f === "read" && type === "ok");
     const underLoad = reads.filter(({ process }) => typeof process === "number");
     expect(underLoad.length).toBeLessThan(reads.length);

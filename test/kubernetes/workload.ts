@@ -40,7 +40,7 @@ export class Workload {
       imagePullPolicy: "IfNotPresent",
       command: ["sh", "-c", "gzip -d </program/main.gz | node --input-type=module"],
       env: [{ name: "NAMESPACE", value: installation.namespace }, ...(isSecure ? [token] : [])],
-      // Without a request, the client gets too little CPU on a busy machine to keep its session alive.
+      // Without a CPU request, the pod gets too little CPU on a busy machine to keep its session alive.
       resources: { requests: { cpu: "100m" } },
       volumeMounts: volumes.map(({ name }) => ({ name, mountPath: `/${name}` })),
     };

@@ -8,7 +8,10 @@ import { SingleNode } from "./node.js";
 import { unpack } from "./released.js";
 import type { Surface } from "./surface.js";
 
-/** Class members that would make the same class in two versions incompatible types. */
+/**
+ * Matches private, protected and symbol-keyed class members, which would make TypeScript treat two versions
+ * of the same class as incompatible.
+ */
 const identities = /^\s*(?:#private;|(?:private|protected) [^;{]*;|\[inspectCustom\]\([^;]*\)[^;]*;)\n/gm;
 
 /**

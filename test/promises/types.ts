@@ -143,7 +143,8 @@ export function causesIn(stdout: string): Cause[] {
       causes.set(key, { file, line: Number(line), message, member, steps: steps.length });
     }
   }
-  // The compiler names no member for a union. Its constituents fail too, with more useful errors.
+  // Prefer errors that name a member. An error for a union type names none, but the union's constituent types
+  // have their own errors.
   const found = [...causes.values()];
   const telling = found.filter(({ member, file }) => member !== undefined || file !== "types.ts");
   return telling.length > 0 ? telling : found;

@@ -131,7 +131,7 @@ describe("the status of a cluster", () => {
     });
     expect(leadership(refused, led)).toEqual({ state: "led", leader: "n1", isReachable: false });
     expect(leadership({ ...led, leaderId: "m9" })).toMatchObject({ leader: "m9" });
-    // This node's view of the leader is one-way or stale, so the other nodes' reports take precedence.
+    // A node's report of the leader is ignored if the node cannot reach that leader, or if its term is older.
     const elsewhere = { ...led, name: "n3", leaderId: "m3", term: 1 };
     expect(leadership({ ...led, unheard: true }, elsewhere)).toMatchObject({ leader: "m3" });
     expect(leadership(elsewhere, led)).toMatchObject({ leader: "n1" });

@@ -91,8 +91,8 @@ function strangers(members: readonly Member[], responses: ReadonlyMap<string, St
   const silent = members
     .filter(({ name }) => !answering.has(name))
     .map(({ peerAddress }) => hostOf(peerAddress));
-  // In a container network a node's address differs from the one seen from outside; its host name in the peer
-  // address may still match.
+  // In a container network, an endpoint may differ from the one that its member advertises. So also match it
+  // by host name against the peer addresses of unreachable members.
   const isOfOne = (endpoint: string): boolean =>
     silent.filter((host) => host === hostOf(endpoint)).length === 1;
   return [...responses].flatMap(([endpoint, response]) =>

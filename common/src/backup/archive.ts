@@ -22,7 +22,7 @@ export interface BackupHeader {
   readonly quotas: readonly { readonly path: string; readonly keysMax: number; readonly bytesMax: number }[];
   /** All leases except sessions. Absent in backups of releases that did not save them. */
   readonly leases?: readonly BackupLease[];
-  /** Absent in backups of releases without authentication. */
+  /** Absent in backups from versions that did not support authentication. */
   readonly auth?: {
     readonly enabled: boolean;
     /** Whether the backup includes users, roles, passwords and tokens. */

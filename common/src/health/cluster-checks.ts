@@ -282,7 +282,9 @@ function stateMismatch(reachable: readonly NodeSurvey[]): Finding[] {
   return [];
 }
 
-/** Builds of the same version may still support different formats. */
+/**
+ * Checks that all nodes have the same version and feature level. Builds of one version can differ in level.
+ */
 function versions(reachable: readonly NodeSurvey[], members: readonly MemberInfo[]): Finding[] {
   const found = new Set(reachable.map(({ status }) => status?.version));
   const older = outdatedMembers(members).filter(({ format }) => format > 0);

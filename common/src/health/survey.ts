@@ -103,8 +103,8 @@ export interface ClusterSurvey {
 }
 
 /**
- * The leader as reported by the reachable nodes, even if the caller cannot reach it. A cluster counts as
- * begun only once all its initial members have connected to each other.
+ * The leader as reported by the reachable nodes, even if the caller cannot reach it. `not-begun` means that
+ * the cluster is still bootstrapping: its initial members have not all connected to each other yet.
  */
 export type Leadership =
   | { readonly state: "led"; readonly leader: string; readonly isReachable: boolean }

@@ -69,8 +69,8 @@ export function interrupted(store: Store, interruptions: Interruptions): Store {
         if (short === undefined || conditions.length === 0 || !isCallError(error)) throw error;
         const retry = store.txn(conditions, writes, limits);
         if (error.outcome !== "unknown") return await retry;
-        // The outcome is known only if the retry succeeds. It may have failed because the first attempt was
-        // applied.
+        // The outcome is known only if the retry succeeds. A retry's conditions may be false because the
+        // first attempt was applied.
         if (await retry.catch(ignoreCallError)) return true;
         throw error;
       }

@@ -14,7 +14,7 @@ export type Condition = { readonly path: string } & (
   | { readonly kind: "createRevision" | "modRevision"; readonly revision: number }
 );
 
-/** A write of a transaction. `deleteBelow` is for a path that is not a key itself. */
+/** A write in a transaction. `deleteBelow` deletes all keys under `path`, which must not be a key itself. */
 export type Write = { readonly path: string } & (
   | { readonly kind: "put"; readonly text: string; readonly lease?: bigint }
   | { readonly kind: "deleteBelow" }

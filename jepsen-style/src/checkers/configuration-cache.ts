@@ -9,14 +9,17 @@ const HEADER_WORDS = 4;
 export interface Configuration {
   /** The model state after the linearized operations. */
   readonly state: number;
-  /** A hash of the two sets, kept incrementally by the caller. */
+  /** A hash of the `definite` and `indeterminate` bit sets, which the caller updates incrementally. */
   readonly hash: number;
-  /** Bit set of the definite operations; all bits below the window are set, all above are clear. */
+  /**
+   * Bit set of the linearized operations with a known outcome. All bits before `firstWord` are set, and all
+   * from `endWord` on are clear.
+   */
   readonly definite: Uint32Array;
-  /** The window within `definite`, as a half-open range of word indexes. */
+  /** The half-open range of words in `definite` that can have both set and clear bits. */
   readonly firstWord: number;
   readonly endWord: number;
-  /** Bit set of the indeterminate operations. */
+  /** Bit set of the linearized operations with an unknown outcome. */
   readonly indeterminate: Uint32Array;
 }
 

@@ -34,7 +34,7 @@ export class ServerProcess {
   #startsAgain = false;
   #paused = false;
   readonly #crashes: string[] = [];
-  /** Exit codes that are expected while a fault lasts, once for each fault that expects them. */
+  /** Exit codes that do not count as crashes. A code is listed once for each active fault that expects it. */
   readonly #excused: number[] = [];
 
   constructor(options: ServerProcessOptions) {

@@ -30,7 +30,8 @@ function forgetReplaced(descriptor: number): void {
 Object.assign(fs, {
   openSync(path: fs.PathLike, flags?: fs.OpenMode, mode?: fs.Mode): number {
     const descriptor = openSync(path, flags ?? "r", mode);
-    // Segments are written only in this mode; one that is being created does not have its final name yet.
+    // The server opens log segments for writing only with "r+". A segment that is still being created has no
+    // ".log" suffix yet.
     const isSegment = flags === "r+" && String(path).endsWith(".log");
     if (isSegment) journals.set(descriptor, join(folder, basename(String(path))));
     return descriptor;

@@ -43,8 +43,8 @@ export interface LocatedEvent {
   /** Whether the file marks the value as a pair of a key and the actual value. */
   readonly independent?: boolean;
   /**
-   * Links the invocation and completion made from one timed record. The process cannot link them, since its
-   * operations may overlap.
+   * An ID shared by the invocation and completion derived from one record with call and return times.
+   * `process` cannot pair them, since such records may overlap within a process.
    */
   readonly pair?: number | undefined;
 }

@@ -15,7 +15,10 @@ const HINT = /\s+:hint\s+\d+\s*$/;
 export class JepsenLog implements Dialect {
   readonly #onFields: OnFields;
   readonly #onOtherLine: (line: number) => void;
-  /** Whether the events have a logger's prefix. Other lines then belong to messages, such as the analysis. */
+  /**
+   * Whether event lines start with a logger prefix. If so, lines without one are part of other log messages,
+   * such as Jepsen's analysis.
+   */
   #isPrefixed = false;
 
   constructor(onFields: OnFields, onOtherLine: (line: number) => void) {

@@ -15,7 +15,10 @@ export interface Invocation extends Pick<HistoryEvent, "f" | "key"> {
   readonly input?: unknown;
 }
 
-/** Validates an invocation from user code. An argument named `value`, as in history files, would be lost. */
+/**
+ * Validates an invocation from user code. Rejects `value` (the name in history files) in place of `input`,
+ * since it would be silently ignored.
+ */
 export function validInvocation(source: string, invocation: Invocation): Invocation {
   if (typeof invocation?.f === "string" && ("input" in invocation || !("value" in invocation)))
     return invocation;

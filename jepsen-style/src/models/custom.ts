@@ -73,7 +73,8 @@ function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null;
 }
 
-// Equal texts imply equal states, which is all that the search needs to be correct.
+// Equal states may serialize differently, but that only slows the search. Correctness requires only that
+// different states get different strings.
 const textOf = (state: unknown): string => serialize(state).toString("latin1");
 const stateOf = (text: string): unknown => deserialize(Buffer.from(text, "latin1"));
 
@@ -88,7 +89,7 @@ export function customModel(custom: CustomModel): Model<CustomCall> {
     const { f, input, output } = call;
     const next = custom.step(stateOf(before), structuredClone({ f, input, output }));
     if (next === undefined) return undefined;
-    // A misnamed output would never be compared, so every history would pass.
+    // Reject a misspelled `output` field. It would never be compared, so every history would pass.
     if (!("state" in Object(next)) || (!("output" in next) && Object.keys(next).length > 1))
       throw new Error(`expected { state, output } or undefined, found ${inspect(next)}`);
     const isCompared = output !== undefined && "output" in next;

@@ -63,8 +63,8 @@ const anyCut: ChooseCut = (names, cluster, random) => {
 };
 
 /**
- * Blocks links between nodes; clients still reach every node. Heals by releasing the held bytes, or by
- * resets.
+ * Blocks links between nodes; clients still reach every node. Healing either delivers the buffered data or
+ * resets the connections.
  */
 function partitionBy(name: string, choose: ChooseCut): Nemesis {
   return {

@@ -9,8 +9,8 @@ import type { Fault, Nemesis } from "./nemesis.js";
  */
 const CALM_MS = 1_000;
 /**
- * Number of faults between fault-free periods. Without those, clients on a slow machine might never observe
- * the effects.
+ * Number of faults between fault-free periods. Without such periods, clients on a slow machine might never
+ * observe the faults' effects.
  */
 const STRIKES_TO_CALM = 4;
 /** Milliseconds for the nodes to become ready before a fault-free period. */

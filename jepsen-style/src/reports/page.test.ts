@@ -79,7 +79,7 @@ describe("the report of a run", () => {
     expect(page).toContain("Operations per second");
   });
 
-  test("the report omits latency where nothing completed, and counts rejections as the terminal does", () => {
+  test("the report omits latency for periods without completions, and counts rejected operations as failed", () => {
     const history = join(directory, "outage.jsonl");
     const steps = [
       [0, "invoke", {}],

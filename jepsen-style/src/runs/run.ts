@@ -55,7 +55,7 @@ export interface RunOptions extends LoadOptions {
   readonly nemesisCommand?: string;
   /** The cluster under test: either one to start, or an existing one. */
   readonly cluster: OwnCluster | RunningCluster;
-  /** The number of objects of each workload. */
+  /** The number of keys that each workload uses. */
   readonly keys: number;
   readonly seed: number;
   /** Directory of this run's files. */

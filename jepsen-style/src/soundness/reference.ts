@@ -18,7 +18,10 @@ export interface ObjectReference<Call> {
    * block.
    */
   answer(state: string, call: Call): { readonly call: Call; readonly state: string } | undefined;
-  /** Removes the result from a call whose outcome is unknown. If this is absent, the result is ignored. */
+  /**
+   * Removes the result from a call whose outcome is unknown. Without this method, the call is recorded
+   * unchanged.
+   */
   forget?(call: Call): Call;
   /** A call to make once all others have ended, if any. */
   readonly last?: Call;

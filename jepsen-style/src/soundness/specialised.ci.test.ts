@@ -18,7 +18,8 @@ function expectAgreement<Call extends { readonly f: string }>(reference: Referen
     const random = seededRandom(seed);
     const shape = { operations: 4 + random.below(8), clients: 2 + random.below(3), keys: 1, values: 100 };
     const legal = generateHistory(reference, random, { ...shape, indeterminate: random.below(3) * 0.15 });
-    // Swapping two calls keeps the values distinct. Minimisation forgets completions but not results.
+    // Swapping two calls keeps the values distinct. Some operations then lose their completion time but keep
+    // their result, as in a minimised history.
     const [a, b] = [random.pick(legal), random.pick(legal)];
     const swapped = legal.map((one) => ({
       ...one,

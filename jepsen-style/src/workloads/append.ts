@@ -9,8 +9,8 @@ const PREFIX = "/jepsen/append/";
 const READ_SHARE = 0.4;
 
 /**
- * Strings per key. Workers move on to the next after some operations, so that strings stay short enough to be
- * read often.
+ * The number of separate strings per key. Workers move on to the next string after some operations, so that
+ * strings stay short enough to be read often.
  */
 const STRINGS_PER_KEY = 20;
 const OPERATIONS_PER_STRING = 50;

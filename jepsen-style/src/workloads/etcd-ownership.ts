@@ -56,8 +56,8 @@ export function etcdOwnership(name: string, protocols: readonly QueueProtocol[])
   const protocolOf = async (session: EtcdSession, { random }: CallContext): Promise<QueueProtocol> => {
     const last = chosen.get(session);
     const next = last === undefined || random.chance(SWITCH_SHARE) ? random.pick(protocols) : last;
-    // Use a new lease when switching protocols: the server's services cannot know that the client-side
-    // protocol uses the same entry.
+    // Use a new lease when switching protocols. With the same lease they would share a queue entry, and the
+    // Lock and Election services cannot tell that the client-side protocol uses it.
     if (next !== last) await session.abandonLease();
     chosen.set(session, next);
     return next;

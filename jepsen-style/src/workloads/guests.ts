@@ -62,8 +62,8 @@ async function letThrough(attempts: Readonly<Record<string, () => Promise<unknow
 }
 
 /**
- * Asks for the outcome of a future mutation. Throws if the cluster reveals nothing, as for a session that is
- * over.
+ * Queries the outcome of a mutation that the session has not sent yet. Throws SessionExpired if the result is
+ * `forgotten`, which reveals nothing about the session.
  */
 async function askForOutcome(quorate: Quorate, sessionId: number, timeoutMs: number): Promise<void> {
   const { kind } = await quorate.outcome({ sessionId, sequence: SEQUENCE_TO_COME }, { timeoutMs });
@@ -133,7 +133,7 @@ const ATTEMPTS: Readonly<Record<string, Attempt>> = {
     };
     return letThrough(attempts);
   },
-  /** Nor may a session's ID grant access to another client of the same user. */
+  /** Knowing a session's ID must not grant access to it, even for another client of the same user. */
   secret: async ({ client: { sessionId }, again }, _administrator, timeoutMs) => {
     await using other = await again();
     const attempts = {

@@ -17,7 +17,7 @@ const WRITE_SHARE = 0.1;
 /** The lease of a client's last write. */
 interface Living {
   readonly id: bigint;
-  /** Another lease, which is renewed at the same time. */
+  /** The ID of a second lease, which is renewed concurrently with `id`. */
   readonly beside: bigint;
   /**
    * The lease's earliest expiry on this process's clock. The cluster starts the TTL only after the request

@@ -12,12 +12,16 @@ const ABANDONED_SHARE = 0.05;
 
 let calls = 0;
 
-/** Stores the call's number, or increments `counter` if the session has already stored a higher one. */
+/**
+ * Writes this call's sequence number to the session's key. If that key already has a higher number, puts
+ * `counter` instead, whose version counts the reordered writes.
+ */
 function numberedWrite(quorate: Quorate, counter: string, timeoutMs: number): Promise<unknown> {
   const path = `${PREFIX}/sessions/${quorate.sessionId}`;
   const number = String(++calls).padStart(12, "0");
   const isOvertaken = compare.value(path).greaterThan(number);
-  // Compare the lease, so that a call that ran on the client's next session is not counted.
+  // Attach the key to this session's lease, so that the put fails if the session has ended and the call runs
+  // on the client's next one.
   const isSameSession = { lease: quorate.sessionId };
   return quorate.txn(
     {

@@ -104,7 +104,7 @@ export function ownershipWorkload({
           }
         case "confirm": {
           await quorate.put(paths.confirmed, "", { lease: "session", timeoutMs });
-          // The SDK gives an ownership up when it cannot tell whether its session is alive.
+          // The SDK reports an ownership as lost when it cannot tell whether its session is alive.
           const lost = mine.get(key)?.lost;
           if (lost === undefined) return { type: "fail", error: "it was lost with its session" };
           return lost.aborted

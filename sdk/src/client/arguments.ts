@@ -147,7 +147,7 @@ export const clientCalls = {
   importBatch: call("importBatch", argument("batch", importBatch), options(callOptions)),
   saveSnapshot: call("saveSnapshot", options(callOptions)),
   raiseRevision: call("raiseRevision", argument("revision", positiveNumber), options(callOptions)),
-  // `close` itself accepts any arguments, as when it is used as an event listener: refusing them would leave
-  // the client open.
+  // `close` ignores its arguments instead of validating them. It may be used as an event listener, and
+  // rejecting the event would leave the client open.
   close: call("close"),
 };

@@ -18,7 +18,7 @@ export class BoundClient implements SessionClient {
   readonly departures: Departures;
   readonly #watch: SessionClient["watch"];
 
-  /** `watch` needs no session. */
+  /** `watch` is passed separately, because watches are not tied to a session. */
   constructor(
     session: Session,
     { requestTimeoutMs, departures }: Pick<SessionSource, "requestTimeoutMs" | "departures">,

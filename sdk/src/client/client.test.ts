@@ -349,7 +349,7 @@ describe("a client without a session", () => {
     await watch.return();
   });
 
-  it("does not request or learn members when following is disabled", async () => {
+  it("does not discover members' endpoints with `followLeader: false`", async () => {
     const [given, other] = [await startNode(), await startNode()];
     given.memberEndpoints = [given.endpoint, other.endpoint];
     const client = await open(given.endpoint, { session: false, followLeader: false });

@@ -187,7 +187,7 @@ const isRefusedBy = ({ reader }: Place, value: unknown): boolean => {
   }
 };
 
-/** The number of the last request that was not a keepalive. */
+/** The index of the last request that the node received, ignoring keepalives. */
 const asked = (): number =>
   node.requests.findLastIndex(({ operations }) =>
     operations.some(({ operation }) => operation.case !== "keepAlive"),

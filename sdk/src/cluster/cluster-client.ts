@@ -184,7 +184,7 @@ export class ClusterClient implements Cluster {
       {
         method: service.raiseRevision,
         request: { $typeName: "quorate.v1.RaiseRevisionRequest", revision: BigInt(revision) },
-        // The call is idempotent.
+        // Safe to retry like a read, because the call is idempotent.
         mutation: false,
       },
       options,

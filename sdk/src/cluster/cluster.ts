@@ -32,9 +32,9 @@ export interface Cluster {
    */
   logLevel(level?: LogLevel, endpoint?: string, options?: CallOptions): Promise<LogLevel>;
   /**
-   * Returns when the node at `endpoint`, or any reachable node, applied its revisions since it started, in
-   * ascending order. A revision was applied by the time of the first mark that includes it. Works without a
-   * quorum.
+   * Returns (revision, time) marks, in ascending order, that the node at `endpoint` or any reachable node has
+   * recorded since it started. A revision was applied no later than the time of the first mark at or above
+   * it. Works without a quorum.
    */
   timeline(endpoint?: string, options?: CallOptions): Promise<TimelineMark[]>;
   /**

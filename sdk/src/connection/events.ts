@@ -37,7 +37,10 @@ export type ConnectionEvent =
 
 /** An output of the connection state machine. Actions are carried out in order. */
 export type ConnectionAction =
-  /** Connects and sends the hello. `welcomed` or `dialFailed` must follow, unless the dial is cancelled. */
+  /**
+   * Connects and sends the hello message that opens or resumes the session. Unless the dial is cancelled, the
+   * caller must report the result with a `welcomed` or `dialFailed` event.
+   */
   | {
       readonly kind: "dial";
       readonly dial: number;

@@ -101,8 +101,8 @@ export class FleetPacing {
   }
 
   /**
-   * Milliseconds to wait for a node's HTTP/2 handshake. A frozen node still completes the TCP handshake, so
-   * this wait leaves time for another node. `factor` grows after failed rounds.
+   * The timeout for a node's HTTP/2 handshake, in milliseconds. A frozen node still accepts TCP connections,
+   * so the timeout must leave enough of the TTL to try another node. `factor` grows after failed rounds.
    */
   dialTimeoutMs(factor = 1): number {
     const largeMs = Math.min(bounds.largeFleetDialTimeoutMs, this.#ttlMs / 4);

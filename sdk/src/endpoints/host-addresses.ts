@@ -69,7 +69,8 @@ export class HostAddresses {
     };
     dns.lookup(name, { all: true }).then(
       (found) => finish(found.map(({ address }) => address)),
-      // Any other error means that the name server failed, which says nothing about the name.
+      // Only ENOTFOUND means that the name does not exist. After other DNS errors, use the last known
+      // addresses.
       (error: NodeJS.ErrnoException) => finish(error.code === "ENOTFOUND" ? error : (host.known ?? error)),
     );
     return host;

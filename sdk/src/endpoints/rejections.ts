@@ -36,7 +36,10 @@ export class Rejections {
     return [...this.#last.values()].find(({ error }) => error.code === code)?.error;
   }
 
-  /** Whether every endpoint fails with this code. One response never suffices for HISTORY_CHANGED. */
+  /**
+   * Whether every endpoint last failed with this code. HISTORY_CHANGED also needs at least
+   * `foreignResponsesMin` responses in total.
+   */
   isUnanimous(code: Code): boolean {
     const { endpoints } = this.#known;
     if (!endpoints.every((endpoint) => this.has(endpoint, code))) return false;

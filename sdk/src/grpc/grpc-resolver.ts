@@ -173,7 +173,7 @@ class ServiceResolver implements Resolver {
         if (signal.aborted) return;
         this.#refuse(String(error));
         if (isFinal(error)) {
-          // The channel's next request tries again.
+          // Stop retrying. Discovery restarts when gRPC next requests name resolution.
           this.#following = undefined;
           return;
         }

@@ -20,8 +20,8 @@ export class Entry {
   /** 1 for a new key, incremented by each change. */
   readonly version: number;
   /**
-   * The ID of the lease that the key is attached to; 0 for none. If the entry has an `exactLease`, this is an
-   * alias, which calls accept in place of the ID.
+   * The ID of the lease that the key is attached to; 0 for none. If the ID is negative or too large for a
+   * number (see `exactLease`), this is a server-assigned alias, which calls accept in place of the ID.
    */
   readonly lease: number;
   /** The id of the lease as decimal text, if it is negative or above 2^53 - 1, as those from etcd are. */

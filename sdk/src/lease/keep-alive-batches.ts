@@ -33,11 +33,11 @@ interface Waiting extends BatchLimits {
 /**
  * Batches keepalives sent to the same endpoint at about the same time, since one RPC per lease would
  * overwhelm a client with thousands of leases. An isolated keepalive is sent immediately, and none waits
- * longer than `gatherMs`.
+ * longer than `GATHER_MS`.
  */
 export class KeepAliveBatches {
   readonly #send: SendBatch;
-  /** Queued keepalives by endpoint. An endpoint stays in the map for `gatherMs` after each request to it. */
+  /** Queued keepalives by endpoint. An endpoint stays in the map for `GATHER_MS` after each request to it. */
   readonly #waiting = new Map<string, Waiting[]>();
 
   constructor(send: SendBatch) {

@@ -15,7 +15,10 @@ import { KeepAliveConnections, type RenewedSession } from "./keep-alive-connecti
 import { leaseId } from "./lease-calls.js";
 import type { Renewal, Renewer, RenewOptions } from "./renewer.js";
 
-/** A connection that has been silent for this many hedge delays gets no further keepalives. */
+/**
+ * Keepalives switch to a new connection once the current one has not responded for this multiple of
+ * `hedgeDelayMs`, the wait before also trying another node.
+ */
 const REDIAL_AFTER_HEDGE_DELAYS = 2;
 /** Maximum attempts of one keepalive at a preferred node that keeps rejecting it. */
 const PREFERRED_ATTEMPTS_MAX = 20;
@@ -173,7 +176,10 @@ class Renewing {
     this.fail(new Cancelled("keepLeaseAlive: aborted", { cause: this.#limits.signal?.reason }));
   readonly #turn = new InterruptiblePause();
   #isPreferredOnly = false;
-  /** Whether the preferred node changed during the last attempt at the preferred node. */
+  /**
+   * Whether the session connected to a node during the current attempt. If so, that node is tried
+   * immediately.
+   */
   #isResumed = false;
   /** Whether any endpoint has rejected the keepalive since the last attempt started. */
   #isRefused = false;

@@ -5,7 +5,10 @@ import type { CallOptions } from "../process/call-options.js";
 
 /** A lease or session in a list. */
 export interface LeaseInfo {
-  /** If the lease has an `exactId`, this is an alias, which calls accept in place of the ID. */
+  /**
+   * The lease ID. If the ID is negative or too large for a number (see `exactId`), this is a server-assigned
+   * alias, which calls accept in place of the ID.
+   */
   readonly id: number;
   /** The id as decimal text, if it is negative or above 2^53 - 1, as those from etcd are. */
   readonly exactId?: `${bigint}`;

@@ -124,7 +124,8 @@ export interface ClientOptions {
 }
 
 /**
- * The default state listener. Calls continue silently on the next session, so a warning must reveal the loss.
+ * The default state listener. It warns when a session expires, because calls continue on a new session and
+ * the application might not notice that its locks and session keys are gone.
  */
 function warnOfLoss(change: StateChange): void {
   if (change !== "expired") return;

@@ -34,9 +34,9 @@ export function refuseAborted(action: string, signal: AbortSignal | undefined): 
 }
 
 /**
- * Waits for `work` as a call's options say: rejects with Cancelled if aborted, and on timeout with
- * DeadlineExceeded or the error that `lastError` gives. The work itself goes on. `action` says what was not
- * done.
+ * Waits for `work`, subject to a call's timeout and signal, without cancelling it. Rejects with Cancelled on
+ * abort, and on timeout with DeadlineExceeded or the error from `lastError`. `action` starts the error
+ * message.
  */
 export async function within<T>(
   work: Promise<T>,

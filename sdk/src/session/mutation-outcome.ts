@@ -21,7 +21,7 @@ const { outcome: method } = grpcServiceDefinition(SessionService);
 export type MutationResult =
   | ({ readonly kind: "put" } & PutOutcome)
   | ({ readonly kind: "delete" } & DeleteOutcome)
-  /** The result of a `get` in a transaction is returned as a list of at most one node. */
+  /** A `get` inside the transaction is returned as a `list` result with at most one key. */
   | ({ readonly kind: "txn" } & TxnOutcome)
   | { readonly kind: "grant"; readonly lease: number; readonly ttlMs: number }
   | { readonly kind: "revoke"; readonly revision: number };

@@ -23,7 +23,10 @@ export interface OperationQueueOptions {
   /** Builds the MutationId for a sequence of this session. */
   readonly mutationId: (sequence: number) => MutationId;
   readonly pendingMax: number;
-  /** How many later operations an in-doubt result is retained for; less than `pendingMax`. */
+  /**
+   * The result of a mutation with an unknown outcome is retained until this many more operations have been
+   * issued. Less than `pendingMax`.
+   */
   readonly doubtSpanMax: number;
   readonly backoff: BackoffOptions;
   readonly random: () => number;

@@ -144,7 +144,10 @@ export class OperationSender {
     return owes && this.#silentMs(stream, performance.now()) < bounds.silenceTimeoutMs;
   }
 
-  /** How long a stream has been silent with operations in flight, in milliseconds; 0 below the threshold. */
+  /**
+   * How long a stream has been silent with operations in flight, in milliseconds; 0 if it received a message
+   * within `silenceTimeoutMs`.
+   */
   #silentMs(stream: SessionStream, nowMs: number): number {
     const unheardMs = nowMs - stream.heardAtMs;
     if (unheardMs < bounds.silenceTimeoutMs) return 0;

@@ -154,7 +154,8 @@ export class SessionStream {
         },
       );
       cancel = () => {
-        // A new session cannot be closed until its welcome message has arrived.
+        // If this stream creates a session, wait for the welcome message even after a cancellation, so that
+        // the session can be closed rather than leaked.
         if (!stream.#isNew) stream.destroy(abandoned);
       };
       const welcomeTimeoutMs = pacing.welcomeTimeoutMs(timeoutFactor);

@@ -42,7 +42,7 @@ it("a session survives a brief period without a valid token", async () => {
 });
 
 describe("a client that opens its session again", () => {
-  it("writes that waited for a new session are applied before those of a state listener", async () => {
+  it("writes that waited for a new session are applied before writes that onStateChange makes on `connected`", async () => {
     const node = await startNode();
     const writes: Promise<unknown>[] = [];
     const client: Quorate = await open(node, {

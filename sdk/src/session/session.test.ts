@@ -219,7 +219,7 @@ describe("a session", () => {
       isPut(operation) ? { kind: "answer", code: ErrorCode.SESSION_EXPIRED, after } : serve;
     node.store.endLease(BigInt(client.sessionId));
     const late = client.put("/late", "1");
-    // A keepalive is answered first.
+    // The client learns of the expiry from a keepalive, before the put's response arrives.
     await until(() => client.state === "expired");
     answer();
     await expect(late).rejects.toMatchObject({ code: "SESSION_EXPIRED", outcome: "did-not-happen" });

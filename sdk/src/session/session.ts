@@ -312,7 +312,7 @@ export class Session implements OperationRunner, Renewer {
 
   #replied(stream: SessionStream, reply: SessionReply): void {
     this.#pool.learnMembers(reply.endpoints);
-    // Write responses arrive in revision order.
+    // Write responses arrive in revision order, so the last one has the highest revision.
     const last = reply.results.at(-1)?.result;
     if (last?.case === "put" || last?.case === "txn" || last?.case === "delete") {
       this.#pool.history.saw(last.value.revision);

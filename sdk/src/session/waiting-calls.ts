@@ -31,8 +31,8 @@ export class WaitingCalls {
   }
 
   /**
-   * The callback waits for the given event with the caller's timeout. Rejects with Overloaded if too many
-   * calls are waiting.
+   * Waits for the event. `withTimeout` receives the event's promise and applies the caller's timeout to it.
+   * Rejects with Overloaded if too many calls are waiting.
    */
   async wait(withTimeout: (event: Promise<void>) => Promise<void>): Promise<void> {
     if (this.#waiters.size >= bounds.pendingOperationsMax) {

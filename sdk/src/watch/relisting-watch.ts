@@ -275,8 +275,8 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
     readonly history: string | undefined;
     readonly signal: AbortSignal;
   }): Promise<State> {
-    // A get does not return its revision, but a list does. With a given revision, the list returns the
-    // store's newest one instead.
+    // Use a list to learn the current revision, which a get does not return. Prefer a requested revision,
+    // because the list reports the current one regardless.
     const listing = await this.#client.list(this.#path, { ...read, limit: 1, keysOnly: true });
     const revision = read.revision ?? listing.revision;
     const entry = revision === 0 ? undefined : await this.#client.get(this.#path, { ...read, revision });

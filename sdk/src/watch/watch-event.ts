@@ -86,8 +86,9 @@ export interface WatchOptions {
   readonly onCompacted?: "fail" | "relist" | undefined;
   /**
    * With `relist` and `fromRevision`: the paths that the application knew just before `fromRevision`. If
-   * later changes were compacted, those that no longer exist are delivered as deletes. Default: the paths
-   * that the servers can still determine.
+   * later changes were compacted, paths that no longer exist are delivered as deletes. By default the paths
+   * are read from the cluster, which cannot report keys whose deletion was compacted before the watch
+   * started.
    */
   readonly knownPaths?: Iterable<string> | undefined;
   /**

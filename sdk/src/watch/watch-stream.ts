@@ -70,7 +70,7 @@ export class WatchStream {
    */
   readonly #search: NodeSearch;
   #connecting = false;
-  /** The session's location when the stream last tried to follow it. */
+  /** Where the session was connected when this stream last tried to move to the leader. */
   #followed: SessionPlace;
   readonly #retryPause = new InterruptiblePause();
 

@@ -10,11 +10,11 @@ export const CLOCK_STEP_MS = 400;
 export const HEARTBEAT_MS = 20;
 const ELECTION_TIMEOUT_MS = 200;
 /**
- * The space limit: small enough for `fillSpace` to be quick, but a quarter stays free under ordinary test
- * writes, even with half a second of history.
+ * The storage limit in bytes. It is small enough for `fillSpace` to be quick, yet ordinary test writes leave
+ * a quarter of it free, even with half a second of uncompacted history.
  */
 const SPACE_BYTES = 8_388_608;
-/** Only the response matters, so this can be any key. */
+/** The key that is read to check that the cluster serves requests. It need not exist. */
 export const readyPath = "/quorate-testing/ready";
 
 /** The servers of a cluster, and the proxies between them and their clients. */

@@ -20,7 +20,8 @@ export function findingsOf(surveyed: readonly Member[]): Finding[] {
   const findings = checkHealth({ members, nodes, leadership: leadershipIn(surveyed), strangers: [] });
   const unknown = surveyed.filter(({ isUnknown }) => isUnknown);
   if (unknown.length === 0) return findings;
-  // The checks count a member without a status as failed.
+  // The checks treat a member without a status as failed, but these members may be healthy. Drop the findings
+  // about them and about fault tolerance.
   const isUnfounded = ({ check, node }: Finding): boolean =>
     check === "margin" || unknown.some(({ name }) => name === node);
   return [
@@ -64,7 +65,8 @@ function nodeSurvey({
 }: Member): NodeSurvey {
   return {
     name,
-    // The server queried the peer address. A member without a client endpoint has never joined.
+    // Report the peer address, because that is where the server requested the status. "" marks a member that
+    // has never joined.
     endpoint: clientEndpoint === "" ? "" : peerAddress,
     problem: problem ?? null,
     status: status && statusInfo(name, status),

@@ -7,7 +7,7 @@ export type ClientOf = (leaseId: string | undefined) => string | undefined;
 
 /** Loads descriptions of the client processes that own these sessions. */
 export function useClients(leaseIds: readonly (string | undefined)[]): ClientOf {
-  // Skip IDs that cannot be session IDs. Only leases of etcd clients have such IDs.
+  // Skip negative and very large IDs, which belong to leases of etcd clients and never to sessions.
   const ids = [...new Set(leaseIds.map(Number))].filter((id) => Number.isSafeInteger(id) && id > 0).sort();
   const known = useRef<Readonly<Record<string, string>>>({});
   const { value } = useLoaded(

@@ -28,7 +28,7 @@ const theme = EditorView.theme({
   ".cm-content": { minHeight: "160px", caretColor: "var(--text)" },
   ".cm-gutters": { background: "var(--inset)", color: "var(--soft)", border: "0" },
   ".cm-specialChar": { color: "var(--wrong)" },
-  // The default is an image in a data URL, which the content security policy forbids.
+  // CodeMirror's default error underline is a data URL image, which the content security policy forbids.
   ".cm-lintRange-error": { backgroundImage: "none", textDecoration: "underline wavy var(--wrong)" },
   ".cm-tooltip": { background: "var(--card)", border: "1px solid var(--line)" },
 });
@@ -40,7 +40,7 @@ const theme = EditorView.theme({
 const typingOverSelection = EditorView.domEventHandlers({
   beforeinput(event, view) {
     const shadowRoots = view.root instanceof ShadowRoot ? [view.root] : [];
-    // Older browsers lack this method, and edit the DOM themselves.
+    // Older browsers lack `getComposedRanges`, so they keep their default input handling.
     const [range] = document.getSelection()?.getComposedRanges?.({ shadowRoots }) ?? [];
     if (event.inputType !== "insertText" || event.data === null || range?.collapsed !== false) return false;
     // The DOM contains only the visible lines of a long selection, while the editor state may not yet reflect

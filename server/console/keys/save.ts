@@ -18,7 +18,7 @@ export interface ConfigEdit {
   readonly path: string;
   /** In base64; undefined deletes the key. */
   readonly value: string | undefined;
-  /** The revision at which the user saw the key; "0" if it did not exist. */
+  /** The key's mod revision when the user last saw it; "0" if it did not exist. */
   readonly modRevision: string;
 }
 

@@ -51,7 +51,7 @@ export class Tree {
   get rows(): readonly Row[] {
     this.#rows ??= this.roots.flatMap((root) => {
       if (root === "/") return this.#below("/", 1);
-      // Most stores have no keys without a leading slash.
+      // Show the `etcd:` root only if there are keys without a leading slash, which most stores do not have.
       return root === wholeStore && !this.#hasPathless
         ? []
         : this.#line({ path: root, isDirectory: true }, 1);
@@ -89,7 +89,8 @@ export class Tree {
     const directory = this.#open.get(parent);
     if (directory === undefined || (directory.after === "" && !directory.more)) return;
     if (directory.children.some((node) => node.path === path)) return;
-    // Start at the name without its last character, since few names sort between the two.
+    // A listing starts after the given path. To include the target, start after its name without the last
+    // character, which sorts shortly before it.
     const name = Array.from(path.slice(path.lastIndexOf("/") + 1)).slice(0, -1);
     await this.#load(parent, name.length === 0 ? "" : `${parent === "/" ? "" : parent}/${name.join("")}`, []);
   }

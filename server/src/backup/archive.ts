@@ -57,7 +57,7 @@ export async function* archiveOf(source: ArchiveSource, count: ArchiveCount): As
   const quotas = machine
     .quotas()
     .map(({ key, keysMax, bytesMax }) => ({ path: directoryPathOf(key), keysMax, bytesMax }));
-  // At revision 0 nothing was written yet, and a read that asks for 0 gets the present revision.
+  // Read nothing at revision 0: the store was empty, and a read would interpret 0 as the current revision.
   const ranges = revision === 0 ? [] : withUsers ? [authRange, ofClients] : [ofClients];
   const enabled =
     revision > 0 && read(machine, { key: authOnKey, end: undefined }, revision).entries.length > 0;

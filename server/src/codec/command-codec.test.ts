@@ -133,7 +133,7 @@ describe("command codec", () => {
     expect(formatOf({ kind: "import", revision: 5, changes: [], leases: [] })).toBe(13);
   });
 
-  it("a fence considers only queue entries once every member supports that rule", () => {
+  it("a fence ignores keys that are not lock queue entries, once every member supports that rule", () => {
     const fence = { key: "/lock", token: 5, owner: "firstQueued" } as const;
     const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence, body: put("/a") };
     const proposed = (known: number) => {
@@ -157,7 +157,7 @@ describe("command codec", () => {
     expect(asUnderstood(command, (format) => format <= 4)).toBeUndefined();
   });
 
-  it("holds back a value over 1 MiB until every member supports it", () => {
+  it("a value over 1 MiB is not proposed while a member is known not to support it", () => {
     const accepted = (body: CommandBody, known: number): boolean =>
       asUnderstood(
         { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body },
@@ -185,7 +185,7 @@ describe("command codec", () => {
     expect(asUnderstood({ ...command, user: "" }, () => true)).toEqual({ ...command, user: "" });
   });
 
-  it("a user's command on part of a directory requires support from every member", () => {
+  it("an authenticated command on a key range within a directory is proposed only if every member supports it", () => {
     const body = txn([], [del("/app/fo", { end: "/app/fp" })], []);
     const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body, user: "anna" };
     expect(asUnderstood(command, (format) => format <= 10)).toBeUndefined();
@@ -245,8 +245,8 @@ describe("command codec", () => {
   });
 });
 
-describe("the queue that both APIs share", () => {
-  it("the etcd queue check enters the log only once every member supports it", () => {
+describe("lock queues shared by native and etcd clients", () => {
+  it("a command checks for etcd clients in a lock queue only once every member supports that check", () => {
     const fence = { key: "/lock", token: 5, owner: "firstContender" } as const;
     const entry = put("/lock", "", { sequential: true, lease: 1, unlessEtcdQueued: true });
     const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence, body: txn([], [txn([], [entry])]) };

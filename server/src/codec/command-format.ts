@@ -93,7 +93,8 @@ export function asUnderstood(
   understands: (format: number) => boolean,
 ): Command | undefined {
   const { user, fence, body } = command;
-  // Older members apply writes in log order. Call order is guaranteed only from this format onward.
+  // Older members do not support `after`, which keeps a session's writes in call order. They apply writes in
+  // log order.
   if (command.after !== undefined && !understands(levelOf("writeOrder"))) {
     return asUnderstood({ ...command, after: undefined }, understands);
   }
@@ -107,7 +108,8 @@ export function asUnderstood(
     const { isShared: _, ...grant } = body;
     return asUnderstood({ ...command, body: grant }, understands);
   }
-  // While a voter of a new cluster has not announced any format, no member is known to be too old.
+  // `understands(1)` is false until every voter of a new cluster has announced its format. Allow large values
+  // meanwhile, since no member is known to be too old.
   if (hasLargeValue(body) && understands(1) && !understands(levelOf("valuesOver1MiB"))) return undefined;
   if (body.kind === "grant" && body.allowsAnyId !== true && isLargeId(body.lease)) {
     return asUnderstood({ ...command, body: { ...body, allowsAnyId: true } }, understands);
@@ -115,8 +117,8 @@ export function asUnderstood(
   if (body.kind === "grant" && formatOf(body) === levelOf("leaseIds") && !understands(levelOf("leaseIds"))) {
     const { firstId, ...grant } = body;
     if (firstId === undefined || grant.restored !== undefined) return undefined;
-    // Older members accept a chosen id, so the lease gets a random one. A session's id cannot be chosen; its
-    // client detects another history by the history id.
+    // Older members do not support `firstId`, so request an explicit random lease ID instead. Sessions cannot
+    // request an ID; their clients rely on the history ID to detect a replaced cluster.
     const lease = grant.session ? 0 : firstId - LEASE_ID_MAX;
     return asUnderstood({ ...command, body: { ...grant, lease } }, understands);
   }

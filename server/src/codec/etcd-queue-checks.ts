@@ -1,6 +1,6 @@
 import type { CommandBody, TxnOperation } from "../state-machine/command.js";
 
-/** Whether a command has a put that is rejected while an etcd client is in its queue. */
+/** Whether a command contains a put that must fail if an etcd client holds or waits for the same lock. */
 export function checksEtcdQueue(body: CommandBody | TxnOperation): boolean {
   if (body.kind === "put") return body.unlessEtcdQueued === true;
   return body.kind === "txn" && (body.then.some(checksEtcdQueue) || body.otherwise.some(checksEtcdQueue));

@@ -131,7 +131,8 @@ export function orderOf(parts: Parts): PartEvents {
     disk,
     memory,
     diskStall,
-    // Before the preference: a transfer for low space is urgent, and one to a preferred leader can wait.
+    // Must precede `preference`: a leadership transfer for low space is urgent, while one to a
+    // higher-priority node can wait.
     lowSpaceHandOver,
     preference,
     autopilot,

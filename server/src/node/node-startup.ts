@@ -27,9 +27,9 @@ export class NodeStartup {
   }
 
   /**
-   * Resolves when the node takes part. The other nodes must be able to reach this one by then.
-   * `scope` is the value of --cluster-scope.
-   * @throws UnusableDataDirectory when the node has lost the data directory that its cluster knows it by.
+   * Resolves once the node participates in Raft. Its peer port must be reachable by the other nodes. `scope`
+   * is the value of --cluster-scope.
+   * @throws UnusableDataDirectory if the cluster has recorded a different data directory for this member.
    */
   async begin(onFatal: (error: unknown) => void, scope = ""): Promise<void> {
     const node = this.#node;
@@ -57,8 +57,8 @@ export class NodeStartup {
       if (founders.length > 1) logger.info("all members of the new cluster have connected");
     }
     if (standing === "fresh") {
-      // Before the first vote, but after the log was created: from now on, a missing log means that it was
-      // lost.
+      // Mark the directory as in use after creating the log and before the first vote. From now on, a missing
+      // log means data loss.
       this.#directory.identityFile.write({ ...identity, standing: "formed" });
     }
     const { memberList } = node;

@@ -84,7 +84,7 @@ it("responds to keepalives during a large delete, except for a lease whose revoc
   expect(fatal).toEqual([]);
 }, 60_000);
 
-it("reads the peer records that the previous process wrote up to releasing the directory lock", async () => {
+it("reads peers.json only after locking the data directory, so that it sees the previous process's last write", async () => {
   const directory = {
     ...openDataDirectory(folder),
     get lockFile(): string {

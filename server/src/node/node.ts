@@ -120,8 +120,8 @@ export class Node {
       this.#isTickDue = false;
       this.#parts.order.tick(performance.now());
     }
-    // First: a change of leader fails the batches that were sent to the previous one, and must not fail those
-    // proposed below.
+    // Check for a leader change before proposing. A change fails the pending batches, and must not affect the
+    // new ones.
     this.#noticeLeader();
     const nowMs = performance.now();
     route.propose(nowMs);
@@ -152,7 +152,7 @@ export class Node {
     const raft = this.#raft;
     const { reads } = this.#parts;
     reads.requestUrgent(performance.now());
-    // A snapshot replaces the state that the entry is applied to.
+    // Do not take a Ready with a snapshot now: it would replace the state while an entry is partly applied.
     if (raft.hasReadyWithoutEntries && !raft.hasSnapshotToInstall) {
       const ready = raft.ready(0);
       this.#dispatch(ready);
@@ -185,7 +185,7 @@ export class Node {
   *#work(ready: Ready, pace: number): Generator<void, void> {
     this.#dispatch(ready);
     this.machine.beginStep(pace * bounds.applyStepKeysMax);
-    // A snapshot includes the entries that were waiting.
+    // An installed snapshot already covers the entries that were waiting to be applied, so drop them.
     if (ready.committed.length > 0 || ready.persist?.snapshot !== undefined)
       this.#unapplied = ready.committed;
     const { flusher } = this.#parts.state;
@@ -244,7 +244,8 @@ export class Node {
       done = during("apply", () => entry.step());
     }
     if (done.hasImported === true) watches.installed();
-    // Before the proposals: a change is already on its way to the watches when its writer gets the response.
+    // Notify watches before completing proposals, so that events are dispatched before the writer gets its
+    // response.
     const telling = watches.changed(done.changes);
     while (during("watches", () => telling.next()).done !== true) {
       applyBarrier.begin();

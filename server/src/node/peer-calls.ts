@@ -35,7 +35,10 @@ export class PeerCalls implements PeerReceiver {
     this.#parts.turns.guardAndSchedule(() => this.#parts.inbox.receive(from, messages));
   }
 
-  /** Called when a peer opens its stream. An entry that this node lacks may have made the peer a member. */
+  /**
+   * Called when a peer opens its stream. The peer may be a new member whose addition this node has not
+   * received yet.
+   */
   greeted(caller: Caller, source: string): void {
     this.#parts.outbox.peers?.accepted(caller, source);
   }

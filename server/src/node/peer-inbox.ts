@@ -40,7 +40,7 @@ export class PeerInbox {
   receive(from: number, messages: readonly PeerMessage[]): void {
     for (const each of messages) {
       const { message } = each;
-      // The leader sends the entries again, as after any lost message.
+      // Drop entries while the log write queue is full. The leader resends them, as after any lost message.
       if (message.case === "appendEntries" && this.#parts.logQueue.isFull) continue;
       this.#parts.traced?.received(each);
       this.#receiveSenderStatus(from, message);

@@ -20,7 +20,7 @@ export const etcdMetricDefinitions: Readonly<Record<string, MetricDefinition>> =
   etcd_server_proposals_applied_total: { ...metricDefinitions.applied_index, type: "counter" },
   etcd_server_quota_backend_bytes: {
     ...metricDefinitions.space_max_bytes,
-    // etcd always has a quota, and its alert divides by it.
+    // Omit the metric if there is no limit, because etcd's alert rule would divide by 0.
     read: ({ node }) => node.machine.limits.spaceBytesMax || [],
   },
   etcd_mvcc_db_total_size_in_bytes: metricDefinitions.space_bytes,

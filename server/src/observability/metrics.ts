@@ -12,8 +12,8 @@ interface OperationCounts {
   /** Failure counts by error code. */
   readonly failures: ReadonlyMap<WireErrorCode, number>;
   /**
-   * Counted as each response is given. "Arrived minus failed" would fall whenever a call under way fails, and
-   * Prometheus takes a counter that falls for a restart.
+   * The number of successful operations. It is counted directly, because "started minus failed" can decrease,
+   * which Prometheus would treat as a counter reset.
    */
   readonly succeeded: number;
   readonly durations: ReadonlyMap<string, Durations>;

@@ -38,8 +38,8 @@ const digitValues = Array.from({ length: 0x80 }, (_, code) => {
   return Number.isNaN(value) ? undefined : value;
 });
 
-// A key can have a megabyte. These loops convert one in milliseconds, whereas `replace` with a callback
-// blocks the event loop for longer than an election timeout.
+// A key can be a megabyte long. The loops below convert one in milliseconds, whereas `replace` with a
+// callback would block the event loop for longer than an election timeout.
 
 /**
  * Returns the display name of a key that is not a path. "%" and all bytes outside printable ASCII are escaped

@@ -30,7 +30,10 @@ export interface Call {
   readonly isRationed?: true;
 }
 
-/** A call that is not an operation. Its name comes from its position in the table. */
+/**
+ * The rules of an RPC that `Operations` does not serve, such as user or member administration. The method
+ * name comes from its key in the call table.
+ */
 export type Row = Omit<Call, "method">;
 
 /** A read-only call. With the `user` policy, it counts against the user's limits. */

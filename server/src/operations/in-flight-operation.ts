@@ -67,7 +67,7 @@ export class InFlightOperation<Answer extends Outcome> implements RequestInfo {
     }
     trace.step("answer");
     this.#answer(outcome);
-    // A session's responses are sent together, in a tick that was scheduled before this one.
+    // End the trace in the next tick, after the session's batched responses have been sent.
     process.nextTick(() => trace.end(code));
   }
 

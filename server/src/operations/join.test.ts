@@ -28,7 +28,7 @@ it("an unauthenticated join publishes no client endpoint", async () => {
   expect(commands).toMatchObject([{ kind: "member", name: "n4", incarnation: "00ff", clientEndpoint: "" }]);
 });
 
-it("a join rejects an overlong incarnation", async () => {
+it("a join rejects an overlong data directory ID", async () => {
   const { commands, error } = await joinWith("f".repeat(1_000_000));
   expect(commands).toEqual([]);
   expect(error).toMatch(/at most 64 hexadecimal digits/);

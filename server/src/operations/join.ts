@@ -40,7 +40,7 @@ export async function join(
 
 /** @throws RequestError if the joining node could not read the cluster's log. */
 function checkLevel({ memberList }: JoinedNode, name: string, level: number): void {
-  // Older versions do not send their level.
+  // Older versions do not send their feature level. Assume the highest level that such a version can have.
   if (Math.max(level, levelOf("recordedLevel") - 1) >= memberList.level) return;
   throw new RequestError(
     "MEMBERSHIP_REFUSED",

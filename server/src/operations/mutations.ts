@@ -173,10 +173,10 @@ export class Mutations {
       done(tooMuch);
       return;
     }
-    // This may be a retry of a mutation that was already applied, so submit a withdrawal under its sequence
-    // number. The withdrawal returns the earlier result or, if there is none, replaces the mutation. If the
-    // client should retry with the same number, the withdrawal is ordered after itself, so that it fails with
-    // OVERLOADED, a result that the session does not store.
+    // A rejected mutation may be a retry of one that was already applied, so submit a no-op (a withdrawal)
+    // under its sequence number. That returns the earlier result or, if there is none, cancels the mutation.
+    // If the client should retry with the same number, the no-op names itself as its predecessor, so that it
+    // fails with OVERLOADED, a result that the session does not store.
     const predecessor = isRetryable ? sequence : undefined;
     const command: WeighedCommand =
       tooMuch === undefined

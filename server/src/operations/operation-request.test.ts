@@ -3,7 +3,7 @@ import { compare, del, put, range, txn } from "../state-machine/machine.test-sup
 import { pathIn, subjectsOf } from "./operation-request.js";
 import { listRange } from "./ranges.js";
 
-it("a list is recorded under its directory, wherever the page begins", () => {
+it("logs and traces show a list's directory as its path, even for a later page", () => {
   const listings = [
     listRange({ directory: "/a", limit: 9 }),
     listRange({ directory: "/a", limit: 9, after: "/a/b", recursive: true }),
@@ -14,14 +14,14 @@ it("a list is recorded under its directory, wherever the page begins", () => {
   expect(listings.map(pathIn)).toEqual(["/a", "/a", "/", "/a/b", "/a"]);
 });
 
-it("a transaction is recorded with the keys it changes, and those it reads only if it was refused", () => {
+it("a transaction's audit record lists the keys it writes and, if permission was denied, also those it reads", () => {
   const inner = txn([], [del("/d")]);
   const asked = txn([compare("/a", "version", "equal", 1)], [put("/b"), range("/c"), inner], [put("/b")]);
   expect(subjectsOf(asked, false)).toEqual(["/b", "/d"]);
   expect(subjectsOf(asked, true)).toEqual(["/a", "/b", "/c", "/d"]);
 });
 
-it("operations on leases are recorded with their ids", () => {
+it("the audit record of a lease operation lists the lease IDs", () => {
   const grant = { kind: "grant", ttlMs: 1_000, session: false } as const;
   expect(subjectsOf({ ...grant, lease: 0 }, false)).toEqual([]);
   expect(subjectsOf({ ...grant, lease: 7 }, false)).toEqual(["lease 7"]);

@@ -113,7 +113,8 @@ it("a read is skipped if its client has disconnected", () => {
 it("an oversized range is rejected, and no longer counts towards the user's in-flight limit", () => {
   state.run(put("/a", new Uint8Array(bounds.unpagedResponseBytesMax)));
   const { revision } = state.machine;
-  // Only a value that was overwritten since takes memory in a response.
+  // Overwrite the value: one that is shared with the current state does not count towards the response's
+  // memory limit.
   state.run(put("/a", ""));
   const client = new RequestClient("anna", "", limiterOf(1));
   const outcomes: unknown[] = [];

@@ -39,7 +39,9 @@ export interface Origin {
   /** 0 or absent for none. */
   readonly sessionId?: number;
   readonly sequence?: number;
-  /** See `Command.after`. */
+  /**
+   * The sequence number of the session's mutation that must be executed before this one. See `Command.after`.
+   */
   readonly after?: number | undefined;
   readonly lowestPending?: number;
   /**

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { bounds } from "../bounds.js";
 import { RevisionTimes } from "./revision-times.js";
 
-it("a node reports timestamps for revisions of the current history since its first sample", () => {
+it("maps revisions to the times at which the node reached them, except revisions that predate its first sample", () => {
   const times = new RevisionTimes();
   const timesOf = (...revisions: number[]) => revisions.map((each) => timeOfRevision(times.marks, each));
   times.note(10, 1_000);

@@ -15,10 +15,11 @@ const SECRET_LENGTH_MAX = 128;
 
 /** The secret that a call presents, hashed for comparison with what the session stores. */
 export interface PresentedSecret {
-  /** Matches if the call presented the secret itself; "" if it presented none. */
+  /** Equals the session's stored hash if the call presented the secret itself; "" if it presented none. */
   readonly hash: string;
   /**
-   * Matches if the call presented only the hash of the secret, which permits nothing but asking for outcomes.
+   * Equals the session's stored hash if the call presented only the secret's hash, which permits only outcome
+   * queries.
    */
   readonly asking: string;
 }

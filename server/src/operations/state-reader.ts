@@ -43,7 +43,10 @@ export class StateReader {
     this.#node = node;
   }
 
-  /** Users and their permissions. Each changes in one step, so they can be read at any time. */
+  /**
+   * Users and their permissions. They change atomically, so they can be read while a log entry is partly
+   * applied.
+   */
   get auth(): Auth {
     return this.#node.machine.auth;
   }

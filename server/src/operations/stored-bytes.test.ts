@@ -54,7 +54,7 @@ it.each(ways)("value compares executed %s read at most 256 MiB", (_, run) => {
   expect(load.mock.calls.length).toBe(256);
 });
 
-it("a transaction keeps at most 64 MiB of values, or changes nothing", () => {
+it("a transaction whose ignoreValue puts reuse more than 64 MiB is rejected, and changes nothing", () => {
   const puts = keys.map((key) => put(key, "", { ignoreValue: true }));
   const { hash } = t.machine;
   expect(replicated(txn([], puts))).toMatchObject({ code: "TOO_LARGE" });
@@ -87,7 +87,7 @@ it.each([
   });
 });
 
-it("sessions retain no more stored values once their results exceed a quarter of the free memory", () => {
+it("a session's write that returns stored values is rejected once retained results exceed a quarter of the free memory", () => {
   const codeAt = (freeBytes: number, returnedBytes: number) =>
     refusalOfRetaining(
       { machine: { roughResultBytes: 200 * MIB }, memory: { freeBytes } },

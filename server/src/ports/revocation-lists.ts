@@ -63,7 +63,7 @@ export class RevocationLists {
     const [, issuer = noValue, ...rest] = fields;
     const entries = rest.find(({ tag }) => tag === derTag.sequence);
     const name = nameText(issuer.content);
-    // The authorities of two clusters may have the same name.
+    // Compare the key ID too, because the CAs of two clusters may have the same name.
     const keyId = keyIdOf(rest.find(({ tag }) => tag === EXTENSIONS_TAG) ?? noValue);
     this.#areOwn.push(this.#authorities.some(({ raw }) => subjectOf(raw) === name && raw.includes(keyId)));
     for (const entry of derValues(entries?.content ?? noValue.content)) {

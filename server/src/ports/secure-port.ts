@@ -96,7 +96,7 @@ export class SecurePort implements Port {
     secured.on("tlsClientError", (error, socket) => {
       const { remoteAddress: caller } = socket;
       this.#logger.debug({ caller, problem: error.message }, "a TLS handshake failed");
-      // Otherwise a silent client would stay connected after the timeout.
+      // Close the socket, which Node.js leaves open after a handshake timeout.
       socket.destroy();
     });
     return secured;

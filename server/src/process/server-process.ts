@@ -177,7 +177,10 @@ function refuse(error: unknown, { logFormat }: ServerOptions, logger: Logger): n
   return end(error);
 }
 
-/** Any code but EXIT_FATAL means that an operator can fix the cause: a stack trace would not help. */
+/**
+ * Returns the exit code for an error. Any code except EXIT_FATAL means that an operator can fix the cause, so
+ * no stack trace is printed.
+ */
 function exitCodeOf(error: unknown): typeof EXIT_UNUSABLE | typeof EXIT_REFUSED | typeof EXIT_FATAL {
   if (error instanceof SystemRefusal || error instanceof NotThereYet) return EXIT_REFUSED;
   const canBeSetRight = [ConfigurationError, UnusableDataDirectory, SqliteMissing];

@@ -102,7 +102,7 @@ describe("a follower whose responses do not reach its leader", () => {
     expect(network.node(2).raft).toMatchObject({ leader: 3, isUnheard: false });
   });
 
-  test("a follower assumes contact with an older leader that does not echo ticks", () => {
+  test("a follower assumes that its responses arrive if the leader runs an older version that does not echo ticks", () => {
     const { raft } = network.node(2);
     const { term } = raft;
     network.isolate(2);

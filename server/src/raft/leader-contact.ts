@@ -28,8 +28,8 @@ export class LeaderContact {
   /** The offset added to the ticks that are sent. Never 0, which means that the leader received nothing. */
   readonly #origin: number;
   /**
-   * Tick at which the newest answer known to have reached the leader was sent; at first, the tick at which
-   * this node began to follow.
+   * The latest tick that the leader has echoed. Initially, the tick at which this node began to follow that
+   * leader.
    */
   #heardTick = 0;
   /** Whether the leader's version echoes ticks. */

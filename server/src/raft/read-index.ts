@@ -35,8 +35,8 @@ export function openRead(raft: RaftCore, from: number, context: number): void {
 
 /**
  * Sends each follower one heartbeat for all reads opened since the last call. Contacting only the fastest
- * majority gains 5 % for single reads on shared CPUs and nothing under load, and reads would stall when one
- * of those nodes fails.
+ * majority would gain just 5% for single reads and nothing under load, and would stall reads if one of those
+ * nodes failed.
  */
 export function sendReadRound(raft: RaftCore): void {
   if (!raft.readRoundWaiting) return;

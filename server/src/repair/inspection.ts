@@ -20,8 +20,8 @@ export const RECOVERY_FILE = "recovered.json";
 export function inspect(path: string): Inspection {
   using lock = lockForReading(path);
   const found = inspectLocked(path, lock.inUse);
-  // A node could start there, but reporting that would mislead a user who gave the data directory's parent by
-  // mistake.
+  // Reject a directory without node data instead of reporting it as startable: the user may have given the
+  // data directory's parent by mistake.
   if (
     !found.inUse &&
     found.identity === null &&

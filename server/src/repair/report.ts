@@ -98,9 +98,9 @@ export interface Inspection {
   /** Null when there is none, or it cannot be read. */
   readonly identity: IdentityReport | null;
   /**
-   * The last entry that it holds, in the log or in a newer state that came with a snapshot. Of two members,
-   * the one with the higher term, or the higher index if the terms are equal, holds every acknowledged entry
-   * that the other does.
+   * The position of the directory's last entry, from the log or from a newer installed snapshot. Of two
+   * members, the one with the higher term, or the higher index if the terms are equal, holds every
+   * acknowledged entry that the other does.
    */
   readonly last: { readonly term: number; readonly index: number };
   readonly log: LogReport | null;

@@ -142,7 +142,7 @@ export class Applier {
         `the result of sequence ${sequence} was acknowledged and forgotten`,
       );
     }
-    // The client still waits for this mutation, so its lowest pending sequence cannot be above this one.
+    // Cap the acknowledgement at this mutation's sequence number, because the client still needs its result.
     this.#leases.acknowledge(lease, session, Math.min(command.lowestPending, sequence));
     const kept = session.results.get(sequence);
     if (kept !== undefined) return kept;

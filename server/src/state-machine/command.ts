@@ -97,7 +97,7 @@ export interface Put {
   readonly ignoreLease: boolean;
   /**
    * With `sequential`: reject the put while an etcd client holds or waits for the lock at `key`. Set for
-   * clients that would not wait for it.
+   * native clients that ignore etcd clients' queue entries.
    */
   readonly unlessEtcdQueued?: true | undefined;
 }
@@ -157,7 +157,10 @@ export interface Txn {
    * if any member is too old to enforce this. Ignored in nested transactions.
    */
   readonly limitsPastReads?: true | undefined;
-  /** Like the field above, for `TXN_COMPARED_BYTES_MAX` and `TXN_KEPT_BYTES_MAX`. */
+  /**
+   * Whether to reject the transaction if it exceeds `TXN_COMPARED_BYTES_MAX` or `TXN_KEPT_BYTES_MAX`.
+   * Undefined if any member is too old to enforce this. Ignored in nested transactions.
+   */
   readonly limitsValueReads?: true | undefined;
 }
 
@@ -242,7 +245,10 @@ export interface Checkpoint {
   readonly term: number;
   /** The remaining time of each lease, in milliseconds. 0 restores the full TTL. */
   readonly leases: readonly { readonly id: LeaseId; readonly remainingMs: number }[];
-  /** As in Expire. */
+  /**
+   * The leader's applied index when it measured the times. A lease granted later with the same ID is not
+   * affected.
+   */
   readonly asOfIndex: number;
 }
 

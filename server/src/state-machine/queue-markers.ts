@@ -7,11 +7,14 @@ import type { RangeResult } from "./results/result.js";
 
 // Invariant: an entry stays in the queue of a lock or election until it is deleted.
 //
-// The entry of an etcd client is recognized by being named after its lease. One that changes its lease, as
-// with clientv3's ResumeElection, would look like data such as `/workers/1`. So the same revision writes a
-// marker for it: an internal key, which is replicated, stored and compacted like any other.
+// An etcd client's queue entry is recognized by its name, which is its lease ID. If its lease changes, as
+// with clientv3's ResumeElection, it would look like an ordinary key such as `/workers/1`. So a marker is
+// written at the same revision: an internal key, which is replicated, stored and compacted like any other.
 
-/** Adds or removes the marker of a key that was just changed. `isQueued` is for an imported entry. */
+/**
+ * Adds or removes the queue marker of a key that was just changed. `isQueued` says that an imported key was a
+ * lock queue entry in its source store.
+ */
 export function updateQueueMarker(mvcc: Mvcc, key: Key, previous: Entry | undefined, isQueued = false): void {
   const before = previous && existingMarker(mvcc, previous, mvcc.revision);
   const wasQueued = previous !== undefined && (before !== undefined || isNamedAfterLease(previous));

@@ -23,13 +23,13 @@ function queue() {
       Array.from({ length: t.machine.revision }, (_, at) => at + 1).filter(
         (token) => t.run(del("/nothing"), { key, token, owner: "firstContender" }).kind !== "error",
       ),
-    /** The outcome for a client that does not wait for etcd clients. */
+    /** Tries to enter the lock queue as a native client that ignores etcd clients' entries. */
     unaware: (key: string) =>
       t.run(txn([], [put(key, "", { sequential: true, lease: t.session(), unlessEtcdQueued: true })])),
   };
 }
 
-describe("the queue that both APIs share", () => {
+describe("lock queues shared by native and etcd clients", () => {
   it("native and etcd lock entries gain ownership in arrival order, regardless of their names", () => {
     const { t, native, etcd, owners } = queue();
     const tokens = [etcd("/l", 0xff00), native("/l"), etcd("/l", 0xa00), etcd("/l", 0x900)];

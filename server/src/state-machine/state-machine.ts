@@ -218,8 +218,8 @@ export class StateMachine {
   }
 
   /**
-   * Like `leaseCount`, but also readable during an entry, which may have granted or ended only some of its
-   * leases.
+   * Like `leaseCount`, but safe to read while a log entry is partly applied. It may then reflect only some of
+   * that entry's grants and revocations.
    */
   get roughLeaseCount(): number {
     return this.#leases.size;
@@ -490,8 +490,8 @@ export class StateMachine {
   }
 
   /**
-   * A lease without its keys. It can be read during an entry: a lease begins and ends in one step each, and
-   * keepalives must not wait.
+   * Returns a lease without its keys. Safe to call while a log entry is partly applied, because leases are
+   * created and removed atomically. Keepalives rely on this to avoid waiting.
    */
   leaseWithoutKeys(id: LeaseId): KeylessLease | undefined {
     return this.#leases.get(id);
@@ -507,7 +507,10 @@ export class StateMachine {
     return this.#whole(this.#leases).all();
   }
 
-  /** The aliases of lease ids. They change in one step, so they can be read at any time. */
+  /**
+   * The numeric aliases of large lease IDs. They change atomically, so they can be read while a log entry is
+   * partly applied.
+   */
   get leaseAliases(): Pick<LeaseAliases, "resolve" | "resolveIn"> {
     return this.#leases.aliases;
   }

@@ -59,7 +59,8 @@ export class Writer {
       return refuse("LEASE_NOT_FOUND", `lease ${put.lease} does not exist`);
     }
     if (put.sequential && this.#mvcc.get(sequentialKey(put.key, this.#mvcc.writeRevision)) !== undefined) {
-      // Somebody wrote that key by hand. Its create revision, the fencing token, would not match its name.
+      // A client already created this key with an ordinary put. Overwriting it would leave a create revision
+      // (the fencing token) that does not match its name.
       return refuse("INVALID_ARGUMENT", "the key that the sequential put would create already exists");
     }
     return put.unlessEtcdQueued === true ? checkNoEtcdContender(this.#mvcc, put.key) : undefined;

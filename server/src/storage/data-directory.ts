@@ -11,7 +11,10 @@ export interface DataDirectory {
   readonly path: string;
   readonly identityFile: IdentityFile;
   readonly peersFile: string;
-  /** Exists if the node has formed a second cluster: holds the address of a member of the first. */
+  /**
+   * Exists if this node bootstrapped a new cluster while a member of the original one was still running. It
+   * holds that member's address, and blocks further starts.
+   */
   readonly survivorFile: string;
   /** The folder of the log. */
   readonly logFolder: string;

@@ -23,8 +23,8 @@ export type RefusalKind =
 const KINDS: readonly (readonly [code: string, kind: RefusalKind])[] = [
   ["ENOSPC", "full"],
   ["SQLITE_FULL", "full"],
-  // The index of the write-ahead log could not grow: SQLite reserves its space beforehand, and reports only
-  // that this failed.
+  // SQLite reports this code when the write-ahead log's index file cannot grow, which usually means a full
+  // disk.
   ["SQLITE_IOERR_SHMSIZE", "full"],
   ["EDQUOT", "quota"],
   ["EACCES", "permission"],

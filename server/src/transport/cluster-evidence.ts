@@ -1,15 +1,15 @@
 import type { Metadata } from "@grpc/grpc-js";
 
 /**
- * What a caller knows about the node that it calls; "" for what it does not know yet.
+ * The history ID and data directory ID that a caller expects the called node to have; "" if not known yet.
  *
- * Two installations with the same token and names have the same cluster ID and member IDs, and a reused IP
- * address connects them by accident. Only these random values distinguish them. They are not secrets: TLS
+ * Two clusters with the same token and member names have the same cluster ID and member IDs, and a reused IP
+ * address can connect them by accident. Only these random values distinguish them. They are not secrets: TLS
  * protects against attackers.
  */
 export interface ClusterEvidence {
   readonly historyId: string;
-  /** The incarnation of the called node's data directory. */
+  /** The ID of the called node's data directory. */
   readonly incarnation: string;
 }
 

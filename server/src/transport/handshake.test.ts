@@ -155,7 +155,7 @@ it("handshake errors name members and clusters as logs and `quorate member list`
   expect(toldTo({ from: 4 })).toBe("member 0000000000000004 was removed from this cluster");
 });
 
-it("a node that does not participate yet rejects Raft traffic, but accepts introductions", () => {
+it("a node that does not participate yet rejects Raft traffic, but accepts bootstrap registrations", () => {
   expect(check({}, { absence: "waiting for n3" })).toEqual({
     code: status.UNAVAILABLE,
     details: "waiting for n3",

@@ -103,9 +103,9 @@ export function callProblem(error: unknown): string {
 }
 
 /**
- * Like {@link callProblem}, for a call to a member. A container network may accept and close connections to a
- * stopped container, as a port that requires TLS does. TLS is not suspected if the member `wasReached`
- * without it.
+ * Like {@link callProblem}, for a call to a member. A connection that closes without a response may mean a
+ * stopped container or a port that requires TLS. The message mentions TLS only if the member was never
+ * reached before (`wasReached`).
  */
 export function peerProblem(error: unknown, wasReached: boolean): string {
   if (!String(error).includes(unansweredWithoutTls)) return callProblem(error);

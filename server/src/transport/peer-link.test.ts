@@ -328,7 +328,7 @@ it("urgent messages use a separate connection, bypassing megabytes of unread dat
   const link = new PeerLink([address], handshake, pino({ level: "silent" }), unheard, longTimeout);
   const heartbeat = messageOf({ case: "heartbeat", value: { term: 1n } });
   try {
-    // The second connection is made when the first one has shown where the peer is.
+    // The urgent connection opens only after the peer has accepted the main one.
     await vi.waitFor(
       () => {
         if (link.isConnected) link.send([messageOf({ case: "renewLeasesResult", value: { context: 1n } })]);

@@ -81,10 +81,9 @@ export class Peers {
   }
 
   /**
-   * Dials these members, which do not include this node. `ownAddress` is where they can dial this node, ""
-   * while that is not known, and `readdressed` tells whether a configuration change set it. If this node's
-   * address has changed, all peers are dialled again: a node that lags behind has no other address to answer
-   * to.
+   * Updates the links to match `members`, which excludes this node. `ownAddress` is where they can dial this
+   * node ("" if unknown), and `readdressed` says whether a configuration change set it. If it has changed,
+   * all peers are redialled, because a lagging peer learns the new address only from the handshake.
    */
   update(members: readonly PeerAddress[], ownAddress: string, readdressed = false): void {
     const moved = ownAddress !== "" && (ownAddress !== this.#ownAddress || readdressed !== this.#readdressed);

@@ -31,7 +31,7 @@ it.each([
   },
 );
 
-it("sends a heartbeat without entries by the urgent stream, however soon after another", () => {
+it("a heartbeat that is not batched with entries always uses the urgent stream", () => {
   const sorter = new UrgentMessages(HEARTBEAT_MS);
   sort(sorter, ["heartbeat"], 0);
   expect(sort(sorter, ["heartbeat"], 1)).toEqual([["heartbeat"], []]);

@@ -29,6 +29,9 @@ export interface Row {
 /** The results of one trial. */
 export interface TrialRow {
   readonly trial: TrialName;
-  /** In the order of `systems`. Only Quorate's, if the trial has an absolute target. */
+  /**
+   * One outcome per system, in the order of `systems`. A trial that measures only Quorate has a single
+   * outcome.
+   */
   readonly outcomes: readonly Outcome<Figures>[];
 }

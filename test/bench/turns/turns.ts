@@ -11,8 +11,8 @@ const SHORT = "under 10";
 /** Timeout of a request. Counting a million keys in steps is slow on a busy machine. */
 const REQUEST_TIMEOUT_MS = 180_000;
 /**
- * Time for a request's background work, and for the meter, which reports a long iteration a few samples
- * later.
+ * Time to wait for a request's background work, and for the nodes' event-loop monitor, which logs a long
+ * iteration a few samples after it ends.
  */
 const AFTERWARDS_MS = 1_000;
 

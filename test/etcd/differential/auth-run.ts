@@ -41,7 +41,7 @@ export class Authenticating implements AsyncDisposable {
     }
     const answers: unknown[] = [];
     for (const { by, kind, request } of steps) answers.push(await this.#ask(by, kind, request));
-    // Unlike etcd's, Quorate's revision also increases when users or roles change.
+    // Do not compare revisions: unlike etcd's, Quorate's revision also increases when users or roles change.
     return { answers: answers.map((answer) => plain(answer, { base: undefined })), watches: [] };
   }
 

@@ -124,7 +124,10 @@ const output: Scenario = async ({ connect, check, run, cluster }) => {
   }
 };
 
-/** Moves the data from the server's version to the client's, so the pairings cover both directions. */
+/**
+ * Backs up a cluster of the server's version and restores it into one of the client's version, so the
+ * pairings cover both upgrades and downgrades.
+ */
 const backups: Scenario = async ({ connect, check, run, cluster, versions }) => {
   await using client = await connect({ session: false });
   await client.put("/a", "1");

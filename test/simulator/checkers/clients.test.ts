@@ -87,7 +87,7 @@ describe("LIN by revisions", () => {
     expect(violationOf(() => run.client(returned(run.invoke(get("/r")), other)))).toBe("LIN");
   });
 
-  it("reports a stale serializable read only if it is below the requested revision", () => {
+  it("accepts a stale serializable read, unless it is older than the requested minimum revision", () => {
     const read = (minRevision: number): Call => ({
       f: "get",
       path: "/r",

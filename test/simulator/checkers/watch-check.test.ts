@@ -160,7 +160,7 @@ describe("WATCH", () => {
     expect(violationOf(() => gap.deliver(gap.change("/w/y", 7)))).toBe("WATCH");
   });
 
-  it("reports a watch that fails as compacted only if its next revision still exists", () => {
+  it("accepts a COMPACTED error only if the watch's next revision was compacted", () => {
     const run = new WatchRun();
     run.open();
     run.run(command({ kind: "compact", revision: 4 }));

@@ -46,8 +46,8 @@ interface Delivery {
 export class RelistCheck {
   readonly #watched: Watched;
   /**
-   * The paths that the client reported holding at this revision. Cleared once a relist has been compared with
-   * them.
+   * The `knownPaths` that the client supplied when it opened the watch, and the revision at which they
+   * existed. Cleared once a relist has been compared with them.
    */
   #said: { readonly paths: ReadonlySet<string>; readonly revision: number } | undefined;
   #begun: Begun | undefined;

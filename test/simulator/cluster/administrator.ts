@@ -40,7 +40,10 @@ export class Administrator implements Administration {
   readonly #observer: Observer;
   readonly #failed: (error: unknown) => void;
   readonly #promotion: SimulationOptions["promotion"];
-  /** The second program is only used when changes may be requested concurrently. */
+  /**
+   * The administrator's client programs. The second is used only when membership changes may be requested
+   * concurrently.
+   */
   readonly #programs: readonly AdministrationProgram[];
   #added = 0;
   /** Number of nodes that await a restart at their new address. */

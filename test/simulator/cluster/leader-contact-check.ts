@@ -35,7 +35,8 @@ PeerCalls.prototype.receive = function (this: PeerCalls, from, messages): void {
   const status = nodes.get(currentProcess())?.status;
   if (status?.role === "leader" && !currentProcess().host.startsWith(TWIN_PREFIX)) {
     heard(from, currentProcess());
-    // A leadership may begin and end between two periodic checks.
+    // Record the leader's own contact here, since a short leadership may begin and end between two periodic
+    // checks.
     heard(status.id, currentProcess());
   }
   plainReceive.call(this, from, messages);

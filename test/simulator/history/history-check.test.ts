@@ -18,7 +18,7 @@ describe("HistoryCheck", () => {
     expect(() => book.kept(old, "bb", "1/aa/7")).toThrow("HISTORY");
   });
 
-  it("accepts a response only if its request was sent before the cluster lost its data", () => {
+  it("accepts a response to a client from before a data loss only if its request was sent before the loss", () => {
     const book = new HistoryCheck();
     expect(() => book.answered(old, 5, "get")).not.toThrow();
     book.ended(1, 10);

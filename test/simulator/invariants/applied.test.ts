@@ -77,7 +77,7 @@ describe("EO", () => {
     expect(violationOf(() => run.runFalsified([again], withResult(refused("FENCED"))))).toBe("EO");
   });
 
-  it("reports a discarded result only if its client is still waiting for it", () => {
+  it("allows a session's stored result to be discarded only once its client no longer waits for it", () => {
     const run = new HandMadeRun();
     const session = run.grant(true);
     const first = onSession(session, 1, put("/s", "1"));
@@ -177,7 +177,7 @@ describe("MUTEX", () => {
   }
   const granted = { kind: "lockGranted", path: "/lock" } as const;
 
-  it("reports a lock grant only if the waiter is not first in the queue", () => {
+  it("accepts a lock grant only for the first waiter in the queue", () => {
     const { run, first, second } = waitingRun();
     run.client({ ...granted, attempt: 1, token: first });
     expect(violationOf(() => run.client({ ...granted, attempt: 2, token: second }))).toBe("MUTEX");

@@ -2,7 +2,7 @@ import type { ClientEvent, NodeView } from "../observation.js";
 import { violated } from "./violation.js";
 
 /**
- * Maximum number of consecutive messages for one operation, when its client is first redirected to the
+ * Maximum number of sequential network hops for one operation, including a redirect of its client to the
  * leader.
  */
 const HOPS = 12;
@@ -54,7 +54,7 @@ export interface CalmScope {
    * connect.
    */
   readonly reaches: (client: string) => boolean;
-  /** Whether logs are long enough for a member that was down to catch up without a snapshot. */
+  /** Whether nodes retain enough log entries for a member that was down to catch up without a snapshot. */
   readonly catchesUp: boolean;
 }
 

@@ -44,9 +44,9 @@ export class Durability {
   }
 
   /**
-   * The last entry that a disk must keep: the last one it holds that was committed in the disk's term or
-   * earlier. Commits of later terms did not count this disk, so the leader of the disk's term may still
-   * overwrite them on it.
+   * Returns the last entry that a disk must keep: the last one on it that was committed in or before the term
+   * stored on the disk. The disk was not in the quorum of commits in later terms, so the leader of its stored
+   * term may still overwrite those entries there.
    */
   lastCountedOn(disk: DurableDisk): LogPosition | undefined {
     return this.#lastOn(disk, this.#committed.before(disk.term + 1)?.index ?? 0);

@@ -34,7 +34,7 @@ const ROUNDING_MS = 1;
 
 /**
  * Minimum number of election timeouts for which a persisted renewal entry prevents its lease from expiring.
- * After four, the keepalive fails with an unknown outcome, and the lease may expire.
+ * After four election timeouts, the keepalive fails with an unknown outcome, and the lease may expire.
  */
 const RENEWAL_HELD_TIMEOUTS_MIN = 2;
 
@@ -217,8 +217,8 @@ export class LeaseTimes {
   }
 
   /**
-   * When a lease expired, and the latest time by which its client's own clock shows that; undefined if it has
-   * not expired.
+   * Returns when a lease expired, and the time by which its client must have noticed the expiry by its own
+   * clock. Returns undefined if the lease has not expired.
    */
   expiry(id: number): { readonly trueMs: number; readonly knownMs: number } | undefined {
     const record = this.#records.get(id);
@@ -251,8 +251,8 @@ export class LeaseTimes {
       if (record === undefined || sinceMs === undefined) continue;
       lingering.push(id);
       const fromMs = Math.max(sinceMs, healedMs, record.grantedMs);
-      // The current leader may have renewed the lease, and the final leader deducts no time until it has led
-      // for a while.
+      // Allow two extra leadership periods: the current leader may have renewed the lease, and the final
+      // leader deducts nothing from the remaining TTL until it has led for a while.
       const latestMs = fromMs + 2 * record.ttlMs * (1 + clockDriftMax) + 2 * leadershipMs + leaseLateMsMax;
       if (trueMs <= latestMs) continue;
       violated("LEASE", `lease ${id}, which nobody keeps alive, lives on`, {
@@ -289,7 +289,9 @@ export class LeaseTimes {
     }
   }
 
-  /** Whether the proposer of an entry is still waiting for it. */
+  /**
+   * Whether a renewal entry was persisted so recently that the leader must still be waiting for it to commit.
+   */
   #isAwaited(entry: LogEntry, trueMs: number): boolean {
     const waitsMs = RENEWAL_HELD_TIMEOUTS_MIN * this.#bounds.electionTimeoutMs;
     return trueMs - (this.#logs.sinceMs(entry) ?? trueMs) < waitsMs;

@@ -91,7 +91,8 @@ export class Messages {
     const before = this.#deliveries.get(text) ?? [];
     this.#deliveries.set(text, [...before, { delivery, token }]);
     if (delivery > 1) this.#redelivered += 1;
-    // Clients may learn of deliveries in a different order.
+    // Clients may report deliveries out of order, so check that the delivery count increases with the token
+    // instead.
     const isTold = before.every((other) => other.token < token === other.delivery < delivery);
     if (isTold) return;
     violated("QUEUE", `${client} was not told that ${text} was delivered before`, {

@@ -23,8 +23,8 @@ const SEEN_MS_MAX = 2_000;
 interface Instance {
   readonly client: string;
   /**
-   * In state `over`, the key must be removed, timed from `endedMs`. In state `leaving`, it may or may not
-   * exist.
+   * In state `over`, the instance's key must be removed within a time limit after `endedMs`. In state
+   * `leaving`, the key may or may not exist.
    */
   state: "registered" | "leaving" | "over";
   endedMs: number;

@@ -39,7 +39,8 @@ export const hearingMutations: readonly Mutation[] = [
     wrong: "whatever the leader gives back shows that it hears the follower now",
     violates: ["WATCH"],
     caughtBy: "unit tests",
-    // The watches still end, one election timeout later, unless stale heartbeats keep arriving.
+    // Hard to catch in the simulator: the follower still cancels its watches, one election timeout later,
+    // unless stale heartbeats keep arriving.
     tests: ["server/src/raft/leader-contact.test.ts"],
     edits: [
       {

@@ -124,7 +124,7 @@ export const leaseMutations: readonly Mutation[] = [
     name: "lease-without-timer-is-gone",
     wrong: "a new leader says that a lease is gone as long as it has not started its timer",
     violates: ["LEASE"],
-    // The simulator has too few leases for a leader to need two iterations to start their timers.
+    // The simulator has so few leases that a new leader starts all their timers in one event-loop iteration.
     caughtBy: "unit tests",
     tests: ["server/src/node/leases/lease-timers.test.ts"],
     edits: [

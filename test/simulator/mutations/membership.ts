@@ -1,8 +1,8 @@
 import type { Mutation } from "./mutation.js";
 
 /**
- * Disables the check that precedes Raft's own, which would otherwise mask most of these bugs. This edit alone
- * violates no invariant, since safety rests on Raft's rules.
+ * Disables the administrative check that a quorum of voters is up, which runs before Raft's own checks and
+ * would mask most of these bugs. This edit alone violates no invariant, since safety rests on Raft's rules.
  */
 const withoutAdministrativeChecks = [
   {

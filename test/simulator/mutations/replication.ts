@@ -91,8 +91,8 @@ export const replicationMutations: readonly Mutation[] = [
         find: "  log.commitTo(Math.min(append.commitIndex, lastCovered));",
         replace: "  log.commitTo(Math.min(append.commitIndex, log.lastIndex));",
       },
-      // This edit alone is legal, and matches a leader without conflict hints. It is needed because only a
-      // message that ends before the logs diverge exposes the bug.
+      // This edit only makes the leader back up further after a rejection, which is legal. It is needed
+      // because the bug shows only with an AppendEntries that ends before the logs diverge.
       {
         file: replication,
         find: "progress.rejected(result.index, agreement.index + 1)",

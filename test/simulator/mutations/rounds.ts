@@ -32,7 +32,7 @@ export const roundMutations: readonly Mutation[] = [
       "who waits first looks once whether enough are there, and nobody begins the round when they come later",
     violates: ["BARRIER"],
     caughtBy: "unit tests",
-    // Simulated clients always wait with a timeout.
+    // The simulator cannot catch this, because its clients always wait with a timeout.
     tests: ["sdk/src/recipes/barriers/barriers.test.ts"],
     edits: [{ file: barrier, find: "    this.#opening = false;\n", replace: "" }],
   },

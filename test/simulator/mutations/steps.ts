@@ -3,7 +3,7 @@ import type { Mutation } from "./mutation.js";
 const node = "server/src/node/node.ts";
 const lessor = "server/src/node/leases/lessor.ts";
 
-/** Bugs between the steps in which a large change is applied and written. */
+/** Bugs that occur while a large change is only partly applied or partly written to disk. */
 export const stepMutations: readonly Mutation[] = [
   {
     name: "reads-do-not-wait-for-the-end",

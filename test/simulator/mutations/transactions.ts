@@ -25,7 +25,8 @@ export const transactionMutations: readonly Mutation[] = [
     wrong: "a transaction that was perhaps applied is done again",
     violates: ["STM"],
     caughtBy: "unit tests",
-    // In the simulator, a transaction with an unknown outcome has already timed out.
+    // The simulator cannot catch this: there, a transaction with an unknown outcome has already timed out, so
+    // it is not retried.
     tests: ["sdk/src/recipes/stm/transact.test.ts"],
     edits: [
       {

@@ -1,6 +1,6 @@
 import type { Process } from "../world/process.js";
 
-/** The method on which the server pushes messages without waiting for requests. */
+/** The Watch RPC, on which the server pushes messages without waiting for requests. */
 const PUSHED = "/quorate.v1.WatchService/Watch";
 
 /**

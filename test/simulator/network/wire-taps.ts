@@ -91,7 +91,8 @@ export class WatchDeliveries {
     }
     // A `turn` response describes a whole lock queue, and is not a progress notification. MUTEX checks it.
     if (reply.case === "turn") return;
-    // A watch with a past start revision is positioned at that revision, regardless of the store's.
+    // The `created` response carries the store's revision, which says nothing about the progress of a watch
+    // with a start revision.
     if (reply.case === "created" && !use.fromNow) return;
     if (reply.value.revision > use.position) use.position = reply.value.revision;
   }

@@ -81,7 +81,8 @@ export class Clients {
           ids: this.ids,
           credentials: this.#credentials,
           tell: (event: ClientEvent) => {
-            // Record the resumption first, so that an event delayed by a pause does not count as late.
+            // Record the end of the client's pause first, so that a lease loss notification delayed by the
+            // pause does not count as late.
             const { client } = event;
             const trueMs = process.blockedUntilMs;
             if (event.kind === "leaseLost" && trueMs > 0) this.told({ kind: "resumed", client, trueMs });

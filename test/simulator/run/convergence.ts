@@ -202,7 +202,8 @@ export class Convergence {
     if (this.#run.administrator.busy)
       missing.push(`the administrator waits: ${this.#run.administrator.doing}`);
     for (const { name, process } of this.#run.cluster.live) {
-      // This includes non-members: clients waiting for such a node's responses would not know to fail over.
+      // Wait for blocked non-members too: a client that is waiting for such a node's response would not know
+      // to fail over.
       if ((process?.blockedUntilMs ?? 0) > this.#run.world.nowMs) missing.push(`${name} stands still`);
     }
     const { leader } = this.#run.cluster;

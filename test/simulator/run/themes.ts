@@ -257,7 +257,8 @@ const settings: Readonly<Record<Theme, (random: Random) => Partial<SimulationOpt
     faults: random.chance(0.5) ? { kill: 1_000 } : { pause: 1_000, slowLink: 1_500 },
     workloads: ["load"],
     calms: [{ afterMs: random.pick([2_000, 5_000]), judgedMs: 5_000 }],
-    // Clients rejected by this bound retry indefinitely, so no latency limit would hold.
+    // Keep `uncommittedBytesMax` at its production value. Clients rejected by a lower one would retry
+    // indefinitely, and exceed any latency limit.
     bounds: { ...drawBounds(random), uncommittedBytesMax: productionBounds.uncommittedBytesMax },
   }),
   /**

@@ -75,7 +75,8 @@ async function keepCache(context: ClientContext, untilMs: number): Promise<void>
     const revision = random.chance(REACHES_CHANCE) ? recorder.revisionSeen : 0;
     await cache.reach(revision, { timeoutMs: REACH_MS }).then(
       () => tell(revision),
-      // A lagging cache keeps running, so it must still be closed.
+      // Only record the error: a cache that fails to reach the revision keeps running, and must still be
+      // closed.
       (error: unknown) => recorder.failed("reach", error),
     );
   }
@@ -124,7 +125,7 @@ async function publish(
     const { revision } = await config.rollback(earlier);
     published(documents, revision);
   } else {
-    // Without the option, a publish replaces only the state that this client currently sees.
+    // Without `ifRevision`, a publish is conditional on the version that this client currently sees.
     const options = problem === undefined && random.chance(0.5) ? {} : { ifRevision };
     const documents = { left: next, right: next };
     if ("ifRevision" in options) await sleep(random.exponential(THOUGHT_MS));

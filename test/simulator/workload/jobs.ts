@@ -30,7 +30,8 @@ export async function runJobs(surroundings: LastingSurroundings): Promise<void> 
       for (let steps = random.integer(0, STEPS_MAX); steps > 0 && !signal.aborted; steps -= 1) {
         recorder.tell({ kind: "stillOwned", path, token });
         await sleep(random.between(0, STEP_MAX_MS));
-        // After a pause, the timer that aborts the signal may run after the one above.
+        // Yield once more: after a process pause, the timer that aborts the signal may fire after that of the
+        // sleep above.
         await sleep(0);
       }
     })

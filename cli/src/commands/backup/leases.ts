@@ -74,8 +74,8 @@ async function contestedLeases(client: Quorate, keys: readonly LeasedKey[]): Pro
 type WriteKeys = (keys: readonly LeasedKey[]) => Promise<void>;
 
 /**
- * Imports the keys that the cluster lacks, and overwrites the others, because a key's revisions must never
- * decrease.
+ * Returns a function that writes leased keys. New keys keep their revisions from the backup. Existing keys
+ * are overwritten with ordinary puts, because a key's revisions must never decrease.
  */
 async function keyWriter(client: Quorate, all: readonly LeasedKey[]): Promise<WriteKeys> {
   const { op } = await import("@quorate/sdk");

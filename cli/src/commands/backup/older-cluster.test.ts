@@ -24,7 +24,7 @@ it("names the roles that an older cluster does not support", async () => {
   await expect(supportedRecords(clusterAt(12), [prefix, range], true)).rejects.toThrow(/for role "shard"\./);
 });
 
-it("a restore widens prefix rules only on request, and only for an older cluster", async () => {
+it("a restore converts prefix rules to subtree rules only on request, and only at an older feature level", async () => {
   expect(await supportedRecords(clusterAt(12), [prefix], true)).toEqual([subtree]);
   expect(await supportedRecords(clusterAt(13), [prefix], true)).toEqual([prefix]);
 });

@@ -38,7 +38,7 @@ export async function revoke(
   const text = existsSync(path) ? readPem(path, "revocation list") : undefined;
   const list = text === undefined ? undefined : parsed(path, () => new x509.X509Crl(text, longList));
   if (list !== undefined && list.nextUpdate === undefined) {
-    // The library reads such a list as empty, so its entries would be lost.
+    // The X.509 library reads a list without `nextUpdate` as empty, so rewriting it would lose its entries.
     throw new CommandFailure(
       exitCode.usage,
       `${path} was not made by this command: it has no nextUpdate date`,

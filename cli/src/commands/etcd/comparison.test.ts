@@ -24,7 +24,7 @@ it.each([
   expect(differenceOf({ ...copy, ...changed }, original, true)).toBe(difference);
 });
 
-it("compares only the value and the presence of a lease for a rewritten key", () => {
+it("compares only the value and the presence of a lease when revisions are not preserved", () => {
   expect(
     differenceOf({ value, createRevision: 90, modRevision: 90, version: 1, lease: 4 }, original, false),
   ).toBeUndefined();

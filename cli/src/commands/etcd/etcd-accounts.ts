@@ -78,7 +78,8 @@ const zero = Buffer.from([0]);
 
 function pathOf(key: Buffer, end: Buffer): string | undefined {
   if (end.length === 0) {
-    // In a rule for a single key, the placeholder would stand for the user's name.
+    // A single-key rule would expand `${user}` to the user's name, so use a range that contains only this
+    // key.
     return /\$\{user\}/.test(key.toString("latin1"))
       ? pathOf(key, Buffer.concat([key, zero]))
       : nameOfBytes(key);

@@ -130,7 +130,7 @@ export class EtcdConnection implements Disposable {
    */
   async failOver(member: number, error: unknown, sinceMs: number): Promise<void> {
     const failure = error as ServiceError;
-    // A mistyped address is reported after one timeout for each endpoint.
+    // If etcd has never responded, the address may be mistyped, so give up after one timeout per endpoint.
     const retryMs = Math.max(this.#hasResponded ? RETRY_MS : 0, this.#timeoutMs * this.#clients.length);
     const needsLogin = isStaleToken(failure.details) && this.#access.user !== undefined;
     if (!(needsLogin || isTransient(failure)) || performance.now() - sinceMs > retryMs) {

@@ -68,7 +68,8 @@ export async function runImport(plan: ImportPlan): Promise<ImportReport> {
   const first = await etcd.revision(range);
   await checkOther(client, etcd);
   if (!plan.force) await checkEmpty(client, path);
-  // Other imports, mirrors and clients may use the rest of the cluster while a subtree is imported.
+  // By default, preserve revisions only for a full import. Preserving them compacts the whole store, which
+  // would disrupt clients that use other subtrees.
   const isWanted = plan.preserve || path === undefined;
   const obstacle = isWanted ? await whyNotPreserved(client) : undefined;
   if (plan.preserve && obstacle !== undefined) {

@@ -192,7 +192,7 @@ it.each([
   [8, true],
   [11, false],
 ])(
-  "an etcd watch resumes after a compaction at %i only if confirmed progress covers it",
+  "an etcd watch resumes after a compaction at %i only if progress responses show that it missed no events",
   async (compacted, resumes) => {
     const cancel = response({ canceled: true, compactRevision: BigInt(compacted) });
     const next = await watching({

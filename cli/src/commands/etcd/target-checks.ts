@@ -17,8 +17,8 @@ export async function checkOther(
 ): Promise<void> {
   const { clusterId } = await client.status();
   if (BigInt(`0x${clusterId}`) !== BigInt(etcd.clusterId)) return;
-  // Two Quorate clusters with the same initial member names have the same ID, so use a lease to distinguish
-  // them.
+  // Two Quorate clusters with the same initial member names have the same ID. So grant a lease with a random
+  // TTL here, and check whether it is visible through the etcd endpoint.
   const ttlMs = randomInt(1_000, 80_000) * 1_000;
   await using lease = await client.lease(ttlMs);
   if ((await etcd.lease(BigInt(lease.id)).catch(() => undefined))?.ttlMs !== ttlMs) return;

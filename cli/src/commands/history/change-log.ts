@@ -28,7 +28,7 @@ export async function printChanges(
   context: CommandContext,
 ): Promise<void> {
   const { path, sinceMs } = query;
-  // A node of an older version has no timeline, which only --since needs.
+  // Older server versions do not record the times of revisions. That is an error only with --since.
   const marks = await client.timeline().catch((error: unknown) => {
     if (sinceMs !== undefined) throw error;
     return [];

@@ -4,7 +4,10 @@ import { hasCode } from "../../errors/has-code.js";
 import type { Terminal } from "../../terminal.js";
 import { wholeStore } from "./foreign-names.js";
 
-/** The number of keys per request. The first page usually holds only paths, which are discarded. */
+/**
+ * The page size for listing keys without a leading slash. It is small because the first page usually holds
+ * only keys with a slash, which are discarded.
+ */
 const PAGE_KEYS = 200;
 
 /** The root and revision for a command that reads all keys. */

@@ -2,14 +2,17 @@ import type { Listing, ListOptions, Quorate } from "@quorate/sdk";
 import type { Terminal } from "../../terminal.js";
 import { bytesOfName, nameOfBytes, wholeStore } from "./foreign-names.js";
 
-/** The maximum number of nodes per request, small enough for their values to fit in one message. */
+/**
+ * The maximum number of keys and directories per request, small enough for their values to fit in one
+ * message.
+ */
 const PAGE_NODES_MAX = 1_000;
 
 /** The combined pages of a listing, all read at the same revision. */
 export interface WholeListing {
   /** The revision at which the listing was read. */
   readonly revision: number;
-  /** The nodes, in path order. */
+  /** The keys and directories, in path order. */
   readonly nodes: Listing["nodes"];
   /** Whether the listing was truncated at `nodesMax`. */
   readonly more: boolean;

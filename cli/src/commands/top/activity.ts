@@ -62,7 +62,7 @@ export function activityBetween(before: Survey, now: Survey): Activity {
   const earlier = (node: SurveyedNode): SurveyedNode | undefined =>
     before.nodes.find(({ name, endpoint }) => name === node.name && endpoint === node.endpoint);
   const committed = Math.max(0, ...now.nodes.map(({ status }) => status?.commitIndex ?? 0));
-  // Prefer the leader's report; without a leader, use the node that reports the most.
+  // Prefer the leader's report. Without a leader, use the first node that returned a report.
   const leader = now.nodes.find(({ role }) => role === "leader");
   const reporter = leader ?? now.nodes.find(({ report }) => report !== undefined) ?? now.nodes[0];
   const revision = newest(now);

@@ -131,7 +131,10 @@ export class LeaseThread {
     return await this.#options.tokens?.token();
   }
 
-  /** By the time the thread is needed, all members may have been replaced and the token may have expired. */
+  /**
+   * Sends the current endpoints and token to the thread, since the initial ones may be stale by the time it
+   * has to renew the lease.
+   */
   async #sendUpdate(worker: Worker): Promise<void> {
     // Without a new token, the thread goes on with the last one.
     const token = await this.#token().catch(() => undefined);

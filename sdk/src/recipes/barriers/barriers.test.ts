@@ -163,7 +163,7 @@ describe("a barrier", () => {
 
   it("a barrier admits exactly the configured number of parties when more are waiting", async () => {
     const [blocker, opener] = [await one(), await one()];
-    // Parties that wait for a larger number never begin a round.
+    // This party is first in the queue and waits for nine parties, so no round starts until it leaves.
     state(blocker.barrier("/b", 9));
     await until(() => entries("/b").length === 1);
     const entering = opener.barrier("/b", 2);

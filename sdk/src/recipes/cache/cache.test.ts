@@ -154,7 +154,7 @@ describe("a cache", () => {
     expect(contents(cache)).toEqual({ "/a/changed": "2", "/a/kept": "1", "/a/new": "1" });
   });
 
-  it("the cache reloads and reports a changed history ID, although its client fails", async () => {
+  it("the cache reloads after the history ID changes, and reports the new ID", async () => {
     const [old, later] = ["aaaaaaaaaaaaaaaa", "bbbbbbbbbbbbbbbb"];
     const node = await startNode(undefined, { historyId: old });
     const client = await open(node, { session: false });

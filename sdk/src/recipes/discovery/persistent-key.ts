@@ -46,7 +46,8 @@ export class PersistentKey {
   readonly #waiters = new Set<Waiter>();
   #value: string;
   /**
-   * A counter of value changes, from 1, and its value at the last write on the current session (0 for none).
+   * `#version` increases with each change of the value. `#writtenVersion` is the last version written on the
+   * current session, or 0 if there is none.
    */
   #version = 1;
   #writtenVersion = 0;
@@ -110,8 +111,8 @@ export class PersistentKey {
   }
 
   /**
-   * The timeout error, which describes why the key could not be written. It is always DeadlineExceeded, by
-   * which applications that start during an outage know that they can retry.
+   * The error to report if writing the key times out. It wraps the session's last error in DeadlineExceeded,
+   * so that applications that start during an outage know that they can retry.
    */
   get lastError(): QuorateError | undefined {
     const cause = this.#sessions.lastError;
@@ -146,9 +147,9 @@ export class PersistentKey {
   }
 
   /**
-   * Called when the same client creates a new instance for the key. Resolves once this instance has stopped
-   * writing, because within one session a mod revision does not identify the writer. The key remains on the
-   * returned session, and the new instance must delete it if it fails.
+   * Called when the same client creates another PersistentKey for this path. Resolves once this one has
+   * stopped writing, since writes within one session cannot be told apart. Returns the session that the key
+   * may still be attached to, so that the replacement can delete the key if it fails to take over.
    */
   async #giveWay(): Promise<SessionClient | undefined> {
     this.#isReplaced = true;

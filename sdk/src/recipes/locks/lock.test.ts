@@ -37,7 +37,10 @@ function replaceUnseen(node: FakeNode, path: string): void {
   node.store.apply({ case: "put", value: create(PutRequestSchema, { path }) });
 }
 
-/** Delays welcomes until the condition holds, because resuming a session renews it as a keepalive does. */
+/**
+ * Delays the node's session handshake responses until the condition holds, because resuming a session would
+ * renew its TTL.
+ */
 async function withoutResuming(node: Awaited<ReturnType<typeof startNode>>, condition: () => boolean) {
   node.welcomeAfter = until(condition);
   await node.welcomeAfter;

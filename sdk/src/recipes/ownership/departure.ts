@@ -35,8 +35,9 @@ export function untilLeft(client: QueueClient, key: string, departure: Promise<v
 }
 
 /**
- * Deletes a key of the client's session with the operations `then`, guarded by `own`. Retries until the key
- * is gone and never rejects, because nothing else will clean it up.
+ * Deletes a key attached to the client's session, in a transaction that runs `then` if the compare `own`
+ * holds. Retries until the key is gone, because it would otherwise last as long as the session. Never
+ * rejects.
  */
 export async function deleteFromSession(
   client: QueueClient,

@@ -36,7 +36,7 @@ it("long-running recipes resume after an outage in which too many calls waited f
   await Promise.all(running);
 });
 
-it("a consumer reports a finished message once its client accepts calls again", async () => {
+it("a consumer retries an acknowledgement that failed with Overloaded, so the message is not redelivered", async () => {
   const client = await open(await startNode());
   const queue = client.queue("/q");
   await queue.send("a");

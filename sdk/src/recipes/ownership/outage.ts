@@ -17,7 +17,8 @@ export async function isCausedByOutage(
   if (isWaitTimeout(error) || error instanceof FutureRevision)
     return client.lastError(owned.key) !== undefined;
   if (!(error instanceof OwnershipLost)) return true;
-  // The cluster may reject a write under this ownership before the client learns of the loss.
+  // A fenced write can fail before the client learns that it lost the lock, so check whether its queue entry
+  // still exists.
   return await client.txn({ compares: [compare.exists(owned.path)] }).then(
     ({ succeeded }) => !succeeded,
     () => true,

@@ -35,8 +35,8 @@ export class OwnEntry {
   #onGone: ((reason: QuorateError) => void) | undefined;
   readonly #releaseRequest = new AbortController();
   /**
-   * Resolves with a revision at which the entry held the lock, or with undefined if the contender must read
-   * the queue itself. Undefined if no notification was requested.
+   * Resolves with the revision at which the server reported that this entry holds the lock, or with undefined
+   * if the contender must read the queue to find out. The field is set only with `awaitsTurn`.
    */
   readonly turn: Promise<number | undefined> | undefined;
   #onTurn: ((revision: number | undefined) => void) | undefined;

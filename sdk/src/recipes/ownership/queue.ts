@@ -148,7 +148,7 @@ interface ScanResult extends QueuePlace {
 }
 
 /**
- * Scans the queue from the path `after` to the given entry, reading at most `limit` nodes if a limit is set.
+ * Scans the queue from the path `after` to the given entry, reading at most `limit` keys if a limit is set.
  */
 async function scanQueue(
   client: QueueReader,
@@ -208,7 +208,7 @@ export async function ownerOf(
   return found.sort(oldestFirst)[0];
 }
 
-/** Reads the queue with its values, as of one revision; the first page has `limit` nodes. */
+/** Reads the queue with its values, at one revision. `limit` applies only to the first page. */
 export async function* queuePages(
   client: QueueReader,
   key: string,

@@ -94,8 +94,9 @@ export async function enterQueue(
       waitsForEtcd || front.nodes.some(({ entry }) => entry && isEtcdContender(key, entry));
     return { entry: { key, path: entryPath(key, revision), token: revision }, front, isBehindEtcd };
   };
-  // The cluster rejects the first put if an etcd client is in the queue. Only then does the contender have to
-  // search the keys below the lock for such clients. Any other invalid argument is rejected again.
+  // If an etcd client is in the queue, the cluster rejects the first put with InvalidArgument. Retry with
+  // `waitsForEtcd`, which requires an extra search for etcd clients. An argument that is really invalid fails
+  // the retry too.
   const entered = enter(false).catch((error: unknown) => {
     if (error instanceof InvalidArgument && !signal.aborted) return enter(true);
     throw error;

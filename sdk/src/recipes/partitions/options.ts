@@ -5,8 +5,8 @@ import type { RunListeners } from "../ownership/options.js";
 /** Options of `partitions`. `timeoutMs` and `signal` apply to joining the group, not to the work. */
 export interface PartitionsOptions extends CallOptions, RunListeners {
   /**
-   * Unique among the workers of the group, without "/". A worker that returns under the same id before the
-   * group has settled gets its partitions back. Default random.
+   * A worker ID that is unique within the group, without "/". A worker that rejoins with the same ID before
+   * the group rebalances (see `settleMs`) gets its partitions back. Default: a random ID.
    */
   readonly id?: string | undefined;
   /** Its share of the partitions relative to the other workers: a whole number from 1 to 1,000. Default 1. */

@@ -42,7 +42,7 @@ interface RunRecord {
  * Runs `work` at each scheduled time in one of the processes that call this with the same key.
  *
  * Invariant: the work starts at most once for each scheduled time, as long as the machines' clocks differ by
- * less than `clocksDifferMaxMs`. The process that holds the lock records the run before starting it.
+ * less than `CLOCKS_DIFFER_MAX_MS`. The process that holds the lock records the run before starting it.
  */
 export async function everyCron(
   sessions: SessionSource,
@@ -94,8 +94,8 @@ async function lastOf(record: RunRecord, key: string, signal: AbortSignal): Prom
 }
 
 /**
- * Records the start of a run. Retries every error except an initial rejection, which is safe because only the
- * lock holder writes this key.
+ * Records the start of a run, retrying until the error is permanent. Permission and quota errors count as
+ * permanent only if `isFirst` is set. Retrying is safe because only the lock holder writes this key.
  */
 async function note(write: () => Promise<PutOutcome>, signal: AbortSignal, isFirst: boolean): Promise<void> {
   while (!signal.aborted) {

@@ -28,7 +28,8 @@ async function acquired(path: string, oldest: number, newest: number, reader: Re
   if (entry === undefined || entry.revision < oldest) return 0;
   const { directory: queue, revision: created } = entry;
   const { kind } = queueAt(queue);
-  // A semaphore permit has its own entry. Readers and writers wait for the entries of both queues.
+  // A semaphore permit is held from the creation of its entry. For a read-write lock the revision is reported
+  // as unknown, because it depends on two queues.
   if (kind === "held") return created;
   if (kind === "read" || kind === "write") return 0;
   // The search below relies on entry names being in queue order, which is not true of etcd clients' entries.

@@ -35,8 +35,8 @@ export function configurations(request: JsonObject, reader: Reader): Promise<Jso
 }
 
 /**
- * Maps each path to the directory of the configuration whose document or schema it is. Other paths, and paths
- * that the user may not write, map to "".
+ * Maps the path of a configuration's document or schema to that configuration's directory. Other paths, and
+ * paths that the user may not write, map to "".
  */
 export function configurationsOf(
   paths: readonly string[],

@@ -133,7 +133,8 @@ export class ConsoleClient {
     const method = this.#backend.methods.get(desc);
     if (row === undefined || method === undefined) throw new Error(`${desc.name} is not served in process`);
     const response = await this.#serve(row, create(desc.input, request), method);
-    // A response has a compact form that only the encoder reads: see `Written`.
+    // Encode and decode the response to get an ordinary message: handlers return a compact form that only the
+    // encoder understands (see `Written`).
     const bytes = codecOf<DescMessage>(desc.output).encode(response);
     return codecOf(desc.output).decode(bytes);
   }

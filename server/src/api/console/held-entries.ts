@@ -34,7 +34,7 @@ const beside: Readonly<Record<string, readonly string[]>> = {
   turn: ["held", "turn"],
 };
 
-/** Reads the entries of the leased keys at these paths, as selected by the `of` parameter of `holdings`. */
+/** If `of` is "locks", reads the lock queues that contain these leased keys. If it is "", reads nothing. */
 export async function heldEntries(of: string, paths: readonly string[], reader: Reader): Promise<Entry[]> {
   switch (of) {
     case "":

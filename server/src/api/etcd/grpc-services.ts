@@ -65,8 +65,8 @@ function takingReady(method: GrpcMethod): MethodDefinition<Message, Ready> {
 }
 
 /**
- * gRPC and Node.js's HTTP/2 take 80% of a call's time, about as long as etcd needs for the whole call. Only a
- * different HTTP/2 implementation could beat etcd.
+ * Creates the gRPC handler of a unary method. grpc-js and Node.js's HTTP/2 take 80% of a call's time, about
+ * as long as etcd needs for the whole call, so optimizing this handler gains little.
  */
 function unaryCall({ serve }: UnaryMethod, serving: Serving): handleUnaryCall<Message, Ready> {
   return (call, callback) => {

@@ -31,7 +31,10 @@ export class Headers {
     };
   }
 
-  /** The header of a response that is not tied to a revision. It does not wait for a partly applied entry. */
+  /**
+   * The header of a response that is not tied to a revision. While a log entry is partly applied, it uses the
+   * newest revision reported so far instead of waiting.
+   */
   now(): Written<ResponseHeader> {
     return this.at(this.#state.revision ?? this.#latest);
   }

@@ -43,7 +43,7 @@ describe("etcd keys", () => {
     );
   });
 
-  it("a mapped etcd key is in a range exactly if its bytes are", () => {
+  it("mapping etcd keys to stored keys preserves which ranges contain them", () => {
     fc.assert(
       fc.property(bytes, bytes, bytes, (key, from, end) => {
         const [at, first, last] = [keyFromEtcd(key), keyFromEtcd(from), endFromEtcd(end)];

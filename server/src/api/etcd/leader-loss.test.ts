@@ -21,7 +21,7 @@ it("a request waits for the next leader", async () => {
   expect(await response).toBe("applied");
 });
 
-it("a request is not repeated if it may have been applied, or at a node that is cut off", async () => {
+it("a request is not retried if it may have been applied, or if the node has long been without a leader", async () => {
   for (const [error, leaderlessMs] of [
     [new RequestError("OUTCOME_UNKNOWN", "the leader changed"), 0],
     [noQuorum, 180_000],

@@ -53,8 +53,8 @@ export class LeaderLoss {
   }
 
   /**
-   * Wraps a method with this handling. Calls that are not single operations make several changes, so they are
-   * not retried.
+   * Wraps a method to handle leader loss. Only unary calls that map to one key or lease operation are
+   * retried, because other calls may make several changes.
    */
   handling(method: UnaryMethod | StreamMethod): UnaryMethod | StreamMethod {
     if ("open" in method) return this.#endingStreams(method);

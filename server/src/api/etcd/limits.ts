@@ -6,7 +6,7 @@ import type { Client, Origin } from "../../operations/origin.js";
 export const TTL_MAX = bounds.etcdLeaseTtlMaxMs / 1_000;
 
 const limits: MutationLimits = {
-  // Operations are counted by etcd's rules during translation instead.
+  // No limit here: `toTxn` enforces etcd's limit on transaction operations.
   txnOperationsMax: Number.POSITIVE_INFINITY,
   leaseTtlMaxMs: bounds.etcdLeaseTtlMaxMs,
   readsWhole: true,

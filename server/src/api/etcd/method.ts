@@ -23,7 +23,10 @@ export interface UnaryMethod {
   readonly serve: (request: Message, client: Client) => Promise<Written<Message> | LongResponse>;
 }
 
-/** A method that exists only in the etcd API keeps its etcd name. */
+/**
+ * Returns a method's access rules, with the name of its native equivalent or, if there is none, its etcd
+ * name.
+ */
 export function callFor({ parent, name }: DescMethod, row: Call | Row): Call {
   return "method" in row ? row : { method: `${parent.typeName}/${name}`, ...row };
 }

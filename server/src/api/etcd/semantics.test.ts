@@ -164,7 +164,7 @@ describe("a lease", () => {
   });
 });
 
-describe("a write that returns more stored values than its log entry may load", () => {
+describe("a write whose returned values exceed the read limit of one log entry", () => {
   const key = bytes("large");
   const write = { request: { case: "requestPut", value: { key: bytes("other") } } } as const;
   const read = { request: { case: "requestRange", value: { key } } } as const;

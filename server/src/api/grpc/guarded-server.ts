@@ -105,7 +105,8 @@ interface EncodedResponse {
 }
 
 /**
- * gRPC serializes a response only while there is a client, and reports the end of the call only after that.
+ * The response serializer, which also marks the response as queued. gRPC calls it only if the client is still
+ * connected, and before it reports the end of the call.
  */
 function handOver({ bytes, held }: EncodedResponse): Buffer {
   held();
@@ -177,7 +178,7 @@ class GuardedCalls {
     };
   }
 
-  /** Counts and audits a call that is not an operation. */
+  /** Counts and audits an RPC that `Operations` does not serve, such as user or member administration. */
   #tracked(handler: Unary, row: Call): Unary {
     return (call, callback) => {
       const end = this.#guard.track(row, clientOf(call), call.request);

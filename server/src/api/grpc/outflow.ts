@@ -31,8 +31,8 @@ export class Outflow<Reply> {
   #stallTimer: NodeJS.Timeout | undefined;
 
   /**
-   * `drained` is called when it is no longer blocked. Without `stallTimeout`, a client may stay blocked for
-   * ever.
+   * `drained` is called when the stream is no longer blocked. Without `stallTimeout`, a client may stay
+   * blocked forever.
    */
   constructor(stream: ReplyStream<Reply>, drained: () => void, stallTimeout?: StallTimeout) {
     this.#stream = stream;

@@ -79,7 +79,8 @@ const cluster: Calls<typeof ClusterService> = {
 
 const auth: Calls<typeof AuthService> = {
   whoAmI: reads("open"),
-  // No administrator exists yet. The call is rejected once authentication is enabled.
+  // Needs no credentials, because no administrator exists yet. The call is rejected once authentication is
+  // enabled.
   enable: changes("open"),
   disable: changes("administrator"),
   setUser: changes("administrator"),

@@ -26,7 +26,7 @@ export function toGrpcError(problem: Problem): { code: status; details: string; 
     metadata.set(metadataNames.revision, String(problem.revision));
   }
   const retryAfterMs = retryAfterMsOf(problem);
-  // gRPC's own retries respect this field, so it works for other clients, too.
+  // gRPC's built-in retries honour this trailer, so clients without the SDK also wait.
   if (retryAfterMs !== undefined) metadata.set("grpc-retry-pushback-ms", String(retryAfterMs));
   const details = statusDetails(problem.message);
   return { code: status[errorDefinitions[problem.code].grpcStatus], details, metadata };

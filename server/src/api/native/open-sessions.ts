@@ -62,7 +62,8 @@ export class OpenSessions {
   }
 
   /**
-   * Resolves when there are none, or after `timeoutMs` milliseconds: not every client moves to the leader.
+   * Resolves when all session streams have closed, or after `timeoutMs` milliseconds, since some clients may
+   * never disconnect.
    */
   async gone(timeoutMs: number): Promise<void> {
     if (this.#streams === 0) return;

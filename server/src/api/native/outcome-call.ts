@@ -81,7 +81,7 @@ function answerToRefusal(refusal: ErrorResult): OutcomeReply {
     case "SEQUENCE_FORGOTTEN":
       return found(Verdict.FORGOTTEN, {});
     case "SESSION_FULL":
-      // No withdrawal was recorded under the mutation's sequence number, so the mutation may still be
+      // The query could not mark the mutation's sequence number as cancelled, so the mutation may still be
       // applied.
       return { kind: "failed", problem: refusal };
     default:

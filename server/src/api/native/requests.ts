@@ -29,7 +29,7 @@ import {
   type TxnOperation,
 } from "../../state-machine/index.js";
 
-/** Converts requests for the state machine. */
+/** Converts a put request to a state machine command. */
 
 export function toPut(request: PutRequest): Put {
   return {

@@ -36,7 +36,7 @@ export class SessionReplies {
     this.#outflow = new Outflow(stream, () => this.#readOn());
   }
 
-  /** See `Client.whenWritable`. */
+  /** Runs `read` now or, if the client has too many unread responses, once the stream drains. */
   whenWritable(read: () => void): void {
     if (this.#outflow.blocked && !this.#isClosed) this.#waitingReads.push(read);
     else read();

@@ -17,11 +17,11 @@ it("only an initial member bootstraps a cluster, and only if every other node re
   expect(nextStep([node("n2"), down], true)).toEqual(waits("n4:1: connection refused"));
 });
 
-it("points to the runbook if the survivors have no leader", () => {
+it("an empty node waits and names the quorum-lost runbook if the remaining members have no leader", () => {
   expect(nextStep([node("n2"), node("n3", { formed: true })], true)).toEqual(waits("quorum-lost"));
 });
 
-it("enrolls with the leader, preferably at the address where it has responded", () => {
+it("an empty node enrolls at the address where it reached the leader, or else at the leader address that a follower reports", () => {
   expect(nextStep([node("n2", led), node("n3", led)], true)).toEqual({ kind: "enroll", address: "n3:1" });
   expect(nextStep([node("n2", led), down], true)).toEqual({ kind: "enroll", address: "proxy:1" });
 });

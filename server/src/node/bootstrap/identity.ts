@@ -53,7 +53,8 @@ export function knownIdentity(directory: DataDirectory, options: ServerOptions):
     identity.standing === "fresh"
       ? "; the node never joined that cluster, so you can also empty the directory"
       : "";
-  // A member added later learned its cluster when it joined, and uses the flag only as an address book.
+  // Check only initial members. A member that joined later uses --initial-cluster only to look up peer
+  // addresses.
   if (initialCluster.length > 0 && identity.founders.length > 0) {
     const clusterId = clusterIdOf(clusterToken, initialCluster);
     if (clusterId !== identity.clusterId) {
@@ -110,8 +111,8 @@ export async function establishIdentity(
   }
   if (options.join.length > 0) {
     const { name, clientAdvertise: clientEndpoint, join: endpoints, commandFormat: level } = options;
-    // The emptied directory may have been started with the removed member's old options, which left an unused
-    // initial-member identity.
+    // If the node was first started with --initial-cluster instead of --join, the directory holds an initial
+    // member's identity that was never used. Discard it.
     const isFounders = known !== undefined && known.founders.length > 0;
     if (isFounders) {
       logger.warn(

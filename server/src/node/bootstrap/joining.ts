@@ -90,7 +90,8 @@ async function ask(
     nonces: [],
     founders: [],
   };
-  // A server of an older version may return an initial member whose record is not in the log yet.
+  // Initial members cannot use --join. A server running an older version may fail to reject one whose member
+  // record is not in the log yet.
   if (isFirstMember(identity.clusterId, identity.memberId, name)) {
     throw new ConfigurationError(`--join ${endpoints.join(",")}: ${firstMemberJoins(name)}`);
   }

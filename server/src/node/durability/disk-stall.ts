@@ -53,7 +53,7 @@ export class DiskStall implements Part {
   /** This clock advances only on ticks, so that a process pause does not count as lag. */
   #clockMs = 0;
   #nextStateTransferMs = 0;
-  /** The followers that this node has handed over to since its state stalled. */
+  /** The followers already tried as leadership transfer targets since this node's state writer stalled. */
   readonly #tried = new Set<number>();
 
   constructor(parts: DiskStallParts) {

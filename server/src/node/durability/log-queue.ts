@@ -21,7 +21,7 @@ class Group {
   hardState: HardState | undefined;
   readonly entries: LogEntry[] = [];
   cut: LogPosition | undefined;
-  /** The last entry of each Persist, in order. */
+  /** The position of the last entry of each Raft write request (`Persist`) in this group, in order. */
   readonly ends: LogPosition[] = [];
   readonly messages: Outgoing[] = [];
   readonly openedMs = performance.now();

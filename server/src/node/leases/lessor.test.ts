@@ -155,7 +155,7 @@ test("a leader that stalled does not expire a lease with a received but unconfir
   expect(expiries()).toMatchObject([{ command: { leases: [lease] } }]);
 });
 
-test("a new leader serves renewals whose read index is confirmed just as it becomes up to date", () => {
+test("a new leader serves a renewal that is confirmed before its lease timers have started", () => {
   const t = new TestMachine();
   const lease = t.lease({ ttlMs: 1_000 });
   const waiting: Fresh[] = [];
@@ -230,7 +230,7 @@ test("a stopping node responds to the keepalives that wait in a batch", () => {
   expect([answers.length, vi.getTimerCount()]).toEqual([1, 0]);
 });
 
-test("a keepalive gets one response before its read index is applied, once the log is scanned up to that index", () => {
+test("a keepalive is answered early, and only once, if no unapplied entry up to its read index revokes the lease", () => {
   const { t, lease, other } = checkpointed();
   const reads: Fresh[] = [];
   let scannedIndex = 8;
@@ -243,13 +243,14 @@ test("a keepalive gets one response before its read index is applied, once the l
   expect(keeper.renewAhead()).toBe(true);
   expect(answers).toEqual([[], [], []]);
   expect(keeper.renewAhead()).toBe(false);
-  // A checkpoint takes a log entry to clear, and an unknown lease may be granted by a pending entry.
+  // The other two must wait: clearing a checkpoint needs a log entry, and an unapplied entry may grant the
+  // unknown lease.
   expect(answers).toEqual([[[50_000]], [], []]);
   for (const fresh of reads) fresh();
   expect(answers).toEqual([[[50_000]], [], [[0]]]);
 });
 
-test("a leader deposed while applying an entry responds to no keepalive before its read index is applied", () => {
+test("a leader deposed while applying an entry does not answer keepalives early", () => {
   const { t, other } = checkpointed();
   const raft = { leader: 1, term: 1, leadsUpToDate: true };
   const { keeper } = leading(t, (_fresh, _ofLeases, confirmed) => confirmed?.(0), { raft });

@@ -94,8 +94,7 @@ export class HistoryCompaction {
 }
 
 /**
- * Compacts all history, however small, if a put was rejected for the space that it takes, so that a retry can
- * succeed.
+ * Compacts all history, however small, if a put was rejected for lack of space that compaction can free.
  *
  * Invariant: this compaction stays due, across leader changes, until one at or after the rejection's revision
  * is applied. A lost proposal is therefore repeated, but not an applied one or one that would free nothing.

@@ -176,7 +176,7 @@ describe("changing an address", () => {
     expect(raft.changes).toEqual([]);
   });
 
-  it("setting a member's initial address again replicates it to all nodes", () => {
+  it("an update to a member's unchanged initial address is still written to the log", () => {
     const raft = new Leader(three, [2, 3]);
     expect(update(raft, "n3", "h:3")).toMatchObject({ kind: "decided", index: 8 });
     expect(raft.changes).toEqual([{ kind: "readdress", id: 3, address: "h:3" }]);

@@ -81,8 +81,8 @@ export class Autopilot implements Part {
   }
 
   /**
-   * Replaces a member at whose address a node without data was found. Returns why that is not possible yet;
-   * undefined if the change was requested.
+   * Replaces a member whose node came back without data. Returns undefined if the replacement was requested,
+   * or else the reason why it must wait.
    */
   replace(id: number, nowMs: number): string | undefined {
     const silentForMs = Math.round(this.#absent.forMs(id));

@@ -104,7 +104,7 @@ it("checks a member's data directory ID against the local record and the log ind
   known.acquaint(2, "bb");
   expect(known.otherIncarnationOf(2, "bb")).toBeUndefined();
   expect(known.otherIncarnationOf(2, "cc")).toBe("bb");
-  // Admitted by a node that did not know the earlier incarnation.
+  // A different data directory ID reaches the log, through a node that had not recorded the first one.
   introduce(2, "cc");
   expect(known.otherIncarnationOf(2, "cc")).toBe("bb");
   expect(known.otherIncarnationOf(2, "bb")).toBe("cc");
@@ -265,7 +265,8 @@ it("waits for the format of every participating initial member, including itself
   const known = memberList();
   expect(known.lacking(1)?.name).toBe("n1");
   introduce(1, "aa", 1);
-  // A participating member has already registered with all the others.
+  // The other members have not registered their data directory IDs here, so they cannot be participating and
+  // are ignored.
   expect(known.lacking(1)).toBeUndefined();
   known.acquaint(2, "bb");
   expect(known.lacking(1)?.name).toBe("n2");
@@ -346,7 +347,7 @@ it("keeps a recorded feature level, whatever members announce and whichever are 
   const known = memberList();
   configure(voter(1), voter(2), { ...voter(3), role: "learner" });
   introduce(2, "bb", 14);
-  // The learner's record is applied before the feature level's.
+  // The learner announces format 13 just before feature level 14 is recorded.
   introduce(3, "cc", 13);
   introduce(1, "aa", 14, undefined, 14);
   introduce(1, "aa", 14);

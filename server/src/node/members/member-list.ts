@@ -167,9 +167,9 @@ export class MemberList {
   }
 
   /**
-   * Whether the member belonged to the cluster and was removed by a committed entry. Ids are never reused.
-   * The first configuration in the log holds every first member, so one that the applied configuration lacks
-   * was removed, even if it never published a record.
+   * Whether the member belonged to the cluster and was removed by a committed entry. IDs are never reused.
+   * The log's first configuration lists all initial members, so an initial member missing from the applied
+   * configuration was removed, even if it never published a record.
    */
   isRemoved(id: number): boolean {
     if (this.applied.index === 0 || this.find(id) !== undefined) return false;

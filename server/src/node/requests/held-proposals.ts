@@ -47,7 +47,7 @@ export class HeldProposals {
     const before = this.#held.length;
     for (let [first] = this.#held; first !== undefined; [first] = this.#held) {
       const { isLeader, appliedIndex } = this.#progress;
-      // Followers of older versions do not limit their writes.
+      // Limit the held bytes, because followers running older versions forward writes without any limit.
       const isFull = this.#bytes > bounds.uncommittedBytesMax;
       if (isLeader && hasBacklog({ applicableIndex: first.index, appliedIndex }) && !isFull) break;
       this.#held.shift();

@@ -94,7 +94,7 @@ describe("after a change of leader", () => {
     return { proposals, plain, ofSession };
   }
 
-  it("after a leadership transfer, a pending write gets its result unless its session can retry it", () => {
+  it("after a leadership transfer, a sessionless write waits for its result, while a session's write fails so that it can be retried", () => {
     const { proposals, plain, ofSession } = interrupted(true);
     proposals.leaderChanged();
     const batch = { origin: 1n, batchId: 1, commands: [] };

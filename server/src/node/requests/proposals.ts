@@ -232,8 +232,8 @@ export class Proposals implements Part {
   }
 
   /**
-   * After a hand-over, the successor commits the old leader's entries, so clients that cannot retry safely
-   * keep waiting for their results.
+   * Fails the pending commands. After a leadership transfer, sessionless client writes keep waiting instead:
+   * they cannot be retried safely, and the new leader commits the old leader's entries.
    */
   leaderChanged(): void {
     const ids = [...this.#waiting.keys()];
@@ -307,7 +307,7 @@ export class Proposals implements Part {
   }
 }
 
-/** Whether it is a client's write outside a session: a retry might apply it twice. */
+/** Whether the command is a client write without a session, which a retry might apply twice. */
 function needsOutcome({ sessionId, body }: Command): boolean {
   return sessionId === 0 && CLIENT_WRITES.has(body.kind);
 }

@@ -38,7 +38,10 @@ export class OutgoingSnapshots {
     );
   }
 
-  /** `index` is that of the installed snapshot, 0 when there is none. */
+  /**
+   * Reports the end of a transfer to Raft. `index` is that of the installed snapshot, or 0 if the transfer
+   * failed.
+   */
   #ended(peer: number, index: number): void {
     const { raft, turns } = this.#parts;
     turns.guard(() => raft.reportSnapshot(peer, index));

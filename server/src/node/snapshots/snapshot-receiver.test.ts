@@ -83,7 +83,7 @@ test("an interrupted snapshot transfer resumes at its offset, even in another te
   expect(installed).toEqual([{ snapshot: { term: 5, lastIndex: 10, lastTerm: 1 }, content: "abcdef" }]);
 });
 
-test("a snapshot piece from an earlier term is accepted, but not attributed to the current leader", async () => {
+test("a snapshot completed by a piece from an earlier term is installed with that earlier term", async () => {
   await receive(piece({ ...snapshot, term: 5 }));
   await receive(piece({ ...snapshot, term: 5 }, 0, 2));
   expect(await receive(piece(snapshot, 2, 6))).toEqual({ nextOffset: 6, installed: true });

@@ -21,7 +21,10 @@ import { SnapshotCopy } from "./snapshot-copy.js";
 const { sendSnapshot } = grpcServiceDefinition(PeerService);
 const GIB = 2 ** 30;
 const NOTHING = new Uint8Array(0);
-/** If this recurs the follower never catches up, so the message names the options that help. */
+/**
+ * The error for a snapshot that became useless during its transfer. It names the options to raise, because a
+ * follower that keeps hitting it never catches up.
+ */
 const OVERTAKEN =
   "the log entries that follow the snapshot were discarded: writes during the transfer exceeded --log-bytes-kept or --log-entries-kept";
 

@@ -12,7 +12,7 @@ export function isDeltaFull({ deltaSize, deltaBytes }: StateMachine): boolean {
 /** Dependencies of {@link StateFlusher}. */
 export interface StateFlusherParts {
   readonly store: StateStorage;
-  /** The state in `store`, and what was applied to it since. */
+  /** Returns the state machine whose changes are written to `store`. */
   readonly machine: () => StateMachine;
   /** Records the duration of each write. */
   readonly writes: Durations;
@@ -35,7 +35,7 @@ export class StateFlusher {
   #durable: number;
   /** The operation in progress. This promise never rejects. */
   #busy: Promise<void> | undefined;
-  /** The remaining steps of the delta that is being handed over. */
+  /** The remaining steps of passing the current batch of changes to the storage. */
   #steps: Steps<Promise<void>> | undefined;
   #isSyncDue = false;
   /** Bytes of the delta that is being written, and of all deltas since the last sync. */

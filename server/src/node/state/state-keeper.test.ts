@@ -56,7 +56,7 @@ it("yields to the event loop while verifying a large state", async () => {
   expect(verified.machine?.hash).toBe(state.machine.hash);
 });
 
-it("reports a write that has failed, and counts nothing of it as durable", async () => {
+it("reports a failed state write, and does not advance the durable index", async () => {
   const db = connect(directory.stateFile);
   db.exec("CREATE TRIGGER failing BEFORE INSERT ON meta BEGIN SELECT RAISE(FAIL, 'disk is full'); END");
   db.close();

@@ -147,7 +147,10 @@ export class StateKeeper implements HistoryReader {
     return this.#cache.get(seq, () => this.#stored(() => this.#store.change(seq) ?? this.#missing(seq)));
   }
 
-  /** Caches the summary under `-seq`, so that it does not collide with the full change. */
+  /**
+   * Reads a change without loading its large value. It is cached under `-seq`, so that it does not collide
+   * with the full change.
+   */
   summarized(seq: number): ImageChange {
     return this.#cache.get(-seq, () => this.#stored(() => this.#store.summarized?.(seq)) ?? this.change(seq));
   }

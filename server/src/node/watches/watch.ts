@@ -70,8 +70,8 @@ export class Watch {
   #lastSentMs = 0;
   removed = false;
   /**
-   * The last change offered from history, while its revision may have more changes. Nothing may be delivered
-   * while this is set.
+   * The last change read during catch-up, if its revision may not have been read completely. Nothing may be
+   * delivered while this is set.
    */
   within: Pick<Change, "revision" | "seq"> | undefined;
 
@@ -171,7 +171,10 @@ export class Watch {
     return !this.#sink.blocked && first === undefined;
   }
 
-  /** Goes back to a change whose revision was compacted, so that the hub ends the watch. */
+  /**
+   * Rewinds the watch to a change whose previous value was compacted, so that the hub ends the watch with
+   * COMPACTED.
+   */
   #rewindTo(start: number): false {
     this.#next = this.#batch[start]?.revision ?? this.#next;
     this.#seenRevision = this.#next - 1;

@@ -36,7 +36,7 @@ function restored(given: Partial<Restoration>, caller = nobody, certified?: stri
   return transfer.restore(caller, certified, { records, enabled: false, add: false, ...given });
 }
 
-/** The cluster's users, and the owner of the token that continues the restore. */
+/** Returns the names of the test users that exist in the cluster. */
 function known(): readonly string[] {
   const { auth } = state.machine;
   return ["anna", "root", "bert", "planted"].filter((name) => auth.person(name) !== undefined);

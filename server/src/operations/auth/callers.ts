@@ -16,8 +16,8 @@ export interface Caller {
    */
   readonly tokenHash: string | undefined;
   /**
-   * For a caller with a login token or an issued token: whether a stream that was opened with it may
-   * continue.
+   * Whether a stream that was opened with this caller's login token or JWT may stay open. Absent for other
+   * credentials.
    */
   readonly isGood?: () => boolean;
   /**

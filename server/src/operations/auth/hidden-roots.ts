@@ -11,9 +11,9 @@ import {
   type TxnOperation,
 } from "../../state-machine/index.js";
 
-// etcd's permission for the prefix `/app/` covers the subtree `/app` except for the key `/app` itself. For
-// its user, operations on the subtree leave that key out, whether it exists or not, so they reveal nothing
-// about it.
+// An etcd permission for the prefix `/app/` covers the subtree `/app` except for the key `/app` itself. For a
+// user with such a permission, subtree operations always skip that root key, so they do not reveal whether it
+// exists.
 
 /** Whether a user has a permission for everything below a key, but not for the key itself. */
 export function isRootHidden(auth: Auth, user: string, right: Right, key: Key): boolean {

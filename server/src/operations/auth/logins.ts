@@ -17,8 +17,8 @@ export interface LoginClient {
   /** host:port. */
   readonly peer: string;
   /**
-   * The user whose token the client presented; "" for none. With a token, other failures from its address do
-   * not count.
+   * The user whose token the client presented; "" for none. A client that is already authenticated is not
+   * blocked by other clients' failed logins from its address.
    */
   readonly user: string;
   /** Whether the client no longer waits for the response. */

@@ -102,7 +102,8 @@ function hashOf(
   { salt, cost, blockSize, parallelization }: Parameters & { readonly salt: string },
 ): Promise<Buffer> {
   return new Promise((resolve, reject) => {
-    // Keyboards produce different code points for the same letter.
+    // Normalize the password, because different keyboards may produce different code points for the same
+    // character.
     const text = password.normalize("NFKC");
     const options = { cost, blockSize, parallelization, maxmem: 256 * cost * blockSize };
     scrypt(text, Buffer.from(salt, "hex"), HASH_BYTES, options, (error, hash) => {

@@ -96,7 +96,8 @@ export class Limiter {
   readonly #unread: UnreadResponses;
   #unreadBytes = 0;
   /**
-   * Reads that run once the client has read more responses: while any read waits, there are unread responses.
+   * Reads that wait for the client to consume earlier responses. Invariant: this is empty unless some
+   * response is unread.
    */
   readonly #waiting: (() => void)[] = [];
   #isWaking = false;
@@ -167,7 +168,7 @@ export class Limiter {
     return this.#unread.large.reserve(this, bytes, granted);
   }
 
-  /** A response of this many bytes waits for its client. It counts as in flight until it is read. */
+  /** Records an unread response of `bytes` bytes. It counts as in flight until `taken` is called. */
   hold(bytes: number): void {
     this.#inFlight += 1;
     this.#unreadBytes += bytes;

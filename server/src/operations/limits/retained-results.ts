@@ -13,8 +13,9 @@ interface RetainingNode {
 }
 
 /**
- * Rejects a session's write that returns stored values while retained results take much of the free memory.
- * Their replicated limit is the same for every cluster, and more than a small node has.
+ * Rejects a session's write that returns stored values if the results kept for retries already use too much
+ * of this node's free memory. The cluster-wide limit on those results is fixed, and may exceed a small node's
+ * memory.
  */
 export function refusalOfRetaining(
   node: RetainingNode,

@@ -96,7 +96,10 @@ export class Audit {
     });
   }
 
-  /** Audits a completed call that is not an operation. `code` is its error, if it failed. */
+  /**
+   * Audits a completed RPC that `Operations` does not serve, such as user or member administration. `code` is
+   * its error, if it failed.
+   */
   call(
     call: Call,
     { user, address }: Pick<AuditRecord, "user" | "address">,
@@ -154,7 +157,7 @@ export class Audit {
   }
 
   #note(record: Omit<AuditRecord, "time" | "node">): void {
-    // A refused request may not have been validated.
+    // Truncate the names, because a rejected request may not have been validated.
     const subjects = record.subjects.map((subject) => subject.slice(0, bounds.pathBytesMax));
     this.#sink.note({ time: new Date().toISOString(), node: this.#node(), ...record, subjects });
   }

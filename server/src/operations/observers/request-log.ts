@@ -99,7 +99,7 @@ function factsOf({ call, request, origin: { parent } }: RequestInfo, code: strin
   const path = pathIn(request);
   return {
     operation: call.name,
-    // The path may be invalid.
+    // Truncate the path, because it may not have been validated.
     ...(path === undefined ? {} : { path: path.slice(0, bounds.pathBytesMax) }),
     ...(parent === undefined ? {} : { trace: parent.traceparent.split("-")[1] }),
     ...(code === undefined ? {} : { code }),

@@ -46,7 +46,8 @@ export function readInSteps<Found extends RangeResult | TxnResult>(
       memory.release();
       memory.reserve(bytesMax, restart);
     } else {
-      // Any part of a result beyond its limit is shared with the state, and needs no reservation.
+      // Reserve at most `bytesMax`. Any excess consists of values shared with the state, which take no extra
+      // memory.
       memory.reserve(isProblem(outcome) ? 0 : Math.min(resultBytes(outcome), bytesMax), () => done(outcome));
     }
   };

@@ -22,7 +22,7 @@ export interface WatchRequest {
   readonly initial: boolean;
   /** Whether a future start revision is accepted and waited for, instead of being rejected. */
   readonly takesFuture?: true;
-  /** Set if the watched key is an entry in the queue of a lock, whose client waits for its turn. */
+  /** If the watched key is a lock queue entry, the listener to notify when that entry acquires the lock. */
   readonly onTurn?: TurnListener | undefined;
   /**
    * Called once this node's state is confirmed to be current. Returns an error if the node cannot serve the
@@ -84,7 +84,7 @@ export class ClientWatches {
   /** The version that all watches were checked against, or are being checked against. */
   #sweptVersion = 0;
   #isSweeping = false;
-  /** Whether a watch may be waiting for a fresh state, without having been checked. */
+  /** Whether some watch may still be waiting for its read index, with its permissions not yet checked. */
   #hasUnchecked = false;
   /** Pending pages of initial entries. They are sent one at a time, as the client reads them. */
   #pages: (() => void)[] = [];
@@ -129,7 +129,8 @@ export class ClientWatches {
     }
     this.#watches.add(watch);
     const { access } = this.#parts;
-    // A node that lags may not know of a new permission.
+    // If permission is denied locally, catch up with the leader first: the permission may have just been
+    // granted.
     const isLocal =
       this.#isServedFrom(request.startRevision) &&
       access.refusalOf(access.narrowed(request.spec)) === undefined;
@@ -139,11 +140,11 @@ export class ClientWatches {
   }
 
   /**
-   * Confirms a fresh state first: a partitioned node must return an error rather than stay silent, and only a
-   * fresh state shows the current revision.
+   * Starts a watch after a linearizable read, which gives the current revision and makes a partitioned node
+   * return an error rather than stay silent.
    *
    * Invariant: a watch without a start revision delivers no change that was acknowledged before its request.
-   * If it outlives the leader, it therefore waits for one.
+   * With `outlivesLeader`, such a watch therefore waits until there is a leader.
    */
   #beginWhenFresh(watch: ClientWatch, request: WatchRequest): void {
     if (!this.#watches.has(watch)) return;
@@ -300,7 +301,8 @@ export class ClientWatches {
   #checkAccess(watch: ClientWatch): void {
     const { access, node } = this.#parts;
     const hasBegun = watch.accessVersion !== undefined;
-    // A watch that waits for a fresh state is checked when it starts, unless this node is partitioned.
+    // A watch that still waits for its read index is checked when it starts. On a partitioned node it may
+    // never start, so check it now.
     if (hasBegun ? watch.accessVersion === this.#accessVersion : node.isHeard) return;
     if (hasBegun) watch.accessVersion = this.#accessVersion;
     const refusal = access.refusalOf(hasBegun ? watch.spec : access.narrowed(watch.spec));

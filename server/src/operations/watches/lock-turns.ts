@@ -74,7 +74,8 @@ export class LockTurns {
   #check(lock: Key): void {
     const { machine } = this.#node;
     const holder = machine.lockHolder(lock);
-    // An entry without a lease may be an item of a sequence, which never leaves the queue.
+    // An entry without a lease may be an ordinary sequential key that is never deleted, so let the waiters
+    // read the queue themselves.
     if (holder === undefined || holder.lease === 0) this.#giveUp(lock);
     else for (const listener of this.#remove(lock, holder.key)) listener(machine.revision);
   }

@@ -33,7 +33,8 @@ export function repairedConnection(socket: Socket, read: Buffer): Duplex {
   callers.set(connection, { remoteAddress, remotePort });
   setImmediate(() => {
     if (!callers.has(connection) || connection.destroyed) return;
-    // Limits and audit records need the address. An exception here would let a client stop the server.
+    // Close the connection, because rate limits and auditing need the client's address. Do not throw: that
+    // would let a client crash the server.
     process.emitWarning("unsupported version of Node.js: an HTTP/2 session has no socket.stream");
     socket.destroy();
   });

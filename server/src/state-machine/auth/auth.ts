@@ -178,8 +178,8 @@ export class Auth {
   }
 
   /**
-   * Rejects a request until the user revokes leases or acknowledges results. Otherwise a user without
-   * permissions could exhaust the leases or the space for results, and block all other sessions. Checked on
+   * Rejects a request from a non-administrator who already uses half of the cluster's leases or of its space
+   * for session results. Otherwise one user could exhaust them and block all other sessions. Checked on
    * arrival rather than at apply time, because older versions would apply the command.
    */
   refusalOfMore(user: string, { kind }: CommandBody, isKept: boolean): ErrorResult | undefined {

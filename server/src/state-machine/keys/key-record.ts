@@ -32,10 +32,12 @@ const LARGE_LEASE = -1;
 export class RecordBlock {
   readonly numbers = new Array<number>(BLOCK_RECORDS * NUMBERS).fill(0);
   readonly keys = new Array<Key>(BLOCK_RECORDS).fill("");
-  /** Undefined for a deleted key; the length for a value that stays in the storage. */
+  /**
+   * Each key's current value, or only its length if the value is kept on disk. Undefined for a deleted key.
+   */
   readonly values = new Array<Value | number | undefined>(BLOCK_RECORDS).fill(undefined);
   // The following arrays grow on demand, since most keys have no value in them.
-  /** The lease ids that are not numbers. */
+  /** The lease IDs that are held as strings, because they are negative or too large for a number. */
   readonly largeLeases: (LeaseId | undefined)[] = [];
   readonly users: (string | undefined)[] = [];
   readonly older: (OlderVersions | undefined)[] = [];

@@ -59,7 +59,7 @@ export class Mvcc {
   #lastSeq = 0;
   // Whether the current command has made a change, and so has already incremented the revision.
   #changed = false;
-  // The user its changes are attributed to, "" for none.
+  // The user to whom the current command's changes are attributed; "" for none.
   #user = "";
   readonly #names = new UserNames();
   #forgotten: number[] = [];

@@ -51,7 +51,10 @@ export class OlderVersions {
     return Math.abs(seq);
   }
 
-  /** The versions from revision `from` to `to`, as pairs (revision, seq). A compaction invalidates it. */
+  /**
+   * Yields the versions from revision `from` to `to`, as (revision, seq) pairs. A compaction invalidates the
+   * iterator.
+   */
   *between(from: number, to: number): Generator<readonly [number, number]> {
     for (let at = this.#firstAfter(from - 1); at < this.#end; at += 1) {
       const revision = this.#field(at, REVISION);

@@ -23,8 +23,8 @@ export class SupersededVersions {
   size = 0;
 
   /**
-   * Queues the oldest retained version of `record` that is not queued yet: it takes `bytes` and stopped being
-   * current at `revision`.
+   * Queues a superseded version of the key with the record ID `record`. `bytes` is the version's size, and
+   * `revision` is when it was superseded. A key's versions must be queued oldest first.
    */
   push(revision: number, record: number, bytes: number): void {
     let block = this.#blocks[this.#blocks.length - 1];

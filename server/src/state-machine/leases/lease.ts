@@ -226,7 +226,7 @@ export class LeaseTable {
       );
     }
     const { secretHash = "", client } = command;
-    // Backups and imports carry a shared lease as one without an owner.
+    // A restored lease without an owner is shared: as in etcd, permissions on its keys decide who may use it.
     const isShared = restored?.owner === "" || command.isShared;
     const granted = { id, ttlMs, grantedIndex: index, owner, secretHash, isShared, client };
     const lease = new Lease(granted, session ? new Session() : undefined);
@@ -386,7 +386,8 @@ export class LeaseTable {
 
   #generatedId({ firstId }: Grant): number {
     let id = this.#nextId < FIRST_LEASE_ID_MIN ? (firstId ?? this.#nextId) : this.#nextId;
-    // Only a lease from another history, or one with a chosen id, can collide.
+    // Skip IDs in use. Only a lease restored from another cluster, or one with a client-chosen ID, can
+    // collide.
     while (this.#leases.get(id) !== undefined) id += 1;
     return id;
   }

@@ -5,9 +5,9 @@ import type { Session } from "./session.js";
 
 // Invariant: the ordered mutations of a session are executed in the order of their sequence numbers.
 //
-// `isOvertaken` alone ensures that. `refusalOfGap` ensures that only a mutation that its client has abandoned
-// is overtaken: each mutation names the last earlier one that the client was waiting for, and is executed
-// only after that one.
+// `isOvertaken` enforces this by rejecting a mutation that arrives after a later one. `refusalOfGap` ensures
+// that this happens only to mutations that the client has abandoned: each mutation names the last earlier one
+// that the client was waiting for, and is executed only after that one.
 
 /** Whether a later mutation of the session has been executed, so that this one must never be. */
 export function isOvertaken(session: Session, sequence: number): boolean {

@@ -68,8 +68,8 @@ class Children {
   #lowest: string;
   #atLeaf = false;
   /**
-   * The minimum name length in the lookup for directories that sort late. Logged reads skip the empty name
-   * (as in "/c//d"), because their results are replicated and must match those of older versions.
+   * The shortest directory name that `#hiddenBefore` considers. Reads in log entries skip the empty name (as
+   * in "/c//d"), because their results are replicated and must match those of older versions.
    */
   readonly #shortestName: number;
 

@@ -103,7 +103,10 @@ function entryBytes(entry: Entry | undefined): number {
   return entry === undefined ? 0 : OVERHEAD_BYTES + entry.key.length + valueLength(entry);
 }
 
-/** The key counts twice: it is sent with the node and in its entry. */
+/**
+ * Returns the size of a list item in a response. The key counts twice, because both the item and its entry
+ * contain it.
+ */
 export function nodeBytes({ key, entry }: RangeEntry): number {
   return OVERHEAD_BYTES + 2 * key.length + valueLength(entry);
 }

@@ -45,7 +45,7 @@ function reachOfChildren(
 ): number {
   let keys = 0;
   let key = live.ceiling(from);
-  // A child with an entry and keys below it takes two steps.
+  // A child that is both a key and a directory takes two iterations.
   for (let steps = 0; key !== undefined && key < end && keys <= max; steps += 1) {
     if (limit !== 0 && steps >= 2 * limit) break;
     const slash = key.indexOf("/", directory.length);

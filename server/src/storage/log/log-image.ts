@@ -12,7 +12,7 @@ export class LogImage {
   start: LogPosition = nothing;
   /** The snapshot that is about to replace the entries. */
   announced: LogPosition | undefined;
-  /** Incarnation of the data directory that the log belongs to; "" while it belongs to none. */
+  /** The ID of the data directory that this log belongs to; "" if none is recorded yet. */
   owner = "";
   /** Whether the first segment was begun. */
   #begun = false;

@@ -13,7 +13,7 @@ export interface Checkpoint {
   /** Index of the last entry that the log holds. */
   readonly last: number;
   readonly announced: LogPosition | undefined;
-  /** Incarnation of the data directory that the log belongs to; "" while it belongs to none. */
+  /** The ID of the data directory that this log belongs to; "" if none is recorded yet. */
   readonly owner: string;
 }
 

@@ -196,7 +196,10 @@ export class SegmentWriter {
     return mask;
   }
 
-  /** The oldest segment that still holds needed entries. All other log data is in the newest segment. */
+  /**
+   * The oldest segment that still holds needed entries. Older ones can be removed, because the newest segment
+   * has all log metadata, such as the term and vote.
+   */
   get needed(): number {
     const { start, entries } = this.image;
     return entries.last > start.index ? entries.segment(start.index + 1) : this.#file.number;

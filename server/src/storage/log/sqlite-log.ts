@@ -38,7 +38,7 @@ export class SqliteLog {
   readonly #db: Database;
   readonly hardState: HardState;
   readonly start: LogPosition;
-  /** The incarnation of the data directory that it belongs to. */
+  /** The ID of the data directory that this log belongs to. */
   readonly owner: string | undefined;
   /** The position of a snapshot whose installation was started but has not yet reset the log. */
   readonly announced: LogPosition | undefined;

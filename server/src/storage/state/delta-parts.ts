@@ -59,7 +59,7 @@ function* slices<Item>(
   if (start < end) yield pack(items.slice(start));
 }
 
-/** Every KiB of a value counts as a row. */
+/** The encoding cost of a change, in rows: one, plus one per KiB of its value. */
 const rowsOfChange = ({ entry }: Change): number => 1 + ((entry?.value.length ?? 0) >>> 10);
 const rowsOfId = (): number => 1 / IDS_PER_ROW;
 const rowsOfLease = ({ session }: LeaseImage): number =>
@@ -100,7 +100,7 @@ function hasSecrets({ leases, members = [] }: StateDelta): boolean {
 }
 
 function isOfLevel13({ leases, leasesRemoved }: StateDelta): boolean {
-  // A lease that ended within this delta may still be named in the history.
+  // Check removed leases too, because stored key versions may still refer to their IDs.
   const isLarge = (id: LeaseId): boolean => typeof id !== "number";
   return (
     leasesRemoved.some(isLarge) ||

@@ -48,7 +48,7 @@ function compacted() {
   return { file, copy, db, writer, expectCompacted };
 }
 
-it("deletes compacted changes with a bounded write-ahead log, and waits while a reader holds it", () => {
+it("deleting compacted changes keeps the write-ahead log bounded, and pauses while a reader blocks checkpoints", () => {
   const { file, writer, expectCompacted } = compacted();
   const reader = connect(file).exec("BEGIN; SELECT count(*) FROM change");
   const isDone = writer.deletePending(Number.POSITIVE_INFINITY);
@@ -59,7 +59,7 @@ it("deletes compacted changes with a bounded write-ahead log, and waits while a 
   expectCompacted(file);
 });
 
-it("finishes an interrupted deletion at the next start, and keeps older versions out until then", () => {
+it("finishes deleting compacted changes at the next start, and marks the file as unreadable for older versions until then", () => {
   const { file, db, expectCompacted } = compacted();
   db.close();
   expect(sql(file, "PRAGMA user_version")).toBeGreaterThan(LARGE_VALUES_STATE_FORMAT);
@@ -74,7 +74,7 @@ it("leaves compacted changes out of a copy", () => {
   expectCompacted(copy);
 });
 
-it("does not report changes as missing that are deleted during a scrub", () => {
+it("a scrub does not report compacted changes as missing if they are deleted while it runs", () => {
   vi.spyOn(bounds, "scrubRoundBytes", "get").mockReturnValue(1_000_000);
   const { file, db, writer } = compacted();
   const pass = new StateVerification(db, file);

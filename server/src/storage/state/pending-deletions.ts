@@ -12,10 +12,11 @@ interface Row {
 }
 
 /**
- * The compacted changes whose rows are still in the file. Deleting a row copies its page to the write-ahead
- * log, so deleting all of them with their delta could take as much free space as the file has data.
+ * Tracks compacted changes whose rows are not deleted yet. They are deleted in batches: each deletion copies
+ * a page to SQLite's write-ahead log, so a single transaction could need as much free space as the file has
+ * data.
  *
- * Invariant: the rows of `change`, without these, are exactly the retained changes.
+ * Invariant: the rows of the `change` table, minus these, are exactly the retained changes.
  */
 export class PendingDeletions {
   readonly #db: Database;

@@ -49,7 +49,10 @@ export function copyState(
   }
 }
 
-/** Copies all but compacted changes and large values. Those values are copied as they are verified. */
+/**
+ * Copies the tables, skipping compacted changes and large values. Large values are copied later, during
+ * verification.
+ */
 function copyTables(db: Database, from: string): void {
   const compacted = Float64Array.from([...new PendingDeletions(db, from, "source").batches()].flat()).sort();
   let at = 0;

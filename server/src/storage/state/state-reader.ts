@@ -25,7 +25,10 @@ export class StateReader implements HistoryReader {
   protected readonly file: string;
   readonly #meta: MetaTable;
   #changes: ChangeTable;
-  /** The last change that is known to be written. Later rows may have a column that `#changes` lacks. */
+  /**
+   * The sequence number of the last change known to be written. Reads stop there, because later rows may use
+   * a column that was added after `#changes` prepared its statements.
+   */
   #lastSeq: number;
 
   protected constructor(db: Database, file: string) {

@@ -31,7 +31,7 @@ function expectRebuilt(): void {
   expect(contentIn(file)).toEqual(content);
 }
 
-it("rewrites an old file once, in the same format", () => {
+it("rebuilds an older version's state file only once, without changing its format version", () => {
   expect(rebuild()).toContain("rewriting state.db");
   expectRebuilt();
   expect(sql(file, "PRAGMA user_version")).toBe(STATE_FORMAT);

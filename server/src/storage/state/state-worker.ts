@@ -89,7 +89,7 @@ function handle(request: StateRequest<keyof StateCalls>): void {
 }
 
 parentPort?.on("message", (request: StateRequest<keyof StateCalls>) => {
-  // Set before the phase is read, so that an exit either waits for this call or prevents it.
+  // Set `busy` before reading `phase`, so that a process exit either waits for this call or prevents it.
   Atomics.store(busy, 0, 1);
   try {
     if (Atomics.load(phase, 0) !== EXITING) handle(request);

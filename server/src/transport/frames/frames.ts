@@ -10,7 +10,7 @@
 /** The preface of a framed connection. Its first byte distinguishes it from HTTP/2 and TLS. */
 export const PREFACE = Buffer.from("QUORATE FRAMES 1\n");
 
-/** The only byte that a called node sends. No HTTP response begins with it. */
+/** The acknowledgement byte, which is all that the receiver ever sends. No HTTP response begins with it. */
 export const HEARD = 1;
 
 /** The response metadata key by which a node announces that it also accepts frames. */

@@ -36,7 +36,7 @@ function serviceWith(member: Partial<KnownMember>) {
   return { call, administer };
 }
 
-it("refuses a peer URL without a port, as Quorate's own call does", async () => {
+it("MemberUpdate rejects a peer URL without a port, as the native API does", async () => {
   const { call, administer } = serviceWith({ address: "old:1" });
   const update = (url: string) => call(Cluster.method.memberUpdate, { ID: 1n, peerURLs: [url] });
   await expect(update("http://foo")).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });

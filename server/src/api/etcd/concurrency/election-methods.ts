@@ -59,7 +59,8 @@ export function electionMethods(
       operationCalls.txn,
       async ({ leader, value }, client): Promise<Written<ProclaimResponse>> => {
         const { key, isLed, lease } = leadership(leader);
-        // Without a lease, the entry would never expire.
+        // If the request names no lease, keep the entry's current one. Otherwise the entry would never
+        // expire.
         const put = { ...putOf(key, valueFromBytes(value), lease), ignoreLease: lease === 0 };
         const { succeeded, revision } = await queue.transact(client, [isLed], [put]);
         if (!succeeded) throw new EtcdError(UNKNOWN, "election: not leader");

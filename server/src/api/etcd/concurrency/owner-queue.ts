@@ -73,7 +73,8 @@ export class OwnerQueue {
   ): Promise<{ readonly leader: Entry | undefined; readonly revision: number }> {
     const { entries, revision } = await this.read(name, client);
     const first = entries.find((entry) => isInQueue(name, { ...entry, path: entry.key }));
-    // Only etcd clients wait for older keys that are not in the queue.
+    // If the first queue entry belongs to a native client, it is the leader. An etcd client also waits for
+    // older keys under the prefix that are not queue entries.
     const isNative = first !== undefined && isSequentialEntry(name, { ...first, path: first.key });
     return { leader: isNative ? first : entries[0], revision };
   }

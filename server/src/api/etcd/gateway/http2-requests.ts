@@ -7,8 +7,8 @@ import {
 import type { Server } from "@grpc/grpc-js";
 
 /**
- * Passes the HTTP/2 requests of a gRPC server that are not gRPC to `serve`. TLS does not tell the two apart:
- * curl and some gRPC clients offer the same protocols.
+ * Passes a gRPC server's non-gRPC HTTP/2 requests to `serve`. They cannot be routed by ALPN, because curl and
+ * some gRPC clients offer the same protocols.
  *
  * grpc-js has no hook for this, so the private method that rejects such requests is replaced. If another
  * version of grpc-js does not call it, tests fail.

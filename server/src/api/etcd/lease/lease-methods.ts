@@ -82,7 +82,8 @@ export function leaseMethods(operations: Operations, headers: Headers, ttlMin: n
       operationCalls.revoke,
       async (request, client): Promise<Written<LeaseRevokeResponse>> => {
         const revoke = translated(operations, "revoke", client, request, ({ ID }) => {
-          // The state machine interprets a revoke of lease 0 as a withdrawn mutation.
+          // Reject lease 0 here: the state machine uses a revoke of lease 0 as the marker that cancels a
+          // session's pending write.
           if (ID === 0n) throw etcdError("leaseNotFound");
           return { kind: "revoke", lease: leaseIdOf(ID) } as const;
         });

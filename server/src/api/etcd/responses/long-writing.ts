@@ -34,7 +34,7 @@ function* collecting(response: LongResponse, form: Form): Steps<Buffer[]> {
   return pieces;
 }
 
-/** The length of a response in bytes, without keeping them. */
+/** Computes a response's encoded length in bytes, discarding the encoded data. */
 export function* measuring(response: LongResponse, form: Form): Steps<number> {
   let length = 0;
   yield* form(response, (piece) => {

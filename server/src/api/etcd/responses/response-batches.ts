@@ -59,8 +59,8 @@ class BatchSendingCall extends ServerInterceptingCall {
 }
 
 /**
- * Lets a server's streams accept batches. Other calls are not wrapped: gRPC's type requires its own class,
- * but it uses only the interface.
+ * Lets a server's streams accept batches. Other calls are returned unwrapped. The cast is safe because gRPC
+ * uses only the interface of `ServerInterceptingCall`.
  */
 export const sendingBatches: ServerInterceptor = ({ responseStream }, call) =>
   responseStream ? new BatchSendingCall(call) : (call as ServerInterceptingCall);

@@ -53,7 +53,9 @@ export interface WatchStreamParts {
  * Nothing is sent between fragments: clientv3 has one reassembly buffer per stream, and would drop events.
  */
 export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream {
-  /** As in etcd. `LeaderLoss` ends the streams whose clients require a leader. */
+  /**
+   * As in etcd, watches stay open without a leader. `LeaderLoss` ends the streams whose clients require one.
+   */
   readonly outlivesLeader = true;
   readonly watchesMax = bounds.etcdWatchesPerStreamMax;
   readonly #stream: EtcdStream<Written<WatchResponse>>;
@@ -121,8 +123,9 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
       this.closed();
       this.#stream.end(etcdErrorOf(problem));
     };
-    // Clients log in again when this error cancels a watch, but not when it ends their stream. After
-    // `enabledMeanwhile` they open a new stream, and resume the watches that were not cancelled.
+    // Cancel each watch first: clients log in again when UNAUTHENTICATED cancels a watch, but not when it
+    // ends their stream. If authentication was just enabled, end only the stream, so that clients resume
+    // their watches on a new one.
     if (problem.code === "UNAUTHENTICATED" && problem !== enabledMeanwhile)
       this.#watches.endAll(problem, end);
     else end();

@@ -39,7 +39,8 @@ export function addAuthService(
     const person = state.auth.person(checkedName(user, "a user"));
     if (person === undefined) throw new RequestError("INVALID_ARGUMENT", `there is no user ${user}`);
     const place = placeOfPath(path, recursive);
-    // See `hidden-roots.ts`. A quota always includes the root.
+    // Permission for everything below the subtree's root key is enough, because operations then skip that key
+    // (see `hidden-roots.ts`). Setting a quota also needs permission for the root key.
     const below = scopeBelow(place.key);
     const omitsRoot = place.recursive && rightOf(right) !== "quota" && person.may(rightOf(right), below);
     const whole = scopeOf({ key: place.key, end: place.end }, place.recursive);

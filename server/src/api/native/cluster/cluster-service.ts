@@ -50,7 +50,10 @@ export function addClusterService(
   callers: Callers,
   backups: Pick<PhysicalBackups, "send">,
 ): MethodList {
-  /** A caller who knows all keys and values but one could brute-force that one from the hash. */
+  /**
+   * With authentication on, only administrators may see the state hash: a caller who knows all other data
+   * could use it to brute-force a secret value.
+   */
   const mayHaveHash = async (call: UnaryCall<unknown>): Promise<boolean> => {
     if (!state.auth.isOn) return true;
     const { user } = await callers.recognize(call.credentials);

@@ -7,7 +7,10 @@ import type { OpenSessions } from "../open-sessions.js";
 import { type ClusterIdentity, statusOf } from "./cluster-service.js";
 import { reportOf } from "./report-call.js";
 
-/** Describes this node to the console of any member. That console checks its user's permissions. */
+/**
+ * Creates the handler that reports this node's status to the web console of any member. The requesting member
+ * checks the user's permissions.
+ */
 export function inspection(
   node: NodeInfo,
   state: StateReader,
