@@ -81,7 +81,11 @@ describe("the package quorate", () => {
       JSON.parse(
         JSON.stringify(manifestOf(parts[part]).exports).replaceAll('"./dist/', `"./packages/${part}/dist/`),
       );
-    expect(manifestOf("").exports).toEqual({ ...offered("sdk"), "./testing": offered("testing")["."] });
+    expect(manifestOf("").exports).toEqual({
+      ...offered("sdk"),
+      "./checker": offered("jepsen-style")["."],
+      "./testing": offered("testing")["."],
+    });
   });
 
   it("the quorate package declares its components' dependencies, with the same versions", () => {
