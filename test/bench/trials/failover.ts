@@ -50,15 +50,13 @@ export function failover(name: keyof typeof faults): Trial {
       START_SECONDS +
       TRY_SECONDS * (quick ? TRIES.quick : TRIES.usual) +
       2 * fault.peerSeconds * (quick ? PEER_TRIES.quick : PEER_TRIES.usual),
-    run: async (installed, quick) => {
-      const outcomes: Outcome<Figures>[] = [];
-      for (const each of installed) {
-        const isOwn = each.name === "quorate";
-        const tries = isOwn ? TRIES : PEER_TRIES;
-        outcomes.push(await failOvers(each, fault.inject, quick ? tries.quick : tries.usual));
-      }
-      return outcomes;
-    },
+    run: (installed, quick) =>
+      alternating(
+        installed.map((each) => {
+          const tries = each.name === "quorate" ? TRIES : PEER_TRIES;
+          return failOvers(each, fault.inject, quick ? tries.quick : tries.usual);
+        }),
+      ),
   };
 }
 
@@ -68,29 +66,52 @@ export const partitioned: Trial = {
   figures,
   seconds: (quick) => TRY_SECONDS * (quick ? PARTITIONS.quick : PARTITIONS.usual),
   run: async ([own, ...peers], quick) => [
-    await failOvers(
-      { name: "quorate", title: own?.title ?? "", start: () => QuorateSystem.start({ proxied: true }) },
-      partition.inject,
-      quick ? PARTITIONS.quick : PARTITIONS.usual,
-    ),
+    ...(await alternating([
+      failOvers(
+        { name: "quorate", title: own?.title ?? "", start: () => QuorateSystem.start({ proxied: true }) },
+        partition.inject,
+        quick ? PARTITIONS.quick : PARTITIONS.usual,
+      ),
+    ])),
     ...peers.map(() => ({
       unmeasured: "its nodes name one address for all, so one link cannot be cut alone",
     })),
   ],
 };
 
-async function failOvers<Of extends System>(
+/** The failovers of one system. It yields after each. */
+type Series = AsyncGenerator<void, Outcome<Figures>>;
+
+/** Runs one failover of each system per round, so that a slow machine affects all alike. */
+async function alternating(series: readonly Series[]): Promise<Outcome<Figures>[]> {
+  const outcomes: Outcome<Figures>[] = [];
+  const unfinished = new Map(series.entries());
+  while (unfinished.size > 0) {
+    for (const [index, each] of unfinished) {
+      const step = await each.next();
+      if (!step.done) continue;
+      outcomes[index] = step.value;
+      unfinished.delete(index);
+    }
+  }
+  return outcomes;
+}
+
+async function* failOvers<Of extends System>(
   { name, title, start }: Pick<Installed, "name" | "title"> & { readonly start: () => Promise<Of> },
   inject: (system: Of, leader: number) => () => Promise<void>,
   tries: number,
-): Promise<Outcome<Figures>> {
+): Series {
   const runs: Figures[] = [];
   const { client } = writers[name];
   try {
     const dir = mkdtempSync(join(tmpdir(), "failover-"));
     if (name === "zookeeper") await compileZooKeeperLoad(dir);
     await using system = await start();
-    for (let i = 0; i < tries; i++) runs.push(await failOver(system, inject, dir));
+    for (let i = 0; i < tries; i++) {
+      runs.push(await failOver(system, inject, dir));
+      yield;
+    }
   } catch (error) {
     process.stderr.write(`${title}: ${error}\n`);
     return outcomeOf(client, runs, String(error));
