@@ -177,7 +177,7 @@ describe("a context", () => {
     });
   });
 
-  it("uses a context's token for any endpoint if the context has none, and treats localhost as 127.0.0.1", async () => {
+  it("uses a context's token only for its endpoints (localhost matches 127.0.0.1), or everywhere if it lists none", async () => {
     await writeContexts(env, { current: "me", contexts: { me: { token: "secret" } } });
     expect(readGlobalOptions({}, { ...env, QUORATE_ENDPOINTS: "far" }).token).toBe("secret");
     await writeContexts(env, {

@@ -167,7 +167,7 @@ it("cancels every dial when the connection ends, and emits no actions afterwards
   fc.assert(property, RUNS);
 });
 
-it("connects once all nodes are healthy, unless most endpoints had responded as a different cluster", () => {
+it("reconnects after a random sequence of node faults ends", () => {
   const property = fc.property(setups, scripts, (setup, script) => {
     fc.pre(script.every(([, [, ...others]]) => !others.includes("foreign")));
     const world = new World(setup);

@@ -95,8 +95,8 @@ export class Writer {
   }
 
   #keepQueued(key: Key, previous: Entry | undefined, isQueued = false): void {
-    // Queue markers exist only from feature level 14. `isQueued` implies that level, since older members
-    // cannot apply such an import.
+    // Queue markers need feature level 14, and `clusterLevel` is 0 below that. `isQueued` is set only by the
+    // import of a queued key, which also needs level 14.
     if (this.#members.clusterLevel > 0 || isQueued) updateQueueMarker(this.#mvcc, key, previous, isQueued);
   }
 

@@ -70,7 +70,10 @@ export class Peers {
   readonly #claims = new Map<number, string>();
   /** Number of open incoming streams per caller. */
   readonly #callers = new Map<number, number>();
-  /** The data directory IDs of callers. A node that has just joined knows nothing else about its leader. */
+  /**
+   * The data directory ID that each connecting peer sent. A new member has no other source for its leader's
+   * ID.
+   */
   readonly #incarnations = new Map<number, string>();
   readonly #queued = new Map<number, PeerMessage[]>();
   #ownAddress = "";

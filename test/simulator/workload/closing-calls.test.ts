@@ -51,7 +51,7 @@ describe("the final liveness calls to a member", () => {
     expect(await missing({ put: () => Promise.reject(new SpaceExceeded("full")) })).toEqual([]);
   });
 
-  it("reports an out-of-space error when the store has no size limit", async () => {
+  it("the end-of-run check treats SPACE_EXCEEDED as a failure if the store has no size limit", async () => {
     const client = { put: () => Promise.reject(new SpaceExceeded("full")) };
     expect(await missing(client, false)).toEqual([
       "n1 does not serve a fresh client: put /r/a SPACE_EXCEEDED",

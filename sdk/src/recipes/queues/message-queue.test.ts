@@ -288,7 +288,7 @@ describe("a message queue", () => {
     ["returns", { ready: 0, delayed: 0 }],
     ["throws", { ready: 0, delayed: 1 }],
   ])(
-    "a consumer stops during an outage, and reports in the background that its work %s",
+    "a consumer stopped during an outage still settles its message after recovery (its handler %s)",
     async (end, left) => {
       const node = await startNode();
       const mail = (await open(node, { requestTimeoutMs: 300 })).queue(path);

@@ -51,8 +51,8 @@ async function killedNode(): Promise<{ readonly path: string; readonly hash: Sta
     apply(machine, index);
     if (index % 10 === 5) store.write(machine.takeDelta());
     if (index % 20 === 15) store.sync();
-    // Trim up to the durable state, the most that maintenance does. The newest state is spread over both
-    // database files.
+    // Trim the log to the last index that is durable in the state; maintenance never trims further. The
+    // newest state is spread over state.db and its write-ahead log.
     if (index === 58) log.cutTo(55);
   }
   const path = join(folder, "killed");

@@ -106,7 +106,7 @@ it("users are saved in pages at a single revision", async () => {
     saved.push(...answer.records);
     next = answer.next || undefined;
   }
-  // The count includes the token that continues the restore.
+  // The number of records includes the auth token that the restore created for its caller.
   expect([answers, new Set(saved).size, saved.length]).toEqual([2, 1_505, 1_505]);
   expect(saved.join()).not.toContain("later");
 });

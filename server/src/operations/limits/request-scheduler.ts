@@ -166,7 +166,8 @@ export class RequestScheduler {
   }
 
   #turn(): void {
-    // The pause is proportional to the work that waits, so a flood of connections cannot starve requests.
+    // Requests pause while connections are accepted. They resume after a number of connections that is
+    // proportional to the waiting requests, so a flood of connections cannot starve them.
     const due = Math.min(this.queued, bounds.requestsPerTurnMax);
     const keepsPausing = this.#isAccepting && this.#accepted * bounds.requestsPerConnection < due;
     this.#isAccepting = false;
