@@ -77,7 +77,7 @@ describe("the package quorate", () => {
   });
 
   it("the quorate package re-exports every entry point of its components", () => {
-    const offered = (part: "sdk" | "testing"): Manifest["exports"] =>
+    const offered = (part: keyof typeof parts): Manifest["exports"] =>
       JSON.parse(
         JSON.stringify(manifestOf(parts[part]).exports).replaceAll('"./dist/', `"./packages/${part}/dist/`),
       );
