@@ -17,6 +17,11 @@ const MEASURED_MS = 4_000;
 /** Interval between a session's batches, and the maximum number of puts per batch. */
 const BATCH_MS = 10;
 const BATCH_MAX = 2_000;
+/**
+ * Puts beyond this many in flight on a session fail in the client. Nodes apply backpressure, so without a
+ * limit the session's keepalives would wait behind a growing backlog until it expired.
+ */
+const BACKLOG_MAX = 2_000;
 
 const [seconds = "", endpoints = ""] = process.argv.slice(2);
 const sessions = await openLightSessions(endpoints.split(","), SESSIONS);
@@ -48,7 +53,9 @@ while (performance.now() - beganMs < Number(seconds) * 1_000) {
   await sleep(BATCH_MS);
   const due = (2 * capacity * (performance.now() - beganMs)) / 1_000 - offered;
   const batch = Math.min(BATCH_MAX, Math.ceil(due / SESSIONS));
-  for (const session of sessions) for (let i = 0; i < batch; i++) void put(session);
+  for (const session of sessions) {
+    for (let i = 0; i < batch && session.inFlight < BACKLOG_MAX; i++) void put(session);
+  }
   offered += batch * SESSIONS;
 }
 process.stdout.write(`${offered / Number(seconds)} ${served / Number(seconds)}\n`);

@@ -57,6 +57,10 @@ export class LightSession {
     return new Promise((resolve) => new LightSession(endpoints, resolve));
   }
 
+  get inFlight(): number {
+    return this.#pending.size;
+  }
+
   /** Sends an operation, retrying after a failover. Resolves to true if it succeeded. */
   run(request: Request): Promise<boolean> {
     if (this.#isExpired) return Promise.resolve(false);
