@@ -11,3 +11,12 @@ export interface CallOptions {
    */
   readonly signal?: AbortSignal | undefined;
 }
+
+/** Options of a mutation whose caller must learn the outcome, even after it has lost interest in the effect. */
+export interface WithdrawOptions {
+  /**
+   * Once this signal is aborted, the call fails with Cancelled as soon as it is certain not to have been
+   * applied. If it may have been applied, it continues until its outcome is known.
+   */
+  readonly withdraw?: AbortSignal | undefined;
+}

@@ -332,6 +332,37 @@ describe("the operation queue", () => {
   });
 });
 
+describe("a withdrawn write", () => {
+  const stream = {};
+  const reason = new Cancelled("aborted");
+
+  it("is never sent if it was still queued", () => {
+    const harness = new Harness();
+    harness.queue.withdraw(harness.add(put), reason);
+    expect([harness.take(stream), harness.errors]).toEqual([[], [reason]]);
+  });
+
+  it("is not retried after a rejection", () => {
+    const harness = new Harness();
+    const write = harness.add(put);
+    harness.take(stream);
+    harness.queue.withdraw(write, reason);
+    expect(harness.errors).toEqual([]);
+    harness.answer(stream, write, wireError(ErrorCode.NO_QUORUM));
+    harness.queue.releaseRetries(100);
+    expect([harness.take(stream), harness.errors]).toEqual([[], [reason]]);
+  });
+
+  it("is resent if it may have been applied, so that its caller can undo it", () => {
+    const harness = new Harness();
+    const write = harness.add(put);
+    harness.take(stream);
+    harness.queue.streamEnded(stream);
+    harness.queue.withdraw(write, reason);
+    expect([harness.take({}), harness.errors]).toEqual([[1], []]);
+  });
+});
+
 describe("write order", () => {
   const stream = {};
   const overloaded = wireError(ErrorCode.OVERLOADED);

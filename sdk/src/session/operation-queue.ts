@@ -168,6 +168,7 @@ export class OperationQueue {
       fail: spec.fail,
       stream: undefined,
       uncertain: false,
+      withdrawal: undefined,
       sentAtMs: 0,
       retries: 0,
       retryAtMs: 0,
@@ -269,6 +270,7 @@ export class OperationQueue {
         // Drop results that are retained only for outcome queries, rather than let them block the session.
         if (response.code === "SESSION_FULL") this.#doubts.clear();
         this.#retryLater(operation, stream, response, nowMs);
+        this.#dropIfWithdrawn(operation);
       } else {
         if (response.code === "SESSION_EXPIRED") expired = response;
         this.#fail(operation, finalError(operation, response, this.#options.mutationId));
@@ -293,6 +295,7 @@ export class OperationQueue {
     operation.stream = undefined;
     operation.uncertain = false;
     this.#enqueue(operation);
+    this.#dropIfWithdrawn(operation);
   }
 
   #retryLater(operation: PendingOperation, stream: StreamId, error: QuorateError, nowMs: number): void {
@@ -395,6 +398,17 @@ export class OperationQueue {
   giveUp(operation: PendingOperation, reason: QuorateError): void {
     if (operation.settled) return;
     this.#fail(operation, abandonedError(operation, reason, this.#options.mutationId));
+  }
+
+  /** Fails an operation with `reason` as soon as it is certain not to have been applied. */
+  withdraw(operation: PendingOperation, reason: QuorateError): void {
+    operation.withdrawal = reason;
+    this.#dropIfWithdrawn(operation);
+  }
+
+  #dropIfWithdrawn(operation: PendingOperation): void {
+    const { withdrawal, stream, uncertain } = operation;
+    if (withdrawal !== undefined && stream === undefined && !uncertain) this.giveUp(operation, withdrawal);
   }
 
   #fail(operation: PendingOperation, error: QuorateError): void {

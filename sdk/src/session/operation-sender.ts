@@ -16,10 +16,10 @@ import {
   TooLarge,
 } from "../errors/quorate-error.js";
 import type { ClientOptions } from "../options/options.js";
-import type { CallOptions } from "../process/call-options.js";
+import type { CallOptions, WithdrawOptions } from "../process/call-options.js";
 import { DeadlineTicks } from "../process/deadline.js";
 import { immediately } from "../process/immediate.js";
-import { giveUpOnAbort } from "./abort.js";
+import { cancelOnAbort } from "./abort.js";
 import { OperationQueue } from "./operation-queue.js";
 import type { SessionStream } from "./session-stream.js";
 
@@ -60,7 +60,7 @@ export class OperationSender {
   run<T>(
     request: OperationRequest,
     convert: (response: OperationResponse) => T,
-    options: CallOptions,
+    options: CallOptions & WithdrawOptions,
   ): Promise<T> {
     return new Promise<T>((resolve, reject) => {
       const bytes = operationBytes(request);
@@ -72,7 +72,7 @@ export class OperationSender {
         );
         return;
       }
-      const { signal } = options;
+      const { signal, withdraw } = options;
       if (signal?.aborted) {
         reject(
           new Cancelled(`${callName(request.case)}: aborted before it was sent`, { cause: signal.reason }),
@@ -106,7 +106,9 @@ export class OperationSender {
       );
       this.scheduleFlush();
       this.#startTicking();
-      if (signal !== undefined) giveUpOnAbort(queue, operation, signal);
+      if (signal !== undefined) cancelOnAbort(operation, signal, (reason) => queue.giveUp(operation, reason));
+      if (withdraw !== undefined)
+        cancelOnAbort(operation, withdraw, (reason) => queue.withdraw(operation, reason));
     });
   }
 

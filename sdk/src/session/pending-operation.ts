@@ -24,8 +24,13 @@ export interface PendingOperation {
   fail: (error: QuorateError) => void;
   /** The stream on which it is in flight; undefined if it is not in flight. */
   stream: StreamId | undefined;
-  /** Whether any attempt may have been applied without a response confirming it. Never reset. */
+  /**
+   * Whether any attempt may have been applied without a response confirming it. Reset only when the
+   * operation is renumbered, which proves that no attempt was applied.
+   */
   uncertain: boolean;
+  /** Set if the caller wants no further attempt, unless one is needed to learn the outcome. */
+  withdrawal: QuorateError | undefined;
   /** The time at which the operation was last sent. */
   sentAtMs: number;
   /** The number of retryable rejections so far. */

@@ -3,7 +3,7 @@ import type { ListOptions, MutationOptions, PutOptions } from "../../kv/options.
 import type { Listing, PutOutcome, TxnOutcome } from "../../kv/outcome.js";
 import type { RecipeTxn } from "../../kv/txn.js";
 import type { ConnectionState } from "../../options/options.js";
-import type { CallOptions } from "../../process/call-options.js";
+import type { CallOptions, WithdrawOptions } from "../../process/call-options.js";
 import type { Departures } from "../../process/departures.js";
 import type { RecipeWatchOptions, Watch } from "../../watch/watch-event.js";
 
@@ -11,7 +11,7 @@ import type { RecipeWatchOptions, Watch } from "../../watch/watch-event.js";
 export interface QueueClient {
   list(path: string, options?: ListOptions): Promise<Listing>;
   put(path: string, value: string | Uint8Array, options?: PutOptions): Promise<PutOutcome>;
-  txn(spec: RecipeTxn, options?: MutationOptions): Promise<TxnOutcome>;
+  txn(spec: RecipeTxn, options?: MutationOptions & WithdrawOptions): Promise<TxnOutcome>;
   watch(path: string, options?: RecipeWatchOptions): Watch;
   readonly state: ConnectionState;
   /** Default deadline of one operation, in milliseconds. */

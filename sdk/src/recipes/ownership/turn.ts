@@ -80,10 +80,16 @@ export async function enterQueue(
   { fence, blocking = true, shared = false }: Partial<Turn> = {},
 ): Promise<Entered> {
   signal.throwIfAborted();
-  // The put has no deadline, and is retried until its outcome is known or the session ends. Abandoning it
-  // could leave an orphaned entry that blocks the queue for the lifetime of the session.
+  // Once sent, the put has no deadline, and is retried until its outcome is known or the session ends.
+  // Abandoning it could leave an orphaned entry that blocks the queue for the lifetime of the session.
+  const timedOut = blocking ? undefined : new AbortController();
+  const withdraw = timedOut?.signal ?? signal;
   const then = [op.put(key, value, { sequential: true, lease: "session" }), frontOfQueue(key, shared)];
-  const options = { ...(fence === undefined ? {} : { fence }), timeoutMs: Number.POSITIVE_INFINITY };
+  const options = {
+    ...(fence === undefined ? {} : { fence }),
+    timeoutMs: Number.POSITIVE_INFINITY,
+    withdraw,
+  };
   const enter = async (waitsForEtcd: boolean): Promise<Entered> => {
     const { revision, results } = await client.txn({ then, waitsForEtcd }, options);
     const [, front] = results;
@@ -109,6 +115,7 @@ export async function enterQueue(
     };
     return await untilDeadline(entered, timeoutMs, refusal, signal);
   } catch (error) {
+    timedOut?.abort(error);
     entered.then(
       ({ entry }) => leaveQueue(client, entry),
       () => undefined,
