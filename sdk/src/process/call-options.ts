@@ -12,7 +12,7 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Options of a mutation whose caller must learn the outcome, even after it has lost interest in the effect. */
+/** Options of a mutation whose caller must learn the outcome, in order to undo an unwanted effect. */
 export interface WithdrawOptions {
   /**
    * Once this signal is aborted, the call fails with Cancelled as soon as it is certain not to have been

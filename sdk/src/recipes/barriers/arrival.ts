@@ -24,7 +24,9 @@ export async function arrive(client: QueueClient, key: string, signal: AbortSign
   const earlier = withdrawals.get(client)?.get(key);
   if (earlier !== undefined) await unlessAborted(earlier);
   signal.throwIfAborted();
-  const entering = enterQueue(client, key, "", new AbortController().signal).then(({ entry }) => entry);
+  const entering = enterQueue(client, key, "", new AbortController().signal, { withdraw: signal }).then(
+    ({ entry }) => entry,
+  );
   try {
     return await unlessAborted(entering);
   } catch (error) {

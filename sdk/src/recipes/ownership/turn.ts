@@ -10,6 +10,7 @@ import {
 import { op } from "../../kv/op.js";
 import type { Ownership } from "../../kv/options.js";
 import type { Listing } from "../../kv/outcome.js";
+import type { WithdrawOptions } from "../../process/call-options.js";
 import { pause, retryTemporary } from "../../process/retry.js";
 import { untilDeadline, within } from "../../process/timeout.js";
 import type { WatchOptions } from "../../watch/watch-event.js";
@@ -77,13 +78,18 @@ export async function enterQueue(
   key: string,
   value: string | Uint8Array,
   signal: AbortSignal,
-  { fence, blocking = true, shared = false }: Partial<Turn> = {},
+  {
+    fence,
+    blocking = true,
+    shared = false,
+    withdraw: abandoned = signal,
+  }: Partial<Turn> & WithdrawOptions = {},
 ): Promise<Entered> {
   signal.throwIfAborted();
   // Once sent, the put has no deadline, and is retried until its outcome is known or the session ends.
   // Abandoning it could leave an orphaned entry that blocks the queue for the lifetime of the session.
   const timedOut = blocking ? undefined : new AbortController();
-  const withdraw = timedOut?.signal ?? signal;
+  const withdraw = timedOut?.signal ?? abandoned;
   const then = [op.put(key, value, { sequential: true, lease: "session" }), frontOfQueue(key, shared)];
   const options = {
     ...(fence === undefined ? {} : { fence }),

@@ -217,7 +217,7 @@ async function claimOrGiveBack(
   signal: AbortSignal,
 ): Promise<Claim | undefined> {
   // No timeout: a claim abandoned with an unknown outcome could block the message for all receivers.
-  const claiming = claimPlace(client, place);
+  const claiming = claimPlace(client, place, signal);
   const late = (): SessionExpired => new SessionExpired(`${place.path}: not claimed`);
   try {
     return await untilDeadline(claiming, Number.POSITIVE_INFINITY, late, signal);
@@ -230,7 +230,11 @@ async function claimOrGiveBack(
   }
 }
 
-async function claimPlace(client: QueueClient, place: MessageLocation): Promise<Claim | undefined> {
+async function claimPlace(
+  client: QueueClient,
+  place: MessageLocation,
+  withdraw: AbortSignal,
+): Promise<Claim | undefined> {
   const { path } = place;
   const outcome = await client.txn(
     {
@@ -243,7 +247,7 @@ async function claimPlace(client: QueueClient, place: MessageLocation): Promise<
       // Allow this write to exceed the quota slightly. Otherwise a queue at its quota could never be drained.
       usesReserve: true,
     },
-    { timeoutMs: Number.POSITIVE_INFINITY },
+    { timeoutMs: Number.POSITIVE_INFINITY, withdraw },
   );
   const [read, put, counted] = outcome.results;
   if (!outcome.succeeded || read?.kind !== "get" || read.entry === undefined) return undefined;
