@@ -409,6 +409,8 @@ export class FakeNode {
       watchCount: 0n,
       unheard: false,
       stalled: false,
+      unreadyReason: "",
+      conflicting: false,
       diskLow: false,
       memoryLow: false,
       historyId: this.historyId,

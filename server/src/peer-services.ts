@@ -1,10 +1,12 @@
 import type { Server } from "@grpc/grpc-js";
 import type { Logger } from "pino";
 import { EnrollmentGate } from "./node/bootstrap/enrollment-gate.js";
+import { latestStartOf } from "./node/bootstrap/identity.js";
 import { installationOf } from "./node/bootstrap/installation.js";
 import type { Node } from "./node/node.js";
 import { join } from "./operations/join.js";
 import type { ServerOptions } from "./options/server-options.js";
+import type { DataDirectory } from "./storage/data-directory.js";
 import { addAcquaintanceService } from "./transport/acquaint-call.js";
 import { addAdministrationService } from "./transport/administration.js";
 import type { Dialling } from "./transport/dialling.js";
@@ -17,6 +19,7 @@ export interface PeerServicesParts {
   readonly node: Node;
   readonly options: ServerOptions;
   readonly dialling: Dialling;
+  readonly directory: DataDirectory;
   readonly logger: Logger;
   /** Whether the node is an initial member whose cluster had not yet formed at startup. */
   readonly isFounding: boolean;
@@ -35,7 +38,8 @@ export function addPeerServices(server: Server, parts: PeerServicesParts): Frame
   return addPeerService(server, peerCalls, admission, logger, options.peerFrames === "on");
 }
 
-function addEnrollment(server: Server, { node, options, dialling, isFounding }: PeerServicesParts): void {
+function addEnrollment(server: Server, parts: PeerServicesParts): void {
+  const { node, options, dialling, directory, isFounding } = parts;
   const { peerCalls, memberList } = node;
   const { clusterId } = peerCalls.admission;
   const installation = installationOf(options, clusterId);
@@ -46,6 +50,7 @@ function addEnrollment(server: Server, { node, options, dialling, isFounding }: 
     historyId: memberList.historyId,
     leader: memberList.knownName(node.leader) ?? "",
     leaderAddress: peerCalls.link(node.leader)?.address ?? "",
+    start: latestStartOf(directory),
   }));
   const gate = new EnrollmentGate({
     clusterId,

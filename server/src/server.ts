@@ -302,6 +302,7 @@ class Server implements RunningServer {
       options,
       logger,
       dialling: ports.peers.dialling,
+      directory: this.#directory,
       isFounding: standing === "fresh" && founders.length > 0,
     });
     this.#frames = frames;
@@ -314,7 +315,7 @@ class Server implements RunningServer {
     const { options, logger, ports, onFatal } = this.#parts;
     const dialling = options.peerFrames === "on" ? ports.peers.dialling : withoutFrames(ports.peers.dialling);
     this.#membership = new NodeStartup(node, identity, this.#directory, logger, dialling);
-    this.#membership.begin(onFatal, options.clusterScope).catch(async (error: unknown) => {
+    this.#membership.begin(onFatal).catch(async (error: unknown) => {
       // The cluster rejected the node before it took part, so the directory is left as it was found.
       if (error instanceof UnusableDataDirectory && identity.standing === "fresh") {
         await this.#cleanUp(() => emptyDataDirectory(this.#directory, identity));

@@ -16,6 +16,7 @@ const DAY_MS = 86_400_000;
 
 const status: StatusInfo = {
   name: "",
+  memberId: "1",
   clusterId: "",
   historyId: "0123456789abcdef",
   role: "follower",
@@ -109,6 +110,12 @@ describe("the health checks", () => {
     const other = { ...waiting, status: { ...waiting.status, clusterId: "other" } };
     const [finding] = clusterFindings(survey([{ ...waiting }, waiting, other]));
     expect(finding?.problem).toMatch(/n1 and n2, and n3 were started as different clusters/);
+  });
+
+  it("reports a voter that is not ready, and does not count it towards the margin", () => {
+    const status = { unreadyReason: "catching up with the leader" };
+    expect(found(survey([{}, {}, { status }]))).toEqual(["risky ready n3", "risky margin"]);
+    expect(found(survey([{}, {}, {}, { status, role: "learner" }]))).not.toContain("risky ready n4");
   });
 
   it("does not advise replacing unreachable nodes that the leader needs for its majority", () => {

@@ -1,6 +1,7 @@
 import { count, span } from "../format.js";
 import type { Finding } from "./finding.js";
 import { decisiveZone, majorityOf, outdatedMembers } from "./membership.js";
+import { conflict, unreadyVoter } from "./readiness-checks.js";
 import {
   type ClusterSurvey,
   isLeader,
@@ -70,15 +71,20 @@ export function clusterFindings(survey: ClusterSurvey): Finding[] {
   }
   const isLed = leadership.state === "led";
   const [waiting, joined] = [reachable.filter(isWaiting), reachable.filter((node) => !isWaiting(node))];
-  const cutOff = isLed ? joined.filter(({ status }) => status?.leaderId === undefined) : [];
-  const working = joined.filter(
+  const conflicting = joined.filter(({ status }) => status?.conflicting === true);
+  const others = joined.filter((node) => !conflicting.includes(node));
+  const cutOff = isLed ? others.filter(({ status }) => status?.leaderId === undefined) : [];
+  const connected = others.filter(
     (node) => !cutOff.includes(node) && node.status?.unheard !== true && node.status?.stalled !== true,
   );
+  const working = connected.filter(({ status }) => status?.unreadyReason === undefined);
   return [
     ...leaderless(survey),
     ...unreachableNodes.map((node) => unreachable(node, isLed, isLed && !reachesMajority(survey))),
     ...waiting.map(notJoined),
+    ...conflicting.map(conflict),
     ...cutOff.map(disconnected),
+    ...(isLed ? connected.flatMap(unreadyVoter) : []),
     ...margin(working, members, isLed),
     ...zones(members),
     ...historyMismatch(reachable),

@@ -13,6 +13,7 @@ export interface MemberInfo {
 
 export interface StatusInfo {
   readonly name: string;
+  readonly memberId: string;
   readonly clusterId: string;
   readonly historyId: string | undefined;
   readonly role: string;
@@ -25,6 +26,8 @@ export interface StatusInfo {
   readonly leaseCount: number;
   readonly unheard: boolean;
   readonly stalled?: boolean;
+  readonly unreadyReason?: string | undefined;
+  readonly conflicting?: boolean;
   readonly diskLow: boolean;
   readonly memoryLow: boolean;
 }

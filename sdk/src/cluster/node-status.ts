@@ -51,6 +51,13 @@ export interface NodeStatus {
    * leader.
    */
   readonly stalled?: boolean;
+  /** Why the node cannot serve current data. Absent if it can, or if its version does not report this. */
+  readonly unreadyReason?: string;
+  /**
+   * Present and true if the node holds committed entries that the leader lacks, because the other members
+   * run on older copies of their data.
+   */
+  readonly conflicting?: boolean;
   /** The disk of its data directory is almost full. Free some space, or puts will soon be rejected. */
   readonly diskLow: boolean;
   /** The process is close to its memory limit. As with a full disk, puts will soon be rejected. */
@@ -94,6 +101,8 @@ export function nodeStatus(response: StatusResponse): NodeStatus {
     watchCount: Number(response.watchCount),
     unheard: response.unheard,
     stalled: response.stalled,
+    ...(response.unreadyReason === "" ? {} : { unreadyReason: response.unreadyReason }),
+    ...(response.conflicting ? { conflicting: true } : {}),
     diskLow: response.diskLow,
     memoryLow: response.memoryLow,
   };

@@ -78,6 +78,7 @@ function nodeSurvey({
 function statusInfo(name: string, status: Status): StatusInfo {
   return {
     name,
+    memberId: status.memberId ?? "",
     clusterId: status.clusterId ?? "",
     historyId: status.historyId || undefined,
     role: status.role?.replace("ROLE_", "").toLowerCase() ?? "unknown",
@@ -90,6 +91,8 @@ function statusInfo(name: string, status: Status): StatusInfo {
     leaseCount: numberOf(status.leaseCount),
     unheard: status.unheard === true,
     stalled: status.stalled === true,
+    unreadyReason: status.unreadyReason || undefined,
+    conflicting: status.conflicting === true,
     diskLow: status.diskLow === true,
     memoryLow: status.memoryLow === true,
   };

@@ -27,11 +27,10 @@ export class NodeStartup {
   }
 
   /**
-   * Resolves once the node participates in Raft. Its peer port must be reachable by the other nodes. `scope`
-   * is the value of --cluster-scope.
+   * Resolves once the node participates in Raft. Its peer port must be reachable by the other nodes.
    * @throws UnusableDataDirectory if the cluster has recorded a different data directory for this member.
    */
-  async begin(onFatal: (error: unknown) => void, scope = ""): Promise<void> {
+  async begin(onFatal: (error: unknown) => void): Promise<void> {
     const node = this.#node;
     const identity = this.#identity;
     const logger = this.#logger;
@@ -39,7 +38,8 @@ export class NodeStartup {
     const { clusterId, memberId, incarnation, standing, founders } = identity;
     const [nonce = "", ...before] = identity.nonces;
     const lineage = { number: identity.starts, nonce, before };
-    const self = { clusterId, from: memberId, incarnation, lineage, timing: node.peerCalls.admission.timing };
+    const { timing, scope } = node.peerCalls.admission;
+    const self = { clusterId, from: memberId, incarnation, lineage, timing, scope };
     const handshake = { ...self, address: node.peerAddress, readdressed: false };
     if (standing === "fresh" && founders.length > 0) {
       const others = node.memberList.peersOf(node.memberList.applied.configuration);
@@ -84,8 +84,8 @@ export class NodeStartup {
         onLost: (peer) => node.peerCalls.lost(peer),
         onBroken: (peer) => node.peerCalls.broken(peer),
         onDisconnected: (peer) => node.peerCalls.disconnected(peer),
-        onRemoved: (details) => node.peerCalls.removed(details),
-        onDisowned: (details) => node.peerCalls.disowned(details),
+        onRemoved: (peer, details) => node.peerCalls.removed(peer, details),
+        onDisowned: (peer, details) => node.peerCalls.disowned(peer, details),
       }),
     );
   }

@@ -135,7 +135,7 @@ it("a node reports a fatal error once and does no further work", async () => {
   node.submit(sessionless(put("/a", "1")), () => undefined);
   while (fatal.length === 0) await new Promise((resolve) => setImmediate(resolve));
   expect(await submit(node, put("/a", "2"))).toMatchObject({ code: "UNAVAILABLE" });
-  node.peerCalls.disowned("told after the end");
+  node.peerCalls.disowned(2, "told after the end");
   expect(fatal).toEqual([broken]);
 });
 

@@ -16,6 +16,7 @@ import { handOver } from "./members/leadership/hand-over.js";
 import type { LeaderPreference } from "./members/leadership/leader-preference.js";
 import type { LeaderTracker } from "./members/leadership/leader-tracker.js";
 import type { MemberList } from "./members/member-list.js";
+import { CONFLICT_REASON } from "./members/rollback-report.js";
 import { PeerCalls } from "./peer-calls.js";
 import type { PeerRoundTrips } from "./peer-round-trips.js";
 import { tickMsOf } from "./raft-options.js";
@@ -466,10 +467,16 @@ export class Node {
     return this.memberList.knownName(id);
   }
 
+  /** Whether this node holds committed entries that the leader lacks. */
+  get hasConflict(): boolean {
+    return this.#raft.rollback?.kind === "conflict";
+  }
+
   /** Whether the node can serve: it knows a leader and has caught up with it. */
   get readiness(): ReadinessState {
     if (this.#turns.over) return { ready: false, reason: "stopping" };
     if (this.#absence !== undefined) return { ready: false, reason: this.#absence };
+    if (this.hasConflict) return { ready: false, reason: CONFLICT_REASON };
     const { isStalled, isWriterStalled } = this.#parts.progress;
     if (isWriterStalled) return { ready: false, reason: "a write of this node's state has stalled" };
     if (this.#raft.isDiskStalled) return { ready: false, reason: "a sync of this node's log has stalled" };

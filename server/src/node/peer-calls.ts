@@ -5,7 +5,10 @@ import type { PeerReceiver } from "../transport/peer-service.js";
 import type { SnapshotProgress } from "../transport/snapshot-service.js";
 import type { NodeAssembly } from "./assembly.js";
 import { admissionOf } from "./bootstrap/admission.js";
+import { StartCheck } from "./bootstrap/start-check.js";
 import type { AdministeredChange } from "./members/administration.js";
+import { Rejections } from "./members/rejections.js";
+import { RollbackReport } from "./members/rollback-report.js";
 
 /** Handles RPCs from peers and peer connection events. */
 export class PeerCalls implements PeerReceiver {
@@ -15,15 +18,28 @@ export class PeerCalls implements PeerReceiver {
   onMistaken: Admission["mistakenBy"] = () => undefined;
   readonly #parts: NodeAssembly;
   readonly #absence: () => string | undefined;
+  readonly #rejections: Rejections;
+  readonly #rollbacks: RollbackReport;
 
   /** `absence` returns the reason why the node is not participating yet, or undefined once it is. */
   constructor(parts: NodeAssembly, absence: () => string | undefined) {
-    const { options, memberList, raft } = parts;
+    const { options, memberList, raft, outbox, leadership } = parts;
     this.#parts = parts;
     this.#absence = absence;
+    this.#rollbacks = new RollbackReport(parts);
+    this.#rejections = new Rejections({
+      raft,
+      leaderlessMs: (nowMs) => leadership.leaderlessMs(nowMs),
+      electionTimeoutMs: options.electionTimeoutMs,
+    });
+    const startCheck = new StartCheck({
+      isCalling: (id) => outbox.peers?.isCalling(id) === true,
+      startAt: async (id) => (await outbox.peers?.discover(id))?.start,
+    });
     this.admission = admissionOf(
       options,
       memberList,
+      startCheck,
       absence,
       () => raft.leader,
       (id, address) => this.onMistaken(id, address),
@@ -32,7 +48,10 @@ export class PeerCalls implements PeerReceiver {
 
   receive(from: number, messages: readonly PeerMessage[]): void {
     if (this.#absence() !== undefined) return;
-    this.#parts.turns.guardAndSchedule(() => this.#parts.inbox.receive(from, messages));
+    this.#parts.turns.guardAndSchedule(() => {
+      this.#parts.inbox.receive(from, messages);
+      this.#rollbacks.check();
+    });
   }
 
   /**
@@ -97,18 +116,19 @@ export class PeerCalls implements PeerReceiver {
   }
 
   /**
-   * Called when this node has been removed from the cluster. A peer may report this before the entry is
-   * applied locally.
+   * Called when a peer reports that this node has been removed from the cluster, which may be before the
+   * entry is applied locally.
    */
-  removed(details: string): void {
+  removed(peer: number, details: string): void {
+    if (!this.#rejections.isDecisive(peer, performance.now())) return;
     this.#parts.turns.guard(() => {
       this.#parts.decommission.begin(details);
       this.#parts.administration.removed();
     });
   }
 
-  /** Stops this node because the cluster has recorded a different data directory for its member. */
-  disowned(message: string): void {
-    this.#parts.publisher.disowned(message);
+  /** Called when a peer reports that it has recorded a different data directory for this member. */
+  disowned(peer: number, message: string): void {
+    if (this.#rejections.isDecisive(peer, performance.now())) this.#parts.publisher.disowned(message);
   }
 }

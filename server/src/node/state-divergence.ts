@@ -1,3 +1,5 @@
+import { replaceAdvice } from "../storage/identity/member-advice.js";
+
 /**
  * Thrown when this node's state differs from that of other nodes at the same index. The node must stop
  * serving.
@@ -13,7 +15,7 @@ export class StateDivergence extends Error {
         certain ? "a majority of the voters" : "the leader"
       } has ${other}: ${
         certain
-          ? "its memory or disk is damaged, or it hit a bug. Remove its member, add it again, and start it with an empty --data-dir"
+          ? `its memory or disk is damaged, or it hit a bug. To repair it, ${replaceAdvice()}`
           : "it is not yet known which one is correct. Start enough nodes to form a majority; the node with the wrong state then stops"
       }; see \`quorate runbook damaged-data-directory\``,
     );

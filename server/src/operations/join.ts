@@ -1,6 +1,5 @@
 import { levelOf } from "@quorate/common/feature-levels";
-import { firstMemberJoins, isFirstMember } from "../node/members/first-members.js";
-import { replaceAdvice } from "../node/members/member-advice.js";
+import { firstMemberJoins, isFirstMember, joinsAgain } from "../node/members/first-members.js";
 import type { KnownMember } from "../node/members/member-list.js";
 import type { Node } from "../node/node.js";
 import { sessionless } from "../node/requests/proposals.js";
@@ -93,8 +92,5 @@ function claimedBefore(
   incarnation: string,
 ): RequestError | undefined {
   if (node.memberList.otherIncarnationOf(id, incarnation) === undefined) return undefined;
-  return new RequestError(
-    "MEMBERSHIP_REFUSED",
-    `member "${name}" has already joined with another data directory. If that directory is lost, ${replaceAdvice(name)}`,
-  );
+  return new RequestError("MEMBERSHIP_REFUSED", joinsAgain(name));
 }

@@ -23,5 +23,6 @@ export type NodeInfo = Pick<
   | "onLeadershipChange"
   | "onStop"
   | "readiness"
+  | "hasConflict"
   | "status"
 > & { readonly watches: Pick<Node["watches"], "count"> };

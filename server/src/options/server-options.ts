@@ -71,6 +71,12 @@ export const optionDefinitions = {
       "Set it on every node. An added node then uses the founders' `--initial-cluster` instead of `--join`. Implies `--promotion automatic`. See [Replacing a member](operations.md#replacing-a-member)",
     default: "off",
   }),
+  initialClusterState: choice(["new", "existing"], {
+    help: "Whether nodes without data may form a new cluster",
+    advice:
+      "Set `existing` once the cluster has formed. If all nodes then lose their data, they wait (with `--auto-replace`) or exit, instead of serving an empty store with fencing tokens that start again",
+    default: "new",
+  }),
   addedMembers: structured({
     help: "Names and peer addresses of the members that are not in --initial-cluster",
     advice: "With `--auto-replace`, a new cluster forms only if these nodes have no data either",
@@ -304,7 +310,7 @@ export const optionDefinitions = {
   clusterScope: text({
     help: "Distinguishes installations that have the same token and names, such as by their Kubernetes namespace",
     advice:
-      "With `--auto-replace`, a node without data joins only nodes of its own scope. Unlike the token, it can be set on an existing cluster",
+      "Nodes with different scopes reject each other, which keeps a copy of a cluster away from its original. Unlike the token, it can be set on a running cluster; to change it, first clear it on every node",
     default: "",
   }),
   heartbeatMs: wholeNumber({

@@ -40,6 +40,7 @@ async function peerPort(proxy?: (frames: Socket) => void) {
     incarnation: "11",
     historyId: "",
     incarnationOf: () => "aa",
+    scope: "",
     mistakenBy: () => undefined,
     otherIncarnationOf: () => undefined,
     meet: () => undefined,

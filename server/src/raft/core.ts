@@ -11,6 +11,7 @@ import type { Message, Outgoing } from "./message.js";
 import { Progress } from "./progress.js";
 import { ReadRounds } from "./read-rounds.js";
 import type { ReadState } from "./ready.js";
+import type { Rollback } from "./rollback.js";
 
 /** A leadership transfer in progress. */
 interface Transfer {
@@ -97,6 +98,11 @@ export class RaftCore {
    * persisted.
    */
   isDiskStalled = false;
+  /**
+   * The rollback that this node has detected. A `lost` node takes no further part. With a `conflict`, the
+   * node ignores the leader until the term ends.
+   */
+  rollback: Rollback | undefined = undefined;
   /** Scratch array for majorityReached(). */
   readonly tally: number[] = [];
 
@@ -154,6 +160,7 @@ export class RaftCore {
    * nodes.
    */
   get isPromotable(): boolean {
+    if (this.rollback?.kind === "lost") return false;
     if (this.membership.isVoter) return true;
     const { previous } = this.log.configurations;
     if (this.membership.includes(this.config.id) || this.configurationIndex <= this.log.committed)
@@ -204,8 +211,14 @@ export class RaftCore {
         // `stalled`, also stops serving.
         heardTick: isStalled ? 0 : progress.heardTick,
         stalled: isStalled,
+        acknowledged: this.acknowledgedBy(progress),
       });
     }
+  }
+
+  /** The last entry that a follower has acknowledged to this leader; undefined for none. */
+  acknowledgedBy({ matchIndex: index }: Progress): LogPosition | undefined {
+    return index === 0 ? undefined : { index, term: this.log.term(index) ?? 0 };
   }
 
   /** Answers a heartbeat, or tells a deposed leader the current term. */
@@ -310,6 +323,7 @@ export class RaftCore {
     if (term !== this.term) {
       this.term = term;
       this.vote = 0;
+      if (this.rollback?.kind === "conflict") this.rollback = undefined;
     }
     this.role = role;
     this.votes = new Map();

@@ -9,8 +9,10 @@ export function handleAppendEntries(raft: RaftCore, from: number, append: Append
   const { log } = raft;
   if (append.previousIndex < log.committed) {
     // Committed entries match the leader's log (Leader Completeness). Entries of the message beyond them will
-    // be sent again.
-    accept(raft, from, log.committed);
+    // be sent again. A leader that was restored from an old copy may have a shorter log, so the response
+    // covers only what the leader is known to hold.
+    const leaderHolds = Math.max(append.commitIndex, append.previousIndex + append.entries.length);
+    accept(raft, from, Math.min(log.committed, leaderHolds));
     return;
   }
   if (log.term(append.previousIndex) !== append.previousTerm) {
@@ -43,7 +45,7 @@ function accept(raft: RaftCore, to: number, index: number): void {
 }
 
 export function handleHeartbeat(raft: RaftCore, from: number, heartbeat: Heartbeat): void {
-  raft.log.commitTo(Math.min(heartbeat.commitIndex, raft.log.lastIndex));
+  raft.log.commitTo(heartbeat.commitIndex);
   raft.leaderContact.echoed(heartbeat.heardTick, raft.ticks);
   raft.leaderContact.isStalled = heartbeat.stalled === true;
   raft.respondToHeartbeat(from, heartbeat.readRound);
@@ -55,7 +57,7 @@ export function handleHeartbeat(raft: RaftCore, from: number, heartbeat: Heartbe
  */
 export function handleInstallSnapshot(raft: RaftCore, from: number, snapshot: InstallSnapshot): void {
   takeSnapshot(raft, snapshot);
-  accept(raft, from, raft.log.committed);
+  accept(raft, from, Math.min(raft.log.committed, snapshot.lastIndex));
 }
 
 /**

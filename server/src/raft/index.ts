@@ -30,4 +30,5 @@ export type {
 } from "./message.js";
 export { type FollowerStatus, type Proposal, Raft, type RaftStatus } from "./raft.js";
 export type { Persist, ReadState, Ready } from "./ready.js";
+export type { Rollback } from "./rollback.js";
 export type { TransferResult } from "./transfer.js";

@@ -1,4 +1,4 @@
-import type { LogEntry } from "./entry.js";
+import type { LogEntry, LogPosition } from "./entry.js";
 import type { ConfigurationAt } from "./members/configuration.js";
 
 /** The messages between nodes. The sender's id is passed separately. */
@@ -22,6 +22,8 @@ export interface AppendEntries {
   readonly previousTerm: number;
   readonly commitIndex: number;
   readonly entries: readonly LogEntry[];
+  /** As in a heartbeat. Only a probe carries it, because the leader probes every follower that reconnects. */
+  readonly acknowledged?: LogPosition | undefined;
 }
 
 export interface AppendEntriesResult {
@@ -48,6 +50,11 @@ export interface Heartbeat {
   readonly heardTick: number | undefined;
   /** The entries of the leader do not reach this follower. */
   readonly stalled?: boolean;
+  /**
+   * The last entry that this follower has acknowledged in this term, by which it detects a rollback of its
+   * disk. The term is 0 if the leader has compacted the entry. Undefined for none, and from older versions.
+   */
+  readonly acknowledged?: LogPosition | undefined;
 }
 
 export interface HeartbeatResult {

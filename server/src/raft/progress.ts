@@ -155,10 +155,8 @@ export class Progress {
    * Handles the rejection of an AppendEntries whose previous index was `rejectedIndex`. Returns false if the
    * rejection is stale; nothing is sent then, and replication resumes with the next heartbeat response.
    *
-   * A follower that rejects entries it once acknowledged has lost its data. `matchIndex` never decreases,
-   * because commits depend on it, so such a follower keeps rejecting one message per heartbeat instead of
-   * being silently repopulated. It is detected by the identity of its data directory and must rejoin under a
-   * new ID.
+   * A rejection at or below `matchIndex` proves nothing, because it may be delayed or duplicated. A follower
+   * that has really lost those entries detects that itself (`rollback.ts`).
    */
   rejected(rejectedIndex: number, nextIndex: number): boolean {
     if (this.state === "replicate") {

@@ -15,6 +15,7 @@ import { hearsFromMajority, replicatesToMajority } from "./quorum.js";
 import { requestRead, sendReadRound } from "./read-index.js";
 import type { Persist, Ready } from "./ready.js";
 import { broadcastAppend, maybeCommit, sendEntries } from "./replication.js";
+import type { Rollback } from "./rollback.js";
 import { STAND_BACK_TIMEOUTS } from "./stall.js";
 import { step } from "./step.js";
 import { cannotTakeOver, type TransferResult, tickTransfer, transferLeadership } from "./transfer.js";
@@ -124,6 +125,11 @@ export class Raft {
   /** Whether the leader that this node follows reports that its entries do not reach this node. */
   get isStalled(): boolean {
     return this.#core.isStalled;
+  }
+
+  /** The rollback of a disk that this node has detected, if any. The same object until it changes. */
+  get rollback(): Rollback | undefined {
+    return this.#core.rollback;
   }
 
   /** Whether this node is a follower whose disk is stuck writing entries that are already committed. */

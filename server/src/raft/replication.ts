@@ -50,6 +50,7 @@ function sendAppend(raft: RaftCore, to: number, progress: Progress, isEmpty = fa
     previousTerm,
     commitIndex: log.committed,
     entries,
+    acknowledged: progress.state === "probe" ? raft.acknowledgedBy(progress) : undefined,
   });
   let bytes: number | undefined;
   for (const { data } of entries) bytes = (bytes ?? 0) + data.length;

@@ -6,6 +6,7 @@ import { idText } from "./members/member-id.js";
 import type { Message } from "./message.js";
 import { requestRead } from "./read-index.js";
 import { handleAppendEntriesResult, handleHeartbeatResult } from "./replication.js";
+import { findRollback } from "./rollback.js";
 
 type ReadMessage = Extract<Message, { kind: "readIndex" | "readIndexResult" }>;
 /** Messages that carry a term: the one they were sent in or, for pre-votes, the one they are about. */
@@ -17,6 +18,8 @@ type TermMessage = Exclude<Message, ReadMessage>;
  */
 export function step(core: RaftCore, from: number, message: Message): void {
   invariant(from !== core.config.id, "a node sends nothing to itself");
+  // Its vote could elect a leader that lacks the entries that it lost.
+  if (core.rollback?.kind === "lost") return;
   if (message.kind === "readIndex" || message.kind === "readIndexResult") {
     stepRead(core, from, message);
     return;
@@ -44,6 +47,12 @@ function stepPresentTerm(core: RaftCore, from: number, message: TermMessage): vo
       core.leader === 0 || core.leader === from,
       () => `two leaders in term ${core.term}: ${idText(core.leader)} and ${idText(from)}`,
     );
+    if (message.kind === "appendEntries" || message.kind === "heartbeat")
+      core.rollback ??= findRollback(core.log, from, message);
+    if (core.rollback !== undefined) {
+      if (core.leader !== 0) core.becomeFollower(core.term, 0);
+      return;
+    }
     if (core.role !== "follower" || core.leader !== from) core.becomeFollower(core.term, from);
     core.heardLeader();
     core.ticksSinceElection = 0;

@@ -4,6 +4,7 @@ import { isMemberName, parseListenAddress } from "../options/addresses.js";
 import { ConfigurationError } from "../options/configuration-error.js";
 import { type DataDirectory, openDataDirectory } from "../storage/data-directory.js";
 import { UnusableDataDirectory } from "../storage/errors.js";
+import { InPlace } from "./in-place.js";
 import { inspectLocked } from "./inspection.js";
 import { makeDirectory } from "./new-cluster.js";
 import { lockForReading } from "./reading-lock.js";
@@ -22,7 +23,7 @@ const IGNORED = new Set(["lost+found"]);
  *    may have been committed by a majority that included the survivor; a new leader commits its log for
  *    the same reason. So no acknowledged write that the survivor holds is lost, but a write whose outcome
  *    was unknown may take effect.
- * 2. The survivor's directory is never modified, and no node can start on it during recovery.
+ * 2. The survivor's files are never modified, and no node can start on them during recovery.
  * 3. The identity file, which a node needs to start, is written only after everything else is durable.
  * 4. The cluster, member, directory and history all get new IDs, and the term is new. The cluster ID
  *    excludes old members, and the history ID excludes clients with old revisions, sessions or tokens.
@@ -41,12 +42,13 @@ export async function recover(
 ): Promise<Recovered | undefined> {
   const { from, to } = options;
   checkMember(options);
+  using inPlace = options.inPlace === true ? InPlace.open(to) : undefined;
   using lock = lockForReading(from);
   const survivor = inspectLocked(from, lock.inUse);
   checkSurvivor(survivor, options.force);
-  checkTarget(from, to);
+  if (inPlace === undefined) checkTarget(from, to);
   if (!(await agree(survivor))) return undefined;
-  return await filling(to, (target) => makeDirectory(options, survivor, target));
+  return await filling(inPlace ?? to, (target) => makeDirectory(options, survivor, target));
 }
 
 /** @throws ConfigurationError for an invalid name or address of the new member. */
@@ -59,9 +61,10 @@ export function checkMember({ name, peerAddress }: Pick<RecoveryOptions, "name" 
 
 /** Opens an empty directory for `fill`, and empties it again if that fails. */
 export async function filling(
-  to: string,
+  to: string | InPlace,
   fill: (target: DataDirectory) => Promise<Recovered>,
 ): Promise<Recovered> {
+  if (to instanceof InPlace) return await to.replace(fill);
   const target = openDataDirectory(to);
   try {
     return await fill(target);
@@ -94,7 +97,7 @@ function checkTarget(from: string, to: string): void {
   const inside = relative(realpathSync(from), resolve(to));
   if (!inside.startsWith("..")) {
     throw new UnusableDataDirectory(
-      `${to} is inside ${from}, which must stay unchanged: choose another directory`,
+      `${to} is inside ${from}, which must stay unchanged: choose another directory, or add --in-place`,
     );
   }
   checkEmpty(to);
@@ -103,7 +106,9 @@ function checkTarget(from: string, to: string): void {
 /** @throws UnusableDataDirectory unless the directory is empty or does not exist. */
 export function checkEmpty(to: string): void {
   if (contentOf(to).length > 0) {
-    throw new UnusableDataDirectory(`${to} is not empty: choose a new directory, or empty this one`);
+    throw new UnusableDataDirectory(
+      `${to} is not empty: choose a new directory, or add --in-place, which keeps its data in a subdirectory`,
+    );
   }
 }
 

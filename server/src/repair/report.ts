@@ -117,10 +117,12 @@ export interface Inspection {
 
 /** The source of a recovery, and the new cluster's only member. */
 export interface RecoveryOptions {
-  /** The surviving member's data directory. It is not modified. */
+  /** The surviving member's data directory. Its files are not modified. */
   readonly from: string;
-  /** The new directory: empty, or not existing yet. */
+  /** The new directory: empty, or not existing yet, unless `inPlace` is set. */
   readonly to: string;
+  /** Whether `to` may hold a member's data, which is then kept in a subdirectory. It may equal `from`. */
+  readonly inPlace?: boolean;
   /** Name of the new cluster's only member. */
   readonly name: string;
   /** host:port at which the members that join later dial it. */
@@ -130,7 +132,7 @@ export interface RecoveryOptions {
 }
 
 /** Where a snapshot is restored, and the new cluster's only member. */
-export interface RestoreOptions extends Pick<RecoveryOptions, "to" | "name" | "peerAddress"> {
+export interface RestoreOptions extends Pick<RecoveryOptions, "to" | "inPlace" | "name" | "peerAddress"> {
   /** The name of the snapshot file, which is saved in the recovery record. */
   readonly from: string;
   /** Revisions to skip after the snapshot's; a billion by default. */
@@ -149,6 +151,8 @@ export interface Recovered {
   readonly keys: number;
   readonly leases: number;
   readonly from: RecoveryRecord;
+  /** The subdirectory that holds the directory's earlier data, if it had any. */
+  readonly retired?: string | undefined;
 }
 
 /** The result of `regain`. */

@@ -8,6 +8,7 @@ import { CorruptData, NotEnoughSpace, UnusableDataDirectory } from "../storage/e
 import { checkFreeSpace } from "../storage/free-space.js";
 import { StateFile } from "../storage/state/state-file.js";
 import { detectingDamage } from "../storage/state/state-verification.js";
+import { InPlace } from "./in-place.js";
 import { foundCluster, RAISED_BY } from "./new-cluster.js";
 import { checkEmpty, checkMember, filling } from "./recovery.js";
 import type { Recovered, RestoreOptions } from "./report.js";
@@ -15,7 +16,7 @@ import type { Recovered, RestoreOptions } from "./report.js";
 /**
  * Makes the data directory of a new cluster of one member from the pieces of a snapshot file, with invariants
  * 3 to 5 of `recover`. The state is written once and loaded once, and SQLite opens it only after its checksum
- * has been verified. A failure leaves the directory empty.
+ * has been verified. A failure leaves the directory as it was.
  * @throws InvalidSnapshot; CorruptData when the state in it is damaged.
  * @throws UnusableDataDirectory when the directory is not empty or has too little space.
  */
@@ -24,8 +25,9 @@ export async function restoreSnapshot(
   pieces: AsyncIterable<Uint8Array>,
 ): Promise<Recovered> {
   checkMember(options);
-  checkEmpty(options.to);
-  return await filling(options.to, (directory) =>
+  using inPlace = options.inPlace === true ? InPlace.open(options.to) : undefined;
+  if (inPlace === undefined) checkEmpty(options.to);
+  return await filling(inPlace ?? options.to, (directory) =>
     foundCluster(options, directory, async (renew) => {
       const { member, history } = await extract(pieces, directory);
       const store = StateFile.open(directory.stateFile);

@@ -1,11 +1,11 @@
 import { knownIdentity } from "../node/bootstrap/identity.js";
-import { replaceAdvice } from "../node/members/member-advice.js";
 import { alignLog } from "../node/state/log-alignment.js";
 import { optionValues } from "../options/option-values.js";
 import { openDataDirectory } from "../storage/data-directory.js";
 import { CorruptData } from "../storage/errors.js";
 import type { Identity } from "../storage/identity/identity-file.js";
 import { KnownPeers } from "../storage/identity/known-peers.js";
+import { replaceAdvice } from "../storage/identity/member-advice.js";
 import type { InspectedLog } from "./log-inspection.js";
 import type { InspectedState } from "./state-inspection.js";
 

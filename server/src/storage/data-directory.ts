@@ -1,8 +1,9 @@
-import { existsSync, rmSync } from "node:fs";
+import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { syncDirectory } from "./durable-file.js";
 import { UnusableDataDirectory } from "./errors.js";
 import { type Identity, IdentityFile } from "./identity/identity-file.js";
+import { replaceAdvice } from "./identity/member-advice.js";
 import { makeDirectory } from "./make-directory.js";
 import { refusalBehind } from "./refusal-kind.js";
 
@@ -31,6 +32,19 @@ export interface DataDirectory {
   readonly outgoingFile: string;
 }
 
+/** The subdirectory with a complete new data directory, while its files replace the old ones. */
+export const REPLACEMENT_FOLDER = "new.ready";
+/** The start of the names of subdirectories that hold a member's earlier data. */
+export const RETIRED_PREFIX = "old";
+
+/** Returns the path of a subdirectory in which a recovery or restore has kept a member's data, if any. */
+export function retiredDataIn(path: string): string | undefined {
+  return readdirSync(path)
+    .filter((name) => name.startsWith(RETIRED_PREFIX))
+    .map((name) => join(path, name))
+    .find((folder) => new IdentityFile(folder).exists);
+}
+
 /**
  * Opens or creates a data directory. The caller must verify its identity, because two nodes that share an
  * identity, votes and log would violate Raft's safety. Operating system errors are rethrown unchanged.
@@ -46,6 +60,11 @@ export function openDataDirectory(path: string): DataDirectory {
     if (refusalBehind(cause) !== undefined) throw cause;
     throw new UnusableDataDirectory(`cannot create the data directory ${path}: ${String(cause)}`, { cause });
   }
+  if (existsSync(join(path, REPLACEMENT_FOLDER))) {
+    throw new UnusableDataDirectory(
+      `a recovery or restore in ${path} was interrupted, and no data is lost: repeat that command`,
+    );
+  }
   const identityFile = new IdentityFile(path);
   const logFolder = join(path, "log");
   const oldLogFile = join(path, "log.db");
@@ -53,13 +72,13 @@ export function openDataDirectory(path: string): DataDirectory {
   const stateFile = join(path, "state.db");
   if (!identityFile.exists && hasLog) {
     throw new UnusableDataDirectory(
-      `${path} holds a log but no identity.json. If a restore or recovery into it was interrupted, empty it and repeat that command. Otherwise files were removed: restore the whole directory, or replace its member (\`quorate member remove\`, \`quorate member add\`, then --join with an empty --data-dir)`,
+      `${path} holds a log but no identity.json. If a restore or recovery into it was interrupted, repeat that command with --in-place. Otherwise files were removed: restore the whole directory, or ${replaceAdvice()}`,
     );
   }
   if (identityFile.exists && existsSync(stateFile) && !hasLog) {
     // Without its log a node has forgotten its votes, and may vote twice in one term.
     throw new UnusableDataDirectory(
-      `${path} holds a state but no log: it is incomplete. Restore the whole directory, or replace its member (\`quorate member remove\`, \`quorate member add\`, then --join with an empty --data-dir)`,
+      `${path} holds a state but no log: it is incomplete. Restore the whole directory, or ${replaceAdvice()}`,
     );
   }
   return {

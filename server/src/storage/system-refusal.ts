@@ -1,6 +1,7 @@
 import { existsSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { removeIfPossible } from "./durable-file.js";
+import { replaceAdvice } from "./identity/member-advice.js";
 import { type Refusal, type RefusalKind, refusalBehind } from "./refusal-kind.js";
 
 /** Size of the probe write used to diagnose a failed write: one SQLite page. */
@@ -148,8 +149,7 @@ function tell(
     case "device":
       return {
         happened: "its disk reports an error",
-        remedy:
-          "check the kernel log (`dmesg`) and repair the disk; if the disk cannot be repaired, replace the member (`quorate member remove`, `quorate member add`, then --join with an empty --data-dir)",
+        remedy: `check the kernel log (\`dmesg\`) and repair the disk; if the disk cannot be repaired, ${replaceAdvice()}`,
       };
   }
 }

@@ -5,7 +5,7 @@ import type { Metadata } from "@grpc/grpc-js";
  *
  * Two clusters with the same token and member names have the same cluster ID and member IDs, and a reused IP
  * address can connect them by accident. Only these random values distinguish them. They are not secrets: TLS
- * protects against attackers.
+ * protects against attackers. A copy of a cluster has even these values, and differs only in its scope.
  */
 export interface ClusterEvidence {
   readonly historyId: string;
@@ -15,6 +15,11 @@ export interface ClusterEvidence {
 
 const HISTORY_KEY = "quorate-peer-history";
 const INCARNATION_KEY = "quorate-to-incarnation";
+
+/** Whether the caller expects this history, whichever member it believes that it is calling. */
+export function isSameHistory(metadata: Metadata, historyId: string): boolean {
+  return metadata.get(HISTORY_KEY)[0] === historyId;
+}
 
 export function addEvidence(metadata: Metadata, { historyId, incarnation }: ClusterEvidence): void {
   if (historyId !== "") metadata.set(HISTORY_KEY, historyId);

@@ -6,10 +6,17 @@ export function withHost(address: string, ip: string): string {
   return `${ip.includes(":") ? `[${ip}]` : ip}${address.slice(address.lastIndexOf(":"))}`;
 }
 
+const codeOf = (error: unknown): unknown => (error instanceof Error && "code" in error ? error.code : error);
+
+/** Whether a lookup failed because DNS responded that the name does not exist. */
+export function isUnknownHost(error: unknown): boolean {
+  return codeOf(error) === "ENOTFOUND";
+}
+
 /** Describes a failed lookup of the address's host. */
 export function lookupProblem(address: string, error: unknown): string {
-  const code = error instanceof Error && "code" in error ? error.code : error;
-  return `the DNS lookup of ${hostOf(address)} failed: ${code === "ENOTFOUND" ? "unknown host" : String(code)}`;
+  const problem = isUnknownHost(error) ? "unknown host" : String(codeOf(error));
+  return `the DNS lookup of ${hostOf(address)} failed: ${problem}`;
 }
 
 /**

@@ -86,9 +86,13 @@ export function rejectMemberCalls(
   );
 }
 
-/** Requests the description of the node at a peer address. Rejects as `callOnce` does. */
-export function discover(address: string, dialling: Dialling): Promise<DiscoverResponse> {
+/**
+ * Requests the description of the node at a peer address or, if given, at the IP address and port `target`.
+ * Rejects as `callOnce` does.
+ */
+export function discover(address: string, dialling: Dialling, target?: string): Promise<DiscoverResponse> {
   return callOnce(address, dialling, {
+    target,
     method: service.discover,
     request: create(DiscoverRequestSchema),
     metadata: new Metadata(),

@@ -22,6 +22,7 @@ const admission: Admission = {
   incarnation: "11",
   historyId: "ours",
   incarnationOf: () => undefined,
+  scope: "",
   mistakenBy: () => undefined,
   otherIncarnationOf: (id, incarnation) => (id === 2 && incarnation !== "aa" ? "aa" : undefined),
   meet: (_, { number }) => (number < 7 ? { number: 7, nonce: "77", before: [] } : undefined),
@@ -229,4 +230,27 @@ it("ignores permanent rejections from older versions, which also send them to no
     if ("code" in refusal) refusal.metadata?.remove("quorate-verified");
     expect(isFinal()).toBe(false);
   }
+});
+
+it("rejects a copy of the cluster that has another scope, but lets a scope be set one node at a time", () => {
+  const rejection = check({ scope: "Übung" }, { scope: "production" });
+  expect(rejection).toEqual({
+    code: status.FAILED_PRECONDITION,
+    details: expect.stringContaining("another installation"),
+  });
+  for (const [scope, own] of [
+    ["Übung", "Übung"],
+    ["", "production"],
+    ["production", ""],
+  ] as const) {
+    expect(check({ scope }, { scope: own })).toMatchObject({ id: 2 });
+  }
+});
+
+it("tells a removed member of its removal, even if the member that it calls has been replaced since", () => {
+  const removed = { from: 4, to: 7, evidence: () => ({ historyId: "ours", incarnation: "77" }) };
+  expect(check(removed, { incarnationOf: () => "aa" })).toMatchObject({ code: status.PERMISSION_DENIED });
+  expect(check(removed, { incarnationOf: () => "aa", historyId: "theirs" })).toMatchObject({
+    code: status.FAILED_PRECONDITION,
+  });
 });

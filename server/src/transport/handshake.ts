@@ -1,10 +1,16 @@
 import type { PeerCertificate } from "node:tls";
 import { Metadata, type ServerUnaryCall, status } from "@grpc/grpc-js";
 import { idText } from "../raft/index.js";
-import { addEvidence, type ClusterEvidence, compareEvidence } from "./cluster-evidence.js";
+import { addEvidence, type ClusterEvidence, compareEvidence, isSameHistory } from "./cluster-evidence.js";
 import { judgeCertificate, type KnownNames } from "./member-certificate.js";
 import { hasStatus, trailerOf } from "./peer-channel.js";
-import { lineageText, parseLineage, type StartLineage, startText } from "./start-lineage.js";
+import {
+  lineageText,
+  parseLineage,
+  type StartLineage,
+  type StartVerdict,
+  startText,
+} from "./start-lineage.js";
 
 /** Version of the peers' protocol; raised when messages change in a way that an older node would misread. */
 export const PEER_PROTOCOL = 1;
@@ -34,6 +40,8 @@ export interface Handshake {
    * it.
    */
   readonly lineage?: StartLineage;
+  /** The caller's --cluster-scope. Some versions do not send it. */
+  readonly scope?: string;
   /** The caller's timing settings. Some versions do not send them. */
   readonly timing?: Timing;
   /** What the caller knows about the called node at the time of a call. */
@@ -77,6 +85,8 @@ export interface Admission extends KnownNames, ClusterEvidence {
   readonly clusterId: number;
   readonly self: number;
   readonly timing: Timing;
+  /** This node's --cluster-scope. */
+  readonly scope: string;
   /** The recorded incarnation (data directory ID) of a current or former member. */
   incarnationOf(id: number): string | undefined;
   /** Called when a member of another cluster mistakes this node for one of its own. */
@@ -88,9 +98,9 @@ export interface Admission extends KnownNames, ClusterEvidence {
   otherIncarnationOf(id: number, incarnation: string): string | undefined;
   /**
    * Records a member's latest process start, durably except for unknown callers beyond a limit. If a
-   * different start supersedes this one, returns that start. Throws if recording fails.
+   * different start takes precedence over this one, returns that start. Throws if recording fails.
    */
-  meet(id: number, lineage: StartLineage): StartLineage | undefined;
+  meet(id: number, lineage: StartLineage): StartVerdict;
   /** Whether a committed entry removed the member from the cluster. */
   isRemoved(id: number): boolean;
   /**
@@ -107,6 +117,7 @@ const UNSETTLED_MAX = 64;
 const UNVERIFIED = "The caller may instead belong to another installation with the same names and token";
 
 const LINEAGE_KEY = "quorate-life";
+const SCOPE_KEY = "quorate-scope";
 const TIMING_KEY = "quorate-timing";
 const VERIFIED_KEY = "quorate-verified";
 const REMOVED_KEY = "quorate-removed";
@@ -212,9 +223,15 @@ export function handshakeMetadata(handshake: Handshake): Metadata {
   if (handshake.readdressed) metadata.set("quorate-readdressed", "1");
   if (handshake.lineage !== undefined) metadata.set(LINEAGE_KEY, lineageText(handshake.lineage));
   if (handshake.evidence !== undefined) addEvidence(metadata, handshake.evidence());
-  const { timing } = handshake;
+  const { timing, scope = "" } = handshake;
+  if (scope !== "") metadata.set(SCOPE_KEY, scopeText(scope));
   if (timing !== undefined) metadata.set(TIMING_KEY, `${timing.heartbeatMs}/${timing.electionTimeoutMs}`);
   return metadata;
+}
+
+/** Metadata must be printable ASCII, but a scope may be any text. */
+function scopeText(scope: string): string {
+  return encodeURIComponent(scope);
 }
 
 /**
@@ -233,7 +250,7 @@ export function checkHandshake(call: IncomingCall, admission: Admission): Caller
     return disownedRefusal(
       admission.clusterId,
       caller,
-      `member ${idText(id)} is known under incarnation ${known}, but the caller has ${incarnation}: it lost its data directory; remove the member and add it again`,
+      `member ${idText(id)} is known under incarnation ${known}, but the caller has ${incarnation}: it lost its data directory`,
     );
   }
   return lineage === undefined ? caller : (recordLineage(admission, caller, lineage) ?? caller);
@@ -248,13 +265,17 @@ export function recordLineage(
   caller: Caller,
   lineage: StartLineage,
 ): Refusal | undefined {
-  let newest: StartLineage | undefined;
+  let newest: StartVerdict;
   try {
     newest = admission.meet(caller.id, lineage);
   } catch (error) {
     // For example, the disk is full. The caller tries again, and this node's other writes will report the
     // problem.
     return { code: status.UNAVAILABLE, details: `this node cannot record the caller: ${String(error)}` };
+  }
+  if (newest === "undecided") {
+    const details = `an earlier process of member ${idText(caller.id)} is still connected: waiting for it to end`;
+    return { code: status.UNAVAILABLE, details };
   }
   return newest === undefined ? undefined : overtaken(admission.clusterId, caller, newest);
 }
@@ -311,14 +332,25 @@ function claimed(metadata: Metadata, admission: Admission, isEmpty: boolean): Ca
       `this node belongs to cluster ${idText(clusterId)}, but the caller belongs to ${idText(callersCluster)}: check --cluster-token and the names in --initial-cluster`,
     );
   }
-  const meant = number("quorate-to");
-  if (meant !== self) {
+  // An empty scope matches any other, so that a scope can be set on a running cluster, one node at a time.
+  const scope = text(SCOPE_KEY);
+  if (scope !== "" && admission.scope !== "" && scope !== scopeText(admission.scope)) {
     return refuse(
-      `this node is member ${idText(self)}, but the caller wanted member ${idText(meant)}: check the addresses and DNS`,
+      `this node has --cluster-scope "${admission.scope}", but the caller has "${scope}": it belongs to another installation`,
     );
   }
   const from = number("quorate-from");
   const incarnation = text("quorate-incarnation");
+  const meant = number("quorate-to");
+  if (meant !== self) {
+    // Every member that a removed node knows may have been replaced since.
+    const wasMember =
+      isSameHistory(metadata, admission.historyId) && admission.incarnationOf(from) === incarnation;
+    if (wasMember && admission.isRemoved(from)) return removal(clusterId, from);
+    return refuse(
+      `this node is member ${idText(self)}, but the caller wanted member ${idText(meant)}: check the addresses and DNS`,
+    );
+  }
   if (!Number.isSafeInteger(from) || from <= 0 || from === self || !/^[0-9a-f]{1,32}$/.test(incarnation)) {
     return refuse(`member ${idText(from)} with incarnation "${incarnation}" does not belong to this cluster`);
   }

@@ -38,6 +38,8 @@ export interface SingleCall<Request, Response> {
   readonly metadata: Metadata;
   /** The timeout per IP address, excluding the DNS lookup. */
   readonly timeoutMs: number;
+  /** The IP address and port to call, instead of those that DNS returns. */
+  readonly target?: string | undefined;
 }
 
 /**
@@ -47,15 +49,10 @@ export interface SingleCall<Request, Response> {
 export async function callOnce<Request, Response>(
   address: string,
   dialling: Dialling,
-  { method, request, metadata, timeoutMs }: SingleCall<Request, Response>,
+  { method, request, metadata, timeoutMs, target: given }: SingleCall<Request, Response>,
 ): Promise<Response> {
-  const ips = await dialling(address)
-    .lookup?.()
-    .catch((cause: unknown) => {
-      throw new Error(lookupProblem(address, cause), { cause });
-    });
   let failure: unknown;
-  for (const target of ips?.map((ip) => withHost(address, ip)) ?? [address]) {
+  for (const target of given === undefined ? await targetsOf(address, dialling) : [given]) {
     const client = dialledClient(address, dialling, target);
     try {
       return await new Promise<Response>((resolve, reject) => {
@@ -79,6 +76,15 @@ export async function callOnce<Request, Response>(
     }
   }
   throw failure;
+}
+
+async function targetsOf(address: string, dialling: Dialling): Promise<string[]> {
+  const ips = await dialling(address)
+    .lookup?.()
+    .catch((cause: unknown) => {
+      throw new Error(lookupProblem(address, cause), { cause });
+    });
+  return ips?.map((ip) => withHost(address, ip)) ?? [address];
 }
 
 /** Whether a call failed with this gRPC status. */

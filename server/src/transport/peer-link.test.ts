@@ -438,7 +438,7 @@ it("with stale DNS, connects to the source IP of the peer's call or to its last 
   const link = await linkByName(async () => ["::1"], { onSeen: (ip) => seen.push(ip) });
   link.calledFrom("127.0.0.1");
   await expect.poll(() => seen, soon).toEqual(["127.0.0.1"]);
-  const restarted = await linkByName(async () => ["::1"], { seenAt: seen[0] });
+  const restarted = await linkByName(async () => ["::1"], { recall: async () => seen[0] });
   await vi.waitUntil(() => restarted.isConnected, soon);
 });
 

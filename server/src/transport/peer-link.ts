@@ -69,8 +69,13 @@ export interface LinkOptions {
    * Milliseconds in which the peer must accept a call before it is dialled again; DIAL_TIMEOUT_MS by default.
    */
   readonly dialTimeoutMs?: number;
-  /** The IP address at which the peer was last seen. It is tried before those from DNS. */
+  /** The IP address at which this process last saw the peer. It is tried before those from DNS. */
   readonly seenAt?: string | undefined;
+  /**
+   * Returns the IP address at which an earlier process saw the peer, if that may be dialled. Called with each
+   * dial until the peer has been seen.
+   */
+  readonly recall?: (address: string) => Promise<string | undefined>;
   /** Called with the IP address at which a peer that is dialled by name has accepted a call. */
   readonly onSeen?: (ip: string) => void;
 }
@@ -98,6 +103,8 @@ export class PeerLink {
   #target: string;
   #seenAt: string | undefined;
   readonly #onSeen: LinkOptions["onSeen"];
+  readonly #recall: LinkOptions["recall"];
+  #isRecalling = false;
   /** Whether the current dial waits for a first DNS result. */
   #isResolving = false;
   #logger: Logger;
@@ -134,8 +141,9 @@ export class PeerLink {
     handshake: Handshake,
     logger: Logger,
     listener: LinkListener,
-    { reached, dialTimeoutMs = DIAL_TIMEOUT_MS, dialling = plainDialling, seenAt, onSeen }: LinkOptions = {},
+    options: LinkOptions = {},
   ) {
+    const { reached, dialTimeoutMs = DIAL_TIMEOUT_MS, dialling = plainDialling, seenAt, onSeen } = options;
     const [address] = addresses;
     this.#addresses = addresses;
     this.#dialled = address;
@@ -144,6 +152,7 @@ export class PeerLink {
     this.#dialling = dialling;
     this.#seenAt = seenAt;
     this.#onSeen = onSeen;
+    this.#recall = options.recall;
     this.#target = address;
     this.#channel = this.#newChannel();
     this.handshake = handshake;
@@ -166,6 +175,16 @@ export class PeerLink {
   /** Where the peer is dialled now. */
   get address(): string {
     return this.#dialled;
+  }
+
+  /** The IP address and port that are dialled now. */
+  get target(): string {
+    return this.#target;
+  }
+
+  /** The IP address from which the peer last called, or at which it last accepted a call. */
+  get seenAt(): string | undefined {
+    return this.#seenAt;
   }
 
   /** Where the peer last accepted a call; undefined if it never did. */
@@ -299,6 +318,7 @@ export class PeerLink {
     if (this.#closed) return;
     const targets = this.#currentTargets;
     void targets.refresh();
+    void this.#tryRemembered();
     const { next } = targets;
     if (next !== undefined) {
       this.#connect(next);
@@ -306,6 +326,14 @@ export class PeerLink {
     }
     this.#isResolving = true;
     this.#dialTimer = setTimeout(() => this.#failed(), this.#dialTimeoutMs);
+  }
+
+  async #tryRemembered(): Promise<void> {
+    if (this.#recall === undefined || this.#seenAt !== undefined || this.#isRecalling) return;
+    this.#isRecalling = true;
+    const ip = await this.#recall(this.#dialled);
+    this.#isRecalling = false;
+    if (ip !== undefined && this.#seenAt === undefined) this.calledFrom(ip);
   }
 
   #resolved(address: string): void {
@@ -344,7 +372,10 @@ export class PeerLink {
         this.#reached = this.#dialled;
         this.#ended = false;
         this.#currentTargets.succeeded();
-        if (this.#currentTargets.prefer(hostOf(target)) !== undefined) this.#onSeen?.(hostOf(target));
+        if (this.#currentTargets.prefer(hostOf(target)) !== undefined) {
+          this.#seenAt = hostOf(target);
+          this.#onSeen?.(this.#seenAt);
+        }
         if (this.#urgent === undefined) this.#openSideStreams(answer.get(FRAMES_KEY).length > 0);
       }
       this.#connected = this.#call === call;

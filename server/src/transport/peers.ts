@@ -1,10 +1,12 @@
 import { isIP } from "node:net";
-import { hostOf, type PeerMessage } from "@quorate/proto";
+import { type DiscoverResponse, hostOf, type PeerMessage } from "@quorate/proto";
 import type { Logger } from "pino";
 import type { ClusterEvidence } from "./cluster-evidence.js";
 import type { Dialling } from "./dialling.js";
+import { discover } from "./enrollment-calls.js";
 import type { Caller, Handshake } from "./handshake.js";
-import { type Addresses, PeerLink } from "./peer-link.js";
+import { type Addresses, type LinkOptions, PeerLink } from "./peer-link.js";
+import { confirmedIp } from "./remembered-ip.js";
 
 /** A peer as this node dials it. */
 export interface PeerAddress {
@@ -31,7 +33,8 @@ export interface PeersOptions {
   readonly evidenceOf: (peer: number) => ClusterEvidence;
   /** Where peers were last reached. It survives a restart, after which DNS may be stale or down. */
   readonly lastSeen: {
-    ipOf(peer: number): string | undefined;
+    /** The latest IP address, and then the one before it. */
+    ipsOf(peer: number): readonly string[];
     noteIp(peer: number, ip: string): void;
   };
   /** Called when messages to the peer may have been lost. */
@@ -41,12 +44,12 @@ export interface PeersOptions {
   /** The connections in both directions ended. Either the peer's process has ended, or they were cut. */
   readonly onDisconnected: (peer: number) => void;
   /** A peer says that this node was removed from the cluster. */
-  readonly onRemoved: (details: string) => void;
+  readonly onRemoved: (peer: number, details: string) => void;
   /**
    * A peer reports that it has recorded a different data directory for this member, or a newer copy of this
    * one.
    */
-  readonly onDisowned: (details: string) => void;
+  readonly onDisowned: (peer: number, details: string) => void;
 }
 
 /**
@@ -181,14 +184,16 @@ export class Peers {
     const isThere = link?.isConnected === true && !wasGuest;
     this.#drop(id);
     const first = isThere && reached !== undefined ? reached : address;
-    this.#dial(id, this.#addressesOf(id, first, ...(reached === undefined ? [] : [reached])), reached);
+    const addresses = this.#addressesOf(id, first, ...(reached === undefined ? [] : [reached]));
+    this.#dial(id, addresses, { reached, seenAt: link?.seenAt });
     if (link !== undefined) this.#options.onLost(id);
   }
 
   #dialGuest(id: number, address: string): void {
+    const seenAt = this.#links.get(id)?.seenAt;
     this.#drop(id);
     this.#guests.add(id);
-    this.#dial(id, [address]);
+    this.#dial(id, [address], { seenAt });
   }
 
   /**
@@ -201,7 +206,7 @@ export class Peers {
     return [first, ...new Set(rest.filter((address) => address !== first))];
   }
 
-  #dial(id: number, addresses: Addresses, reached?: string): void {
+  #dial(id: number, addresses: Addresses, earlier: Pick<LinkOptions, "reached" | "seenAt">): void {
     const { self, logger, dialling, onLost, onBroken, onRemoved, onDisowned } = this.#options;
     const address = this.#ownAddress;
     const readdressed = this.#readdressed;
@@ -215,13 +220,13 @@ export class Peers {
       onLost: () => onLost(id),
       onBroken: () => onBroken(id),
       onEnded: () => this.#ended(id),
-      onRemoved,
-      onDisowned,
+      onRemoved: (details: string) => onRemoved(id, details),
+      onDisowned: (details: string) => onDisowned(id, details),
     };
     const link = new PeerLink(addresses, handshake, logger, listener, {
-      reached,
+      ...earlier,
       dialling,
-      seenAt: lastSeen.ipOf(id),
+      recall: (dialled) => confirmedIp(dialled, lastSeen.ipsOf(id), self.scope ?? "", dialling),
       onSeen: (ip) => lastSeen.noteIp(id, ip),
     });
     this.#links.set(id, link);
@@ -232,6 +237,17 @@ export class Peers {
     this.#links.delete(id);
     this.#guests.delete(id);
     this.#queued.delete(id);
+  }
+
+  /** Whether the peer has a stream open to this node. */
+  isCalling(peer: number): boolean {
+    return this.#callers.has(peer);
+  }
+
+  /** Resolves to the description of the node at the other end of the link to a peer, on a new connection. */
+  async discover(peer: number): Promise<DiscoverResponse | undefined> {
+    const link = this.#links.get(peer);
+    return link && (await discover(link.address, this.#options.dialling, link.target).catch(() => undefined));
   }
 
   link(peer: number): PeerLink | undefined {

@@ -9,12 +9,14 @@
  *   peer;
  * - a peer durably records a member's newest start before it accepts a message from that process;
  * - from then on it accepts only that start and its descendants: starts with a higher number whose earlier
- *   nonces include its nonce.
+ *   nonces include its nonce;
+ * - it accepts a descendant only once the recorded process has ended (`node/bootstrap/start-check.ts`).
  *
  * Within one directory, each start has a higher number than all earlier ones, despite crashes, and keeps
  * their nonces. So a restarted node is always accepted. A rejected start therefore belongs to a copy, however
  * often that was started, or to a superseded process, and must stop permanently. A copy that was made while
- * the node ran, and started after it stopped, cannot be distinguished from the node's own next start.
+ * the node ran, and started after it stopped, looks like the node's own next start. Only the entries that it
+ * lacks reveal it (`raft/rollback.ts`).
  */
 export interface StartLineage {
   /** The data directory's start count, including this start. */
@@ -24,6 +26,12 @@ export interface StartLineage {
   /** The nonces of earlier starts, newest first, limited by NONCES_MAX. */
   readonly before: readonly string[];
 }
+
+/**
+ * The decision on a caller's start: undefined if it is accepted, or else the start that takes precedence.
+ * `undecided`: the recorded process may still be running, and the caller should retry.
+ */
+export type StartVerdict = StartLineage | "undecided" | undefined;
 
 /**
  * Maximum number of start nonces kept per directory: more than a copy is likely to be restarted unnoticed,

@@ -1,14 +1,16 @@
-import type { Identity } from "../../storage/identity/identity-file.js";
-import type { Admission, Timing } from "../../transport/handshake.js";
+import type { Admission } from "../../transport/handshake.js";
 import type { MemberList } from "../members/member-list.js";
+import type { NodeOptions } from "../node-options.js";
+import type { StartCheck } from "./start-check.js";
 
 /**
  * Returns the data that the peer port needs to admit callers. `absence` is the reason why the node is not
  * participating yet, if any. `leader` is the leader's ID, or 0.
  */
 export function admissionOf(
-  { identity, heartbeatMs, electionTimeoutMs }: Timing & { readonly identity: Identity },
+  { identity, heartbeatMs, electionTimeoutMs, clusterScope }: NodeOptions,
   memberList: MemberList,
+  startCheck: StartCheck,
   absence: () => string | undefined,
   leader: () => number,
   mistakenBy: Admission["mistakenBy"],
@@ -18,6 +20,7 @@ export function admissionOf(
     clusterId,
     self: memberId,
     incarnation: identity.incarnation,
+    scope: clusterScope,
     get historyId() {
       return memberList.historyId;
     },
@@ -25,7 +28,7 @@ export function admissionOf(
     incarnationOf: (id) => memberList.incarnationOf(id),
     timing: { heartbeatMs, electionTimeoutMs },
     otherIncarnationOf: (id, incarnation) => memberList.otherIncarnationOf(id, incarnation),
-    meet: (id, lineage) => memberList.meet(id, lineage),
+    meet: (id, lineage) => memberList.meet(id, lineage, (known) => startCheck.judge(id, lineage, known)),
     namesOf: (id) => memberList.certifiedNamesOf(id),
     get knownLeader() {
       return memberList.find(leader())?.id ?? 0;

@@ -33,6 +33,7 @@ class Acquaintance {
       incarnation: "11",
       historyId: "",
       incarnationOf: () => undefined,
+      scope: "",
       mistakenBy: () => undefined,
       otherIncarnationOf: () => undefined,
       namesOf: () => undefined,

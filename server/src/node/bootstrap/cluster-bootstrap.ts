@@ -1,12 +1,12 @@
 import type { Logger } from "pino";
 import { UnusableDataDirectory } from "../../storage/errors.js";
 import type { Identity } from "../../storage/identity/identity-file.js";
+import { addAdvice, memberLabel, replaceAdvice } from "../../storage/identity/member-advice.js";
 import { introduceTo } from "../../transport/acquaint-call.js";
 import type { Dialling } from "../../transport/dialling.js";
 import { type Handshake, reportsRemoval } from "../../transport/handshake.js";
 import { callProblem } from "../../transport/peer-channel.js";
 import type { PeerAddress } from "../../transport/peers.js";
-import { addAdvice, memberLabel, replaceAdvice } from "../members/member-advice.js";
 
 /** Initial and maximum delay, in milliseconds, before retrying an unresponsive member. */
 const RETRY_MIN_MS = 50;
@@ -149,7 +149,7 @@ export class ClusterBootstrap {
     const directory = this.#directory;
     const self = this.#self;
     return new UnusableDataDirectory(
-      `this node's data directory is new, but ${informant} knows a different one for this member: ${memberLabel(self)} has lost its votes and its log, and must not vote again under this id. ${directory} was left empty. Restore the latest data directory of that member, or ${replaceAdvice(self.name)}. If this cluster has never been used, empty the directories of all its members instead`,
+      `this node's data directory is new, but ${informant} knows a different one for this member: ${memberLabel(self)} has lost its votes and its log, and must not vote again under this id. ${directory} was left empty. Restore the latest data directory of that member, or ${replaceAdvice(self.name)}. If \`quorate inspect\` shows that the other members have no keys either, empty all their directories instead`,
     );
   }
 }

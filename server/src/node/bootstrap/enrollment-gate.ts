@@ -69,7 +69,9 @@ export class EnrollmentGate {
     const { memberList } = this.#parts;
     const id = Number(removedId);
     if (id === 0 || (memberList.isRemoved(id) && memberList.incarnationOf(id) === removedIncarnation)) return;
-    throw new Error("the data directory belongs to a removed member of another cluster: empty it");
+    throw new Error(
+      "the data directory belongs to a removed member of another cluster: move its files elsewhere",
+    );
   }
 
   async #verify({ id, name, address }: PeerAddress, incarnation: string): Promise<void> {

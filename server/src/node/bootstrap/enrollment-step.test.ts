@@ -31,3 +31,8 @@ it("an empty node waits while its peer addresses lead to two different clusters"
     waits("different clusters"),
   );
 });
+
+it("a founder that must not form a cluster waits for a member with data, and joins it", () => {
+  expect(nextStep([node("n2"), node("n3")], true, "an obstacle")).toEqual(waits("an obstacle"));
+  expect(nextStep([node("n2"), node("n3", led)], true, "an obstacle")).toMatchObject({ kind: "enroll" });
+});

@@ -14,11 +14,15 @@ export type EnrollmentStep =
 
 /**
  * Chooses the next step from the results of contacting all other nodes. `isFounder` says whether this node
- * may form a new cluster.
+ * is one of those that form a new cluster, and `obstacle` why it must not do so now.
  *
  * Invariant: a new cluster is formed only if every other node has responded that it does not belong to one.
  */
-export function nextStep(contacts: readonly Contact[], isFounder: boolean): EnrollmentStep {
+export function nextStep(
+  contacts: readonly Contact[],
+  isFounder: boolean,
+  obstacle?: string,
+): EnrollmentStep {
   const problems = contacts.flatMap(({ address, found }) =>
     typeof found === "string" ? `${address}: ${found}` : [],
   );
@@ -31,9 +35,16 @@ export function nextStep(contacts: readonly Contact[], isFounder: boolean): Enro
   );
   if (survivors.length === 0) {
     if (!isFounder) return wait("waiting for a running member of the cluster");
+    if (obstacle !== undefined) {
+      return wait(
+        `waiting for a running member of the cluster: this node has no data, and ${obstacle}. If no member has data, see \`quorate runbook restore-backup\``,
+      );
+    }
     return problems.length === 0
       ? { kind: "found" }
-      : wait("waiting for the other nodes: a new cluster needs all its members at its first start");
+      : wait(
+          "waiting for the other nodes: this node has no data, and one of them may hold that of an existing cluster. Start them with the volumes that they have",
+        );
   }
   if (new Set(survivors.flatMap(({ historyId }) => historyId || [])).size > 1) {
     return wait("the other nodes belong to different clusters: check their addresses and DNS");

@@ -6,6 +6,7 @@ import { hostAndPort } from "../../options/addresses.js";
 import type { ServerOptions } from "../../options/server-options.js";
 import { type DataDirectory, emptyDataDirectory } from "../../storage/data-directory.js";
 import type { Identity } from "../../storage/identity/identity-file.js";
+import { memberLabel } from "../../storage/identity/member-advice.js";
 import type { Dialling } from "../../transport/dialling.js";
 import {
   addDiscoveryService,
@@ -15,8 +16,8 @@ import {
   requestEnrollment,
 } from "../../transport/enrollment-calls.js";
 import { callProblem, hasStatus } from "../../transport/peer-channel.js";
-import { memberLabel } from "../members/member-advice.js";
 import { type Contact, nextStep } from "./enrollment-step.js";
+import { foundingObstacle } from "./founding.js";
 import { freshIncarnation } from "./incarnation.js";
 import { type Installation, installationOf, mismatchOf } from "./installation.js";
 
@@ -99,12 +100,12 @@ export class Enrollment {
    * cluster.
    */
   async run(): Promise<Identity | undefined> {
-    const { options, known } = this.#parts;
+    const { options, known, directory } = this.#parts;
     const isFounder = known === undefined && options.initialCluster.some(({ name }) => name === options.name);
     const listenUntilMs = performance.now() + LISTEN_MS;
     for (;;) {
       const hasListened = performance.now() >= listenUntilMs;
-      const step = nextStep(await this.#contactAll(), isFounder);
+      const step = nextStep(await this.#contactAll(), isFounder, foundingObstacle(options, directory));
       if (step.kind === "found" && hasListened) return undefined;
       if (step.kind === "wait") this.#report(step.reason);
       const enrolled = step.kind === "enroll" ? await this.#request(step.address) : undefined;

@@ -5,11 +5,17 @@ import { idText } from "../../raft/index.js";
 import { type DataDirectory, emptyDataDirectory } from "../../storage/data-directory.js";
 import { UnusableDataDirectory } from "../../storage/errors.js";
 import type { Identity } from "../../storage/identity/identity-file.js";
+import {
+  addAdvice,
+  disownedAdvice,
+  memberLabel,
+  replaceAdvice,
+} from "../../storage/identity/member-advice.js";
 import type { Dialling } from "../../transport/dialling.js";
-import { NONCES_MAX } from "../../transport/start-lineage.js";
+import { NONCES_MAX, startText } from "../../transport/start-lineage.js";
 import { clusterIdOf, memberIdOf } from "../members/first-members.js";
-import { addAdvice, disownedAdvice, memberLabel, replaceAdvice } from "../members/member-advice.js";
 import { needsEnrollment } from "./enrollment.js";
+import { foundingObstacle } from "./founding.js";
 import { freshIncarnation, freshNonce } from "./incarnation.js";
 import { joinCluster } from "./joining.js";
 import { checkNoSurvivorSeen } from "./survivor-check.js";
@@ -80,7 +86,7 @@ export function knownIdentity(directory: DataDirectory, options: ServerOptions):
       );
     case "disowned":
       throw new UnusableDataDirectory(
-        `${path} is not the newest directory of ${member}: the cluster has seen another copy of it. ${disownedAdvice(name)}`,
+        `${path} is not the newest directory of ${member}: the cluster has seen another copy of it, or entries that it lacks. ${disownedAdvice(name)}`,
       );
     case "formed":
       checkNoSurvivorSeen(directory, identity);
@@ -135,6 +141,12 @@ export async function establishIdentity(
       "use --initial-cluster for one of the first nodes of a new cluster, or --join for a node that was added to one",
     );
   }
+  const obstacle = foundingObstacle(options, directory);
+  if (obstacle !== undefined) {
+    throw new ConfigurationError(
+      `${directory.path} has no data, and ${obstacle}. If its volume is missing, mount it. If the data is lost, ${replaceAdvice(options.name)}`,
+    );
+  }
   const identity = founderIdentity(options);
   directory.identityFile.write(identity);
   return identity;
@@ -164,6 +176,19 @@ function warnOfIgnoredOptions(
 export function started(read: Identity): Identity {
   const nonces = [freshNonce(), ...read.nonces].slice(0, NONCES_MAX);
   return { ...read, starts: read.starts + 1, nonces };
+}
+
+/**
+ * Returns the latest start that the directory records, or "" if it cannot be read. On a file system that does
+ * not enforce locks, that may be a second process, which peers must not mistake for one on a copy.
+ */
+export function latestStartOf({ identityFile }: DataDirectory): string {
+  try {
+    const { starts: number, nonces } = identityFile.read();
+    return startText({ number, nonce: nonces[0] ?? "" });
+  } catch {
+    return "";
+  }
 }
 
 /**

@@ -3,10 +3,10 @@ import type { Logger } from "pino";
 import { ConfigurationError } from "../../options/configuration-error.js";
 import { type DataDirectory, emptyDataDirectory } from "../../storage/data-directory.js";
 import type { Identity, IdentityFile } from "../../storage/identity/identity-file.js";
+import { memberLabel } from "../../storage/identity/member-advice.js";
 import type { Dialling } from "../../transport/dialling.js";
 import { requestJoin } from "../../transport/join-call.js";
 import { firstMemberJoins, isFirstMember } from "../members/first-members.js";
-import { memberLabel } from "../members/member-advice.js";
 import { freshIncarnation } from "./incarnation.js";
 
 /** Milliseconds between two rounds of requests to all endpoints. */

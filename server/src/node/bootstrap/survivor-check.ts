@@ -3,11 +3,11 @@ import type { DataDirectory } from "../../storage/data-directory.js";
 import { writeDurably } from "../../storage/durable-file.js";
 import { UnusableDataDirectory } from "../../storage/errors.js";
 import type { Identity } from "../../storage/identity/identity-file.js";
+import { memberLabel, replaceAdvice } from "../../storage/identity/member-advice.js";
 import { introduceTo } from "../../transport/acquaint-call.js";
 import type { Dialling } from "../../transport/dialling.js";
 import { discover } from "../../transport/enrollment-calls.js";
 import { type Handshake, reportsRemoval } from "../../transport/handshake.js";
-import { memberLabel, replaceAdvice } from "../members/member-advice.js";
 import type { MemberList } from "../members/member-list.js";
 
 /** The dependencies of the survivor check. */
@@ -25,8 +25,11 @@ export interface SurvivorCheckParts {
 /**
  * Stops this node if the initial members all lost their data and formed a second cluster, while members that
  * were added later still run the original one. Such a survivor is recognized when it calls this node, has the
- * same --cluster-scope, and responds at its own address. That is not proof, so the data are kept, and an
- * operator can delete the file that blocks further starts.
+ * same --cluster-scope, responds at its own address, and has a leader. That is not proof, so the data are
+ * kept, and an operator can delete the file that blocks further starts.
+ *
+ * Invariant: a node without a quorum stops nobody. It may be an old machine that has returned after the
+ * cluster was restored from a backup.
  */
 export function survivorCheck(parts: SurvivorCheckParts): (caller: number, address: string) => Promise<void> {
   const { identity, directory, memberList, onFatal } = parts;
@@ -56,12 +59,15 @@ export function checkNoSurvivorSeen(directory: DataDirectory, identity: Identity
 }
 
 async function isSurvivor(
-  { scope, handshake, dialling }: SurvivorCheckParts,
+  { scope, handshake, dialling, identity }: SurvivorCheckParts,
   caller: number,
   address: string,
 ): Promise<boolean> {
   try {
-    if ((await discover(address, dialling)).scope !== scope) return false;
+    const found = await discover(address, dialling);
+    // A replaced founder has a new ID, but was not added later.
+    const isFounder = identity.founders.some(({ name }) => name === found.name);
+    if (found.scope !== scope || found.leader === "" || isFounder) return false;
     return (await introduceTo(address, dialling, { ...handshake, to: caller })) !== handshake.incarnation;
   } catch (error) {
     return reportsRemoval(error, handshake);
@@ -70,6 +76,6 @@ async function isSurvivor(
 
 function secondClusterError({ survivorFile }: DataDirectory, identity: Identity, address: string): Error {
   return new UnusableDataDirectory(
-    `the node at ${address} knows ${memberLabel(identity)} from an earlier cluster: this node lost its data directory, and formed a second cluster. To return to the first one, ${replaceAdvice(identity.name)}. If that node belongs to another installation, block its connections, delete ${survivorFile}, and start this node again`,
+    `the node at ${address} knows ${memberLabel(identity)} from an earlier cluster: this node lost its data directory, and formed a second cluster. To return to the first one, use its endpoints to ${replaceAdvice(identity.name)}. If that node belongs to another installation, block its connections, delete ${survivorFile}, and start this node again`,
   );
 }

@@ -3,8 +3,8 @@ import { UnknownFormat } from "../../codec/command-format.js";
 import type { DataDirectory } from "../../storage/data-directory.js";
 import { UnusableDataDirectory } from "../../storage/errors.js";
 import type { Identity } from "../../storage/identity/identity-file.js";
+import { disownedAdvice, memberLabel } from "../../storage/identity/member-advice.js";
 import type { Part } from "../part.js";
-import { disownedAdvice, memberLabel } from "./member-advice.js";
 import { MemberRemoved } from "./member-removed.js";
 
 /** Dependencies of {@link Decommission}. */

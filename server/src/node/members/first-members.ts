@@ -1,6 +1,6 @@
 import { createHash, randomBytes } from "node:crypto";
 import type { MemberAddress } from "../../options/addresses.js";
-import { replaceAdvice } from "./member-advice.js";
+import { replaceAdvice } from "../../storage/identity/member-advice.js";
 
 /** Hashes a string deterministically to an integer below 2^52. */
 function numberOf(text: string): number {
@@ -34,6 +34,11 @@ export function isFirstMember(clusterId: number, id: number, name: string): bool
 /** Returns a message that explains why an initial member cannot join, and what to do instead. */
 export function firstMemberJoins(name: string): string {
   return `member "${name}" is one of the first members of the cluster, which may have voted already. If its data directory is lost, ${replaceAdvice(name)}; if it never joined the cluster, start it with --initial-cluster instead`;
+}
+
+/** Returns the corresponding message for a member that was added later, and has joined before. */
+export function joinsAgain(name: string): string {
+  return `member "${name}" has already joined with another data directory. If that directory is lost, ${replaceAdvice(name)}`;
 }
 
 /**

@@ -15,6 +15,7 @@ import {
   isAcceptedStart,
   parseLineage,
   type StartLineage,
+  type StartVerdict,
   startText,
 } from "../../transport/start-lineage.js";
 import type { StateKeeper } from "../state/state-keeper.js";
@@ -207,14 +208,21 @@ export class MemberList {
    * Durably records a member's process start, or returns the newer start that supersedes it. An unknown peer
    * may be a member that this node has not learned of yet, so a stale copy of it must be rejected after a
    * restart too. But any host can connect, so beyond a limit the starts of unknown peers are only cached in
-   * memory.
+   * memory. `checkEnded` decides whether a descendant of the recorded start may replace it.
    */
-  meet(id: number, lineage: StartLineage): StartLineage | undefined {
+  meet(
+    id: number,
+    lineage: StartLineage,
+    checkEnded: (known: StartLineage) => StartVerdict = () => undefined,
+  ): StartVerdict {
     const text = startText(lineage);
     const noted = this.#notes.lineageOf(id);
     if (noted === text) return undefined;
     const known = noted === undefined ? this.#unknownPeers.get(id) : parseLineage(noted);
-    if (known !== undefined && !isAcceptedStart(lineage, known)) return known;
+    if (known !== undefined && startText(known) !== text) {
+      const verdict = isAcceptedStart(lineage, known) ? checkEnded(known) : known;
+      if (verdict !== undefined) return verdict;
+    }
     this.#unknownPeers.delete(id);
     const isKept = noted !== undefined || this.find(id) !== undefined;
     if (isKept || this.#notes.lineageCount < UNKNOWN_PEERS_MAX) {
@@ -249,9 +257,9 @@ export class MemberList {
     return this.#machine().historyId;
   }
 
-  /** Returns the IP address at which a member was last reached, possibly before a restart. */
-  ipOf(id: number): string | undefined {
-    return this.#notes.ipOf(id);
+  /** Returns the last two IP addresses at which a member was reached, possibly before a restart. */
+  ipsOf(id: number): string[] {
+    return this.#notes.ipsOf(id);
   }
 
   noteIp(id: number, ip: string): void {

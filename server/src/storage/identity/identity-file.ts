@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { writeDurably } from "../durable-file.js";
 import { UnusableDataDirectory } from "../errors.js";
 import { refusalBehind } from "../refusal-kind.js";
+import { replaceAdvice } from "./member-advice.js";
 
 /**
  * Version of the layout and content of the data directory. Since 3 the log is a folder of segments; an older
@@ -80,10 +81,9 @@ export class IdentityFile {
       found = JSON.parse(readFileSync(this.#file, "utf8"));
     } catch (cause) {
       if (refusalBehind(cause) !== undefined) throw cause;
-      throw new UnusableDataDirectory(
-        `${this.#file} is damaged (${String(cause)}): replace its member (\`quorate member remove\`, \`quorate member add\`, then --join with an empty --data-dir)`,
-        { cause },
-      );
+      throw new UnusableDataDirectory(`${this.#file} is damaged (${String(cause)}): ${replaceAdvice()}`, {
+        cause,
+      });
     }
     const format = isRecord(found) ? found.format : undefined;
     if (typeof format !== "number" || format < DATA_FORMAT_MIN || format > DATA_FORMAT) {

@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { writeDurably } from "../durable-file.js";
 import { UnusableDataDirectory } from "../errors.js";
 import { refusalBehind } from "../refusal-kind.js";
+import { replaceAdvice } from "./member-advice.js";
 
 const FORMAT = 1;
 
@@ -18,6 +19,7 @@ export class KnownPeers {
   readonly #incarnations = new Map<number, string>();
   readonly #lives = new Map<number, string>();
   readonly #ips = new Map<number, string>();
+  readonly #formerIps = new Map<number, string>();
 
   /**
    * @throws UnusableDataDirectory if the file is unreadable, because ignoring its contents would be unsafe.
@@ -27,14 +29,15 @@ export class KnownPeers {
     if (!existsSync(file)) return;
     try {
       const found = JSON.parse(readFileSync(file, "utf8")) as unknown;
-      const { peers, lives, ips } = notesOf(found);
+      const { peers, lives, ips, formerIps } = notesOf(found);
       for (const [id, ip] of ips) this.#ips.set(id, ip);
+      for (const [id, ip] of formerIps) this.#formerIps.set(id, ip);
       for (const [id, incarnation] of peers) this.#incarnations.set(id, incarnation);
       for (const [id, lineage] of lives) this.#lives.set(id, lineage);
     } catch (cause) {
       if (refusalBehind(cause) !== undefined) throw cause;
       throw new UnusableDataDirectory(
-        `${file} cannot be read: ${String(cause)}. Restore the whole directory, or replace its member (\`quorate member remove\`, \`quorate member add\`, then --join with an empty --data-dir)`,
+        `${file} cannot be read: ${String(cause)}. Restore the whole directory, or ${replaceAdvice()}`,
         { cause },
       );
     }
@@ -74,15 +77,19 @@ export class KnownPeers {
     for (const [each, text] of lives) this.#lives.set(each, text);
   }
 
-  /** Returns the IP address at which a member was last reached. */
-  ipOf(id: number): string | undefined {
-    return this.#ips.get(id);
+  /** Returns the IP address at which a member was last reached, and then the one before it. */
+  ipsOf(id: number): string[] {
+    return [this.#ips.get(id), this.#formerIps.get(id)].filter((ip) => ip !== undefined);
   }
 
   /** Records where a member was reached, and drops the addresses that are no longer needed. Never throws. */
   noteIp(id: number, ip: string, isNeeded: (id: number) => boolean): void {
-    if (this.#ips.get(id) === ip) return;
-    for (const other of this.#ips.keys()) if (!isNeeded(other)) this.#ips.delete(other);
+    const former = this.#ips.get(id);
+    if (former === ip) return;
+    for (const ips of [this.#ips, this.#formerIps]) {
+      for (const other of ips.keys()) if (!isNeeded(other)) ips.delete(other);
+    }
+    if (former !== undefined) this.#formerIps.set(id, former);
     this.#ips.set(id, ip);
     try {
       this.#write(this.#incarnations, this.#lives);
@@ -100,12 +107,13 @@ export class KnownPeers {
       peers,
       ...(lives.size === 0 ? {} : { lives: Object.fromEntries(lives) }),
       ...(this.#ips.size === 0 ? {} : { ips: Object.fromEntries(this.#ips) }),
+      ...(this.#formerIps.size === 0 ? {} : { formerIps: Object.fromEntries(this.#formerIps) }),
     };
     writeDurably(this.#file, `${JSON.stringify(value, undefined, 2)}\n`);
   }
 }
 
-function notesOf(found: unknown): Record<"peers" | "lives" | "ips", [number, string][]> {
+function notesOf(found: unknown): Record<"peers" | "lives" | "ips" | "formerIps", [number, string][]> {
   if (typeof found !== "object" || found === null || !("format" in found) || !("peers" in found)) {
     throw new Error("it is not a list of peers");
   }
@@ -114,6 +122,7 @@ function notesOf(found: unknown): Record<"peers" | "lives" | "ips", [number, str
     peers: textsOf(found.peers),
     lives: "lives" in found ? textsOf(found.lives) : [],
     ips: "ips" in found ? textsOf(found.ips) : [],
+    formerIps: "formerIps" in found ? textsOf(found.formerIps) : [],
   };
 }
 

@@ -159,6 +159,12 @@ export function readStatusRequest(r: WireReader, end: number): StatusRequest {
 
 export function writeStatusResponse(w: WireWriter, m: Written<StatusResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.conflicting !== false) {
+    w.bool(m.conflicting, 200);
+  }
+  if (m.unreadyReason !== "") {
+    w.string(m.unreadyReason, 194);
+  }
   if (m.stalled !== false) {
     w.bool(m.stalled, 184);
   }
@@ -256,6 +262,8 @@ export function readStatusResponse(r: WireReader, end: number): StatusResponse {
     memoryLow: false,
     timeMs: 0n,
     stalled: false,
+    unreadyReason: "",
+    conflicting: false,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -327,6 +335,12 @@ export function readStatusResponse(r: WireReader, end: number): StatusResponse {
         break;
       case 184:
         m.stalled = r.bool();
+        break;
+      case 194:
+        m.unreadyReason = r.string(end);
+        break;
+      case 200:
+        m.conflicting = r.bool();
         break;
       default:
         r.leave();

@@ -31,6 +31,9 @@ export function readDiscoverRequest(r: WireReader, end: number): DiscoverRequest
 
 export function writeDiscoverResponse(w: WireWriter, m: Written<DiscoverResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.start !== "") {
+    w.string(m.start, 74);
+  }
   if (m.leaderAddress !== "") {
     w.string(m.leaderAddress, 66);
   }
@@ -70,6 +73,7 @@ export function readDiscoverResponse(r: WireReader, end: number): DiscoverRespon
     historyId: "",
     leader: "",
     leaderAddress: "",
+    start: "",
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -96,6 +100,9 @@ export function readDiscoverResponse(r: WireReader, end: number): DiscoverRespon
         break;
       case 66:
         m.leaderAddress = r.string(end);
+        break;
+      case 74:
+        m.start = r.string(end);
         break;
       default:
         r.leave();
@@ -833,6 +840,12 @@ export function readEntryTraces(r: WireReader, end: number): EntryTraces {
 
 export function writeAppendEntries(w: WireWriter, m: Written<AppendEntries>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.acknowledgedTerm != 0) {
+    w.uint64(m.acknowledgedTerm, 56);
+  }
+  if (m.acknowledgedIndex != 0) {
+    w.uint64(m.acknowledgedIndex, 48);
+  }
   for (let i = m.entries.length - 1; i >= 0; i--) {
     const end = w.length;
     writeLogEntry(w, m.entries[i]!);
@@ -860,6 +873,8 @@ export function readAppendEntries(r: WireReader, end: number): AppendEntries {
     previousTerm: 0n,
     commitIndex: 0n,
     entries: [],
+    acknowledgedIndex: 0n,
+    acknowledgedTerm: 0n,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -877,6 +892,12 @@ export function readAppendEntries(r: WireReader, end: number): AppendEntries {
         break;
       case 42:
         m.entries.push(readLogEntry(r, r.end(end)));
+        break;
+      case 48:
+        m.acknowledgedIndex = r.uint64();
+        break;
+      case 56:
+        m.acknowledgedTerm = r.uint64();
         break;
       default:
         r.leave();
@@ -941,6 +962,12 @@ export function readAppendEntriesResult(r: WireReader, end: number): AppendEntri
 
 export function writeHeartbeat(w: WireWriter, m: Written<Heartbeat>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.acknowledgedTerm != 0) {
+    w.uint64(m.acknowledgedTerm, 64);
+  }
+  if (m.acknowledgedIndex != 0) {
+    w.uint64(m.acknowledgedIndex, 56);
+  }
   if (m.stalled !== false) {
     w.bool(m.stalled, 48);
   }
@@ -969,6 +996,8 @@ export function readHeartbeat(r: WireReader, end: number): Heartbeat {
     readRound: 0n,
     heldRevision: 0n,
     stalled: false,
+    acknowledgedIndex: 0n,
+    acknowledgedTerm: 0n,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -989,6 +1018,12 @@ export function readHeartbeat(r: WireReader, end: number): Heartbeat {
         break;
       case 48:
         m.stalled = r.bool();
+        break;
+      case 56:
+        m.acknowledgedIndex = r.uint64();
+        break;
+      case 64:
+        m.acknowledgedTerm = r.uint64();
         break;
       default:
         r.leave();

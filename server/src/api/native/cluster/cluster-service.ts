@@ -131,7 +131,7 @@ export function statusOf(
   view: StateView,
   stateHash: string,
 ): StatusResponse {
-  const raft = node.status;
+  const { status: raft, readiness } = node;
   return create(StatusResponseSchema, {
     name: node.name,
     memberId: BigInt(raft.id),
@@ -142,6 +142,8 @@ export function statusOf(
     leaderId: BigInt(raft.leader),
     unheard: raft.unheard,
     stalled: raft.stalled,
+    unreadyReason: readiness.ready ? "" : readiness.reason,
+    conflicting: node.hasConflict,
     revision: BigInt(view.revision),
     compactedRevision: BigInt(view.compactedRevision),
     appliedIndex: BigInt(view.appliedIndex),
