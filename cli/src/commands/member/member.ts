@@ -8,6 +8,7 @@ import { lostTolerance } from "../../output/lost-tolerance.js";
 import { memberJson, memberTable } from "../../output/member-table.js";
 import type { Terminal } from "../../terminal.js";
 import { memberAdd } from "./add.js";
+import { memberCheck } from "./check.js";
 import { memberReplace } from "./replace.js";
 import { memberScale } from "./scale.js";
 
@@ -156,6 +157,7 @@ export const member: CommandGroup = {
   summary: "Manage cluster membership and leadership",
   commands: [
     memberList,
+    memberCheck,
     memberAdd,
     memberPromote,
     memberUpdate,
@@ -166,6 +168,7 @@ export const member: CommandGroup = {
   ],
   examples: [
     ["quorate member list", "List the members"],
+    ["quorate member check n2", "Check whether n2 can be stopped now"],
     ["quorate member add n4 10.0.0.4:7401", "Add a learner, and print how to start its node"],
     ["quorate member promote n4", "Promote the learner to a voter once it has caught up"],
     ["quorate member update n2 --peer-address 10.0.0.9:7401", "Change the peer address of n2"],

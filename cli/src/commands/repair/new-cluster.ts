@@ -9,8 +9,13 @@ export const newClusterOptions = {
   to: {
     type: "string",
     value: "DIR",
-    describe: "The new node's --data-dir, which must be empty or not exist yet",
+    describe: "The new node's --data-dir, which must be empty or not exist yet, except with --in-place",
     completes: "file",
+  },
+  inPlace: {
+    type: "boolean",
+    describe:
+      "Replace a stopped node's data in --to, and keep it in a subdirectory old-TIME. If the command is interrupted, repeat it",
   },
   name: { type: "string", value: "NAME", describe: "The new node's name" },
   peerAddress: {
@@ -31,11 +36,12 @@ export function missingFlags(
 
 /** Formats a summary of the new cluster and the next steps. */
 export function newClusterText(
-  { directory: to, name, keys, leases, revision, history }: Recovered,
+  { directory: to, name, keys, leases, revision, history, retired }: Recovered,
   peerAddress: string,
 ): string {
+  const kept = retired === undefined ? "" : `Its earlier data is in ${retired}.\n`;
   return `created ${to}: a new cluster of ${name}, with ${count(keys, "key")} and ${count(leases, "lease")} at revision ${revision}, in history ${history}
-Start its node with your usual options, but without --initial-cluster and --join:
+${kept}Start its node with your usual options, but without --join, and without --initial-cluster unless you use --auto-replace:
 quorate server --name ${name} --data-dir ${shellWord(to)} --peer-listen ${peerAddress} …
 Add the other members one at a time, each with an empty --data-dir:
 quorate member add NAME HOST:PORT

@@ -12,7 +12,7 @@ export const recover = defineCommand({
   name: "recover",
   summary: "Create a one-member cluster from a surviving member's data, after the quorum is permanently lost",
   details:
-    "Use this when too few members are left to ever elect a leader again; `quorate runbook quorum-lost` has every step. The new cluster contains every entry of the survivor's log, acknowledged or not. Entries that only the lost members had are lost, so choose the survivor whose last entry has the highest term and then the highest index, as `quorate inspect` shows. Its directory is not changed. Never start an old member again. Needs @quorate/server.",
+    "Use this when too few members are left to ever elect a leader again; `quorate runbook quorum-lost` has every step. The new cluster contains every entry of the survivor's log, acknowledged or not. Entries that only the lost members had are lost, so choose the survivor whose last entry has the highest term and then the highest index, as `quorate inspect` shows. Its files are not changed. Never start an old member again. Needs @quorate/server.",
   local: "prints",
   options: {
     from: {
@@ -34,13 +34,15 @@ export const recover = defineCommand({
       "Show what may be lost, and ask for confirmation",
     ],
   ],
-  async run({ from, to, name, peerAddress, force, yes }, { terminal, output }) {
+  async run({ from, to, inPlace, name, peerAddress, force, yes }, { terminal, output }) {
     if (from === undefined || to === undefined || name === undefined || peerAddress === undefined) {
       throw missingFlags("recover", { from, to, name, "peer-address": peerAddress });
     }
     const repair = await loadRepair();
     const made = await translateErrors(() =>
-      repair.recover({ from, to, name, peerAddress, force }, (survivor) => consent(survivor, yes, terminal)),
+      repair.recover({ from, to, inPlace, name, peerAddress, force }, (survivor) =>
+        consent(survivor, yes, terminal),
+      ),
     );
     if (made === undefined) throw new CommandFailure(exitCode.failed, "nothing was created");
     output.document(made, () => newClusterText(made, peerAddress));
@@ -70,5 +72,5 @@ function warningOf({ directory, identity, last, members, problems }: Inspection)
 Any later write acknowledged by ${others.join(" and ") || "others"} will be LOST. Before you continue:
 - Run \`quorate inspect\` on every survivor. Choose the one with the highest term, and among those the highest index.
 - If a majority of the members can still be started, start them instead.
-- Never start ${others.join(" or ") || "an old member"} on an old directory again: delete the old directories once the new cluster works.`;
+- Never start ${others.join(" or ") || "an old member"} on an old directory again: keep the old directories until you have found your keys in the new cluster.`;
 }

@@ -29,11 +29,12 @@ export const snapshotRestore = defineCommand({
       "Create the first node's directory",
     ],
   ],
-  async run({ file, to, name, peerAddress, raiseBy }, { terminal, output }) {
+  async run({ file, to, inPlace, name, peerAddress, raiseBy }, { terminal, output }) {
     if (to === undefined || name === undefined || peerAddress === undefined) {
       throw missingFlags("snapshot restore", { to, name, "peer-address": peerAddress });
     }
-    const options = { from: file, to, name, peerAddress, raisedBy: wholeNumber("raise-by", raiseBy, 1) };
+    const raisedBy = wholeNumber("raise-by", raiseBy, 1);
+    const options = { from: file, to, inPlace, name, peerAddress, raisedBy };
     const repair = await loadRepair();
     const made = await checking(file, () =>
       translateErrors(() => repair.restoreSnapshot(options, piecesOf(file, terminal))),
