@@ -20,6 +20,8 @@ x-node: &node
 x-environment: &environment
   QUORATE_INITIAL_CLUSTER: q1=q1:7401,q2=q2:7401,q3=q3:7401
   QUORATE_CLUSTER_TOKEN: quorate-compose
+  # Once the cluster has formed, put QUORATE_INITIAL_CLUSTER_STATE=existing in .env: empty volumes then wait instead of forming a new cluster.
+  QUORATE_INITIAL_CLUSTER_STATE: ${QUORATE_INITIAL_CLUSTER_STATE:-new}
   # A node that has lost its volume rejoins by itself.
   QUORATE_AUTO_REPLACE: "on"
   # For `docker compose exec q1 quorate status`.

@@ -1,5 +1,6 @@
 # Creates a cluster with the single member quorate-0 from that node's volume, after a permanent loss of quorum: see
-# docs/kubernetes.md. The node must be stopped. Its previous data is kept in `old` on the same volume.
+# docs/kubernetes.md. The node must be stopped. Its previous data is kept in `old-TIME` on the same volume. If the pod fails or is
+# killed, delete it and apply this file again.
 apiVersion: v1
 kind: Pod
 metadata:
@@ -13,20 +14,13 @@ spec:
     runAsUser: 1000
     runAsGroup: 1000
     fsGroup: 1000
+    fsGroupChangePolicy: OnRootMismatch
     seccompProfile: { type: RuntimeDefault }
   containers:
     - name: recover
       # As in the StatefulSet.
       image: quorate:0.2.0
-      command: [sh, -ec]
-      args:
-        - |
-          cd /data
-          mkdir old
-          find . -mindepth 1 -maxdepth 1 ! -name old ! -name lost+found -exec mv {} old/ ';'
-          quorate recover --from old --to new --name "$MEMBER" --peer-address "$MEMBER.quorate-peers:7401" --yes
-          mv new/* .
-          rmdir new
+      args: [recover, --from, /data, --to, /data, --in-place, --name, $(MEMBER), --peer-address, "$(MEMBER).quorate-peers:7401", --yes]
       env:
         - { name: MEMBER, value: quorate-0 }
       securityContext:

@@ -12,9 +12,17 @@ type Configured = ConfigMap & KubernetesObject;
 
 const fileOf = (name: string): string => readFileSync(deployed(`helm/quorate/${name}`), "utf8");
 
-/** The objects by kind and name, without the chart's additions: release labels and image pull policy. */
+/** Makes `helm template` render the hooks, as Helm does when it is connected to a cluster. */
+const connected = ["--api-versions", "apps/v1/StatefulSet"];
+
+/**
+ * The objects by kind and name, without the chart's additions: release labels, image pull policy, and the
+ * job that reconciles the members.
+ */
 function essence(objects: readonly KubernetesObject[]): Record<string, unknown> {
-  const plain = JSON.stringify(objects, (key, value) => {
+  const common = objects.filter(({ metadata }) => !/-reconcile|-state/.test(metadata.name));
+  const plain = JSON.stringify(common, (key, value) => {
+    if (key === "env") return value.filter(({ name }: { name: string }) => !name.endsWith("CLUSTER_STATE"));
     const ofCharts = ["imagePullPolicy", "labels", "app.kubernetes.io/instance", "checksum/configuration"];
     if (value?.["quorate/members"] !== undefined) return undefined;
     return ofCharts.includes(key) ? undefined : value;
@@ -62,7 +70,7 @@ describe("the chart", () => {
       ],
       pod: { tolerations: [{ operator: "Exists" }], imagePullSecrets: [{ name: "registry" }] },
     };
-    const objects = renderChart(chosen, skip);
+    const objects = renderChart(chosen, skip, connected);
     expect(objects.map(({ kind }) => kind)).toContain("PodMonitor");
     for (const object of objects) validate(object);
     expect(JSON.stringify(objects)).toContain('"QUORATE_HISTORY_KEPT_MS":"3600000"');
@@ -118,6 +126,19 @@ describe("the chart", () => {
     expect(templateOf({ replicas: 5 })).toEqual(templateOf({}));
     expect(() => templateOf({ replicas: 1 })).toThrow("not a quorum");
     expect(() => templateOf({ founders: 5, replicas: 3 })).toThrow("needs all its founders");
+  });
+
+  it("renders no hooks for `kubectl apply`, and a job that runs again for each size", ({ skip }) => {
+    const [three = [], five = []] = [3, 5].map((replicas) => renderChart({ replicas }, skip));
+    expect(JSON.stringify(three)).not.toContain("helm.sh/hook");
+    expect(found(three, "Job")).toMatchObject({ spec: { ttlSecondsAfterFinished: 0 } });
+    expect(found(three, "Job").metadata.name).not.toBe(found(five, "Job").metadata.name);
+  });
+
+  it("needs no access to the Kubernetes API without foundOnce", ({ skip }) => {
+    const access = /"Role"|"automountServiceAccountToken":true|INITIAL_CLUSTER_STATE/;
+    expect(JSON.stringify(renderChart({}, skip, connected))).toMatch(access);
+    expect(JSON.stringify(renderChart({ foundOnce: false }, skip, connected))).not.toMatch(access);
   });
 
   it("the chart's probes use HTTPS when the HTTP port has TLS", ({ skip }) => {

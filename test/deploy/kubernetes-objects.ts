@@ -3,9 +3,12 @@ import { StatefulSet } from "kubernetes-models/apps/v1/StatefulSet";
 import { Job } from "kubernetes-models/batch/v1/Job";
 import { NetworkPolicy } from "kubernetes-models/networking.k8s.io/v1/NetworkPolicy";
 import { PodDisruptionBudget } from "kubernetes-models/policy/v1/PodDisruptionBudget";
+import { Role } from "kubernetes-models/rbac.authorization.k8s.io/v1/Role";
+import { RoleBinding } from "kubernetes-models/rbac.authorization.k8s.io/v1/RoleBinding";
 import { ConfigMap } from "kubernetes-models/v1/ConfigMap";
 import { Pod } from "kubernetes-models/v1/Pod";
 import { Service } from "kubernetes-models/v1/Service";
+import { ServiceAccount } from "kubernetes-models/v1/ServiceAccount";
 
 /** A Kubernetes object. */
 export interface KubernetesObject {
@@ -21,7 +24,19 @@ export function found<Kind extends KubernetesObject>(objects: KubernetesObject[]
   return object as Kind;
 }
 
-const kinds = [ConfigMap, Job, NetworkPolicy, Pod, PodDisruptionBudget, PodMonitor, Service, StatefulSet];
+const kinds = [
+  ConfigMap,
+  Job,
+  NetworkPolicy,
+  Pod,
+  PodDisruptionBudget,
+  PodMonitor,
+  Role,
+  RoleBinding,
+  Service,
+  ServiceAccount,
+  StatefulSet,
+];
 
 /**
  * Validates an object against the schema of Kubernetes, or of the operator that defines its kind.

@@ -86,7 +86,7 @@ it("the monitor is valid for the Prometheus operator", () => {
 it("recovery creates a one-node cluster from a volume, and keeps the original data", async () => {
   const pod = parse(readFileSync(deployed("kubernetes/recover.yaml"), "utf8")) as Pod & KubernetesObject;
   validate(pod);
-  const [{ args: [script = ""] = [], env = [] } = {}] = pod.spec?.containers ?? [];
+  const [{ args = [], env: [member] = [] } = {}] = pod.spec?.containers ?? [];
   await using cluster = await LocalCluster.start();
   await using client = await cluster.connect({ session: false });
   await client.put("/kept", "value");
@@ -97,19 +97,26 @@ it("recovery creates a one-node cluster from a volume, and keeps the original da
   // The image sets the temporary directory, since the container's root is read-only.
   const [, temporary = "/missing"] =
     /\bTMPDIR=(\S+)/.exec(readFileSync(deployed("../Dockerfile"), "utf8")) ?? [];
-  const { status, stderr } = spawnSync("sh", ["-ec", script.replaceAll("/data", dataDir)], {
+  const expanded = args.map((arg) =>
+    arg.replace("/data", dataDir).replace(`$(${member?.name})`, member?.value ?? ""),
+  );
+  const { status, stderr } = spawnSync(join(cluster.dir, "quorate"), expanded, {
     env: {
       ...process.env,
       TMPDIR: temporary.replace("/data", dataDir),
-      ...Object.fromEntries(env.map(({ name, value }) => [name, value])),
-      PATH: `${cluster.dir}:${process.env.PATH}`,
     },
     encoding: "utf8",
   });
   expect([status, stderr]).toEqual([0, expect.any(String)]);
-  expect(readdirSync(dataDir)).toEqual(expect.arrayContaining(["identity.json", "log", "lost+found", "old"]));
+  expect(readdirSync(dataDir)).toEqual(
+    expect.arrayContaining(["identity.json", "log", "lost+found", expect.stringMatching(/^old-/)]),
+  );
   const { code, stdout } = await cli(["inspect", dataDir]);
   expect([code, stdout]).toEqual([0, expect.stringContaining("quorate-0")]);
+});
+
+it("the pod for a restore is valid", () => {
+  validate(parse(readFileSync(deployed("kubernetes/restore.yaml"), "utf8")));
 });
 
 it("the manifest validator rejects invalid and unknown fields", () => {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { IPod } from "kubernetes-models/v1/Pod";
 import { type Installation, retry } from "./installation.js";
+import type { Manual } from "./manual.js";
 
 /** Maximum time for a single restarted pod to become ready. Well below the DNS cache TTL of 30 s. */
 const READY_SECONDS_MAX = 10;
@@ -108,4 +109,34 @@ export async function scale(installation: Installation, chart: string, replicas:
   installation.helm("upgrade", "quorate", chart, "--reuse-values", "--set", `replicas=${replicas}`, "--wait");
   await awaitVoters(installation, replicas);
   assert.deepEqual(founders(), before, "scaling restarted the other nodes");
+}
+
+export async function replaceEveryVolume(installation: Installation, manual: Manual): Promise<void> {
+  const before = await awaitVoters(installation, 3);
+  manual.follow("Replacing every volume", installation);
+  const after = await awaitVoters(installation, 3);
+  assert.deepEqual(
+    after.filter((id) => before.includes(id)),
+    [],
+  );
+}
+
+/** Upgrades while quorate-0 has no data. Kubernetes alone would stop quorate-2 at once. */
+export async function upgradeDuringReplacement(installation: Installation, chart: string): Promise<void> {
+  installation.kubectl("delete", "persistentvolumeclaim", "data-quorate-0", "--wait=false");
+  installation.kubectl("delete", "pod", "quorate-0");
+  const before = installation.pods().filter(({ metadata }) => metadata?.name !== "quorate-0");
+  installation.helm("upgrade", "quorate", chart, "--reuse-values", "--set-string", "podAnnotations.new=1");
+  assert.match(installation.kubectl("logs", "quorate-0"), /joined the cluster as/);
+  await retry(() => installation.kubectl("rollout", "status", "statefulset", "quorate"));
+  await awaitVoters(installation, 3, before);
+}
+
+/** An upgrade from five nodes removes two members, fails to change the pods, and is taken back. */
+export async function failToShrink(installation: Installation, chart: string): Promise<void> {
+  const upgrade = (values: string) =>
+    installation.helm("upgrade", "quorate", chart, "--reuse-values", "--set", values);
+  assert.throws(() => upgrade("replicas=3,storage.size=11Gi"), /updates to statefulset spec/);
+  upgrade("replicas=5,storage.size=10Gi");
+  await awaitVoters(installation, 5);
 }

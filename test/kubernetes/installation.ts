@@ -4,6 +4,8 @@ import type { IPod } from "kubernetes-models/v1/Pod";
 
 /** The timeout of a step, in seconds. */
 const STEP_SECONDS_MAX = 300;
+/** The timeout of a script, which may consist of several steps. */
+const SCRIPT_SECONDS_MAX = 900;
 const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
 
 /** Runs a program, and returns its output. @throws Error with its error output. */
@@ -45,6 +47,14 @@ export class Installation implements Disposable {
 
   helm(...args: string[]): string {
     return run("helm", [...this.#target, ...args, "--timeout", `${STEP_SECONDS_MAX}s`]);
+  }
+
+  /** Runs a bash script in `directory`, in which `kubectl` and `helm` act on this installation. */
+  shell(script: string, directory: string): string {
+    const tools = ["kubectl", "helm"].map((tool) => `${tool}() { command ${tool} "\${target[@]}" "$@"; }`);
+    const prelude = ['set -o pipefail; cd "$1"; shift; target=("$@")', ...tools].join("\n");
+    const limit = String(SCRIPT_SECONDS_MAX);
+    return run("timeout", [limit, "bash", "-c", `${prelude}\n${script}`, "bash", directory, ...this.#target]);
   }
 
   /** Creates or updates an object of the core API. */

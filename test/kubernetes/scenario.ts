@@ -3,8 +3,20 @@ import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { root } from "../simulator/build/bundle.js";
 import type { Certificates } from "./certificates.js";
-import { awaitVoters, deleteAllPods, deleteVolume, restartInTurn, restartOne, scale } from "./events.js";
+import { checkCopy, copyVolumes, recoverTwice, restoreBackup, restoreSnapshot } from "./disasters.js";
+import {
+  awaitVoters,
+  deleteAllPods,
+  deleteVolume,
+  failToShrink,
+  replaceEveryVolume,
+  restartInTurn,
+  restartOne,
+  scale,
+  upgradeDuringReplacement,
+} from "./events.js";
 import { Installation } from "./installation.js";
+import { Manual } from "./manual.js";
 import { Workload } from "./workload.js";
 
 /** The configuration of a test run. */
@@ -31,12 +43,27 @@ export async function runScenario({
   const suffix = randomBytes(3).toString("hex");
   using upgraded = new Installation(kubeconfig, `quorate-upgraded-${suffix}`);
   using fresh = new Installation(kubeconfig, `quorate-new-${suffix}`);
+  using manual = new Manual(image);
   const workloads = new Map<Installation, Workload>();
 
   const values = (name: string, secure: string): string[] => [
-    ...["--wait", "--set", `machinesApart=false,cpu=50m${isSecure ? `,${secure}` : ""}`],
+    ...["--set", `machinesApart=false,cpu=50m${isSecure ? `,${secure}` : ""}`],
     ...["--set-string", name.replace(/^(.*):(.*)$/, "image.repository=$1,image.tag=$2")],
   ];
+  const newValues = values(
+    image,
+    "tls.clientSecret=client-tls,tls.peerSecret=peer-tls,auth.existingSecret=root",
+  );
+  const rootToken = `${randomBytes(32).toString("hex")}\n`;
+  const install = (installation: Installation): void => {
+    certificates?.issue(installation, 100);
+    installation.apply("Secret", "root", { stringData: { token: rootToken } });
+    installation.helm("install", "quorate", chart, "--wait", ...newValues);
+  };
+  const stopClient = (installation: Installation): void => {
+    workloads.get(installation)?.stop();
+    workloads.delete(installation);
+  };
   const startClient = async (installation: Installation): Promise<void> => {
     const workload = new Workload(installation);
     workloads.set(installation, workload);
@@ -64,7 +91,13 @@ export async function runScenario({
 
   await step("upgrade from the previous release", async () => {
     certificates?.issue(upgraded, 100);
-    upgraded.helm("install", "quorate", previousChart, ...values(previousImage, "tlsSecret=all-tls"));
+    upgraded.helm(
+      "install",
+      "quorate",
+      previousChart,
+      "--wait",
+      ...values(previousImage, "tlsSecret=all-tls"),
+    );
     const ids = await awaitVoters(upgraded, 3);
     if (isSecure) {
       const { token } = JSON.parse(upgraded.quorate("auth", "enable", "--output", "json"));
@@ -77,19 +110,13 @@ export async function runScenario({
       "quorate",
       chart,
       "--reuse-values",
+      "--wait",
       ...values(image, "auth.existingSecret=root"),
     );
     assert.deepEqual(await awaitVoters(upgraded, 3, before), ids);
   });
   await step("install beside it, and helm test", async () => {
-    certificates?.issue(fresh, 100);
-    fresh.apply("Secret", "root", { stringData: { token: `${randomBytes(32).toString("hex")}\n` } });
-    fresh.helm(
-      "install",
-      "quorate",
-      chart,
-      ...values(image, "tls.clientSecret=client-tls,tls.peerSecret=peer-tls,auth.existingSecret=root"),
-    );
+    install(fresh);
     fresh.helm("test", "quorate");
     assert.equal(JSON.parse(fresh.quorate("auth", "whoami", "--output", "json")).enabled, isSecure);
     await startClient(fresh);
@@ -109,6 +136,38 @@ export async function runScenario({
     });
   }
   await step("rolling restart", () => restartInTurn(fresh));
+  await step("a copy of the volumes in another namespace", async () => {
+    using copy = new Installation(kubeconfig, `quorate-copy-${suffix}`);
+    stopClient(fresh);
+    copyVolumes(fresh, copy, image, manual);
+    await startClient(fresh);
+    install(copy);
+    await checkCopy(fresh, copy);
+  });
+  await step("all volumes replaced in turn", () => replaceEveryVolume(fresh, manual));
+  await step("an upgrade during a replacement", () => upgradeDuringReplacement(fresh, chart));
   for (const replicas of [5, 3, 5]) await step(`replicas=${replicas}`, () => scale(fresh, chart, replicas));
   await step("the volume of an added node deleted", () => deleteVolume(fresh, 4));
+  await step("a failed upgrade to three nodes, and back to five", () => failToShrink(fresh, chart));
+  const reinstall = async (): Promise<void> => {
+    const before = fresh.pods();
+    fresh.helm("uninstall", "quorate", "--wait");
+    install(fresh);
+    await awaitVoters(fresh, 3, before);
+    fresh.helm("test", "quorate");
+  };
+  await step("three nodes installed on the volumes of five", reinstall, { hadMajority: false });
+
+  stopClient(fresh);
+  await step("a recovery that is killed and run again", () => recoverTwice(fresh, manual));
+  await step("all volumes lost, and a snapshot restored", () => restoreSnapshot(fresh, manual));
+  await step("a new start, and a backup restored", () => restoreBackup(fresh, manual, () => install(fresh)));
+  await step("helm template and kubectl apply, with 5, 3 and 5 nodes", async () => {
+    fresh.helm("uninstall", "quorate", "--wait");
+    for (const replicas of [5, 3, 5]) {
+      const template = `helm template quorate '${chart}' ${newValues.join(" ")} --set replicas=${replicas}`;
+      fresh.shell(`${template} | kubectl apply --filename -`, manual.directory);
+      await awaitVoters(fresh, replicas);
+    }
+  });
 }

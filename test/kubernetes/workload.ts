@@ -50,6 +50,10 @@ export class Workload {
     this.#token = (await retry(() => this.#status())).token;
   }
 
+  stop(): void {
+    this.#installation.kubectl("delete", "pod", "client");
+  }
+
   /**
    * Checks that the client still writes, that no acknowledged write is lost, and that it has kept its lock.
    */

@@ -14,6 +14,11 @@ replicas: 0
 
 clusterToken: quorate
 
+# Whether nodes with empty volumes wait once the cluster has formed, instead of forming a new, empty one. A job records this in a ConfigMap,
+# for which the chart creates a Role. Without permission to create roles, set this to false, and after the first start add
+# QUORATE_INITIAL_CLUSTER_STATE: existing to `options`.
+foundOnce: true
+
 # Additional server options, as environment variables: QUORATE_HISTORY_KEPT_MS: "3600000". Quote the values, because Helm reformats large
 # numbers. OpenTelemetry's variables enable tracing.
 # The console is off, because its port is open to probes and Prometheus. After `quorate auth enable`, set QUORATE_CONSOLE: "on" here.

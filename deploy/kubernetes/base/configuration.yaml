@@ -10,6 +10,8 @@ data:
   # List the nodes that you add here, in the same form.
   QUORATE_ADDED_MEMBERS: ""
   QUORATE_CLUSTER_TOKEN: quorate
+  # Set this once the cluster has formed, so that empty volumes wait instead of forming a new, empty cluster.
+  # QUORATE_INITIAL_CLUSTER_STATE: existing
   # A node that has lost its volume rejoins by itself.
   QUORATE_AUTO_REPLACE: "on"
   # The HTTP port is open to probes and Prometheus, so it must not serve keys. Set "on" or "read-only" after `quorate auth enable`.

@@ -5,7 +5,8 @@ metadata:
 spec:
   serviceName: quorate-peers
   replicas: 3
-  # Pods start in parallel, because a new cluster needs all its members. Updates still replace one ready pod at a time.
+  # Pods start in parallel, because a new cluster needs all its members. An update restarts one pod at a time, but starts even
+  # while a pod with a lower ordinal is not ready, so `quorate member check` must pass first.
   podManagementPolicy: Parallel
   # A volume holds a member's votes and acknowledged entries, so it is never deleted automatically.
   persistentVolumeClaimRetentionPolicy: { whenDeleted: Retain, whenScaled: Retain }

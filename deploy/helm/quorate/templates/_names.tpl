@@ -35,3 +35,13 @@ app.kubernetes.io/instance: {{ include "quorate.fullname" . }}
 {{- end }}
 {{- join "," $all }}
 {{- end }}
+
+{{- /* Not empty unless the chart is rendered without a cluster, as by `helm template`, whose hooks would become ordinary objects. */}}
+{{- define "quorate.runsHooks" -}}
+{{- if .Capabilities.APIVersions.Has "apps/v1/StatefulSet" }}true{{ end }}
+{{- end }}
+
+{{- /* Not empty unless `foundOnce` is false. The value is absent after `helm upgrade --reuse-values` from version 0.2. */}}
+{{- define "quorate.foundsOnce" -}}
+{{- if ne (toString .Values.foundOnce) "false" }}true{{ end }}
+{{- end }}

@@ -16,7 +16,8 @@ spec:
   replicas: {{ include "quorate.replicas" . }}
   selector:
     matchLabels: {{- include "quorate.labels" . | nindent 6 }}
-  # Pods start in parallel, because a new cluster needs all its members. Updates still replace one ready pod at a time.
+  # Pods start in parallel, because a new cluster needs all its members. An update restarts one pod at a time, but starts even
+  # while a pod with a lower ordinal is not ready, so `quorate member check` must pass first.
   podManagementPolicy: Parallel
   # A volume holds a member's votes and acknowledged entries, so it is never deleted automatically.
   persistentVolumeClaimRetentionPolicy: { whenDeleted: Retain, whenScaled: Retain }
@@ -67,6 +68,10 @@ spec:
             - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
             - { name: QUORATE_CLUSTER_SCOPE, value: $(NAMESPACE) }
             - { name: QUORATE_CLIENT_ADVERTISE, value: $(QUORATE_NAME).{{ $name }}-peers.$(NAMESPACE).svc:7400 }
+            {{- if include "quorate.foundsOnce" . }}
+            - name: QUORATE_INITIAL_CLUSTER_STATE
+              valueFrom: { configMapKeyRef: { name: {{ $name }}-state, key: initialClusterState, optional: true } }
+            {{- end }}
             {{- if .Values.etcd }}
             - { name: QUORATE_ETCD_LISTEN, value: "0.0.0.0:7403" }
             - { name: QUORATE_ETCD_ADVERTISE, value: $(QUORATE_NAME).{{ $name }}-peers.$(NAMESPACE).svc:7403 }

@@ -1,7 +1,6 @@
+{{- if include "quorate.runsHooks" . }}
 {{- $name := include "quorate.fullname" . }}
 {{- $replicas := include "quorate.replicas" . }}
-{{- $pod := include "quorate.commandPod" (dict "root" . "args" (list "member" "scale" $name $replicas)) }}
-{{- /* An upgrade that keeps the size runs no hook, so it also works while the cluster is down. */}}
 {{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
 {{- $size := dig "metadata" "annotations" "quorate/members" (dig "spec" "replicas" $replicas $installed) $installed | int }}
 {{- $isResized := and (gt $size 0) (ne $size (int $replicas)) -}}
@@ -19,17 +18,5 @@ spec:
   # Below Helm's default timeout: the job must not remove members after Helm has given up.
   activeDeadlineSeconds: 240
   template:
-    spec: {{- $pod | nindent 6 }}
-{{- if and .Release.IsInstall (gt (int $replicas) (int .Values.founders)) }}
----
-# Adds the nodes that are not founders. It is not a hook, because `helm install --wait` would first wait for those nodes.
-apiVersion: batch/v1
-kind: Job
-metadata:
-  name: {{ $name }}-add-{{ sha256sum $pod | trunc 5 }}
-  labels: {{- include "quorate.labels" . | nindent 4 }}
-spec:
-  backoffLimit: 20
-  template:
-    spec: {{- $pod | nindent 6 }}
+    spec: {{- include "quorate.commandPod" (dict "root" . "args" (list "member" "scale" $name $replicas)) | nindent 6 }}
 {{- end }}

@@ -1,3 +1,4 @@
+{{- if include "quorate.runsHooks" . -}}
 # `helm test`: acquiring a lock needs a quorum, a session and a write, and leaves no key behind.
 apiVersion: v1
 kind: Pod
@@ -7,3 +8,4 @@ metadata:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
 spec: {{- include "quorate.commandPod" (dict "root" . "args" (list "lock" "/helm-test" "--" "echo" "acquired a lock")) | nindent 2 }}
+{{- end }}

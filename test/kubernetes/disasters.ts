@@ -1,0 +1,100 @@
+import assert from "node:assert/strict";
+import { awaitVoters } from "./events.js";
+import { type Installation, retry } from "./installation.js";
+import type { Manual } from "./manual.js";
+
+const ORDINALS = [0, 1, 2];
+
+/**
+ * Copies the volumes of a running installation into another namespace, where the chart is not installed yet.
+ * Nothing may write meanwhile, because tar is no snapshot.
+ */
+export function copyVolumes(from: Installation, to: Installation, image: string, manual: Manual): void {
+  const claims = ORDINALS.map((ordinal) => `data-quorate-${ordinal}`);
+  for (const claim of claims) {
+    const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "10Gi" } } };
+    to.apply("PersistentVolumeClaim", claim, { spec });
+  }
+  const volumeMounts = claims.map((name) => ({ name, mountPath: `/${name}` }));
+  to.apply("Pod", "copier", {
+    spec: {
+      terminationGracePeriodSeconds: 1,
+      securityContext: { fsGroup: 1_000 },
+      containers: [{ name: "copier", image, command: ["sleep", "600"], volumeMounts }],
+      volumes: claims.map((name) => ({ name, persistentVolumeClaim: { claimName: name } })),
+    },
+  });
+  to.kubectl("wait", "pod/copier", "--for", "condition=Ready", "--timeout", "5m");
+  for (const ordinal of ORDINALS) {
+    const archive = "cd /data && tar -cz identity.json peers.json state.db* log";
+    from.shell(`kubectl exec quorate-${ordinal} -- sh -c '${archive}' >volume.tgz`, manual.directory);
+    to.shell(`kubectl exec --stdin copier -- tar -xzC /${claims[ordinal]} <volume.tgz`, manual.directory);
+  }
+  to.kubectl("delete", "pod", "copier");
+}
+
+/** Waits for the copy, and checks that it is a cluster of its own with the original's members. */
+export async function checkCopy(original: Installation, copy: Installation): Promise<void> {
+  assert.deepEqual(await awaitVoters(copy, 3), await awaitVoters(original, 3));
+  copy.quorate("put", "/drill", "written to the copy");
+  assert.throws(() => original.quorate("get", "/drill"), /no such key/);
+}
+
+function deleteVolumes(installation: Installation, ordinals: readonly number[]): void {
+  const claims = ordinals.map((ordinal) => `data-quorate-${ordinal}`);
+  installation.kubectl("delete", "persistentvolumeclaim", ...claims, "--wait=false");
+  installation.kubectl("delete", "pod", ...ordinals.map((ordinal) => `quorate-${ordinal}`));
+}
+
+/** Waits until a pod has logged why it forms no cluster. */
+async function awaitWaiting(installation: Installation, reason: RegExp): Promise<void> {
+  await retry(() => assert.match(installation.kubectl("logs", "quorate-1"), reason));
+}
+
+/** Loses two volumes, kills a recovery midway, restarts the pods, and then recovers by the manual. */
+export async function recoverTwice(installation: Installation, manual: Manual): Promise<void> {
+  installation.quorate("put", "/recovered", "yes");
+  // Passes once the survivor has that write.
+  installation.quorate("member", "check", "--wait", "1m");
+  deleteVolumes(installation, [1, 2]);
+  const killed = `quorate recover --from /data --to /data --in-place --name quorate-0 --peer-address a:1 --yes &
+    until [ -e /data/new.partial/log ]; do kill -0 $! || exit 1; done; kill -KILL $!; ! wait $!`;
+  installation.shell(
+    `kubectl scale statefulset quorate --replicas 0 && kubectl wait pod/quorate-0 --for delete --timeout 2m &&
+      kubectl apply --filename deploy/kubernetes/restore.yaml &&
+      kubectl wait pod/quorate-restore --for condition=Ready --timeout 5m &&
+      kubectl exec quorate-restore -- sh -c '${killed}' && kubectl delete pod quorate-restore &&
+      kubectl scale statefulset quorate --replicas 3`,
+    manual.directory,
+  );
+  await awaitWaiting(installation, /the cluster continues on quorate-0/);
+  manual.follow("Permanent loss of quorum", installation);
+  await awaitVoters(installation, 3);
+  assert.equal(installation.quorate("get", "/recovered"), "yes");
+}
+
+/** Saves a snapshot and a backup, loses all volumes, and restores the snapshot by the manual. */
+export async function restoreSnapshot(installation: Installation, manual: Manual): Promise<void> {
+  installation.quorate("put", "/saved", "yes");
+  manual.follow("Backups", installation);
+  installation.shell("kubectl exec quorate-0 -- quorate backup create - >nightly.quorate", manual.directory);
+  deleteVolumes(installation, ORDINALS);
+  await awaitWaiting(installation, /--initial-cluster-state existing forbids a new cluster/);
+  manual.follow("Restoring a snapshot", installation);
+  await awaitVoters(installation, 3);
+  assert.equal(installation.quorate("get", "/saved"), "yes");
+}
+
+/** Starts over, and restores the backup of `restoreSnapshot`, by the manual. */
+export async function restoreBackup(
+  installation: Installation,
+  manual: Manual,
+  install: () => void,
+): Promise<void> {
+  manual.follow("Starting over", installation);
+  install();
+  assert.throws(() => installation.quorate("get", "/saved"), /no such key/);
+  manual.follow("Restoring a backup", installation);
+  await awaitVoters(installation, 3);
+  assert.equal(installation.quorate("get", "/saved"), "yes");
+}
