@@ -19,7 +19,7 @@ import { describeNodes } from "./description.js";
 import { DirectoryCopies, type DirectoryCopiesParts } from "./directory-copies.js";
 import { LeaderContactCheck } from "./leader-contact-check.js";
 import { observeExpiries } from "./lease-taps.js";
-import { isDisowned, isFault, isRemoval, isTooNew } from "./node-end.js";
+import { isDisowned, isFault, isRemoval, isRollback, isTooNew } from "./node-end.js";
 import { NodeReports } from "./node-reports.js";
 import { RemovalCheck } from "./removal-check.js";
 import { loggerOf, serverOptions } from "./server-options.js";
@@ -256,7 +256,7 @@ export class SimulatedCluster {
       this.#upgradeRefused(node, error);
       return;
     }
-    if (this.#options.autoReplace && isDisowned(error)) {
+    if (isRollback(error) || (this.#options.autoReplace && isDisowned(error))) {
       this.#failed(
         new InvariantViolated("ID", `${node.name} has its data, and was stopped: ${String(error)}`, {}),
       );

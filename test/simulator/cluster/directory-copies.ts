@@ -34,9 +34,9 @@ export class DirectoryCopies {
 
   /**
    * Starts a process on a copy of a node's directory, on a separate host or, if the node is permanently gone,
-   * on the node's host. The cluster must reject the process, which must then exit.
+   * on the node's host. It may exit only because it was rejected. `changed` overrides the node's options.
    */
-  boot(node: SimulatedNode, disk: SimulatedDisk, host: string): void {
+  boot(node: SimulatedNode, disk: SimulatedDisk, host: string, changed: Partial<ServerOptions> = {}): void {
     const { world, processOn, serverOptions } = this.#parts;
     this.end(host);
     const ended = (error: unknown): void => this.#ended(process, error);
@@ -44,7 +44,8 @@ export class DirectoryCopies {
     this.#processes.set(host, process);
     world.trace.note(world.nowMs, host, "boots", () => `on a copy of what ${node.name} had`);
     world.runIn(process, () => {
-      startServer(serverOptions(node, host), loggerOf(world, process), ended, simulatedStorage).catch(ended);
+      const options = { ...serverOptions(node, host), ...changed };
+      startServer(options, loggerOf(world, process), ended, simulatedStorage).catch(ended);
     });
   }
 

@@ -1,7 +1,7 @@
 import { Node } from "../../../server/src/node/node.js";
 import { PeerCalls } from "../../../server/src/node/peer-calls.js";
 import { violated } from "../invariants/violation.js";
-import { TWIN_PREFIX } from "../network/names.js";
+import { zoneOf } from "../network/names.js";
 import type { SimulationOptions } from "../run/options.js";
 import type { Process } from "../world/process.js";
 import { currentProcess, currentWorld, type World } from "../world/world.js";
@@ -33,7 +33,7 @@ Node.prototype.start = function (this: Node, peers): void {
 const plainReceive = PeerCalls.prototype.receive;
 PeerCalls.prototype.receive = function (this: PeerCalls, from, messages): void {
   const status = nodes.get(currentProcess())?.status;
-  if (status?.role === "leader" && !currentProcess().host.startsWith(TWIN_PREFIX)) {
+  if (status?.role === "leader" && zoneOf(currentProcess().host) === "") {
     heard(from, currentProcess());
     // Record the leader's own contact here, since a short leadership may begin and end between two periodic
     // checks.

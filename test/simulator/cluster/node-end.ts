@@ -34,6 +34,11 @@ export function isDisowned(error: unknown): boolean {
   );
 }
 
+/** Whether the error says that the node has lost entries that it acknowledged. */
+export function isRollback(error: unknown): boolean {
+  return isDisowned(error) && String(error).includes("it lacks log entry");
+}
+
 /** Whether a disk fault or a planned crash explains the error. */
 export function isFault(error: unknown): boolean {
   for (let each = error; each instanceof Error; each = each.cause) {

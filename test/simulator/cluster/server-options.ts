@@ -58,6 +58,7 @@ export function serverOptions(
     zone: node.zone,
     leaderPriority: node.leaderPriority,
     autoReplace: options.autoReplace ? "on" : "off",
+    clusterScope: options.clusterScope,
     promotion: options.promotion,
     removeDeadAfterMs: options.removeDeadAfterMs,
     historyRevisionsKept,

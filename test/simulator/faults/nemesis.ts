@@ -1,4 +1,5 @@
 import { type FaultKind, faultKinds } from "../run/fault-kinds.js";
+import { cloneCluster, cloneMember, rollBack } from "./clones.js";
 import { loseVolume, reuseAddresses, slowDns, startNamesake } from "./containers.js";
 import { contestedRemoval } from "./contested-removal.js";
 import { copyDirectory } from "./copies.js";
@@ -76,6 +77,9 @@ const injections: Readonly<Record<FaultKind, Inject>> = {
   slowDns,
   lostVolume: loseVolume,
   namesake: startNamesake,
+  clonedCluster: cloneCluster,
+  clonedMember: cloneMember,
+  rollback: rollBack,
 };
 
 /** Injects faults, each kind on its own schedule, several at the same time. */

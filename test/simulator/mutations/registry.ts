@@ -1,6 +1,7 @@
 import { accessMutations } from "./access.js";
 import { autopilotMutations } from "./autopilot.js";
 import { clientCallMutations } from "./client-calls.js";
+import { cloneMutations } from "./clones.js";
 import { containerMutations } from "./containers.js";
 import { copyMutations } from "./copies.js";
 import { discoveryMutations } from "./discovery.js";
@@ -70,6 +71,7 @@ export const mutations: readonly Mutation[] = [
   ...diskSpaceMutations,
   ...autopilotMutations,
   ...containerMutations,
+  ...cloneMutations,
   ...accessMutations,
   ...rightMutations,
 ];

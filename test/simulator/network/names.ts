@@ -3,6 +3,13 @@ import { currentProcess, type World } from "../world/world.js";
 
 /** Host name prefix of the second cluster, whose nodes resolve the shared member names to these hosts. */
 export const TWIN_PREFIX = "twin-";
+/** Likewise for a copy of the cluster, which runs on snapshots of its disks. */
+export const CLONE_PREFIX = "clone-";
+
+/** Returns the prefix of the host's DNS zone; "" for the zone of the cluster under test. */
+export function zoneOf(host: string): string {
+  return [TWIN_PREFIX, CLONE_PREFIX].find((prefix) => host.startsWith(prefix)) ?? "";
+}
 
 /** Fraction of slow lookups that fail. */
 const FAILURE_SHARE = 0.3;
@@ -71,7 +78,7 @@ export class Names {
   /** Resolves a name in the current process. */
   lookup(name: string): Promise<string[]> {
     const process = currentProcess();
-    const ip = this.#record(process.host, process.host.startsWith(TWIN_PREFIX) ? TWIN_PREFIX + name : name);
+    const ip = this.#record(process.host, zoneOf(process.host) + name);
     const isSlow = this.#world.nowMs < this.#slow.untilMs;
     return new Promise((resolve, reject) => {
       this.#world.after(isSlow ? this.#slow.delayMs : 1, process, "lookup", () => {

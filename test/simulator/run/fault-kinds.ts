@@ -33,8 +33,8 @@ export const swarmFaultKinds = [
 /**
  * All fault kinds. Upgrades occur only in runs that start with an older version, node hangs only in runs
  * without other faults, and long minority partitions only in runs with few other faults. Low disk space,
- * connection resets and links that drop large writes are selected separately. The last four kinds occur only
- * in runs that simulate containers.
+ * connection resets and links that drop large writes are selected separately. The kinds from
+ * `reusedAddress` on occur only in runs that simulate containers.
  */
 export const faultKinds = [
   ...swarmFaultKinds,
@@ -48,6 +48,9 @@ export const faultKinds = [
   "slowDns",
   "lostVolume",
   "namesake",
+  "clonedCluster",
+  "clonedMember",
+  "rollback",
 ] as const;
 
 export type FaultKind = (typeof faultKinds)[number];

@@ -57,11 +57,10 @@ export interface SimulationOptions {
    * removal.
    */
   readonly removeDeadAfterMs: number;
-  /**
-   * Whether nodes run with --auto-replace, next to a second cluster with the same member names. Requires
-   * `staleNamesMs`.
-   */
+  /** Whether nodes run with --auto-replace. */
   readonly autoReplace: boolean;
+  /** The --cluster-scope of the nodes. */
+  readonly clusterScope: string;
   /**
    * Maximum milliseconds for which DNS returns a server's previous IP address; 0 for a network without DNS.
    */
@@ -162,6 +161,8 @@ const ETCD_SHARE = 0.1;
 const NARROW_THEME_SHARE = 0.03;
 /** Share of runs that focus on containers. */
 const CONTAINERS_SHARE = 0.1;
+/** Share of runs that focus on copied and rolled-back disks. */
+const CLONES_SHARE = 0.05;
 /** Fraction of mixed-fault runs in which disks sometimes run low on space. */
 const LOW_SPACE_SHARE = 0.3;
 /** Share of runs in which connections between running servers are reset. */
@@ -217,6 +218,7 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Simulation
     promotion: random.fork(PROMOTION_SALT).pick(["manual", "manual", "automatic"]),
     removeDeadAfterMs: random.fork(REMOVAL_SALT).pick([0, 0, 0, 2_000]),
     autoReplace: false,
+    clusterScope: "",
     staleNamesMs: 0,
     appendBytesMax: random.pick([1, 300, 1_048_576]),
     bounds: drawBounds(random),
@@ -248,7 +250,9 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Simulation
   const ofRights = random.fork(RIGHTS_SALT).chance(RIGHTS_SHARE);
   const ofLargeValues = random.fork(LARGE_SALT).chance(LARGE_SHARE);
   const ofEtcd = random.fork(ETCD_SALT).chance(ETCD_SHARE);
-  const base = random.fork(CONTAINERS_SALT).chance(CONTAINERS_SHARE) ? "containers" : drawn.theme;
+  const containers = random.fork(CONTAINERS_SALT);
+  const ofContainers = containers.chance(CONTAINERS_SHARE);
+  const base = ofContainers ? "containers" : containers.chance(CLONES_SHARE) ? "clones" : drawn.theme;
   const common = narrow.chance(NARROW_THEME_SHARE) ? "narrowLinks" : base;
   const usual = ofLargeValues ? "largeValues" : ofEtcd ? "etcd" : common;
   const theme = overrides.theme ?? (ofRights ? "rights" : usual);

@@ -267,7 +267,7 @@ export class Simulation {
     for (const name of names) {
       const node = this.#cluster.add(name, initialCluster);
       this.#world.after(this.#random.between(0, 50), undefined, "boot", () => this.#cluster.boot(node));
-      if (this.#options.autoReplace) this.#cluster.strangers.addTwin(node);
+      if (this.#options.theme === "containers") this.#cluster.strangers.addTwin(node);
     }
     for (let i = 0; i < clients; i++) this.#clients.start(this.#random.between(0, 500));
     this.#clients.startOperator();

@@ -22,6 +22,7 @@ export const allThemes = [
   "narrowLinks",
   "identities",
   "containers",
+  "clones",
   "history",
   "rights",
   "etcd",

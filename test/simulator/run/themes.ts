@@ -1,4 +1,5 @@
 import type { Random } from "../world/random.js";
+import { clones } from "./clones-theme.js";
 import { etcdClients } from "./etcd-theme.js";
 import type { SimulationOptions, WorkloadKind } from "./options.js";
 import { brokenQueues, contended, sharedWork, usersAndRights } from "./recipe-themes.js";
@@ -337,6 +338,7 @@ const settings: Readonly<Record<Theme, (random: Random) => Partial<SimulationOpt
     workloads: random.chance(0.5) ? ["registers"] : ["registers", "locks"],
     calms: [],
   }),
+  clones,
   /**
    * Clusters lose all their data while clients keep running. Older versions are excluded, since they have no
    * history IDs.
