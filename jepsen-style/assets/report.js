@@ -15,6 +15,8 @@
     numbers.size > 0 ? numberOf(operation) !== undefined : shown.has(operation[8]);
   /** Width of the row labels, in pixels. */
   const gutter = 130;
+  /** The width from which a bar shows its function and value, in pixels. */
+  const labelWidthMin = 60;
   const plotWidth = () => canvas.clientWidth - gutter;
   const timeAt = (x) => from + ((x - gutter) / plotWidth()) * (to - from);
   // Every row needs the height of its label, within the size that browsers allow a canvas.
@@ -42,6 +44,7 @@
     const height = laneHeight();
     const processes = Array.from({ length: lanes }, () => new Set());
     context.font = "12px system-ui";
+    const ground = colourOf("ground");
     const marks = [];
     operations.forEach((operation, at) => {
       const [lane, start, end, type, process] = operation;
@@ -51,11 +54,12 @@
       const width = Math.max(Math.min(xOf(end), canvas.clientWidth + 2) - left, 1);
       context.fillStyle = colours[type];
       context.fillRect(left, lane * height + height * 0.15, width, Math.max(height * 0.7, 1));
+      if (width >= labelWidthMin && height >= 16)
+        label(operation, left, width, (lane + 0.5) * height, ground);
       if (at === chosen || isShown(operation))
         marks.push({ at, lane, left, width, number: numberOf(operation) });
     });
     // Marks are drawn last, so that no bar covers them.
-    const ground = colourOf("ground");
     for (const { at, lane, left, width, number } of marks) {
       context.strokeStyle = at === chosen ? style.color : colours[3];
       context.lineWidth = 3;
@@ -76,6 +80,16 @@
     context.fillText(nameOf(from), gutter, canvas.clientHeight - 6);
     context.textAlign = "right";
     context.fillText(nameOf(to), canvas.clientWidth - 4, canvas.clientHeight - 6);
+  }
+
+  /** Writes into a bar as much of its function and value as fits, leaving room for a number. */
+  function label(operation, left, width, middle, colour) {
+    const indent = isShown(operation) ? 24 : 4;
+    let text = `${texts[operation[5]]} ${texts[operation[7]]}`.trim();
+    while (text.length > 0 && context.measureText(text).width > width - indent - 4)
+      text = text.length > 2 ? `${text.slice(0, -2)}…` : "";
+    context.fillStyle = colour;
+    context.fillText(text, left + indent, middle + 4);
   }
 
   function colourOf(name) {

@@ -61,7 +61,8 @@ describe("a file checked in threads", () => {
       operations: 18,
       indeterminate: 0,
       partitions: 9,
-      explanation: "ok: linearizable (18 operations, 9 partitions)",
+      explanation:
+        "ok: linearizable (18 operations, 9 partitions)\n  operations: 18 succeeded, 0 failed, 0 unknown",
     });
   });
 
@@ -91,6 +92,13 @@ describe("a file checked in threads", () => {
     }
   });
 
+  test("a read in one thread's keys is evidence for the whole history", async () => {
+    const writes = [..."ab"].flatMap((key) => operation("write", key, 1));
+    expect((await register(lines(...writes))).verdict).toBe("unknown");
+    for (const key of "ab")
+      expect((await register(lines(...writes, ...operation("read", key, 1)))).verdict).toBe("ok");
+  });
+
   test.each([
     ["time", { timeLimitMs: 300 }],
     ["memory", { memoryMib: 64 }],
@@ -99,7 +107,9 @@ describe("a file checked in threads", () => {
     async (what, options) => {
       expect(await register(hardHistory(), {}, options)).toMatchObject({
         verdict: "unknown",
-        explanation: expect.stringContaining(`unknown: the ${what} limit was reached`),
+        explanation: expect.stringMatching(
+          new RegExp(`^unknown: the ${what} limit was reached.*\nhint: `, "s"),
+        ),
       });
     },
     60_000,
@@ -156,7 +166,8 @@ test("a violation report shows the operations involved, and the point at which n
     '    2. write "y"        |-|           process write a, lines 203-204',
     '    3. read -> "x"          |-|       process read a, lines 205-206',
     "  no order of these operations is valid:",
-    '    after 1, 2 the state is "y": 3 cannot come next',
+    '    after 1, 2 the state is "y": 3 cannot come next (expected "y", got "x")',
+    "  operations: 103 succeeded, 0 failed, 0 unknown",
   ]);
 });
 
@@ -184,6 +195,8 @@ test("the report names and draws a transaction cycle", async () => {
     "    read y without 1, which T2 appended",
     "  T2 (process 0, lines 1-4): append x 1, append y 1",
     "    appended 1 to x, which T1 read",
+    "  operations: 3 succeeded, 0 failed, 0 unknown",
+    "hint: the history is read committed; if the system promises no more, use --isolation read-committed",
   ]);
 });
 
@@ -194,7 +207,10 @@ describe("the check command", () => {
 
   test("check reads a history from stdin, prints the verdict, and exits with the matching code", () => {
     const ok = run(lines(...written, ...operation("read", "a", 1)), "--model", "register");
-    expect([ok.status, ok.stdout]).toEqual([0, "ok: linearizable (2 operations, 1 partition)\n"]);
+    expect([ok.status, ok.stdout]).toEqual([
+      0,
+      "ok: linearizable (2 operations, 1 partition)\n  operations: 2 succeeded, 0 failed, 0 unknown\n",
+    ]);
     const illegal = run(
       lines(...written, ...operation("read", "a", null)),
       "--model",

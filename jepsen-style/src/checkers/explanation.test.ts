@@ -36,7 +36,7 @@ describe("an explanation", () => {
       "  longest order found: 1 of 2 completed operations",
       "    write 5 (line 1)",
       "  the state is then 5",
-      "  cannot be ordered after that: read -> null (line 3)",
+      "  cannot be ordered after that: read -> null (line 3): expected 5, got null",
     ]);
     expect(explained(appendModel, at(append("a"), 1, 2), at(get("b"), 3, 4))).toContain(
       '  the state is then "a"',
@@ -53,7 +53,7 @@ describe("an explanation", () => {
       "illegal: x is not linearizable",
       "  longest order found: 0 of 1 completed operation",
       "  the state is then null",
-      "  cannot be ordered after that: read -> 1 (line 1)",
+      "  cannot be ordered after that: read -> 1 (line 1): expected null, got 1",
     ]);
     expect(explained(registerModel, at(read("null"), 1, 2))).toEqual([
       "ok: linearizable (1 operation, 1 partition)",

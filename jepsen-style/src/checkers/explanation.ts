@@ -47,7 +47,8 @@ function explainRefutation<Call>(
   refutation: Refutation<Call>,
   locate: Locate<Call>,
 ): string {
-  const { partition, definitePrefix, definiteOperations, longestPrefix, state, blocked } = refutation;
+  const { partition, definitePrefix, definiteOperations, longestPrefix, state, blocked, mismatch } =
+    refutation;
   const verdict = `illegal: ${partition} is not linearizable`;
   if (blocked === undefined) return verdict;
   const show = (operation: Operation<Call>): string =>
@@ -64,6 +65,6 @@ function explainRefutation<Call>(
     ...(omitted > 0 ? [`    ... ${omitted} earlier operations omitted`] : []),
     ...tail.map((operation) => `    ${show(operation)}`),
     `  the state is then ${state}`,
-    `  cannot be ordered after that: ${show(blocked)}`,
+    `  cannot be ordered after that: ${show(blocked)}${mismatch === undefined ? "" : `: ${mismatch}`}`,
   ].join("\n");
 }

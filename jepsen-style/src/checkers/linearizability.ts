@@ -1,5 +1,5 @@
 import type { Model, Operation } from "../models/model.js";
-import { Search } from "./search.js";
+import { CombinedSearch } from "./combined-search.js";
 
 /** Candidates to try per partition in the first round: few, but enough to refute an easy partition. */
 export const ROUND_STEPS_MIN = 1_024;
@@ -37,8 +37,21 @@ export interface CheckOptions {
    * `cacheWordsMax` may not be reached.
    */
   readonly isMemoryFull?: () => boolean;
-  /** Called with the number of decided partitions and the total, whenever one is decided. */
-  readonly progress?: (decided: number, partitions: number) => void;
+  /**
+   * Called with the number of decided partitions and the total, whenever one is decided, and also with the
+   * progress of a search after each turn that leaves it undecided.
+   */
+  readonly progress?: (decided: number, partitions: number, search?: SearchProgress) => void;
+}
+
+/** How far the search of one partition has come. */
+export interface SearchProgress {
+  /** The key of the partition. */
+  readonly partition: string;
+  /** The number of its operations whose outcome is known. */
+  readonly completed: number;
+  /** How many of those the longest valid order so far includes. */
+  readonly explained: number;
 }
 
 /** Why a partition is not linearizable. */
@@ -49,7 +62,10 @@ export interface Refutation<Call> {
   readonly operations: readonly Operation<Call>[];
   /** The number of operations in the partition whose outcome is known. */
   readonly definiteOperations: number;
-  /** The longest partial linearization found, including indeterminate operations. */
+  /**
+   * The longest partial linearization found, including indeterminate operations. One of those may appear
+   * twice, if the partition is illegal even so and no other order was found to reach `blocked`.
+   */
   readonly longestPrefix: readonly Operation<Call>[];
   /** The number of operations in `longestPrefix` that have a known outcome. */
   readonly definitePrefix: number;
@@ -57,6 +73,8 @@ export interface Refutation<Call> {
   readonly state: string;
   /** An operation with a known outcome that cannot follow `longestPrefix`. */
   readonly blocked: Operation<Call> | undefined;
+  /** Why `blocked` cannot follow, such as `expected 1, got 2`. */
+  readonly mismatch?: string | undefined;
 }
 
 /** The result of a linearizability check. */
@@ -75,7 +93,9 @@ export type Verdict<Call> =
 interface PartitionSearch<Call> {
   readonly partition: string;
   readonly operations: readonly Operation<Call>[];
-  readonly search: Pick<Search, "advance" | "memoryWords" | "longest">;
+  readonly search: Pick<CombinedSearch, "advance" | "memoryWords" | "longest" | "explained">;
+  /** The number of operations whose outcome is known. */
+  readonly completed: number;
   stepsLeft: number;
   /** Memory that the search holds between its turns, in 32-bit words. */
   words: number;
@@ -121,6 +141,11 @@ export function checkLinearizability<Call>(
         case "illegal":
           return { kind: "illegal", refutation: refutation(model, part) };
         case "open":
+          options.progress?.(parts.size - undecided.size, parts.size, {
+            partition: part.partition,
+            completed: part.completed,
+            explained: part.search.explained,
+          });
           if (part.stepsLeft === 0) break;
           part.words = part.search.memoryWords;
           words += part.words;
@@ -157,12 +182,13 @@ function* prepared<Call>(
 ): Iterable<PartitionSearch<Call>> {
   for (const [partition, all] of parts) {
     const operations = model.prune(all);
-    const search = (): Search => new Search(model.compile(operations), operations);
+    const search = (): CombinedSearch => new CombinedSearch(model.compile(operations), operations);
     const isLegal = model.decide?.(operations);
     yield {
       partition,
       operations,
       search: isLegal === undefined ? search() : decided(isLegal, search),
+      completed: operations.reduce((sum, { completedAt }) => sum + Number(completedAt !== undefined), 0),
       stepsLeft,
       words: 0,
     };
@@ -173,10 +199,11 @@ function* prepared<Call>(
  * Wraps a verdict that was reached without a search. If the longest valid order is requested, a bounded
  * search computes it.
  */
-function decided(isLegal: boolean, start: () => Search): PartitionSearch<unknown>["search"] {
+function decided(isLegal: boolean, start: () => CombinedSearch): PartitionSearch<unknown>["search"] {
   return {
     advance: (steps) => (steps === 0 ? "open" : isLegal ? "linearizable" : "illegal"),
     memoryWords: 0,
+    explained: 0,
     get longest() {
       const search = start();
       return search.advance(EXPLANATION_STEPS_MAX, TURN_WORDS_MAX) === "illegal" ? search.longest : undefined;
@@ -186,17 +213,20 @@ function decided(isLegal: boolean, start: () => Search): PartitionSearch<unknown
 
 function refutation<Call>(
   model: Model<Call>,
-  { partition, operations, search }: PartitionSearch<Call>,
+  { partition, operations, search, completed }: PartitionSearch<Call>,
 ): Refutation<Call> {
   const { longest } = search;
   const longestPrefix = (longest?.order ?? []).flatMap((op) => operations[op] ?? []);
+  const calls = longestPrefix.map(({ call }) => call);
+  const blocked = longest === undefined ? undefined : operations[longest.blocked];
   return {
     partition,
     operations,
-    definiteOperations: operations.filter(({ completedAt }) => completedAt !== undefined).length,
+    definiteOperations: completed,
     longestPrefix,
     definitePrefix: longest?.definite ?? 0,
-    state: model.describeStateAfter(longestPrefix.map(({ call }) => call)),
-    blocked: longest === undefined ? undefined : operations[longest.blocked],
+    state: model.describeStateAfter(calls),
+    blocked,
+    mismatch: blocked && model.mismatch?.(calls, blocked.call),
   };
 }

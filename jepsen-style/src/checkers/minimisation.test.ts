@@ -6,7 +6,7 @@ import { seededRandom } from "../random/seeded-random.js";
 import { isLinearizableByDefinition } from "../soundness/definition.js";
 import { confuse, generateHistory } from "../soundness/generated-history.js";
 import type { Reference } from "../soundness/reference.js";
-import { appendReference, queueReference, registerReference } from "../soundness/references.js";
+import { appendReference, queueReference, registerReference, setReference } from "../soundness/references.js";
 import { checkLinearizability } from "./linearizability.js";
 import { minimise } from "./minimisation.js";
 import { stuckOrders } from "./stuck-orders.js";
@@ -66,7 +66,7 @@ test("a long history shrinks to its stale read and the writes that make it stale
   const smallest = minimise(registerModel, [...busy, ...anomaly]);
   expect(smallest).toEqual(anomaly);
   expect(stuckOrders(registerModel, smallest)).toEqual([
-    { order: anomaly.slice(0, 2), state: "b", blocked: anomaly.slice(2) },
+    { order: anomaly.slice(0, 2), state: "b", blocked: anomaly.slice(2), reasons: ["expected b, got a"] },
   ]);
 });
 
@@ -87,4 +87,22 @@ test("a large set's history shrinks to its one lost element", () => {
     { f: "add", key: "s", value: "123" },
     { f: "read", key: "s", elements: [] },
   ]);
+});
+
+test("a lost element among the adds of twenty clients is found and shrunk without a search", () => {
+  const shape = { operations: 2_000, clients: 20, keys: 1, indeterminate: 0.05, values: 2_000 };
+  const draw: typeof setReference.draw = (random, key, value) =>
+    random.chance(0.02) ? { f: "read", key, elements: [] } : { f: "add", key, value };
+  const last: SetCall = { f: "read", key: "0", elements: [] };
+  const legal = generateHistory({ ...setReference, draw, last }, seededRandom(1), shape);
+  const lost = legal.map(({ call, ...one }) => ({
+    ...one,
+    call:
+      call.f === "read" && one.id === shape.operations ? { ...call, elements: call.elements.slice(1) } : call,
+  }));
+  expect([legal, lost].map((operations) => setModel.decide?.(setModel.prune(operations)))).toEqual([
+    true,
+    false,
+  ]);
+  expect(minimise(setModel, lost).length).toBeLessThanOrEqual(4);
 });

@@ -1,4 +1,5 @@
-import type { Model, Operation, Parts } from "../models/model.js";
+import type { Model, Operation } from "../models/model.js";
+import { partsIn, withFewParts, withSuspects } from "./few-parts.js";
 import { checkLinearizability } from "./linearizability.js";
 
 /**
@@ -8,10 +9,18 @@ import { checkLinearizability } from "./linearizability.js";
 const CHECK_STEPS_MIN = 50_000;
 const OPERATION_STEPS_MAX = 200;
 
+/** How many completions before a violation are tried first as its proof. */
+const RECENT_COMPLETIONS = 100;
+
 /** Limits for shrinking a counterexample. */
-export interface MinimisationOptions {
+export interface MinimisationOptions<Call> {
   /** Called between checks; once it returns true the smallest history so far is the result. */
   readonly shouldStop?: () => boolean;
+  /**
+   * An operation that cannot be explained, and the size of a useful result. If the model cannot leave out
+   * enough of what precedes that operation, the history is returned without further checks.
+   */
+  readonly target?: { readonly blocked: Operation<Call>; readonly operationsMax: number };
 }
 
 /**
@@ -31,7 +40,7 @@ export interface MinimisationOptions {
 export function minimise<Call>(
   model: Model<Call>,
   operations: readonly Operation<Call>[],
-  { shouldStop }: MinimisationOptions = {},
+  { shouldStop, target }: MinimisationOptions<Call> = {},
 ): readonly Operation<Call>[] {
   const isIllegal = (candidate: readonly Operation<Call>[]): boolean => {
     const partitionStepsMax = Math.max(CHECK_STEPS_MIN, OPERATION_STEPS_MAX * candidate.length);
@@ -40,8 +49,18 @@ export function minimise<Call>(
     return checkLinearizability(model, candidate, { partitionStepsMax }).kind === "illegal";
   };
 
-  let smallest = earliestEnd(operations, isIllegal, shouldStop);
-  if (model.parts !== undefined) smallest = withFewParts(model.parts, smallest, isIllegal, shouldStop);
+  let smallest = withSuspects(model, operations, isIllegal);
+  if (target !== undefined) {
+    // At best, no other completion is needed, and only one part of the object.
+    const least = model.prune(endOf(smallest, target.blocked, 1));
+    if (least.length > target.operationsMax * Math.max(1, partsIn(model, least).size)) return smallest;
+    // Most violations need only the last few completions. Trying those first saves checks of the whole
+    // history.
+    const recent = model.prune(endOf(smallest, target.blocked, RECENT_COMPLETIONS));
+    smallest = [least, recent].find(isIllegal) ?? smallest;
+  }
+  smallest = earliestEnd(smallest, isIllegal, shouldStop);
+  if (model.parts !== undefined) smallest = withFewParts(model, model.parts, smallest, isIllegal, shouldStop);
   const readOnly = new Set<number>();
   const machine = model.compile(smallest);
   for (const [op, { id }] of smallest.entries()) if (machine.readOnly(op)) readOnly.add(id);
@@ -70,57 +89,43 @@ export function minimise<Call>(
   return model.prune(smallest);
 }
 
-/** Removes parts of the object, such as set elements, from the history as long as it stays illegal. */
-function withFewParts<Call>(
-  parts: Parts<Call>,
+/** The history up to the completion of `blocked`, without all but the last `kept` completions. */
+function endOf<Call>(
   operations: readonly Operation<Call>[],
-  isIllegal: (candidate: readonly Operation<Call>[]) => boolean,
-  shouldStop: MinimisationOptions["shouldStop"],
-): readonly Operation<Call>[] {
-  let smallest = operations;
-  const candidates = [...new Set(operations.flatMap(({ call }) => parts.of(call)))];
-  for (let size = candidates.length >> 1; size >= 1; size >>= 1) {
-    for (let first = 0; first < candidates.length; ) {
-      if (shouldStop?.() === true) return smallest;
-      const left = new Set(candidates.slice(first, first + size));
-      const less = smallest.flatMap((one) => {
-        if (!parts.of(one.call).some((part) => left.has(part))) return [one];
-        const call = parts.without(one.call, left);
-        return call === undefined ? [] : [{ ...one, call }];
-      });
-      if (isIllegal(less)) {
-        smallest = less;
-        candidates.splice(first, size);
-      } else {
-        first += size;
-      }
-    }
-  }
-  return smallest;
+  blocked: Operation<Call>,
+  kept: number,
+): Operation<Call>[] {
+  const start = upTo(operations, blocked.completedAt ?? blocked.invokedAt);
+  const ends = start.flatMap(({ completedAt }) => completedAt ?? []).sort((a, b) => a - b);
+  const from = ends.at(-kept) ?? Number.NEGATIVE_INFINITY;
+  return start.map((one) => ((one.completedAt ?? from) < from ? { ...one, completedAt: undefined } : one));
+}
+
+/** The history as it was at the time `end`. */
+function upTo<Call>(operations: readonly Operation<Call>[], end: number): Operation<Call>[] {
+  return operations
+    .filter(({ invokedAt }) => invokedAt <= end)
+    .map((one) =>
+      one.completedAt !== undefined && one.completedAt > end ? { ...one, completedAt: undefined } : one,
+    );
 }
 
 /** Truncates the history at the first completion that makes it illegal. */
 function earliestEnd<Call>(
   operations: readonly Operation<Call>[],
   isIllegal: (candidate: readonly Operation<Call>[]) => boolean,
-  shouldStop: MinimisationOptions["shouldStop"],
+  shouldStop: (() => boolean) | undefined,
 ): readonly Operation<Call>[] {
-  const upTo = (end: number): Operation<Call>[] =>
-    operations
-      .filter(({ invokedAt }) => invokedAt <= end)
-      .map((one) =>
-        one.completedAt !== undefined && one.completedAt > end ? { ...one, completedAt: undefined } : one,
-      );
   const ends = operations.flatMap(({ completedAt }) => completedAt ?? []).sort((a, b) => a - b);
   let low = 0;
   let high = ends.length - 1;
   while (low < high) {
-    if (shouldStop?.() === true) return upTo(ends[high] ?? 0);
+    if (shouldStop?.() === true) return upTo(operations, ends[high] ?? 0);
     const middle = (low + high) >>> 1;
-    if (isIllegal(upTo(ends[middle] ?? 0))) high = middle;
+    if (isIllegal(upTo(operations, ends[middle] ?? 0))) high = middle;
     else low = middle + 1;
   }
-  const earliest = upTo(ends[low] ?? 0);
+  const earliest = upTo(operations, ends[low] ?? 0);
   // Verify the result: the binary search can be wrong if one of its checks hit the step limit.
   return isIllegal(earliest) ? earliest : operations;
 }

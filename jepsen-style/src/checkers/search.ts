@@ -29,8 +29,8 @@ const NONE = -1;
  * configuration can be completed, then some completion that uses the fewest indeterminate operations begins
  * with a candidate that the rules allow.
  *
- * 1. A definite read-only operation that is legal now is taken now. It is in the window, so nothing has to
- *    come before it, and it changes no state, so moving it to the front of a completion leaves the rest
+ * 1. A definite read-only operation that is legal now, and leaves the state as it is, is taken now. It is in
+ *    the window, so nothing has to come before it, and moving it to the front of a completion leaves the rest
  *    legal.
  * 2. An indeterminate operation that does not change the state is not taken: a completion without it uses
  *    fewer.
@@ -70,6 +70,7 @@ export class Search {
   readonly #longestOrder: number[] = [];
   /** The number of stack entries that are unchanged since the longest order was recorded. */
   #recordedDepth = 0;
+  #work = 0;
 
   constructor(machine: Machine, spans: readonly Span[]) {
     this.#machine = machine;
@@ -102,6 +103,16 @@ export class Search {
     return this.#cache.words + this.#machine.memoryWords();
   }
 
+  /** The number of candidates tried so far, including those that rule 3 looked at. */
+  get work(): number {
+    return this.#work;
+  }
+
+  /** The number of operations with a known outcome in the longest order so far. */
+  get explained(): number {
+    return Math.max(this.#definiteDone, this.#longest?.definite ?? 0);
+  }
+
   /** The longest partial linearization so far. Undefined until the search first backtracks. */
   get longest(): LongestPrefix | undefined {
     return this.#longest;
@@ -114,6 +125,7 @@ export class Search {
   advance(steps: number, wordsMax = Number.POSITIVE_INFINITY): SearchStatus {
     for (let left = steps; left > 0 && this.#status === "open" && this.memoryWords <= wordsMax; left--) {
       this.#lookAtCandidate();
+      this.#work += 1;
     }
     return this.#status;
   }
@@ -123,9 +135,7 @@ export class Search {
     const cursor = this.#cursor;
     if (cursor < definite) {
       const after = this.#machine.step(this.#state, this.#opOf(cursor));
-      // Rule 1 has already linearized all legal read-only operations, so any that remain are illegal in this
-      // state.
-      if (after === ILLEGAL || this.#machine.readOnly(this.#opOf(cursor))) this.#cursor = next[cursor] ?? end;
+      if (after === ILLEGAL) this.#cursor = next[cursor] ?? end;
       else this.#take(cursor, after);
     } else if (cursor <= end) {
       this.#cursor = end + 1;
@@ -161,6 +171,7 @@ export class Search {
     }
     for (let other = 0; other < indeterminate; other++) {
       if (!this.#events.invokedBeforeEvent(other, completion)) break;
+      this.#work += 1;
       if (other !== n && !this.#isTaken(other) && tells(this.#opOf(definite + other))) return true;
     }
     return false;
@@ -191,7 +202,7 @@ export class Search {
     while (event < definite) {
       const following = next[event] ?? end;
       const op = this.#opOf(event);
-      if (this.#machine.readOnly(op) && this.#machine.step(this.#state, op) !== ILLEGAL) {
+      if (this.#machine.readOnly(op) && this.#machine.step(this.#state, op) === this.#state) {
         this.#push(event, this.#state);
         // Skip the next event if it was the completion of the operation just linearized.
         event = following === definite + event ? (next[following] ?? end) : following;
@@ -209,13 +220,14 @@ export class Search {
     if (this.#longest === undefined || this.#definiteDone > this.#longest.definite) this.#record(blocked);
     const { definite, end, next } = this.#events;
     while (this.#depth > 0) {
+      const after = this.#state;
       const candidate = this.#pop();
       if (candidate >= definite) {
         this.#cursor = end + 2 + (candidate - definite);
         return;
       }
       // Rule 1 forces read-only operations, so there is no alternative to try when backtracking over one.
-      if (!this.#machine.readOnly(this.#opOf(candidate))) {
+      if (after !== this.#state || !this.#machine.readOnly(this.#opOf(candidate))) {
         this.#cursor = next[candidate] ?? end;
         return;
       }

@@ -14,7 +14,7 @@ const OPERATIONS_MAX = 100;
 const STEPS_MAX = 5_000_000;
 
 /** Maximum number of orders to return. */
-const ORDERS_REPORTED_MAX = 6;
+const ORDERS_REPORTED_MAX = 4;
 
 /** A partial linearization that no remaining operation can extend. */
 export interface StuckOrder<Call> {
@@ -24,6 +24,8 @@ export interface StuckOrder<Call> {
   readonly state: string;
   /** The operations that would have to follow, but whose results are impossible in that state. */
   readonly blocked: readonly Operation<Call>[];
+  /** Why each of them is impossible; empty if the model does not tell. */
+  readonly reasons: readonly string[];
 }
 
 /**
@@ -63,13 +65,12 @@ export function stuckOrders<Call>(
     }
     if (goesOn) return;
     const placed = order.flatMap((op) => operations[op] ?? []);
-    found.push({
-      order: placed,
-      state: model.describeStateAfter(placed.map(({ call }) => call)),
-      blocked: window
-        .flatMap((op) => operations[op] ?? [])
-        .filter(({ completedAt }) => completedAt !== undefined),
-    });
+    const calls = placed.map(({ call }) => call);
+    const blocked = window
+      .flatMap((op) => operations[op] ?? [])
+      .filter(({ completedAt }) => completedAt !== undefined);
+    const reasons = blocked.flatMap(({ call }) => model.mismatch?.(calls, call) ?? []);
+    found.push({ order: placed, state: model.describeStateAfter(calls), blocked, reasons });
   };
   place(
     machine.initial,
@@ -81,6 +82,8 @@ export function stuckOrders<Call>(
 function longestOrder<Call>(model: Model<Call>, operations: readonly Operation<Call>[]): StuckOrder<Call>[] {
   const verdict = checkLinearizability(model, operations, { partitionStepsMax: STEPS_MAX });
   if (verdict.kind !== "illegal" || verdict.refutation.blocked === undefined) return [];
-  const { longestPrefix, state, blocked } = verdict.refutation;
-  return [{ order: longestPrefix, state, blocked: [blocked] }];
+  const { longestPrefix, state, blocked, mismatch } = verdict.refutation;
+  return [
+    { order: longestPrefix, state, blocked: [blocked], reasons: mismatch === undefined ? [] : [mismatch] },
+  ];
 }

@@ -133,14 +133,22 @@ function share({ lines, decided, partitions }: Progress): number {
 
 /** Builds the report for a thread that had to be terminated. */
 function givenUp(request: CheckRequest, reason: string, progress: Progress | undefined): CheckReport {
-  const { lines = 0, decided = 0, partitions = 0 } = progress ?? {};
+  const { lines = 0, decided = 0, partitions = 0, search } = progress ?? {};
   const reached =
     partitions === 0
       ? `after ${lines} lines, before the history was read`
       : `with ${decided} of ${partitions} partitions decided`;
+  const explained =
+    search === undefined
+      ? ""
+      : `\n  ${search.partition}: a valid order explains ${search.explained} of ${search.completed} completed operations`;
+  const hint =
+    partitions === 0
+      ? "raise that limit, or split the history by key"
+      : "raise that limit, or use fewer clients and operations for each key";
   return {
     verdict: "unknown",
-    explanation: `unknown: ${reason} ${reached}`,
+    explanation: `unknown: ${reason} ${reached}${explained}\nhint: ${hint}`,
     model: request.model.name,
     operations: 0,
     indeterminate: 0,

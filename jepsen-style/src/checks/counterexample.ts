@@ -1,5 +1,8 @@
+import { excerptOf } from "../checkers/excerpt.js";
+import { partsIn } from "../checkers/few-parts.js";
+import type { Refutation } from "../checkers/linearizability.js";
 import { minimise } from "../checkers/minimisation.js";
-import { stuckOrders } from "../checkers/stuck-orders.js";
+import { type StuckOrder, stuckOrders } from "../checkers/stuck-orders.js";
 import type { Origin } from "../history/operations.js";
 import type { Model, Operation } from "../models/model.js";
 
@@ -8,6 +11,9 @@ import type { Model, Operation } from "../models/model.js";
  * far is used.
  */
 const MINIMISATION_MS_MAX = 10_000;
+
+/** The most operations in a counterexample that fits on a screen. */
+const OPERATIONS_MAX = 12;
 
 /** An operation in a report. */
 export interface ReportedOperation {
@@ -24,6 +30,18 @@ export interface ReportedOperation {
 export interface Counterexample {
   /** Whether calls are shown without irrelevant parts, such as other elements of a set. */
   readonly abridged?: true;
+  /**
+   * Present if the operations are not a proof by themselves, but the end of the longest valid order and the
+   * operations that overlap the one that cannot follow it.
+   */
+  readonly excerpt?: {
+    /** The number of operations in that order before those shown. */
+    readonly earlier: number;
+    /** The object's state after them. */
+    readonly state: string;
+    /** The number of operations with an unknown outcome that were invoked early enough to matter. */
+    readonly unknown: number;
+  };
   /** The operations, in invocation order. */
   readonly operations: readonly (ReportedOperation & {
     /** The position of the operation's start among all starts and ends in the counterexample, from 0. */
@@ -41,6 +59,8 @@ export interface Counterexample {
     readonly state: string;
     /** The operations that cannot follow this order. */
     readonly blocked: readonly number[];
+    /** Why each of them cannot, such as `expected 1, got 2`. */
+    readonly reasons?: readonly string[];
   }[];
 }
 
@@ -58,36 +78,55 @@ export function reportOperation<Call>(
   };
 }
 
-/** Shrinks the operations of an illegal object to a counterexample. */
+/**
+ * Shrinks the operations of an illegal object to a counterexample. If they do not shrink to a screenful, as
+ * when any earlier operation may have contributed to the state, it shows an excerpt of the longest order.
+ */
 export function counterexampleOf<Call>(
   model: Model<Call>,
-  operations: readonly Operation<Call>[],
+  refutation: Refutation<Call>,
   originOf: (operation: Operation<Call>) => Origin,
 ): Counterexample {
+  const { operations } = refutation;
   const stopAt = performance.now() + MINIMISATION_MS_MAX;
-  const smallest = inTime(
-    minimise(model, operations, { shouldStop: () => performance.now() > stopAt }),
-    operations,
-  );
-  smallest.sort((a, b) => a.invokedAt - b.invokedAt);
-  const times = smallest.flatMap(({ invokedAt, completedAt }) => [invokedAt, completedAt ?? invokedAt]);
-  const ranks = new Map([...new Set(times)].sort((a, b) => a - b).map((time, rank) => [time, rank]));
-  const place = new Map(smallest.map((operation, at) => [operation, at]));
-  const placesOf = (some: readonly Operation<Call>[]): number[] => some.map((one) => place.get(one) ?? 0);
-  const { parts } = model;
-  const partsOf = (some: readonly Operation<Call>[]): number =>
-    new Set(some.flatMap(({ call }) => parts?.of(call) ?? [])).size;
+  const excerpt = excerptOf(model, refutation);
+  const minimal = minimise(model, operations, {
+    shouldStop: () => performance.now() > stopAt,
+    ...(excerpt && { target: { blocked: excerpt.blocked, operationsMax: OPERATIONS_MAX } }),
+  });
+  if (excerpt !== undefined && minimal.length > OPERATIONS_MAX) {
+    const { earlier, state, unknown, shown, order } = excerpt;
+    return { excerpt: { earlier, state, unknown }, ...layOut(model, shown, [order], originOf) };
+  }
+  const smallest = inTime(minimal, operations).sort((a, b) => a.invokedAt - b.invokedAt);
+  const isAbridged = partsIn(model, smallest).size < partsIn(model, operations).size;
   return {
-    ...(partsOf(smallest) < partsOf(operations) ? { abridged: true } : {}),
-    operations: smallest.map((one) => ({
+    ...(isAbridged ? { abridged: true } : {}),
+    ...layOut(model, smallest, stuckOrders(model, smallest), originOf),
+  };
+}
+
+function layOut<Call>(
+  model: Model<Call>,
+  shown: readonly Operation<Call>[],
+  orders: readonly StuckOrder<Call>[],
+  originOf: (operation: Operation<Call>) => Origin,
+): Counterexample {
+  const times = shown.flatMap(({ invokedAt, completedAt }) => [invokedAt, completedAt ?? invokedAt]);
+  const ranks = new Map([...new Set(times)].sort((a, b) => a - b).map((time, rank) => [time, rank]));
+  const place = new Map(shown.map((operation, at) => [operation, at]));
+  const placesOf = (some: readonly Operation<Call>[]): number[] => some.map((one) => place.get(one) ?? 0);
+  return {
+    operations: shown.map((one) => ({
       ...reportOperation(model, one, originOf(one)),
       begins: ranks.get(one.invokedAt) ?? 0,
       ...(one.completedAt === undefined ? {} : { ends: ranks.get(one.completedAt) ?? 0 }),
     })),
-    orders: stuckOrders(model, smallest).map(({ order, state, blocked }) => ({
+    orders: orders.map(({ order, state, blocked, reasons }) => ({
       order: placesOf(order),
       state,
       blocked: placesOf(blocked),
+      reasons,
     })),
   };
 }
@@ -103,65 +142,4 @@ function inTime<Call>(some: readonly Operation<Call>[], all: readonly Operation<
     const completedAt = one.completedAt ?? ends.get(one.id);
     return completedAt === undefined || completedAt > last ? one : { ...one, completedAt };
   });
-}
-
-/** Maximum length of a call's description in a drawing. */
-const CALL_CHARACTERS_MAX = 50;
-
-/** Maximum number of operations in a text drawing. The last ones are shown. */
-const OPERATIONS_DRAWN_MAX = 30;
-
-/** Maximum width of the timeline, in columns. */
-const COLUMNS_MAX = 80;
-
-/** Maximum number of operations shown from the end of an order. */
-const ORDER_SHOWN_MAX = 12;
-
-/** Formats operation indexes as one-based numbers. */
-export function numbersOf(places: readonly number[]): string {
-  const told = places.slice(-ORDER_SHOWN_MAX).map((at) => `${at + 1}`);
-  return `${told.length < places.length ? `${places.length - told.length} others, ` : ""}${told.join(", ")}`;
-}
-
-/** The note shown in text and HTML reports when calls are abridged. */
-export const ABRIDGED = "irrelevant details of the calls are omitted";
-
-/**
- * Renders a counterexample as text, showing when each operation ran and where each attempted linearization
- * fails.
- */
-export function drawCounterexample({ abridged, operations, orders }: Counterexample, of: number): string[] {
-  const drawn = operations.slice(-OPERATIONS_DRAWN_MAX);
-  const hidden = operations.length - drawn.length;
-  const calls = drawn.map(({ call }, at) => `${hidden + at + 1}. ${shorten(call)}`);
-  const width = Math.max(...calls.map(({ length }) => length));
-  const start = drawn[0]?.begins ?? 0;
-  const end = Math.max(...drawn.map(({ begins, ends }) => ends ?? begins)) + 1;
-  const scale = Math.min(2, COLUMNS_MAX / (end - start));
-  const column = (time: number): number => Math.floor(scale * (time - start));
-  return [
-    `  ${operations.length} of ${of} operations show the violation; time runs to the right${abridged ? `, and ${ABRIDGED}` : ""}:`,
-    ...(hidden > 0 ? [`    ${hidden} earlier operations omitted`] : []),
-    ...drawn.map(({ begins, ends, process, invokeLine, completionLine }, at) => {
-      const bar =
-        ends === undefined
-          ? `|${"-".repeat(column(end) - column(begins))}..`
-          : `|${"-".repeat(Math.max(0, column(ends) - column(begins) - 1))}|`;
-      const lines =
-        completionLine === undefined
-          ? `line ${invokeLine}, outcome unknown`
-          : `lines ${invokeLine}-${completionLine}`;
-      const timeline = `${" ".repeat(column(begins))}${bar}`.padEnd(column(end) + 4);
-      return `    ${(calls[at] ?? "").padEnd(width)}  ${timeline}  process ${process}, ${lines}`;
-    }),
-    ...(orders.length === 0 ? [] : ["  no order of these operations is valid:"]),
-    ...orders.map(({ order, state, blocked }) => {
-      const after = order.length === 0 ? "at first" : `after ${numbersOf(order)}`;
-      return `    ${after} the state is ${shorten(state)}: ${numbersOf(blocked)} cannot come next`;
-    }),
-  ];
-}
-
-function shorten(text: string): string {
-  return text.length <= CALL_CHARACTERS_MAX ? text : `${text.slice(0, CALL_CHARACTERS_MAX - 3)}...`;
 }

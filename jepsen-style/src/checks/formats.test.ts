@@ -98,7 +98,7 @@ describe("operations with call and return times", () => {
   it.each([
     [write, 21, "illegal"],
     [write, 20, "ok"],
-    [{ ...write, return: undefined }, 21, "ok"],
+    [{ ...write, output: undefined, return: undefined }, 21, "ok"],
     [{ ...write, error: "timeout" }, 21, "ok"],
     [{ ...write, type: "fail" }, 21, "ok"],
   ])("after the operation %j, a read of null that starts at time %i is %s", (record, start, verdict) => {

@@ -18,6 +18,10 @@ it("a file is read line by line, without its byte-order mark", () => {
   expect(linesOf(Buffer.from("\ufeffä\nö \ufffd"))).toEqual(["ä", "ö \ufffd"]);
 });
 
+it("a file whose lines end with a carriage return alone is read line by line", () => {
+  expect(linesOf(Buffer.from("a\rb\r"))).toEqual(["a", "b"]);
+});
+
 it("bytes that are not UTF-8 are marked", () => {
   expect(linesOf(Buffer.from("a\nä\nö", "latin1"))).toEqual(["a", NOT_TEXT, NOT_TEXT]);
 });

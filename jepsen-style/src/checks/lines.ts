@@ -26,13 +26,18 @@ export function* readLines(path: string): Iterable<string> {
     const decoder = new StringDecoder("utf8");
     let open = "";
     let line = 1;
+    let terminator = "\n";
     for (let size = readSync(file, chunk); size > 0; size = readSync(file, chunk)) {
       let text = decoder.write(chunk.subarray(0, size));
       if (text.includes(REPLACEMENT) && !chunk.subarray(0, size).includes(REPLACEMENT_BYTES)) {
         text = text.replaceAll(REPLACEMENT, NOT_TEXT);
       }
       const isFirst = line === 1 && open === "";
-      const lines = (open + (isFirst && text.startsWith(BYTE_ORDER_MARK) ? text.slice(1) : text)).split("\n");
+      // Classic Mac OS ends lines with a carriage return alone.
+      if (isFirst && /\r./.test(text) && !text.trimEnd().includes("\n")) terminator = "\r";
+      const lines = (open + (isFirst && text.startsWith(BYTE_ORDER_MARK) ? text.slice(1) : text)).split(
+        terminator,
+      );
       open = lines.pop() ?? "";
       line += lines.length;
       if (open.length > LINE_CHARACTERS_MAX) {

@@ -11,14 +11,16 @@ import {
   decodeMutexCall,
   decodeQueueCall,
   decodeSemaphoreCall,
-  decodeSetCall,
 } from "../history/object-history.js";
 import type { DecodeCall } from "../history/operations.js";
-import { decodeRegisterCall } from "../history/register-history.js";
+import { decodeKnossosCall, decodeRegisterCall } from "../history/register-history.js";
+import type { Signature } from "../history/results.js";
+import { setDecoder } from "../history/set-history.js";
 import { appendModel } from "../models/append.js";
 import { bankModel } from "../models/bank.js";
 import { counterModel } from "../models/counter.js";
-import { type CustomModel, customModel, isCustomModel } from "../models/custom.js";
+import { customModel } from "../models/custom.js";
+import { isCustomModel, type NondeterministicModel } from "../models/custom-model.js";
 import { lockModel } from "../models/lock.js";
 import type { Model } from "../models/model.js";
 import { multiRegisterModelFrom } from "../models/multi-register.js";
@@ -28,6 +30,7 @@ import { queueModel } from "../models/queue.js";
 import { REGISTER_INITIAL, registerModelFrom } from "../models/register.js";
 import { semaphoreModel } from "../models/semaphore.js";
 import { setModel } from "../models/set.js";
+import type { Isolation } from "../transactions/isolation.js";
 import { InputError } from "./input-error.js";
 
 /** The built-in models, with their descriptions. */
@@ -64,14 +67,16 @@ export interface ModelChoice {
   readonly name: ModelName;
   /** The initial value of every object, as JSON. The defaults are listed in {@link MODELS}. */
   readonly initial?: unknown;
-  /** For transactions: whether one that ended before another began must come first; default true. */
+  /** For transactions: the isolation level that the history must satisfy; default `strict-serializable`. */
+  readonly isolation?: Isolation;
+  /** For transactions: false is the same as the isolation level `serializable`. */
   readonly realtime?: boolean;
   /** For the name `custom`: the path of the module that exports the model. */
   readonly module?: string;
 }
 
 /** Validates a name, a choice or a custom model that a program has given. Throws {@link InputError}. */
-export function choiceOf(model: string | ModelChoice | CustomModel): ModelChoice {
+export function choiceOf(model: string | ModelChoice | NondeterministicModel): ModelChoice {
   if (isCustomModel(model)) return { name: "custom" };
   const choice = typeof model === "string" ? { name: model } : { ...model };
   const { name } = choice;
@@ -82,12 +87,33 @@ export function choiceOf(model: string | ModelChoice | CustomModel): ModelChoice
   );
 }
 
-/** Returns how the model interprets an `ok` event with `result: false` for function `f`. */
-export function falseResultOf(name: ModelName, f: string): "decoded" | "failed" | "ignored" {
+/** Returns what function `f` of a model takes and returns. */
+export function signatureOf(name: ModelName, f: string): Signature {
+  if (name === "custom") return "custom";
   const hasTokens = name === "lock" || name === "permits";
-  if (name === "custom" || f === "cas" || f === "transfer") return "decoded";
-  if (f === "acquire" || (f === "release" && !hasTokens)) return "failed";
-  return hasTokens && f !== "release" ? "decoded" : "ignored";
+  switch (f) {
+    case "read":
+    case "get":
+    case "dequeue":
+      return "query";
+    case "txn":
+      return "value";
+    case "delete":
+      return "reset";
+    case "cas":
+      return "comparison";
+    case "transfer":
+    case "confirm":
+      return "condition";
+    case "write":
+      return hasTokens ? "condition" : "command";
+    case "acquire":
+      return hasTokens ? "grant" : "attempt";
+    case "release":
+      return hasTokens ? "command" : "attempt";
+    default:
+      return "command";
+  }
 }
 
 /** The name of a model that is checked for linearizability. */
@@ -104,7 +130,7 @@ export function withModel<Result>(
     custom,
   }: Pick<ModelChoice, "initial"> & {
     readonly name: ObjectModelName;
-    readonly custom?: CustomModel | undefined;
+    readonly custom?: NondeterministicModel | undefined;
   },
   use: <Call>(model: Model<Call>, decode: DecodeCall<Call>) => Result,
 ): Result {
@@ -118,7 +144,10 @@ export function withModel<Result>(
       const first = initial === undefined ? REGISTER_INITIAL : canonical(initial);
       // If registers start as null, a read of null is meaningful: it can reveal a lost write.
       const ignoresNullReads = name === "cas-register" && first !== REGISTER_INITIAL;
-      return use(registerModelFrom(first, ignoresNullReads), decodeRegisterCall);
+      return use(
+        registerModelFrom(first, ignoresNullReads),
+        ignoresNullReads ? decodeKnossosCall : decodeRegisterCall,
+      );
     }
     case "custom":
       if (initial !== undefined)
@@ -132,7 +161,7 @@ export function withModel<Result>(
       return use(counterModel(wholeInitial(initial ?? 0, "a whole number")), decodeCounterCall);
     case "set":
       refuseInitial();
-      return use(setModel, decodeSetCall);
+      return use(setModel, setDecoder());
     case "queue":
       refuseInitial();
       return use(queueModel, decodeQueueCall);

@@ -1,3 +1,4 @@
+import type { SearchProgress } from "../checkers/linearizability.js";
 import type { DialectName } from "../history/dialect.js";
 import type { HistoryText } from "../history/event-reader.js";
 import type { HistoryReader } from "../history/operations.js";
@@ -37,6 +38,8 @@ export interface Progress {
   readonly decided: number;
   /** The number of partitions; 0 while the history is read. */
   readonly partitions: number;
+  /** The progress within a partition that takes long. */
+  readonly search?: SearchProgress;
 }
 
 /** Callbacks for monitoring and cancelling a check. */

@@ -1,5 +1,6 @@
 import type { Notes } from "../history/notes.js";
 import type { Counterexample } from "./counterexample.js";
+import { describeOutcomes, lackOfEvidence, type Outcomes } from "./evidence.js";
 import type { ModelName } from "./model-choice.js";
 import type { ReportedAnomaly } from "./transaction-report.js";
 
@@ -17,7 +18,7 @@ export interface IllegalPartition {
 export interface CheckReport {
   /** The verdict. */
   readonly verdict: "ok" | "illegal" | "unknown";
-  /** A human-readable verdict; more than one line when illegal. */
+  /** A human-readable verdict in the first line, followed by its evidence. */
   readonly explanation: string;
   /** The model. */
   readonly model: ModelName;
@@ -25,13 +26,15 @@ export interface CheckReport {
   readonly operations: number;
   /** The number of operations with an unknown outcome. */
   readonly indeterminate: number;
+  /** How the operations ended; absent if a limit was reached before they were counted. */
+  readonly outcomes?: Outcomes;
   /** The number of partitions checked: objects that are judged independently. */
   readonly partitions: number;
   /** How long reading and checking took. */
   readonly durationMs: number;
   /** The evidence of the violation, if the history is illegal. */
   readonly illegal?: IllegalPartition;
-  /** For illegal transactions: the anomalies, which no serial order explains. */
+  /** For illegal transactions: the anomalies, which the isolation level forbids. */
   readonly anomalies?: readonly ReportedAnomaly[];
   /** Notes that count the ignored input, such as failed operations; absent if there is none. */
   readonly notes?: readonly string[];
@@ -39,32 +42,52 @@ export interface CheckReport {
   readonly undecided?: readonly string[];
 }
 
-/** Merges the reports of several threads, each about its own partitions. */
+/**
+ * Merges the reports of several threads, each about its own partitions. The verdict is `ok` only with
+ * evidence, and the explanation states the outcomes.
+ */
 export function mergeReports(reports: readonly CheckReport[], durationMs: number): CheckReport {
-  const [first] = reports;
+  const report = { ...mergeVerdicts(reports), ...totalsOf(reports), durationMs };
+  const { outcomes, verdict, model, operations, partitions } = report;
+  if (outcomes === undefined) return report;
+  const lack = verdict === "ok" ? lackOfEvidence(outcomes, model === "custom") : undefined;
+  if (lack !== undefined) {
+    const lines = [`unknown: ${lack}, so the history proves nothing`, ...describeOutcomes(outcomes)];
+    return { ...report, verdict: "unknown", explanation: lines.join("\n"), undecided: [] };
+  }
+  const lines =
+    verdict === "ok" && reports.length > 1
+      ? [`ok: linearizable (${count(operations, "operation")}, ${count(partitions, "partition")})`]
+      : report.explanation.split("\n");
+  const isHint = (line: string): boolean => line.startsWith("hint: ");
+  const hints = new Set(lines.filter(isHint));
+  const explanation = [...lines.filter((line) => !isHint(line)), ...describeOutcomes(outcomes), ...hints];
+  return { ...report, explanation: explanation.join("\n") };
+}
+
+function mergeVerdicts(reports: readonly CheckReport[]): CheckReport {
+  const first = reports.find(({ notes }) => notes !== undefined) ?? reports[0];
   if (first === undefined) throw new Error("no report to merge");
-  // Each thread reads and counts all operations, but judges only its own partitions.
-  const totals = {
+  const illegal = reports.find(({ verdict }) => verdict === "illegal");
+  const unknown = reports.filter(({ verdict }) => verdict === "unknown");
+  if (illegal !== undefined || unknown.length === 0) return illegal ?? first;
+  const explanation = unknown.map((report) => report.explanation).join("\n");
+  const undecided = unknown.flatMap((report) => report.undecided ?? []);
+  return { ...first, verdict: "unknown", explanation, undecided };
+}
+
+/** Each thread reads and counts all operations, but judges only its own partitions. */
+function totalsOf(
+  reports: readonly CheckReport[],
+): Pick<CheckReport, "operations" | "indeterminate" | "partitions" | "outcomes"> {
+  const outcomes = reports.find((report) => report.outcomes !== undefined)?.outcomes;
+  const observations = reports.reduce((sum, report) => sum + (report.outcomes?.observations ?? 0), 0);
+  return {
     operations: Math.max(...reports.map(({ operations }) => operations)),
     indeterminate: Math.max(...reports.map(({ indeterminate }) => indeterminate)),
     partitions: reports.reduce((sum, { partitions }) => sum + partitions, 0),
-    durationMs,
+    ...(outcomes && { outcomes: { ...outcomes, observations } }),
   };
-  const illegal = reports.find(({ verdict }) => verdict === "illegal");
-  if (illegal !== undefined) return { ...illegal, ...totals };
-  const unknown = reports.filter(({ verdict }) => verdict === "unknown");
-  if (unknown.length > 0) {
-    const explanation = unknown.map((report) => report.explanation).join("\n");
-    const undecided = unknown.flatMap((report) => report.undecided ?? []);
-    return { ...first, ...totals, verdict: "unknown", explanation, undecided };
-  }
-  if (totals.operations === totals.indeterminate) {
-    const explanation = "unknown: no operation completed, so the history proves nothing";
-    return { ...first, ...totals, verdict: "unknown", explanation, undecided: [] };
-  }
-  if (reports.length === 1) return { ...first, durationMs };
-  const explanation = `ok: linearizable (${count(totals.operations, "operation")}, ${count(totals.partitions, "partition")})`;
-  return { ...first, ...totals, explanation };
 }
 
 /** Builds the `notes` field of a report. */

@@ -1,14 +1,22 @@
 import { explain } from "../checkers/explanation.js";
-import { type CheckOptions, checkLinearizability, type Verdict } from "../checkers/linearizability.js";
+import {
+  type CheckOptions,
+  checkLinearizability,
+  type SearchProgress,
+  type Verdict,
+} from "../checkers/linearizability.js";
 import type { HistoryText } from "../history/event-reader.js";
 import { HistoryError } from "../history/history-error.js";
 import { type History, HistoryReader } from "../history/operations.js";
-import { type CustomModel, ModelError } from "../models/custom.js";
+import { ModelError } from "../models/custom.js";
+import type { NondeterministicModel } from "../models/custom-model.js";
 import type { Model, Operation } from "../models/model.js";
-import { counterexampleOf, drawCounterexample } from "./counterexample.js";
-import { hintsFor } from "./hints.js";
+import { counterexampleOf } from "./counterexample.js";
+import { drawCounterexample } from "./counterexample-text.js";
+import { outcomesOf } from "./evidence.js";
+import { adviceFor, hintsFor } from "./hints.js";
 import { InputError } from "./input-error.js";
-import { falseResultOf, withModel } from "./model-choice.js";
+import { signatureOf, withModel } from "./model-choice.js";
 import { type CheckRequest, type CheckSettings, type ReadingOptions, readInto, textsOf } from "./reading.js";
 import { type CheckReport, notesOf } from "./report.js";
 import { checkTransactions } from "./transaction-check.js";
@@ -33,7 +41,7 @@ export type ShareOptions = Omit<CheckOptions, "progress"> &
      */
     readonly refuted?: (report: CheckReport) => void;
     /** The user's model, used when the model name is `custom`. */
-    readonly custom?: CustomModel | undefined;
+    readonly custom?: NondeterministicModel | undefined;
   };
 
 /**
@@ -64,6 +72,8 @@ export function checkTexts(
     if (initial !== undefined) throw new InputError("--initial: lists always start empty");
     return checkTransactions(texts, request, options);
   }
+  if (request.model.isolation !== undefined)
+    throw new InputError("--isolation: applies only to transactional models, such as list-append");
   return withModel({ name, initial, custom: options.custom }, (model, decode) => {
     const startedAt = performance.now();
     const wants = (key: number | string | undefined): boolean => of === 1 || hash(key) % of === index;
@@ -71,17 +81,27 @@ export function checkTexts(
       dialect,
       independent,
       wants,
-      falseResult: (f) => falseResultOf(name, f),
+      signatureOf: (f) => signatureOf(name, f),
     });
     const interrupted = readInto(reader, texts, request, options);
     if (interrupted !== undefined) return interrupted;
     const history = reader.end();
+    const { lines } = reader.events;
+    const searches = new Map<string, SearchProgress>();
     const verdict = checkLinearizability(model, history.operations, {
       ...options,
-      progress: (decided, partitions) =>
-        options.progress?.({ lines: reader.events.lines, decided, partitions }),
+      progress: (decided, partitions, search) => {
+        if (search !== undefined) searches.set(search.partition, search);
+        options.progress?.({ lines, decided, partitions, ...(search && { search }) });
+      },
     });
-    return reportOf(request, model, history, verdict, startedAt, options.refuted);
+    const report = reportOf(request, model, history, verdict, startedAt, options.refuted);
+    const stuck = report.undecided?.map((key) => searches.get(key)).find((search) => search !== undefined);
+    if (stuck === undefined) return report;
+    const own = model.prune(
+      history.operations.filter(({ call }) => model.partition(call) === stuck.partition),
+    );
+    return { ...report, explanation: [report.explanation, ...adviceFor(request, own, stuck)].join("\n") };
   });
 }
 
@@ -102,7 +122,13 @@ function reportOf<Call>(
   refuted: ShareOptions["refuted"],
 ): CheckReport {
   const { operations, originOf, count, indeterminate } = history;
+  const observations = operations.reduce(
+    (sum, { call, completedAt }) =>
+      sum + Number(completedAt !== undefined && model.observes?.(call) !== false),
+    0,
+  );
   const report = {
+    outcomes: outcomesOf(history.functions, observations),
     verdict: verdict.kind,
     model: request.model.name,
     ...notesOf(history.notes),
@@ -118,7 +144,7 @@ function reportOf<Call>(
       return { ...report, explanation, ...undecided, durationMs: since(startedAt) };
     }
     case "illegal": {
-      const { partition, operations: own } = verdict.refutation;
+      const { partition, operations: own, mismatch } = verdict.refutation;
       const locate = (operation: Operation<Call>): string => {
         const { process, invokeLine } = originOf(operation);
         return `process ${process}, line ${invokeLine}`;
@@ -126,15 +152,15 @@ function reportOf<Call>(
       const found = explain(model, verdict, operations.length, locate);
       refuted?.({
         ...report,
-        explanation: [found, ...hintsFor(request, history, undefined)].join("\n"),
+        explanation: [found, ...hintsFor(request, history, mismatch, undefined)].join("\n"),
         durationMs: since(startedAt),
       });
-      const counterexample = counterexampleOf(model, own, originOf);
+      const counterexample = counterexampleOf(model, verdict.refutation, originOf);
       const drawing = drawCounterexample(counterexample, own.length);
       const explanation = [
         `illegal: ${partition} is not linearizable`,
         ...drawing,
-        ...hintsFor(request, history, counterexample),
+        ...hintsFor(request, history, mismatch, counterexample),
       ].join("\n");
       const illegal = { partition, operations: own.length, counterexample };
       return { ...report, explanation, illegal, durationMs: since(startedAt) };

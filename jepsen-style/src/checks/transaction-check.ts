@@ -1,14 +1,24 @@
 import type { HistoryText } from "../history/event-reader.js";
 import { HistoryReader } from "../history/operations.js";
+import { ISOLATION_LEVELS, type Isolation, includes } from "../transactions/isolation.js";
 import { findAnomalies } from "../transactions/list-append.js";
 import { ListLogs } from "../transactions/list-log.js";
 import { isRead } from "../transactions/transaction.js";
+import { happened } from "../transactions/unread-appends.js";
+import { outcomesOf } from "./evidence.js";
+import { InputError, invalidArgument } from "./input-error.js";
+import { type ModelChoice, signatureOf } from "./model-choice.js";
 import { type CheckSettings, type ReadingOptions, readInto } from "./reading.js";
 import { type CheckReport, count, notesOf } from "./report.js";
 import { explainAnomalies, reportAnomalies } from "./transaction-report.js";
 
-const REALTIME_HINT =
-  "hint: the history is serializable; if the system does not promise real-time order, add --no-realtime";
+/** What a history is called that satisfies a level. */
+const TITLES: Readonly<Record<Isolation, string>> = {
+  "read-committed": "read committed",
+  snapshot: "snapshot isolated",
+  serializable: "serializable",
+  "strict-serializable": "strictly serializable",
+};
 
 /** Reads a history of transactions on lists and looks for anomalies. Throws as `checkShare` does. */
 export function checkTransactions(
@@ -18,44 +28,62 @@ export function checkTransactions(
 ): CheckReport {
   const startedAt = performance.now();
   const { dialect, independent, model } = request;
+  const isolation = isolationOf(model);
   const logs = new ListLogs();
-  const reader = new HistoryReader((invocation) => logs.add(invocation), { dialect, independent });
+  const reader = new HistoryReader((invocation, _, notes) => logs.add(invocation, notes), {
+    dialect,
+    independent,
+    signatureOf: (f) => signatureOf(model.name, f),
+  });
   const interrupted = readInto(reader, texts, request, options);
   if (interrupted !== undefined) return interrupted;
   const history = reader.end();
-  const anomalies = reportAnomalies(
-    findAnomalies(history.operations, logs, model.realtime !== false),
-    history,
-  );
-  const verdict = anomalies.length > 0 ? "illegal" : "ok";
-  const reads = history.operations.some(({ call }) => call.steps.some(isRead));
-  const report = {
+  const { operations } = history;
+  const anomalies = reportAnomalies(findAnomalies(operations, logs, isolation), history);
+  const isOk = anomalies.length === 0;
+  const lines = isOk
+    ? [`ok: ${TITLES[isolation]} (${count(history.count, "transaction")})`]
+    : [explainAnomalies(anomalies)];
+  if (!isOk) {
+    const weaker = ISOLATION_LEVELS.findLast(
+      (level) => !includes(level, isolation) && findAnomalies(operations, logs, level).length === 0,
+    );
+    if (weaker !== undefined)
+      lines.push(
+        `hint: the history is ${TITLES[weaker]}; if the system promises no more, use --isolation ${weaker}`,
+      );
+  } else if (isolation === "snapshot" && hasUnorderedAppends(logs)) {
+    lines.push(
+      "hint: no read shows the order of some appends, which can hide a conflict; read every key at the end",
+    );
+  }
+  return {
+    verdict: isOk ? "ok" : "illegal",
+    explanation: lines.join("\n"),
     model: model.name,
     operations: history.count,
     indeterminate: history.indeterminate,
+    outcomes: outcomesOf(history.functions, operations.filter(({ call }) => call.steps.some(isRead)).length),
     partitions: 1,
     ...notesOf(history.notes),
+    ...(isOk ? {} : { anomalies }),
     durationMs: Math.round(performance.now() - startedAt),
   };
-  if (verdict === "ok" && !reads) {
-    return {
-      ...report,
-      verdict: "unknown",
-      explanation: "unknown: no transaction read anything, so the history proves nothing",
-    };
-  }
-  const isOnlyStale =
-    verdict === "illegal" &&
-    model.realtime !== false &&
-    findAnomalies(history.operations, logs, false).length === 0;
-  const order = model.realtime === false ? "serializable" : "strictly serializable";
-  return {
-    ...report,
-    verdict,
-    explanation:
-      verdict === "ok"
-        ? `ok: ${order} (${count(history.count, "transaction")})`
-        : explainAnomalies(anomalies) + (isOnlyStale ? `\n${REALTIME_HINT}` : ""),
-    ...(anomalies.length > 0 ? { anomalies } : {}),
-  };
+}
+
+function isolationOf({ isolation, realtime }: ModelChoice): Isolation {
+  if (isolation === undefined) return realtime === false ? "serializable" : "strict-serializable";
+  if (!ISOLATION_LEVELS.includes(isolation))
+    throw invalidArgument("isolation", `one of ${ISOLATION_LEVELS.join(", ")}`, isolation);
+  if (realtime === false && isolation === "strict-serializable")
+    throw new InputError("--no-realtime: contradicts --isolation strict-serializable");
+  return isolation;
+}
+
+/** Whether several transactions appended elements to one key that nobody read. */
+function hasUnorderedAppends({ logs }: ListLogs): boolean {
+  return [...logs].some(({ appends, places }) => {
+    const unread = [...appends.values()].filter(({ element }) => !places.has(element));
+    return new Set(unread.map(({ transaction }) => transaction).filter(happened)).size > 1;
+  });
 }

@@ -24,6 +24,7 @@ export function reportAnomalies(
   anomalies: readonly Anomaly[],
   { operations, originOf }: Pick<History<Transaction>, "operations" | "originOf">,
 ): ReportedAnomaly[] {
+  if (anomalies.length === 0) return [];
   const operationOf = new Map<Transaction, Operation<Transaction>>(operations.map((one) => [one.call, one]));
   const reported = (transaction: Transaction): ReportedOperation => {
     const operation = operationOf.get(transaction);
@@ -67,11 +68,7 @@ export function explainAnomalies(anomalies: readonly ReportedAnomaly[]): string 
         ...transactions.flatMap(({ call, process, invokeLine, completionLine, why }, at) => {
           const lines =
             completionLine === undefined ? `line ${invokeLine}` : `lines ${invokeLine}-${completionLine}`;
-          // An invalid read is not among the transaction's recorded steps, so only the reason is shown.
-          return [
-            `  T${at + 1} (process ${process}, ${lines})${call === "" ? "" : `: ${call}`}`,
-            `    ${why}`,
-          ];
+          return [`  T${at + 1} (process ${process}, ${lines}): ${call}`, `    ${why}`];
         }),
       ].join("\n");
     })

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { pathToFileURL } from "node:url";
-import { type CustomModel, isCustomModel } from "../models/custom.js";
+import { isCustomModel, type NondeterministicModel } from "../models/custom-model.js";
 import { InputError } from "./input-error.js";
 
 /** Whether an argument names a module instead of something built in. */
@@ -20,7 +20,7 @@ export async function importUserModule(option: string, path: string): Promise<ob
 }
 
 /** Loads a model, or the model of a workload. */
-export async function importModel(path: string): Promise<CustomModel> {
+export async function importModel(path: string): Promise<NondeterministicModel> {
   const module = await importUserModule("--model", path);
   const model = "model" in module ? module.model : module;
   if (isCustomModel(model)) return model;

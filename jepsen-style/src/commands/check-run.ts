@@ -19,6 +19,7 @@ import { type CheckRequest, type Progress, textsOf } from "../checks/reading.js"
 import type { CheckReport } from "../checks/report.js";
 import { isModulePath } from "../checks/user-module.js";
 import type { DialectName } from "../history/dialect.js";
+import type { Isolation } from "../transactions/isolation.js";
 import { EXIT_CODES } from "./exit-codes.js";
 import { ProgressLine } from "./progress-line.js";
 
@@ -33,6 +34,7 @@ export interface CheckArguments {
   readonly dialect: DialectName | undefined;
   readonly independent: boolean | undefined;
   readonly realtime: boolean;
+  readonly isolation: Isolation | undefined;
   readonly "time-limit": number | undefined;
   readonly memory: number;
   readonly report: string | undefined;
@@ -69,6 +71,7 @@ async function check(args: CheckArguments, progress: (progress: Progress) => voi
   const choice = {
     ...modelOf(model),
     realtime: args.realtime,
+    ...(args.isolation && { isolation: args.isolation }),
     ...(initial === undefined ? {} : { initial: parseInitial(initial) }),
   };
   if (args.realtime === false && model !== "list-append") {
@@ -170,7 +173,10 @@ function parseInitial(text: string): unknown {
   }
 }
 
-function wordsOf({ lines, decided, partitions }: Progress): string {
+function wordsOf({ lines, decided, partitions, search }: Progress): string {
   const read = `read ${lines.toLocaleString("en")} lines`;
-  return partitions === 0 ? read : `${read}, decided ${decided} of ${partitions} partitions`;
+  if (partitions === 0) return read;
+  const within =
+    search && `; ${search.partition}: explained ${search.explained} of ${search.completed} operations`;
+  return `${within ? "" : `${read}, `}decided ${decided} of ${partitions} partitions${within ?? ""}`;
 }

@@ -2,6 +2,7 @@ import type { CommandModule } from "yargs";
 import { MEMORY_MIB } from "../checks/check-file.js";
 import { MODELS } from "../checks/model-choice.js";
 import { DIALECT_NAMES } from "../history/dialect.js";
+import { ISOLATION_LEVELS } from "../transactions/isolation.js";
 import { type CheckArguments, runCheck, STDIN } from "./check-run.js";
 
 /** `quorate-jepsen check`: checks a history file and prints the verdict. */
@@ -37,11 +38,14 @@ export const checkCommand: CommandModule<object, CheckArguments> = {
         type: "boolean",
         describe: "Values are [key, value], as jepsen.independent writes them",
       })
+      .option("isolation", {
+        choices: ISOLATION_LEVELS,
+        describe: "For list-append: the isolation level to check (default: strict-serializable)",
+      })
       .option("realtime", {
         type: "boolean",
         default: true,
-        describe:
-          "Require real-time order (strict serializability); --no-realtime checks plain serializability",
+        describe: "--no-realtime is the same as --isolation serializable",
       })
       .option("time-limit", {
         type: "number",
@@ -66,13 +70,14 @@ export const checkCommand: CommandModule<object, CheckArguments> = {
       )
       .example("$0 check --model ./mine.mjs client-*.jsonl", "your own model, and a file for each client")
       .example("$0 check --model list-append history.edn", "transactions in Elle's format")
+      .example("$0 check --model list-append --isolation snapshot history.jsonl", "allow write skew")
       .example("$0 check --model semaphore --initial 3 - < history.jsonl", "three permits")
       .epilogue(
         `Models and their functions:\n${Object.entries(MODELS)
           .map(([name, words]) => `  ${name.padEnd(14)}  ${words}`)
           .join("\n")}\n\n` +
           'In JSON, each line is an event: {"process": 0, "type": "invoke", "f": "write", "key": "a", "value": 1}, with type\n' +
-          'invoke, ok, fail (did not happen) or info (unknown outcome); key and time are optional. In EDN, the same\nfields. The order of events is that of the file.\n\nAlternatively, each line is an operation: {"f": "read", "key": "a", "output": 1, "call": 10, "return": 25}, with its\nargument in input. Without return, its outcome is unknown.\n\nExit codes: 0 ok, 1 illegal, 2 unknown, 3 input error, 4 the checker failed. A history in which nothing completed is never ok.',
+          'invoke, ok, fail (did not happen) or info (unknown outcome); key and time are optional. In EDN, the same\nfields. The order of events is that of the file.\n\nAlternatively, each line is an operation: {"f": "read", "key": "a", "output": 1, "call": 10, "return": 25}, with its\nargument in input. Without return, its outcome is unknown.\n\nExit codes: 0 ok, 1 illegal, 2 unknown, 3 input error, 4 the checker failed. A history in which nothing observed the state is never ok.',
       ),
   handler: runCheck,
 };

@@ -29,7 +29,12 @@ function plainArguments(args: string[]): CheckArguments | undefined {
     // `--independent false` as one option, and strips quotes.
     if (!file || more.length > 0 || args.some((word) => /(?:^|=)["']/.test(word))) return undefined;
     if (model === undefined || (output !== "human" && output !== "json")) return undefined;
-    const defaults = { dialect: undefined, realtime: true, memory: MEMORY_MIB.standard };
+    const defaults = {
+      dialect: undefined,
+      realtime: true,
+      isolation: undefined,
+      memory: MEMORY_MIB.standard,
+    };
     return {
       ...defaults,
       file,

@@ -22,7 +22,7 @@ export const soundnessCommand: CommandModule<object, SoundnessArguments> = {
     yargs
       .option("histories", { type: "number", default: 100_000, describe: "Number of histories per model" })
       .option("seed", { type: "number", default: 0, describe: "Seed of the first history" })
-      .option("model", { choices: Object.keys(COMPARISONS), describe: "Check only this model" })
+      .option("model", { choices: Object.keys(COMPARISONS), describe: "Run only this comparison" })
       .check(({ histories, seed }) => {
         if (!Number.isSafeInteger(histories) || histories < 1) {
           throw new InputError(`--histories: expected a positive whole number, found ${histories}`);
@@ -37,7 +37,7 @@ export const soundnessCommand: CommandModule<object, SoundnessArguments> = {
     for (const [name, compare] of Object.entries(COMPARISONS)) {
       if (model !== undefined && model !== name) continue;
       const { ok, illegal, disagreement } = compareAll(name, compare, seed, histories);
-      console.log(`${name.padEnd(14)}  ${ok} ok, ${illegal} illegal`);
+      console.log(`${name.padEnd(24)}  ${ok} ok, ${illegal} illegal`);
       if (disagreement === undefined) continue;
       const { found, expected, describe } = disagreement.comparison;
       console.log(`seed ${disagreement.seed}: found ${found}, expected ${expected}\n${describe()}`);

@@ -12,8 +12,8 @@ export class InexactNumber extends Error {
  */
 export function canonical(value: unknown): string {
   if (typeof value === "string") return JSON.stringify(value);
-  if (typeof value === "bigint") return String(value);
-  if (typeof value === "number" && Number.isInteger(value) && !Number.isSafeInteger(value)) {
+  if (typeof value === "bigint" || Number.isSafeInteger(value)) return String(value);
+  if (typeof value === "number" && Number.isInteger(value)) {
     throw new InexactNumber(`expected whole numbers up to 2^53 or strings, found ${value}`);
   }
   if (Array.isArray(value)) return `[${value.map(canonical).join(",")}]`;

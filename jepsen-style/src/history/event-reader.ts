@@ -1,5 +1,5 @@
 import { type DialectName, dialectOf } from "./dialect.js";
-import { eventOf, type Fields, type LocatedEvent } from "./event.js";
+import { eventOf, type Fields, isEventField, type LocatedEvent } from "./event.js";
 import { type Dialect, forms, jsonLines, nameOf, type OnFields } from "./formats.js";
 import { HistoryError, requireText } from "./history-error.js";
 import { JepsenLog } from "./jepsen-log.js";
@@ -27,6 +27,7 @@ const LINES_PER_CHECK = 4_096;
  * Reads the events of a history in any format.
  *
  * Invariant: every line that is not blank reaches the sink, is counted in `notes`, or causes a HistoryError.
+ * So does every field.
  */
 export class EventReader {
   readonly notes = new Notes();
@@ -34,7 +35,7 @@ export class EventReader {
   lines = 0;
   readonly #sink: EventSink;
   readonly #dialect: DialectName | undefined;
-  readonly #records = new TimedRecords();
+  readonly #records = new TimedRecords(this.notes);
   /**
    * Processes that have a name instead of a number, but count as clients because they have invoked an
    * operation.
@@ -95,7 +96,10 @@ export class EventReader {
           line,
           'expected an operation with "call" and "return" times; events cannot be merged with those, or across files',
         );
-      } else this.#event({ line, event: eventOf(fields, line), independent }, dialect);
+      } else {
+        this.notes.addUnusedFields(fields, isEventField, line);
+        this.#event({ line, event: eventOf(fields, line), independent }, dialect);
+      }
     };
     if (dialect === "log") return new JepsenLog(onFields, (line) => this.notes.add("otherLine", line));
     return dialect === "jsonl" ? jsonLines(onFields) : forms(onFields);

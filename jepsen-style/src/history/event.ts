@@ -26,7 +26,7 @@ export interface HistoryEvent {
   readonly output?: unknown;
   /** For an ok compare-and-swap: whether it swapped; absent means that it did. */
   readonly result?: boolean | undefined;
-  /** The error behind a failure or an unknown outcome. Ignored by checkers. */
+  /** The error behind a failure or an unknown outcome. It does not affect the verdict. */
   readonly error?: unknown;
   /** A human-readable note on how the operation was performed. Checkers ignore it. */
   readonly note?: string;
@@ -36,10 +36,16 @@ export interface HistoryEvent {
   readonly time?: number | undefined;
 }
 
+/** An event as the readers pass it on. The `value` of a completion is its `output`, if it has one. */
+export interface ParsedEvent extends HistoryEvent {
+  /** The `value` in the file, if there is also an `output`. It must repeat the argument or the output. */
+  readonly repeated?: unknown;
+}
+
 /** An event and its one-based line number. */
 export interface LocatedEvent {
   readonly line: number;
-  readonly event: HistoryEvent;
+  readonly event: ParsedEvent;
   /** Whether the file marks the value as a pair of a key and the actual value. */
   readonly independent?: boolean;
   /**
@@ -67,7 +73,7 @@ function show(value: unknown): string {
 }
 
 /** Makes an event from the fields in a file; throws {@link HistoryError} if they are invalid. */
-export function eventOf(fields: Fields, line: number): HistoryEvent {
+export function eventOf(fields: Fields, line: number): ParsedEvent {
   const process = fields.process;
   if (!isName(process))
     throw new HistoryError(line, `expected "process" as a number or string, found ${show(process)}`);
@@ -90,8 +96,45 @@ export function eventOf(fields: Fields, line: number): HistoryEvent {
   if (time !== undefined && (typeof time !== "number" || !Number.isFinite(time))) {
     throw new HistoryError(line, `expected "time" as a number, found ${show(time)}`);
   }
-  const { value, output } = fields;
-  return value === undefined
-    ? { process, type, f, key, value: type === "invoke" ? fields.input : output, output, result, time }
-    : { process, type, f, key, value, output: undefined, result, time };
+  const { value, input, output, error } = fields;
+  if (type === "invoke" && value !== undefined && input !== undefined && show(value) !== show(input)) {
+    throw new HistoryError(line, `expected the argument in "value" or "input", found different ones in both`);
+  }
+  const isOutput = type !== "invoke" && output !== undefined;
+  return {
+    process,
+    type,
+    f,
+    key,
+    value: isOutput ? output : type === "invoke" && value === undefined ? input : value,
+    output: isOutput ? output : undefined,
+    repeated: isOutput ? value : undefined,
+    result,
+    error,
+    time,
+  };
+}
+
+/** Whether the checker uses a field of an event, or the field is known to have no meaning for it. */
+export function isEventField(name: string, fields: Fields): boolean {
+  switch (name) {
+    case "process":
+    case "type":
+    case "f":
+    case "key":
+    case "value":
+    case "time":
+    case "input":
+    case "note":
+    // Jepsen numbers its events.
+    case "index":
+      return true;
+    case "output":
+    case "result":
+      return fields.type !== "invoke";
+    case "error":
+      return fields.type === "fail" || fields.type === "info";
+    default:
+      return false;
+  }
 }

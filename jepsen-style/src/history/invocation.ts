@@ -1,4 +1,4 @@
-import type { HistoryEvent, LocatedEvent } from "./event.js";
+import type { LocatedEvent, ParsedEvent } from "./event.js";
 import { HistoryError } from "./history-error.js";
 
 /** An operation in a file: its invocation and its completion. */
@@ -8,7 +8,7 @@ export interface Invocation {
   /** Its position among the events. */
   readonly position: number;
   /** The invocation. */
-  readonly invoke: HistoryEvent;
+  readonly invoke: ParsedEvent;
   /** The completion event and its line. A missing completion is treated as `info` (unknown outcome). */
   readonly completion: LocatedEvent | undefined;
 }

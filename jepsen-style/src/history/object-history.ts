@@ -1,21 +1,23 @@
 import type { Balances, BankCall } from "../models/bank.js";
 import type { CounterCall } from "../models/counter.js";
-import { type CustomCall, jsonOf } from "../models/custom.js";
+import type { CustomCall } from "../models/custom.js";
 import type { LockCall } from "../models/lock.js";
 import type { Access, MultiRegisterCall } from "../models/multi-register.js";
 import type { MutexCall } from "../models/mutex.js";
+import { jsonOf } from "../models/outputs.js";
 import type { QueueCall } from "../models/queue.js";
 import type { SemaphoreCall } from "../models/semaphore.js";
-import type { SetCall } from "../models/set.js";
 import { canonical } from "./canonical.js";
 import { HistoryError } from "./history-error.js";
 import type { Invocation } from "./invocation.js";
+import type { Notes } from "./notes.js";
 import type { Outcome } from "./operations.js";
 import {
   argumentOf,
   list,
   map,
   partitionOf,
+  readOr,
   returnedBy,
   succeededOf,
   unknownFunction,
@@ -33,7 +35,7 @@ export function decodeCustomCall(invocation: Invocation, outcome: Outcome): Cust
 }
 
 /** Decodes `add` and `read` of whole numbers. */
-export function decodeCounterCall(invocation: Invocation, outcome: Outcome): CounterCall {
+export function decodeCounterCall(invocation: Invocation, outcome: Outcome, notes: Notes): CounterCall {
   const { invoke, line, completion } = invocation;
   const key = partitionOf(invocation);
   switch (invoke.f) {
@@ -44,27 +46,10 @@ export function decodeCounterCall(invocation: Invocation, outcome: Outcome): Cou
       return {
         f: "read",
         key,
-        value: wholeNumber(returnedBy(invocation, outcome), completion?.line ?? line),
+        value: wholeNumber(readOr(0, invocation, notes), completion?.line ?? line),
       };
     default:
       throw unknownFunction(invocation, "add or read");
-  }
-}
-
-/** Decodes `add`, `remove` and `read` of all elements. */
-export function decodeSetCall(invocation: Invocation, outcome: Outcome): SetCall {
-  const { invoke, line, completion } = invocation;
-  const key = partitionOf(invocation);
-  switch (invoke.f) {
-    case "add":
-    case "remove":
-      return { f: invoke.f, key, value: canonical(argumentOf(invocation)) };
-    case "read": {
-      const elements = list(returnedBy(invocation, outcome) ?? [], completion?.line ?? line);
-      return { f: "read", key, elements: elements.map(canonical) };
-    }
-    default:
-      throw unknownFunction(invocation, "add, remove or read");
   }
 }
 
@@ -189,13 +174,13 @@ export function decodeMultiRegisterCall(invocation: Invocation, outcome: Outcome
   if (invoke.f !== "txn") throw unknownFunction(invocation, "txn");
   const key = partitionOf(invocation);
   // Reads have their values only in the completion; with an unknown outcome they constrain nothing.
-  const asked = list(invoke.value, line).map((access) => accessOf(access, line));
+  const asked = list(invoke.value, line).map((access) => accessOf(access, line, false));
   if (outcome === "unknown") {
     return { f: "txn", key, accesses: asked.filter(({ f }) => f === "write") };
   }
   const completionLine = completion?.line ?? line;
   const accesses = list(returnedBy(invocation, outcome), completionLine).map((one) =>
-    accessOf(one, completionLine),
+    accessOf(one, completionLine, true),
   );
   const repeated =
     accesses.length === asked.length &&
@@ -207,12 +192,12 @@ export function decodeMultiRegisterCall(invocation: Invocation, outcome: Outcome
   throw new HistoryError(completionLine, `expected the reads and writes of line ${line}, in the same order`);
 }
 
-function accessOf(access: unknown, line: number): Access {
-  const [f, register, value]: readonly unknown[] = list(access, line);
-  const name = typeof f === "string" ? f.replace(/^:/, "") : "";
-  if (name === "r" || name === "read")
+function accessOf(access: unknown, line: number, isResult: boolean): Access {
+  const [f, register, value, ...rest]: readonly unknown[] = list(access, line);
+  const name = typeof f === "string" && rest.length === 0 ? f.replace(/^:/, "") : "";
+  if ((name === "r" || name === "read") && (value !== undefined || !isResult))
     return { f: "read", register: canonical(register), value: canonical(value) };
-  if (name === "w" || name === "write")
+  if ((name === "w" || name === "write") && value !== undefined)
     return { f: "write", register: canonical(register), value: canonical(value) };
   throw new HistoryError(
     line,

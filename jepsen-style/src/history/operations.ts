@@ -1,11 +1,13 @@
 import type { Operation } from "../models/model.js";
 import { canonical, InexactNumber } from "./canonical.js";
 import type { DialectName } from "./dialect.js";
-import type { EventType, LocatedEvent } from "./event.js";
+import type { LocatedEvent } from "./event.js";
 import { EventReader } from "./event-reader.js";
 import { HistoryError } from "./history-error.js";
 import { type Invocation, OpenInvocations } from "./invocation.js";
 import type { Notes } from "./notes.js";
+import { type FunctionOutcomes, OutcomeCounter } from "./outcomes.js";
+import { type Ending, Results, type Signature } from "./results.js";
 
 /** The outcome of an operation whose call is to be decoded. */
 export type Outcome = "ok" | "unknown";
@@ -14,7 +16,7 @@ export type Outcome = "ok" | "unknown";
  * Turns an invocation into a call of a model. With outcome `unknown` only the invocation counts. Throws a
  * HistoryError for a function the model does not have or a value it cannot take.
  */
-export type DecodeCall<Call> = (invocation: Invocation, outcome: Outcome) => Call;
+export type DecodeCall<Call> = (invocation: Invocation, outcome: Outcome, notes: Notes) => Call;
 
 /** The location of an operation in a history file. */
 export interface Origin {
@@ -40,6 +42,8 @@ export interface History<Call> {
   /** The number of operations with an unknown outcome. */
   readonly indeterminate: number;
   readonly notes: Notes;
+  /** The outcomes of all operations, including failed ones and those that `wants` excludes. */
+  readonly functions: readonly FunctionOutcomes[];
   /** Whether no invocation has a key, and every argument could be a pair of a key and a value. */
   readonly looksIndependent: boolean;
 }
@@ -58,8 +62,8 @@ export interface ReadOptions {
    * validated.
    */
   readonly wants?: (key: number | string | undefined) => boolean;
-  /** Returns how `result: false` is interpreted for a function. By default the decoder handles it. */
-  readonly falseResult?: (f: string) => "decoded" | "failed" | "ignored";
+  /** Returns what a function takes and returns. By default, all of that is left to the decoder. */
+  readonly signatureOf?: (f: string) => Signature;
 }
 
 /** Reads a history for a model, line by line, keeping only its operations in memory. */
@@ -68,6 +72,8 @@ export class HistoryReader<Call> {
   readonly #decode: DecodeCall<Call>;
   readonly #options: ReadOptions;
   readonly #open = new OpenInvocations();
+  readonly #results: Results;
+  readonly #outcomes = new OutcomeCounter();
   readonly #operations: Operation<Call>[] = [];
   /** The location of each operation in the file, indexed by operation ID. */
   readonly #origins: Origin[] = [];
@@ -80,6 +86,7 @@ export class HistoryReader<Call> {
     this.#decode = decode;
     this.#options = options;
     this.events = new EventReader({ event: (located) => this.#add(located) }, options.dialect);
+    this.#results = new Results(options.signatureOf ?? (() => "custom"), this.events.notes);
   }
 
   /** Ends the history. Throws a {@link HistoryError} if it has no events, since that proves nothing. */
@@ -91,6 +98,7 @@ export class HistoryReader<Call> {
       operations: this.#operations,
       originOf: ({ id }) => this.#originOf(id),
       notes: this.events.notes,
+      functions: this.#outcomes.functions,
       looksIndependent: this.#looksIndependent,
       count: this.#count,
       indeterminate: this.#indeterminate,
@@ -106,31 +114,29 @@ export class HistoryReader<Call> {
   #add({ line, event, pair, independent = false }: LocatedEvent): void {
     this.#events += 1;
     const own = (this.#options.independent ?? independent) ? withKey(event, line) : event;
-    if (own.type === "invoke") this.#looksIndependent &&= own.key === undefined && isPair(own.value);
+    if (own.type === "invoke")
+      this.#looksIndependent &&= own.key === undefined && isPair(own.value) && isKey(own.value[0]);
     // One line may contain several events, so they are ordered by number, not by line.
     const invocation = this.#open.add({ line, event: own, pair }, this.#events);
     if (invocation !== undefined) this.#take(invocation);
   }
 
-  #typeOf({ completion }: Invocation): EventType {
-    if (completion === undefined) return "info";
-    const { type, f, result, output } = completion.event;
-    if (type !== "ok" || (result ?? output) !== false) return type;
-    const meaning = this.#options.falseResult?.(f);
-    if (meaning === "ignored" && result === false) this.events.notes.add("ignoredResult", completion.line);
-    return meaning === "failed" ? "fail" : "ok";
-  }
-
   #take(invocation: Invocation): void {
     const { completion, line, invoke } = invocation;
-    const type = this.#typeOf(invocation);
+    let type: Ending;
     let call: Call;
     try {
-      call = this.#decode(invocation, type === "ok" ? "ok" : "unknown");
+      type = this.#results.endingOf(invocation);
+      call = this.#decode(
+        invocation,
+        type === "ok" || type === "refused" ? "ok" : "unknown",
+        this.events.notes,
+      );
     } catch (error) {
       if (error instanceof InexactNumber) throw new HistoryError(completion?.line ?? line, error.message);
       throw error;
     }
+    this.#outcomes.add(invocation, type);
     // Operations that did not happen are decoded as well, so that no malformed line goes unnoticed.
     if (type === "fail") {
       this.events.notes.add("failed", completion?.line ?? line);
@@ -139,7 +145,7 @@ export class HistoryReader<Call> {
     this.#count += 1;
     if (type === "info") this.#indeterminate += 1;
     if (this.#options.wants?.(invoke.key) === false) return;
-    const known = type === "ok";
+    const known = type !== "info";
     const completedAt = known ? this.#events : undefined;
     this.#operations.push({ id: this.#operations.length, call, invokedAt: invocation.position, completedAt });
     const completionLine = known ? completion?.line : undefined;
@@ -151,8 +157,23 @@ function isPair(value: unknown): value is [unknown, unknown] {
   return Array.isArray(value) && value.length === 2;
 }
 
+function isKey(key: unknown): key is number | string {
+  return typeof key === "string" || typeof key === "number";
+}
+
 function withKey(event: LocatedEvent["event"], line: number): LocatedEvent["event"] {
   const pair: unknown = event.value;
+  if (isPair(event.repeated)) {
+    // The key is in `value`, so `output` needs none.
+    const [key, repeated] = event.repeated;
+    const output = isPair(pair) && pair[0] === key ? pair[1] : pair;
+    return {
+      ...withKey({ ...event, value: event.repeated, repeated: undefined }, line),
+      value: output,
+      output,
+      repeated,
+    };
+  }
   // A completion need not repeat the key-value pair of its invocation.
   if (event.type !== "invoke" && (pair === null || pair === undefined)) return event;
   if (!isPair(pair)) {
@@ -164,10 +185,10 @@ function withKey(event: LocatedEvent["event"], line: number): LocatedEvent["even
     );
   }
   const [key, value]: unknown[] = pair;
-  if (typeof key !== "string" && typeof key !== "number") {
+  if (!isKey(key)) {
     throw new HistoryError(line, `expected the key as a number or string, found ${canonical(key)}`);
   }
-  return { ...event, key, value };
+  return { ...event, key, value, output: event.output === undefined ? undefined : value };
 }
 
 /** Reads a history for a model from a text. Throws a HistoryError with the line and what was expected. */

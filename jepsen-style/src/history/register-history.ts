@@ -2,7 +2,7 @@ import type { RegisterCall } from "../models/register.js";
 import { canonical } from "./canonical.js";
 import { HistoryError } from "./history-error.js";
 import type { Invocation } from "./invocation.js";
-import type { Outcome } from "./operations.js";
+import type { DecodeCall, Outcome } from "./operations.js";
 import { argumentOf, partitionOf, succeededOf, unknownFunction } from "./values.js";
 
 /** Decodes `read`, `write`, `delete`, which writes null, and `cas` with `[from, to]`. Values are any JSON. */
@@ -37,3 +37,11 @@ export function decodeRegisterCall(invocation: Invocation, outcome: Outcome): Re
       throw unknownFunction(invocation, "read, write, delete or cas");
   }
 }
+
+/** The same for Knossos's register, which ignores reads of null. They are counted in a note. */
+export const decodeKnossosCall: DecodeCall<RegisterCall> = (invocation, outcome, notes) => {
+  const call = decodeRegisterCall(invocation, outcome);
+  if (outcome === "ok" && call.f === "read" && call.value === canonical(null))
+    notes.add("ignoredNullRead", invocation.completion?.line ?? invocation.line);
+  return call;
+};

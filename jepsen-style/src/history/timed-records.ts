@@ -1,6 +1,16 @@
 import { textOf } from "./canonical.js";
 import { eventOf, type Fields, type LocatedEvent } from "./event.js";
 import { HistoryError } from "./history-error.js";
+import type { Notes } from "./notes.js";
+
+const FIELDS = new Set([
+  ...["f", "key", "value", "input", "output", "result", "call", "return"],
+  ...["type", "process", "client", "clientid", "note"],
+]);
+
+function isRecordField(name: string, { type }: Fields): boolean {
+  return FIELDS.has(name) || (name === "error" && type !== "ok");
+}
 
 /** An event derived from an operation record, with the fields needed to merge several files. */
 export interface TimedEvent extends LocatedEvent {
@@ -17,13 +27,18 @@ export function isRecord(fields: Fields): boolean {
 /** Collects operations that have a call time and a return time, in any order and from several files. */
 export class TimedRecords {
   readonly #events: TimedEvent[] = [];
+  readonly #notes: Notes;
+
+  constructor(notes: Notes) {
+    this.#notes = notes;
+  }
 
   /** Also accepts the capitalized fields of porcupine's `Operation`. */
   add(given: Fields, line: number, file: string | undefined): void {
     const fields: Fields = Object.fromEntries(
       Object.entries(given).map(([name, value]) => [name.toLowerCase(), value]),
     );
-    const { f = "call", key, value, input = value, output = value, result, error } = fields;
+    const { f = "call", key, value, input = value, output, result, error } = fields;
     const own = fields.process ?? fields.client ?? fields.clientid;
     const process = file === undefined ? (own ?? 0) : own === undefined ? file : `${own} of ${file}`;
     const calledAt = timeOf("call", fields.call, line);
@@ -34,11 +49,21 @@ export class TimedRecords {
     if (type === "invoke" || (type === "ok" && !hasReturned)) {
       throw new HistoryError(line, 'expected "type" as fail, info, or ok together with "return"');
     }
+    if (!hasReturned && fields.type === undefined && !error && (output ?? result ?? null) !== null) {
+      throw new HistoryError(
+        line,
+        'expected "return" in an operation that has an output; if its outcome is unknown, add "type": "info"',
+      );
+    }
+    this.#notes.addUnusedFields(fields, isRecordField, line);
     const place = { line, file, pair: this.#events.length };
-    const returned = "output" in fields ? { output } : { value };
     this.#events.push(
       { ...place, at: calledAt, event: eventOf({ process, type: "invoke", f, key, value: input }, line) },
-      { ...place, at: returnedAt, event: eventOf({ process, type, f, key, result, ...returned }, line) },
+      {
+        ...place,
+        at: returnedAt,
+        event: eventOf({ process, type, f, key, value, output, result, error }, line),
+      },
     );
   }
 

@@ -1,6 +1,7 @@
 import { canonical } from "./canonical.js";
 import { HistoryError } from "./history-error.js";
 import type { Invocation } from "./invocation.js";
+import type { Notes } from "./notes.js";
 import type { Outcome } from "./operations.js";
 
 /**
@@ -35,16 +36,16 @@ export function returnedBy({ invoke, line, completion }: Invocation, outcome: Ou
   throw new HistoryError(completion?.line ?? line, `expected the result of ${invoke.f} in "value"`);
 }
 
-/**
- * Whether a conditional operation succeeded, according to its `result` or `output` field. Defaults to true.
- */
-export function succeededOf({ invoke, completion }: Invocation): boolean {
-  const result = completion?.event.result ?? completion?.event.output ?? true;
-  if (typeof result === "boolean") return result;
-  throw new HistoryError(
-    completion?.line ?? 0,
-    `expected the output of ${invoke.f} as true or false, found ${canonical(result)}`,
-  );
+/** Returns the result of a completed read. Many stores return null for an object that was never written. */
+export function readOr(empty: unknown, invocation: Invocation, notes: Notes): unknown {
+  const value = returnedBy(invocation, "ok");
+  if (value === null) notes.add("nullRead", invocation.completion?.line ?? invocation.line);
+  return value ?? empty;
+}
+
+/** Whether a completed conditional operation succeeded. `Results` has rejected any ambiguous output. */
+export function succeededOf({ completion }: Invocation): boolean {
+  return (completion?.event.result ?? completion?.event.output) !== false;
 }
 
 /** Validates that the value is an integer of at least `min`. Throws a HistoryError otherwise. */

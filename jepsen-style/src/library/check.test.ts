@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { type CustomModel, check, checkFile, InputError, Recorder, report } from "../index.js";
 
 const stack: CustomModel<unknown[]> = {
@@ -103,4 +103,23 @@ it.each([
   await recorder.record({ f: "write", input: Number.NaN }, () => undefined);
   await recorder.record({ f: "read" }, () => read);
   expect(check(recorder, "register").verdict).toBe(verdict);
+});
+
+it("a long check reports its progress, and an undecided one what would make it decidable", () => {
+  const events = (["invoke", "ok"] as const).flatMap((type) =>
+    Array.from({ length: 40 }, (_, process) => ({ process, type, f: "push", value: process })),
+  );
+  const pop = (["invoke", "ok"] as const).map((type) => ({ process: 0, type, f: "pop", value: -1 }));
+  const bag: CustomModel<unknown[]> = {
+    init: () => [],
+    step: (state, { f, input }) => (f === "push" ? { state: [...state, input] } : undefined),
+  };
+  // The clock stands still until the first report.
+  const now = vi.spyOn(performance, "now").mockReturnValue(0);
+  const progress = vi.fn(() => void now.mockReturnValue(Number.MAX_SAFE_INTEGER));
+  const { explanation } = check([...events, ...pop], bag, { progress });
+  const search = { partition: "the only key", explained: 40, completed: 41 };
+  expect(progress.mock.calls).toEqual([[{ lines: 82, decided: 0, partitions: 1, search }]]);
+  expect(explanation).toContain("a valid order explains 40 of 41 completed operations; up to 40 run at once");
+  expect(explanation).toContain("hint: use at most 5 clients for each key");
 });

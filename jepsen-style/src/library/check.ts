@@ -1,10 +1,12 @@
 import { InputError, invalidArgument } from "../checks/input-error.js";
 import { choiceOf, type ModelChoice, type ModelName } from "../checks/model-choice.js";
+import type { Progress } from "../checks/reading.js";
 import { type CheckReport, mergeReports } from "../checks/report.js";
 import { checkTexts, isInputProblem, WHOLE } from "../checks/share.js";
 import type { HistoryEvent } from "../history/event.js";
 import type { HistoryText } from "../history/event-reader.js";
-import { type CustomModel, isCustomModel, jsonOf } from "../models/custom.js";
+import { isCustomModel, type NondeterministicModel } from "../models/custom-model.js";
+import { jsonOf } from "../models/outputs.js";
 import { renderCheck } from "../reports/page.js";
 import type { Recorder } from "./recorder.js";
 
@@ -15,12 +17,16 @@ const TIME_LIMIT_MS = 60_000;
 
 /**
  * Checks a history against a built-in or custom model, in the calling thread. The verdict is `unknown` after
- * `timeLimitMs`, by default a minute. Throws InputError if the history does not fit the model.
+ * `timeLimitMs`, by default a minute. `progress` is called many times a second. Throws InputError if the
+ * history does not fit the model.
  */
 export function check<State, Input>(
   history: RecordedHistory,
-  model: ModelName | ModelChoice | CustomModel<State, Input>,
-  { timeLimitMs = TIME_LIMIT_MS }: { readonly timeLimitMs?: number } = {},
+  model: ModelName | ModelChoice | NondeterministicModel<State, Input>,
+  {
+    timeLimitMs = TIME_LIMIT_MS,
+    progress,
+  }: { readonly timeLimitMs?: number; readonly progress?: (progress: Progress) => void } = {},
 ): CheckReport {
   if (!(timeLimitMs >= 0)) throw invalidArgument("timeLimitMs", "a number of milliseconds", timeLimitMs);
   const startMs = performance.now();
@@ -28,6 +34,7 @@ export function check<State, Input>(
   const options = {
     custom: isCustomModel(model) ? model : undefined,
     shouldStop: () => elapsedMs() > timeLimitMs,
+    ...(progress && { progress }),
   };
   try {
     return mergeReports(

@@ -1,13 +1,13 @@
 import type { Quorate } from "@quorate/sdk";
 import type { ModelChoice, ModelName } from "../checks/model-choice.js";
-import type { CustomModel } from "../models/custom.js";
+import type { NondeterministicModel } from "../models/custom-model.js";
 import type { Random } from "../random/seeded-random.js";
 import type { AttemptOptions, Invocation } from "./attempt.js";
 
 /** The exports of a custom workload module, as in `quorate-jepsen run --workload ./mine.mjs`. */
 export interface CustomWorkload extends AttemptOptions {
   /** The model against which the history is checked. */
-  readonly model: ModelName | ModelChoice | CustomModel;
+  readonly model: ModelName | ModelChoice | NondeterministicModel;
   /**
    * Chooses a client's next operation. `random` is derived from the run's seed, and `--keys` sets the length
    * of `keys`.

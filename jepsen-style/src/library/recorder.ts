@@ -1,6 +1,6 @@
 import { writeFile } from "node:fs/promises";
 import { invalidArgument } from "../checks/input-error.js";
-import { jsonOf } from "../models/custom.js";
+import { jsonOf } from "../models/outputs.js";
 import { type AttemptOptions, attempt, type Invocation, validInvocation } from "./attempt.js";
 
 /**

@@ -1,4 +1,5 @@
 import { ILLEGAL, type Machine, type Model, type Operation } from "./model.js";
+import { describeMismatch } from "./outputs.js";
 
 /** A call on a string that starts empty. */
 export type AppendCall =
@@ -168,13 +169,13 @@ function describe(call: AppendCall): string {
   return call.f === "get" ? `get -> ${quote(call.value)}` : `${call.f} ${quote(call.value)}`;
 }
 
-function describeStateAfter(calls: readonly AppendCall[]): string {
+function stringAfter(calls: readonly AppendCall[]): string {
   let value = "";
   for (const call of calls) {
     if (call.f === "put") value = call.value;
     else if (call.f === "append") value += call.value;
   }
-  return quote(value);
+  return value;
 }
 
 /** Models one string per key, initially empty, with get, put and append. */
@@ -184,5 +185,7 @@ export const appendModel: Model<AppendCall> = {
   prune,
   compile,
   describe,
-  describeStateAfter,
+  describeStateAfter: (calls) => quote(stringAfter(calls)),
+  mismatch: (before, { value }) => describeMismatch([stringAfter(before)], value),
+  observes: ({ f }) => f === "get",
 };

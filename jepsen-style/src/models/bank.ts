@@ -60,15 +60,29 @@ export function bankModel(initial: Balances): Model<BankCall> {
         call.succeeded === undefined ? "unknown" : call.succeeded ? "moved" : "insufficient funds";
       return `transfer ${call.amount} from ${call.from} to ${call.to} -> ${outcome}`;
     },
-    describeStateAfter: (calls) => {
-      const balances = new Map(initial);
-      for (const call of calls) {
-        // A transfer with an unknown outcome appears in a linearization only if it succeeded.
-        if (call.f === "read" || call.succeeded === false) continue;
-        balances.set(call.from, (balances.get(call.from) ?? 0) - call.amount);
-        balances.set(call.to, (balances.get(call.to) ?? 0) + call.amount);
-      }
-      return show([...balances]);
+    describeStateAfter: (calls) => show(balancesAfter(initial, calls)),
+    mismatch: (before, call) => {
+      if (call.f !== "read")
+        return call.succeeded
+          ? "expected insufficient funds, got moved"
+          : "expected moved, got insufficient funds";
+      const [expected, got] = [new Map(balancesAfter(initial, before)), new Map(call.balances)];
+      const account = [...expected.keys(), ...got.keys()].find(
+        (name) => (expected.get(name) ?? 0) !== (got.get(name) ?? 0),
+      );
+      if (account === undefined) return "expected each account once";
+      return `expected ${expected.get(account) ?? 0}, got ${got.get(account) ?? 0} in account ${account}`;
     },
   });
+}
+
+function balancesAfter(initial: Balances, calls: readonly BankCall[]): Balances {
+  const balances = new Map(initial);
+  for (const call of calls) {
+    // A transfer with an unknown outcome appears in a linearization only if it succeeded.
+    if (call.f === "read" || call.succeeded === false) continue;
+    balances.set(call.from, (balances.get(call.from) ?? 0) - call.amount);
+    balances.set(call.to, (balances.get(call.to) ?? 0) + call.amount);
+  }
+  return [...balances];
 }

@@ -9,6 +9,8 @@ export type CounterCall =
 
 /** Models one counter per key, with add and read. */
 export function counterModel(initial = 0): Model<CounterCall> {
+  const sumOf = (calls: readonly CounterCall[]): number =>
+    calls.reduce((sum, { f, value }) => (f === "add" ? sum + value : sum), initial);
   return modelOf<CounterCall>({
     name: "counter",
     behaviour: () => ({
@@ -20,7 +22,8 @@ export function counterModel(initial = 0): Model<CounterCall> {
     }),
     readsOnly: ({ f }) => f === "read",
     describe: ({ f, value }) => (f === "read" ? `read -> ${value}` : `add ${value}`),
-    describeStateAfter: (calls) =>
-      String(calls.reduce((sum, { f, value }) => (f === "add" ? sum + value : sum), initial)),
+    describeStateAfter: (calls) => String(sumOf(calls)),
+    mismatch: (before, { value }) => `expected ${sumOf(before)}, got ${value}`,
+    observes: ({ f }) => f === "read",
   });
 }

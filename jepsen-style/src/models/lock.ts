@@ -41,6 +41,20 @@ function stepOf(state: string, call: LockCall): string | undefined {
   }
 }
 
+/** Explains an acquisition whose token is too low, or a write that was wrongly accepted. */
+export function tokenMismatch(before: readonly LockCall[], call: LockCall): string | undefined {
+  if (call.f === "write")
+    return call.byLease ? "expected expired, got alive" : "expected refused, got accepted";
+  const last = before.findLast(({ f }) => f === "acquire")?.token ?? Number.NEGATIVE_INFINITY;
+  const isTooLow = call.f === "acquire" && call.token !== undefined && call.token <= last;
+  return isTooLow ? `expected a token above ${last}, got ${call.token}` : undefined;
+}
+
+/** Whether a completed call proves anything: a release and a refused write are legal for any lock. */
+export function observesLock(call: LockCall): boolean {
+  return call.f === "acquire" || (call.f === "write" && call.accepted === true);
+}
+
 /** The initial token is below 0, since some systems issue tokens from 0. */
 const INITIAL = stateOf(Number.MIN_SAFE_INTEGER, false);
 
@@ -64,6 +78,8 @@ export const lockModel: Model<LockCall> = modelOf<LockCall>({
     const after = calls.reduce((state, call) => stepOf(state, call) ?? state, INITIAL);
     return after === INITIAL ? "free, never held" : after;
   },
+  mismatch: (before, call) => tokenMismatch(before, call) ?? "expected a fencing token",
+  observes: observesLock,
   // Drop acquisitions with an unknown token: the client cannot have used the token.
   prune: (operations) => operations.filter(({ call }) => call.f !== "acquire" || call.token !== undefined),
 });

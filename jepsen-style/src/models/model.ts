@@ -32,7 +32,10 @@ export interface Machine {
   readonly unobserved: number;
   /** The state after `op`, or {@link ILLEGAL}. */
   step(state: number, op: number): number;
-  /** Whether `op` never changes the state. */
+  /**
+   * Whether `op` never changes the object. If a state stands for several possible ones, `op` may still rule
+   * some of them out.
+   */
   readOnly(op: number): boolean;
   /**
    * Returns the operation's equivalence class. Two operations are in the same class if they have the same
@@ -54,6 +57,8 @@ export interface Parts<Call> {
   of(call: Call): readonly string[];
   /** Removes the given parts from a call. Returns undefined if none remain. */
   without(call: Call, parts: ReadonlySet<string>): Call | undefined;
+  /** Returns a few parts that probably suffice to show why these operations are illegal. */
+  suspects?(operations: readonly Operation<Call>[]): readonly string[];
 }
 
 /** The sequential specification of one type of object. It has no mutable state. */
@@ -80,4 +85,11 @@ export interface Model<Call> {
    * from the machine, whose states merge values that no operation distinguishes.
    */
   describeStateAfter(calls: readonly Call[]): string;
+  /** Explains why `call` is impossible after the calls `before`, such as `expected 1, got 2`. */
+  readonly mismatch?: ((before: readonly Call[], call: Call) => string) | undefined;
+  /**
+   * Whether the result of a completed call depends on the state. A history without such a call proves
+   * nothing. By default every result does.
+   */
+  readonly observes?: ((call: Call) => boolean) | undefined;
 }

@@ -71,6 +71,16 @@ export function multiRegisterModelFrom(first: ReadonlyMap<string, string>): Mode
         [...values].map(([register, value]) => `${register}: ${value}`).join(", ") || "the initial state"
       );
     },
+    mismatch: (before, call) => {
+      const values = new Map<string, string>();
+      for (const { f, register, value } of [...before, call].flatMap(({ accesses }) => accesses)) {
+        const held = values.get(register) ?? initialOf(register);
+        if (f === "write") values.set(register, value);
+        else if (value !== held) return `expected ${held}, got ${value} in register ${register}`;
+      }
+      return "expected other values";
+    },
+    observes: ({ accesses }) => accesses.some(({ f }) => f === "read"),
     parts: {
       of: ({ accesses }) => accesses.map(({ register }) => register),
       without: (call, left) => {

@@ -33,4 +33,6 @@ export const mutexModel: Model<MutexCall> = modelOf<MutexCall>({
     if (last === undefined || last.f === "release") return FREE;
     return last.holder === "" ? "held" : `held by ${last.holder}`;
   },
+  mismatch: (_, { f }) =>
+    f === "acquire" ? "expected refused, got acquired" : "expected refused, got released by a non-holder",
 });

@@ -24,6 +24,8 @@ export interface ObjectKind<Call> {
   describe(call: Call): string;
   /** Describes the state after applying these calls in order. */
   describeStateAfter(calls: readonly Call[]): string;
+  readonly mismatch: Model<Call>["mismatch"];
+  readonly observes?: Model<Call>["observes"];
   /** Drops indeterminate mutations that cannot affect the verdict. If omitted, all are kept. */
   prune?(operations: readonly Operation<Call>[]): Operation<Call>[];
   readonly decide?: Model<Call>["decide"];
@@ -63,6 +65,8 @@ export function modelOf<Call extends { readonly key: string }>(kind: ObjectKind<
     },
     decide: kind.decide,
     parts: kind.parts,
+    mismatch: kind.mismatch,
+    observes: kind.observes,
     describe: (call) => kind.describe(call),
     describeStateAfter: (calls) => kind.describeStateAfter(calls),
   };

@@ -1,4 +1,4 @@
-import type { LockCall } from "./lock.js";
+import { type LockCall, observesLock, tokenMismatch } from "./lock.js";
 import type { Model } from "./model.js";
 import { modelOf } from "./object.js";
 
@@ -75,6 +75,12 @@ export function permitsModel(permits: number): Model<LockCall> {
         last === undefined ? "no token issued yet" : `the last permit issued has token ${last.token}`;
       return `${permits} permits, ${given}`;
     },
+    mismatch: (before, call) =>
+      tokenMismatch(before, call) ??
+      (call.f === "acquire"
+        ? `expected to wait, got a permit while ${permits} holders have accepted writes to come`
+        : "expected no accepted write after the release, got one"),
+    observes: observesLock,
     // Drop acquisitions with an unknown token, which the client cannot have used, and writes with an unknown
     // outcome, which nothing observes.
     prune: (operations) =>

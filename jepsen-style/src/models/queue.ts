@@ -39,6 +39,16 @@ function prune(operations: readonly Operation<QueueCall>[]): Operation<QueueCall
   );
 }
 
+function valuesAfter(calls: readonly QueueCall[]): string[] {
+  const values: string[] = [];
+  let head = 0;
+  for (const { f, value } of calls) {
+    if (f === "enqueue") values.push(value);
+    else if (head < values.length) head += 1;
+  }
+  return values.slice(head);
+}
+
 /** First-in-first-out queues, one per key, initially empty. */
 export const queueModel: Model<QueueCall> = modelOf<QueueCall>({
   name: "queue",
@@ -59,14 +69,12 @@ export const queueModel: Model<QueueCall> = modelOf<QueueCall>({
   readsOnly: ({ f, value }) => f === "dequeue" && value === QUEUE_EMPTY,
   describe: ({ f, value }) => (f === "enqueue" ? `enqueue ${value}` : `dequeue -> ${value ?? "unknown"}`),
   describeStateAfter: (calls) => {
-    const waiting: string[] = [];
-    for (const { f, value } of calls) {
-      if (f === "enqueue") waiting.push(value);
-      else waiting.shift();
-    }
+    const waiting = valuesAfter(calls);
     const more = waiting.length - SHOWN_VALUES_MAX;
     return `[${waiting.slice(0, SHOWN_VALUES_MAX).join(", ")}${more > 0 ? ` and ${more} more` : ""}]`;
   },
+  mismatch: (before, { value }) => `expected ${valuesAfter(before)[0] ?? QUEUE_EMPTY}, got ${value}`,
+  observes: ({ f }) => f === "dequeue",
   prune,
   decide: (operations) => decideQueue(operations, QUEUE_EMPTY),
 });

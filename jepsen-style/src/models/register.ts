@@ -152,22 +152,30 @@ function describeStateAfter(calls: readonly RegisterCall[], initial: string): st
   return value;
 }
 
+function mismatch(value: string, call: RegisterCall): string {
+  if (call.f !== "cas") return `expected ${value}, got ${call.value}`;
+  return call.succeeded === false ? "expected swapped, got not equal" : "expected not equal, got swapped";
+}
+
 /**
  * Models one register per key, with read, write and compare-and-swap, and the given initial value. With
  * `ignoresNullReads`, a read of null is always legal, as in Knossos, where null means that the result was not
  * recorded.
  */
 export function registerModelFrom(initial: string, ignoresNullReads = false): Model<RegisterCall> {
-  const isTelling = ({ call }: Operation<RegisterCall>): boolean =>
-    call.f !== "read" || call.value !== "null";
+  const isTelling = (call: RegisterCall): boolean =>
+    !ignoresNullReads || call.f !== "read" || call.value !== "null";
   return {
     name: "register",
     partition: (call) => call.key,
-    prune: (operations) => prune(ignoresNullReads ? operations.filter(isTelling) : operations),
+    prune: (operations) =>
+      prune(ignoresNullReads ? operations.filter(({ call }) => isTelling(call)) : operations),
     decide: (operations) => decideRegister(operations, initial),
     compile: (operations) => compile(operations, initial),
     describe,
     describeStateAfter: (calls) => describeStateAfter(calls, initial),
+    mismatch: (before, call) => mismatch(describeStateAfter(before, initial), call),
+    observes: (call) => call.f !== "write" && isTelling(call),
   };
 }
 

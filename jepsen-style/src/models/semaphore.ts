@@ -32,5 +32,6 @@ export function semaphoreModel(permits: number): Model<SemaphoreCall> {
       );
       return `${permits - taken} of ${permits} permits free`;
     },
+    mismatch: (_, { f }) => `expected refused, got ${f}d`,
   });
 }

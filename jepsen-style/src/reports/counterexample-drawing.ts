@@ -1,4 +1,5 @@
-import { ABRIDGED, type Counterexample, numbersOf } from "../checks/counterexample.js";
+import type { Counterexample } from "../checks/counterexample.js";
+import { ABRIDGED, describeOrder, describeStart, describeUnknown } from "../checks/counterexample-text.js";
 import { html, type Markup } from "./markup.js";
 
 const ROW_HEIGHT = 30;
@@ -12,7 +13,7 @@ const ROWS_MAX = 40;
  * Draws a timeline for each order that cannot be extended. It shows when each operation ran and took effect,
  * and which operation cannot be linearized.
  */
-export function drawCounterexample({ abridged, operations, orders }: Counterexample): Markup {
+export function drawCounterexample({ abridged, excerpt, operations, orders }: Counterexample): Markup {
   const rows = operations.slice(-ROWS_MAX);
   const hidden = operations.length - rows.length;
   const start = rows[0]?.begins ?? 0;
@@ -20,7 +21,8 @@ export function drawCounterexample({ abridged, operations, orders }: Counterexam
   const x = (rank: number): number =>
     LEFT + ((rank - start + 0.5) / (end - start + 0.5)) * (WIDTH - LEFT - 10);
   const height = rows.length * ROW_HEIGHT;
-  const figures = orders.map(({ order, state, blocked }, number) => {
+  const figures = orders.map((stuck, number) => {
+    const { order, blocked } = stuck;
     const moments = momentsOf(order.flatMap((at) => operations[at] ?? []));
     const dots = order.flatMap((at, place) =>
       at < hidden ? [] : [{ x: x(moments[place] ?? 0), y: (at - hidden) * ROW_HEIGHT + 15, at }],
@@ -41,12 +43,19 @@ export function drawCounterexample({ abridged, operations, orders }: Counterexam
       (dot) =>
         html`<circle cx="${dot.x.toFixed(1)}" cy="${dot.y}" r="9"/><text class="moment" x="${dot.x.toFixed(1)}" y="${dot.y + 4}" text-anchor="middle">${dot.at + 1}</text>`,
     );
-    const after = order.length === 0 ? "At first" : `After ${numbersOf(order)}`;
-    const summary = `${after} the state is ${shorten(state)}, so ${numbersOf(blocked)} cannot come next.`;
+    const summary = sentence(describeOrder(stuck, excerpt));
     return html`<details ${{ html: number === 0 ? "open" : "" }}><summary>${summary}</summary><svg class="window" viewBox="0 0 ${WIDTH} ${height}" role="img" aria-label="${summary}">${bars}<polyline points="${way}"/>${marks}</svg></details>`;
   });
   const note = abridged ? html`<p>All ${ABRIDGED}.</p>` : html``;
-  return html`${note}${figures}${hidden > 0 ? html`<p>${hidden} earlier operations are not drawn.</p>` : html``}`;
+  const context = [
+    ...(excerpt && excerpt.earlier > 0 ? [describeStart(excerpt)] : []),
+    ...(excerpt && excerpt.unknown > 0 ? [describeUnknown(excerpt)] : []),
+  ].map((text) => html`<p>${sentence(text)}</p>`);
+  return html`${note}${context}${figures}${hidden > 0 ? html`<p>${hidden} earlier operations are not drawn.</p>` : html``}`;
+}
+
+function sentence(text: string): string {
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }
 
 /** Chooses a linearization point for each operation, within its interval and after the previous point. */

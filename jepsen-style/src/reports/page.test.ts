@@ -74,7 +74,7 @@ describe("the report of a run", () => {
 
   test("the report shows the failing order, the fault and the rates", () => {
     const page = render(true);
-    expect(page).toContain("After 1, 2 the state is 2, so 3 cannot come next.");
+    expect(page).toContain("After 1, 2 the state is 2: 3 cannot come next (expected 2, got ");
     expect(page).toContain("<title>paused n1, 0.0 s to 0.0 s</title>");
     expect(page).toContain("Operations per second");
   });

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import type { CheckReport } from "../checks/report.js";
+import { type CheckReport, count } from "../checks/report.js";
 import type { DialectName } from "../history/dialect.js";
 import type { HistoryText } from "../history/event-reader.js";
 import { drawCharts, tabulate } from "./charts.js";
@@ -15,7 +15,7 @@ export interface Report {
   readonly title: string;
   /** The verdict; for a run it depends on more than the check of its history. */
   readonly verdict: "ok" | "illegal" | "unknown";
-  /** Human-readable reasons why the verdict is not ok. */
+  /** Human-readable reasons for the verdict. */
   readonly reasons: readonly string[];
   /** Additional details to display, by label. */
   readonly facts: Readonly<Record<string, string>>;
@@ -45,10 +45,10 @@ export function renderCheck(
     title,
     verdict,
     check,
-    reasons: verdict === "ok" ? [] : [explanation],
+    reasons: [explanation],
     facts: {
       Model: model,
-      Operations: `${operations}, ${indeterminate} of them with an unknown outcome, on ${partitions} objects`,
+      Operations: `${operations}, ${indeterminate} of them with an unknown outcome${verdict === "illegal" ? "" : `, on ${count(partitions, "object")}`}`,
       ...(notes && { Notes: notes.join("; ") }),
     },
     record: recordOfTexts(texts, undefined, dialect),
@@ -86,8 +86,8 @@ export function renderReport({ title, verdict, reasons, facts, check, record }: 
 <header class="${verdict}"><h1>${VERDICTS[verdict]}</h1><p>${title}</p></header>
 <main>
 ${reasons.length > 0 ? html`<section><h2>Why</h2>${reasons.map((reason) => html`<pre>${reason}</pre>`)}</section>` : html``}
-${illegal === undefined ? html`` : html`<section><h2>The ${illegal.counterexample.operations.length} operations that show the violation</h2><p>On ${illegal.partition}, of ${illegal.operations}. Each bar is an operation from its call to its response; a dot is the moment at which it takes effect. No order of these operations is valid:</p>${drawCounterexample(illegal.counterexample)}</section>`}
-${anomalies === undefined ? html`` : html`<section><h2>Serializability anomalies</h2>${anomalies.map(drawAnomaly)}</section>`}
+${illegal === undefined ? html`` : html`<section><h2>The ${illegal.counterexample.operations.length} operations ${illegal.counterexample.excerpt ? "around" : "that show"} the violation</h2><p>On ${illegal.partition}, of ${illegal.operations}. Each bar is an operation from its call to its response; a dot is the moment at which it takes effect. ${illegal.counterexample.excerpt ? "The longest valid order ends here" : "No order of these operations is valid"}:</p>${drawCounterexample(illegal.counterexample)}</section>`}
+${anomalies === undefined ? html`` : html`<section><h2>Isolation anomalies</h2>${anomalies.map(drawAnomaly)}</section>`}
 <section><h2>Over time</h2>${drawCharts(record)}</section>
 <section><h2>Operations</h2>
 <div class="controls" role="toolbar" aria-label="Timeline">

@@ -9,7 +9,10 @@ import { type QueueCall, queueModel } from "../models/queue.js";
 import { REGISTER_INITIAL, type RegisterCall, registerModel } from "../models/register.js";
 import { type SemaphoreCall, semaphoreModel } from "../models/semaphore.js";
 import { type SetCall, setModel } from "../models/set.js";
+import { compareSweeps } from "./algorithms.js";
 import { type Comparison, compareVerdicts } from "./comparison.js";
+import { compareExpiring, compareExpiringSweeps } from "./expiring.js";
+import { compareIsolation } from "./isolation.js";
 import type { Reference } from "./reference.js";
 import { compareTransactions } from "./transactions.js";
 
@@ -64,7 +67,7 @@ const counterReference: Reference<CounterCall> = {
   },
 };
 
-const setReference: Reference<SetCall> = {
+export const setReference: Reference<SetCall> = {
   model: setModel,
   initial: "[]",
   silent: ["read"],
@@ -277,18 +280,34 @@ const multiRegisterReference: Reference<MultiRegisterCall> = {
   },
 };
 
-/** Functions that compare the verdicts on one seed's history, by model name. */
-export const COMPARISONS: Readonly<Record<string, (seed: number) => Comparison>> = {
-  register: (seed) => compareVerdicts(registerReference, seed),
-  append: (seed) => compareVerdicts(appendReference, seed),
-  counter: (seed) => compareVerdicts(counterReference, seed),
-  set: (seed) => compareVerdicts(setReference, seed),
-  queue: (seed) => compareVerdicts(queueReference, seed),
-  mutex: (seed) => compareVerdicts(mutexReference, seed),
-  lock: (seed) => compareVerdicts(lockReference, seed),
-  permits: (seed) => compareVerdicts(permitsReference, seed),
-  semaphore: (seed) => compareVerdicts(semaphoreReference, seed),
-  bank: (seed) => compareVerdicts(bankReference, seed),
-  "multi-register": (seed) => compareVerdicts(multiRegisterReference, seed),
+type Comparisons = Readonly<Record<string, (seed: number) => Comparison>>;
+
+/** Compares the checker with brute force, and the sweeps with the depth-first search. */
+function comparisonsOf<Call extends { readonly f: string }>(reference: Reference<Call>): Comparisons {
+  const { name } = reference.model;
+  return {
+    [name]: (seed) => compareVerdicts(reference, seed),
+    [`${name}-sweeps`]: (seed) => compareSweeps(reference, seed),
+  };
+}
+
+/** Functions that compare two verdicts on one seed's history, by name. */
+export const COMPARISONS: Comparisons = {
+  ...comparisonsOf(registerReference),
+  ...comparisonsOf(appendReference),
+  ...comparisonsOf(counterReference),
+  ...comparisonsOf(setReference),
+  ...comparisonsOf(queueReference),
+  ...comparisonsOf(mutexReference),
+  ...comparisonsOf(lockReference),
+  ...comparisonsOf(permitsReference),
+  ...comparisonsOf(semaphoreReference),
+  ...comparisonsOf(bankReference),
+  ...comparisonsOf(multiRegisterReference),
+  nondeterministic: compareExpiring,
+  "nondeterministic-sweeps": compareExpiringSweeps,
   "list-append": compareTransactions,
+  "read-committed": (seed) => compareIsolation("read-committed", seed),
+  snapshot: (seed) => compareIsolation("snapshot", seed),
+  serializable: (seed) => compareIsolation("serializable", seed),
 };

@@ -1,10 +1,11 @@
 import { expect, it } from "vitest";
-import { checkLinearizability } from "../checkers/linearizability.js";
 import type { RegisterCall } from "../models/register.js";
+import type { SetCall } from "../models/set.js";
 import { seededRandom } from "../random/seeded-random.js";
+import { plainVerdict } from "./algorithms.js";
 import { confuse, generateHistory } from "./generated-history.js";
 import type { Reference } from "./reference.js";
-import { queueReference, registerReference } from "./references.js";
+import { queueReference, registerReference, setReference } from "./references.js";
 
 const HISTORIES = 100_000;
 
@@ -29,7 +30,7 @@ function expectAgreement<Call extends { readonly f: string }>(reference: Referen
     const operations = changed.map((one) => (random.chance(0.05) ? { ...one, completedAt: undefined } : one));
     const isLegal = model.decide?.(model.prune(operations));
     if (isLegal === undefined) continue;
-    const { kind } = checkLinearizability({ ...model, decide: undefined }, operations);
+    const kind = plainVerdict(model, model.prune(operations));
     if (kind !== (isLegal ? "ok" : "illegal"))
       expect.unreachable(`seed ${seed}: ${JSON.stringify(operations)}`);
     seen[isLegal ? "legal" : "illegal"] += 1;
@@ -46,5 +47,21 @@ it("the algorithm for registers with distinct writes agrees with the search", ()
   expectAgreement<RegisterCall>({
     ...registerReference,
     draw: (random, key, value) => ({ f: random.chance(0.5) ? "read" : "write", key, value }),
+  });
+});
+
+it("the algorithm for sets with distinct elements agrees with the search", () => {
+  expectAgreement(setReference);
+});
+
+it("the algorithm for sets agrees with the search if elements are removed again", () => {
+  expectAgreement<SetCall>({
+    ...setReference,
+    draw: (random, key, value) => {
+      const call = setReference.draw(random, key, value);
+      return call.f === "read" || random.chance(0.5)
+        ? call
+        : { f: "remove", key, value: String(Number(value) - 1 - random.below(4)) };
+    },
   });
 });

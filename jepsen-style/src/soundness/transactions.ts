@@ -1,6 +1,7 @@
 import { readHistory } from "../history/operations.js";
 import type { Operation } from "../models/model.js";
 import { type Random, seededRandom } from "../random/seeded-random.js";
+import type { Isolation } from "../transactions/isolation.js";
 import { findAnomalies } from "../transactions/list-append.js";
 import { ListLogs } from "../transactions/list-log.js";
 import type { Comparison } from "./comparison.js";
@@ -8,7 +9,8 @@ import { isLinearizableByDefinition } from "./definition.js";
 import { generateHistory, type Shape } from "./generated-history.js";
 import type { ObjectReference } from "./reference.js";
 
-type Step = readonly ["append", string, string] | readonly ["r", string, readonly string[]];
+/** An append, or a read with its result. */
+export type Step = readonly ["append", string, string] | readonly ["r", string, readonly string[]];
 
 /** A transaction on lists, as a single call on one object that holds all lists. */
 export interface TransactionCall {
@@ -99,10 +101,10 @@ export function writeTransactions(operations: readonly Operation<TransactionCall
 }
 
 /** The names of the anomalies in a history of transactions, in any format. */
-export function anomaliesIn(history: string, isRealtime = true): string[] {
+export function anomaliesIn(history: string, isolation: Isolation = "strict-serializable"): string[] {
   const logs = new ListLogs();
-  const { operations } = readHistory(history, (invocation) => logs.add(invocation));
-  return findAnomalies(operations, logs, isRealtime).map(({ name }) => name);
+  const { operations } = readHistory(history, (invocation, _, notes) => logs.add(invocation, notes));
+  return findAnomalies(operations, logs, isolation).map(({ name }) => name);
 }
 
 /** Checks a small transaction history with both dependency analysis and brute force. */

@@ -13,14 +13,14 @@ export interface CycleStep {
 }
 
 /** Names of cycles, after Adya, strongest first. */
-export type CycleName = "G0" | "G1c" | "G-single" | "G2";
+export type CycleName = "G0" | "G1c" | "G-single" | "G-nonadjacent" | "G2";
 
-/** A result that is inconsistent with every serial order of the transactions. */
+/** A result that an isolation level forbids. */
 export type Anomaly =
   | {
       readonly kind: "cycle";
       /** The name has the suffix `-realtime` if the cycle includes a real-time dependency. */
-      readonly name: CycleName | `${CycleName}-realtime`;
+      readonly name: CycleName | `${CycleName}-realtime` | "lost-update";
       readonly cycle: readonly CycleStep[];
     }
   | {
@@ -35,6 +35,8 @@ export type Anomaly =
         | "internal"
         /** Two reads of a key, neither of which is a prefix of the other. */
         | "incompatible-order"
+        /** A list in which a transaction's appends are not in the order in which it made them. */
+        | "reordered-appends"
         /** A list that contains an element twice. */
         | "duplicate-elements"
         /** A read of an element that nobody appended. */
@@ -45,12 +47,17 @@ export type Anomaly =
     };
 
 /** What an anomaly means, in a sentence. */
-export const MEANINGS: Readonly<Record<CycleName | Extract<Anomaly, { kind: "read" }>["name"], string>> = {
+export const MEANINGS: Readonly<
+  Record<CycleName | "lost-update" | Extract<Anomaly, { kind: "read" }>["name"], string>
+> = {
   G0: "dirty write: appends of transactions are interleaved",
   G1a: "aborted read: a transaction read a write of an aborted transaction",
   G1b: "intermediate read: a transaction read another transaction's intermediate state",
   G1c: "circular information flow: transactions saw each other's effects",
   "G-single": "read skew: a transaction saw only some of another transaction's effects",
+  "G-nonadjacent": "long fork: transactions saw other transactions' effects in different orders",
+  "lost-update": "two transactions read the same version of a key, and both changed it",
+  "reordered-appends": "a read shows a transaction's appends out of order",
   G2: "write skew: transactions missed each other's effects",
   internal: "a transaction contradicts itself",
   "incompatible-order": "reads of a key disagree about its order",

@@ -15,7 +15,7 @@ export interface Dependencies {
  * Derives the dependencies between transactions. For each key, the transaction that appended an element comes
  * before the one that appended the next element (ww); the one that appended the last element of a list comes
  * before those that read this list (wr); and those that read a list come before the one that appended the
- * next element (rw).
+ * next element (rw). Appends that nobody read come after all that were read.
  */
 export function dependenciesOf(
   operations: readonly Operation<Transaction>[],
@@ -39,7 +39,10 @@ export function dependenciesOf(
       const after = writerAt(log, at);
       if (before !== undefined && after !== undefined) add(before, after, "ww");
     }
-    unread.set(log, new UnreadAppends(log, graph, nodeOf));
+    const appends = new UnreadAppends(log, graph, nodeOf);
+    unread.set(log, appends);
+    const last = writerAt(log, log.order.length - 1);
+    if (last !== undefined) appends.followWriter(nodeOf(last));
   }
   for (const { call: reader } of operations) {
     for (const read of reader.steps) {

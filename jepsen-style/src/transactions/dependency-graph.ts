@@ -1,10 +1,22 @@
 import type { Dependency } from "./anomaly.js";
 
+/**
+ * `unread` is a ww dependency on an append that nobody read. It shortens a path through a read (wr, rw), so
+ * it closes no further cycle, but can make one forbidden at a weaker isolation level.
+ */
+type EdgeKind = Dependency | "unread";
+
 /** Kinds of dependency as bits, so that a search can be limited to some of them. */
-export const DEPENDENCY_BITS: Readonly<Record<Dependency, number>> = { ww: 1, wr: 2, rw: 4, realtime: 8 };
+export const DEPENDENCY_BITS: Readonly<Record<EdgeKind, number>> = {
+  ww: 1,
+  wr: 2,
+  rw: 4,
+  realtime: 8,
+  unread: 16,
+};
 
 /** The bit mask of all dependency kinds. */
-export const ALL_DEPENDENCIES = 15;
+export const ALL_DEPENDENCIES = 31;
 
 /** A dependency graph stored in integer arrays, because a history can have millions of edges. */
 export class DependencyGraph {
@@ -24,7 +36,7 @@ export class DependencyGraph {
   }
 
   /** Adds a dependency edge. Self-loops are ignored. */
-  add(from: number, to: number, dependency: Dependency): void {
+  add(from: number, to: number, dependency: EdgeKind): void {
     if (from === to) return;
     this.#from.push(from);
     this.#to.push(to);

@@ -72,7 +72,7 @@ describe("anomaly classification", () => {
 
 test("real-time anomalies are allowed when real-time order is not checked", () => {
   const stale = [...concurrent([append("a", 1)]), ...concurrent([read("a")]), ...concurrent([read("a", 1)])];
-  expect(anomaliesIn(stale.join("\n"), false)).toEqual([]);
+  expect(anomaliesIn(stale.join("\n"), "serializable")).toEqual([]);
 });
 
 test("rejects an element appended twice to a key, since its writer would be ambiguous", () => {

@@ -3,83 +3,83 @@ import type { Anomaly, CycleName, CycleStep, Dependency } from "./anomaly.js";
 import { type CycleEdge, CycleSearch, components } from "./cycles.js";
 import { dependenciesOf, lastSeen, writerAt } from "./dependencies.js";
 import { ALL_DEPENDENCIES, DEPENDENCY_BITS, type FinishedGraph } from "./dependency-graph.js";
+import { dirtyReads } from "./dirty-reads.js";
+import { type Isolation, includes } from "./isolation.js";
 import type { ListLogs } from "./list-log.js";
+import { findLostUpdate } from "./lost-updates.js";
+import { withoutAdjacentAntiDependencies } from "./nonadjacent.js";
 import { type Element, isRead, type KeyLog, type Transaction } from "./transaction.js";
 
-const { ww, wr, rw, realtime } = DEPENDENCY_BITS;
+const { ww, wr, rw, realtime, unread } = DEPENDENCY_BITS;
 
 /**
- * Finds anomalies as Elle does: in the reads, and as cycles in the dependencies derived from them. With
- * `isRealtime`, a transaction that ended before another began must come first (strict serializability).
- * Returns one read anomaly of each name, and the strongest cycle.
+ * Finds the anomalies that an isolation level forbids, as Elle does: in the reads, and as cycles in the
+ * dependencies derived from them. Returns the strongest cycle, a lost update, and one read anomaly of each
+ * name.
  */
 export function findAnomalies(
   operations: readonly Operation<Transaction>[],
   logs: ListLogs,
-  isRealtime: boolean,
+  isolation: Isolation,
 ): Anomaly[] {
-  const reads = [...logs.anomalies, ...dirtyReads(operations)];
-  const named = new Map(reads.map((anomaly) => [anomaly.name, anomaly]));
-  const cycle = findCycle(operations, logs, isRealtime);
-  return cycle === undefined ? [...named.values()] : [cycle, ...named.values()];
-}
-
-function* dirtyReads(operations: readonly Operation<Transaction>[]): Iterable<Anomaly> {
-  // Reads of a key are prefixes of the same list, so each element needs to be checked only once.
-  const checked = new Map<object, number>();
-  for (const { call: transaction } of operations) {
-    for (const step of transaction.steps) {
-      if (!isRead(step)) continue;
-      const { log, length, own } = step;
-      for (let at = checked.get(log) ?? 0; at < length; at++) {
-        const element = log.order[at] ?? "";
-        const append = log.appends.get(element);
-        const read = `it read ${log.name} with ${element}, which`;
-        if (append === undefined) {
-          yield { kind: "read", name: "phantom", transaction, why: `${read} no transaction appended` };
-        } else if (append.transaction.outcome === "failed") {
-          const why = `${read} was appended by the aborted transaction of line ${append.transaction.line}`;
-          yield { kind: "read", name: "G1a", transaction, why };
-        }
-      }
-      checked.set(log, Math.max(checked.get(log) ?? 0, length));
-      const last = log.appends.get(log.order[length - 1] ?? "");
-      if (own === 0 && last?.isIntermediate === true && last.transaction !== transaction) {
-        const why = `it read ${log.name} up to ${last.element}, after which the transaction of line ${last.transaction.line} appended more`;
-        yield { kind: "read", name: "G1b", transaction, why };
-      }
-    }
-  }
+  const hasSnapshots = includes(isolation, "snapshot");
+  const graph = dependenciesOf(operations, logs.logs, isolation === "strict-serializable").graph.finish();
+  // Most histories have no cycle at all, and then one search is enough.
+  const hasCycles = components(graph, ALL_DEPENDENCIES).length > 0;
+  const anomalies = [
+    hasCycles ? findCycle(graph, operations, isolation) : undefined,
+    hasCycles && hasSnapshots ? findLostUpdate(operations.map(({ call }) => call)) : undefined,
+    hasSnapshots ? logs.nonRepeatableRead : undefined,
+    ...logs.anomalies,
+    ...dirtyReads(operations),
+  ].filter((anomaly) => anomaly !== undefined);
+  return [...new Map(anomalies.map((anomaly) => [anomaly.name, anomaly])).values()];
 }
 
 /** From the strongest anomaly to the weakest; those that do not depend on real time come first. */
 const SEARCHES: readonly {
   readonly name: CycleName | `${CycleName}-realtime`;
+  /** The weakest level that forbids it. */
+  readonly from: Isolation;
   readonly kinds: number;
-  /** Whether the cycle has exactly one anti-dependency. */
-  readonly single: boolean;
+  /** A restriction on the anti-dependencies of the cycle: exactly one, or no two in a row. */
+  readonly anti?: "single" | "nonadjacent";
 }[] = [
-  { name: "G0", kinds: ww, single: false },
-  { name: "G1c", kinds: ww | wr, single: false },
-  { name: "G-single", kinds: ww | wr, single: true },
-  { name: "G2", kinds: ww | wr | rw, single: false },
-  { name: "G0-realtime", kinds: ww | realtime, single: false },
-  { name: "G1c-realtime", kinds: ww | wr | realtime, single: false },
-  { name: "G-single-realtime", kinds: ww | wr | realtime, single: true },
-  { name: "G2-realtime", kinds: ALL_DEPENDENCIES, single: false },
+  { name: "G0", from: "read-committed", kinds: ww | unread },
+  { name: "G1c", from: "read-committed", kinds: ww | unread | wr },
+  { name: "G-single", from: "snapshot", kinds: ww | unread | wr, anti: "single" },
+  { name: "G-nonadjacent", from: "snapshot", kinds: ww | unread | wr | rw, anti: "nonadjacent" },
+  { name: "G2", from: "serializable", kinds: ww | wr | rw },
+  { name: "G0-realtime", from: "strict-serializable", kinds: ww | realtime },
+  { name: "G1c-realtime", from: "strict-serializable", kinds: ww | wr | realtime },
+  { name: "G-single-realtime", from: "strict-serializable", kinds: ww | wr | realtime, anti: "single" },
+  { name: "G2-realtime", from: "strict-serializable", kinds: ALL_DEPENDENCIES },
 ];
 
 function findCycle(
+  graph: FinishedGraph,
   operations: readonly Operation<Transaction>[],
-  logs: ListLogs,
-  isRealtime: boolean,
+  isolation: Isolation,
 ): Anomaly | undefined {
-  const graph = dependenciesOf(operations, logs.logs, isRealtime).graph.finish();
-  // Most histories have no cycle at all, and then one search is enough.
-  if (components(graph, ALL_DEPENDENCIES).length === 0) return undefined;
-  for (const { name, kinds, single } of SEARCHES) {
-    const edges = shortestCycle(graph, kinds, single);
-    if (edges !== undefined) return { kind: "cycle", name, cycle: stepsOf(edges, operations) };
+  for (const { name, from, kinds, anti } of SEARCHES) {
+    if (!includes(isolation, from)) break;
+    const restricted = anti && withoutAdjacentAntiDependencies(graph, operations.length);
+    // The search for a single anti-dependency is slow if there is no such cycle.
+    if (restricted && components(restricted, kinds | rw).length === 0) continue;
+    const searched = restricted && anti === "nonadjacent" ? restricted : graph;
+    const edges = shortestCycle(searched, kinds, anti === "single");
+    if (edges === undefined) continue;
+    const cycle = stepsOf(
+      edges.map(({ node, bit }) => ({ node: node % graph.nodes, bit })),
+      operations,
+    );
+    const antis = cycle.filter(({ dependency }) => dependency === "rw").length;
+    const isLostUpdate = antis > 0 && cycle.length === 2 && !name.endsWith("-realtime");
+    const lostUpdate = isLostUpdate ? findLostUpdate(cycle.map(({ transaction }) => transaction)) : undefined;
+    // The search for G-single is bounded, so the next one can still find such a cycle.
+    return (
+      lostUpdate ?? { kind: "cycle", name: anti === "nonadjacent" && antis === 1 ? "G-single" : name, cycle }
+    );
   }
   return undefined;
 }
@@ -111,6 +111,7 @@ function stepsOf(edges: readonly CycleEdge[], operations: readonly Operation<Tra
 function dependencyOf(bit: number): Dependency {
   switch (bit) {
     case ww:
+    case unread:
       return "ww";
     case wr:
       return "wr";
@@ -131,6 +132,12 @@ function reasonOf(first: Transaction, second: Transaction, dependency: Dependenc
         const place = log.places.get(element);
         if (place === undefined || writerAt(log, place + 1) !== second) continue;
         return `appended ${element} to ${log.name} right before ${name} appended ${log.order[place + 1]}`;
+      }
+      for (const step of second.steps) {
+        if (isRead(step) || step.log.places.has(step.element)) continue;
+        const { order, name: key } = step.log;
+        if (writerAt(step.log, order.length - 1) !== first) continue;
+        return `appended ${order.at(-1)} to ${key}, which was read without the ${step.element} that ${name} appended`;
       }
       return `appended before ${name} did`;
     case "wr":

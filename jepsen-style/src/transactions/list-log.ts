@@ -1,6 +1,7 @@
 import { canonical } from "../history/canonical.js";
 import { HistoryError } from "../history/history-error.js";
 import type { Invocation } from "../history/invocation.js";
+import type { Notes } from "../history/notes.js";
 import { list, returnedBy, unknownFunction } from "../history/values.js";
 import type { Anomaly } from "./anomaly.js";
 import {
@@ -22,7 +23,7 @@ interface GrowingLog extends KeyLog {
 interface OwnView {
   /** The transaction's own appends to the key. */
   readonly appended: Append[];
-  /** The length of the list when the transaction read it, excluding its own appends. */
+  /** The length of the longest list that the transaction read, excluding its own appends. */
   others: number | undefined;
 }
 
@@ -34,6 +35,8 @@ export class ListLogs {
   /** The lists, indexed by object key (if the history has several objects) and then by list key. */
   readonly #objects = new Map<number | string | undefined, Map<number | string, GrowingLog>>();
   readonly #anomalies: Anomaly[] = [];
+  /** The first transaction whose reads of one key differ, which only read committed allows. */
+  nonRepeatableRead: Anomaly | undefined;
 
   /** The anomalies found so far in the reads alone. */
   get anomalies(): readonly Anomaly[] {
@@ -50,18 +53,21 @@ export class ListLogs {
    * anything else, and for an element that was appended to the key before, since then reads do not tell who
    * wrote what.
    */
-  add(invocation: Invocation): Transaction {
+  add(invocation: Invocation, notes: Notes): Transaction {
     const { invoke, line, completion } = invocation;
     if (invoke.f !== "txn") throw unknownFunction(invocation, "txn");
     const type = completion?.event.type ?? "info";
     const outcome = type === "ok" ? "ok" : type === "fail" ? "failed" : "unknown";
     const told = outcome === "ok" ? stepsOf(invocation) : invoke.value;
     const toldAt = outcome === "ok" ? (completion?.line ?? line) : line;
+    if (outcome === "ok" && !hasSameSteps(invoke.value, told)) notes.add("changedSteps", toldAt);
     const steps: (Append | Read)[] = [];
     const transaction: Transaction = { outcome, line, steps };
     const views = new Map<GrowingLog, OwnView>();
     for (const step of list(told, toldAt)) {
-      const [f, key, value]: readonly unknown[] = list(step, toldAt);
+      const parts = list(step, toldAt);
+      const [f, key, value] = parts;
+      if (parts.length > 3 || (outcome === "ok" && value === undefined)) throw invalidStep(step, toldAt);
       const log = this.#logOf(invoke.key, key, toldAt);
       let view = views.get(log);
       if (view === undefined) {
@@ -76,12 +82,9 @@ export class ListLogs {
           this.#anomalies.push({ kind: "read", name: "internal", transaction, why });
         }
       } else if (f !== "r" && f !== ":r") {
-        throw new HistoryError(
-          toldAt,
-          `expected ["append", key, element] or ["r", key, list], found ${canonical(step)}`,
-        );
+        throw invalidStep(step, toldAt);
       } else if (outcome === "ok") {
-        const elements = value === null || value === undefined ? [] : list(value, toldAt);
+        const elements = value === null ? [] : list(value, toldAt);
         const read = this.#read(
           log,
           elements.map((element) => elementOf(element, toldAt)),
@@ -126,27 +129,33 @@ export class ListLogs {
     const others = elements.length - own;
     const wrong = (name: Extract<Anomaly, { kind: "read" }>["name"], why: string): undefined => {
       this.#anomalies.push({ kind: "read", name, transaction, why });
+      transaction.invalidReads ??= [];
+      transaction.invalidReads.push({
+        after: transaction.steps.length,
+        text: `r ${log.name} ${describeList(elements)}`,
+      });
       return undefined;
     };
-    const shown = `read ${log.name} as ${describeList(elements)}`;
+    const shown = (): string => `read ${log.name} as ${describeList(elements)}`;
     if (others < 0 || view.appended.some(({ element }, at) => elements[others + at] !== element)) {
-      return wrong("internal", `it ${shown}, missing its own earlier appends`);
+      return wrong("internal", `it ${shown()}, missing its own earlier appends`);
     }
     if (view.others !== undefined && view.others !== others) {
-      return wrong("internal", `it ${shown}, after it had read another list`);
+      const why = `it ${shown()}, after it had read another list (a non-repeatable read)`;
+      this.nonRepeatableRead ??= { kind: "read", name: "internal", transaction, why };
     }
-    view.others = others;
+    view.others = Math.max(others, view.others ?? 0);
     const { order } = log;
     const common = Math.min(order.length, elements.length);
     for (let at = 0; at < common; at++) {
       if (elements[at] === order[at]) continue;
       return wrong(
         "incompatible-order",
-        `it ${shown}, but another transaction read it as ${describeList(order)}`,
+        `it ${shown()}, but another transaction read it as ${describeList(order)}`,
       );
     }
     if (elements.length > order.length) {
-      if (new Set(elements).size < elements.length) return wrong("duplicate-elements", `it ${shown}`);
+      if (new Set(elements).size < elements.length) return wrong("duplicate-elements", `it ${shown()}`);
       for (const element of elements.slice(common)) {
         log.places.set(element, order.length);
         order.push(element);
@@ -168,6 +177,26 @@ function stepsOf(invocation: Invocation): unknown {
   return returnedBy(invocation, "ok");
 }
 
+/** Whether a completion repeats the steps of its invocation, if that has any, apart from what they read. */
+function hasSameSteps(invoked: unknown, completed: unknown): boolean {
+  if (!Array.isArray(invoked) || !Array.isArray(completed)) return true;
+  return (
+    invoked.length === completed.length &&
+    invoked.every((step, at) => {
+      const other = completed[at];
+      const isRead = step?.[0] === "r" || step?.[0] === ":r";
+      return step?.[0] === other?.[0] && step?.[1] === other?.[1] && (isRead || step?.[2] === other?.[2]);
+    })
+  );
+}
+
+function invalidStep(step: unknown, line: number): HistoryError {
+  return new HistoryError(
+    line,
+    `expected ["append", key, element] or ["r", key, list], found ${canonical(step)}`,
+  );
+}
+
 function append(
   log: GrowingLog,
   element: Element,
@@ -185,7 +214,7 @@ function append(
   }
   const previous = appended.at(-1);
   if (previous !== undefined) previous.isIntermediate = true;
-  const one: Append = { log, element, transaction, isIntermediate: false };
+  const one: Append = { log, element, transaction, previous: previous?.element, isIntermediate: false };
   log.appends.set(element, one);
   appended.push(one);
   return one;

@@ -20,6 +20,8 @@ export interface Append {
   readonly log: KeyLog;
   readonly element: Element;
   readonly transaction: Transaction;
+  /** The element that the transaction appended to the key before this one. */
+  readonly previous: Element | undefined;
   /** Whether the transaction appended something else to the key later. */
   isIntermediate: boolean;
 }
@@ -41,6 +43,8 @@ export interface Transaction {
   readonly line: number;
   /** The transaction's steps, in order. Reads are included only if the outcome is `ok`. */
   readonly steps: readonly (Append | Read)[];
+  /** The reads that are anomalies by themselves, as text, each with the number of steps before it. */
+  invalidReads?: { readonly after: number; readonly text: string }[];
 }
 
 /** Whether the step is a read. */
@@ -52,14 +56,14 @@ export function isRead(step: Append | Read): step is Read {
 const SHOWN_ELEMENTS_MAX = 8;
 
 /** Formats a transaction for display, such as `r x [1 2], append y 3`. */
-export function describeTransaction({ steps }: Transaction): string {
-  return steps
-    .map((step) =>
-      isRead(step)
-        ? `r ${step.log.name} ${describeList(step.log.order.slice(0, step.length))}`
-        : `append ${step.log.name} ${step.element}`,
-    )
-    .join(", ");
+export function describeTransaction({ steps, invalidReads = [] }: Transaction): string {
+  const texts = steps.map((step) =>
+    isRead(step)
+      ? `r ${step.log.name} ${describeList(step.log.order.slice(0, step.length))}`
+      : `append ${step.log.name} ${step.element}`,
+  );
+  for (const { after, text } of invalidReads.toReversed()) texts.splice(after, 0, text);
+  return texts.join(", ");
 }
 
 /** Formats a list for display. */

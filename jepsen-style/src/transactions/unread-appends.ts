@@ -46,6 +46,13 @@ export class UnreadAppends {
     for (const part of [before, behind]) if (part !== undefined) this.#graph.add(reader, part, "rw");
   }
 
+  /**
+   * Orders the unread appends after `writer`, the transaction that appended the last element that was read.
+   */
+  followWriter(writer: number): void {
+    for (const node of this.#places.keys()) this.#graph.add(writer, node, "unread");
+  }
+
   #before(nodes: readonly number[]): number {
     const before = this.#graph.addNode();
     for (const node of nodes) this.#graph.add(before, node, "ww");
@@ -66,7 +73,7 @@ export class UnreadAppends {
 /**
  * Whether a transaction is known to have happened: by its outcome, or because one of its appends was read.
  */
-function happened({ outcome, steps }: Transaction): boolean {
+export function happened({ outcome, steps }: Transaction): boolean {
   if (outcome !== "unknown") return outcome === "ok";
   return steps.some((step) => !isRead(step) && step.log.places.has(step.element));
 }

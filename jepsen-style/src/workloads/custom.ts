@@ -5,7 +5,7 @@ import { choiceOf } from "../checks/model-choice.js";
 import { importUserModule } from "../checks/user-module.js";
 import { attempt, validInvocation } from "../library/attempt.js";
 import type { CustomWorkload } from "../library/custom-workload.js";
-import { jsonOf } from "../models/custom.js";
+import { jsonOf } from "../models/outputs.js";
 import type { Workload } from "./workload.js";
 
 /** Loads a user's workload, which is named after its file. Throws InputError. */

@@ -1,0 +1,69 @@
+import type { Machine } from "../models/model.js";
+import type { Span } from "./event-list.js";
+import { type LongestPrefix, Search, type SearchStatus } from "./search.js";
+import { Sweeps } from "./sweeps.js";
+
+/** Work per operation that the depth-first search may do alone. It decides most histories with less. */
+const HEAD_START_WORK = 32;
+
+/** Candidates that the depth-first search tries before the sweeps catch up. */
+const SLICE_STEPS = 256;
+
+/**
+ * The memory, in 32-bit words (64 MiB), above which the depth-first search waits for the sweeps. It would
+ * otherwise reach the memory limit in a long history that they can decide.
+ */
+const SEARCH_WORDS_MAX = 2 ** 24;
+
+/**
+ * Decides one partition. The depth-first search is best at many concurrent operations, but tries every subset
+ * of the operations with an unknown outcome. If there are any, it therefore shares its time with the sweeps.
+ */
+export class CombinedSearch {
+  readonly #machine: Machine;
+  readonly #spans: readonly Span[];
+  readonly #search: Search;
+  readonly #hasUnknown: boolean;
+  #sweeps: Sweeps | undefined;
+
+  constructor(machine: Machine, spans: readonly Span[]) {
+    this.#machine = machine;
+    this.#spans = spans;
+    this.#search = new Search(machine, spans);
+    this.#hasUnknown = spans.some(({ completedAt }) => completedAt === undefined);
+  }
+
+  /** The memory in use, in 32-bit words. */
+  get memoryWords(): number {
+    return this.#search.memoryWords + (this.#sweeps?.memoryWords ?? 0);
+  }
+
+  /** The number of operations with a known outcome in the longest valid order so far. */
+  get explained(): number {
+    return Math.max(this.#search.explained, this.#sweeps?.explained ?? 0);
+  }
+
+  /** The longest partial linearization of an illegal partition. */
+  get longest(): LongestPrefix | undefined {
+    return this.#sweeps?.status === "illegal" ? this.#sweeps.longest : this.#search.longest;
+  }
+
+  /** Like {@link Search.advance}. The work of the sweeps comes on top of `steps`. */
+  advance(steps: number, wordsMax: number): SearchStatus {
+    const search = this.#search;
+    if (!this.#hasUnknown) return search.advance(steps, wordsMax);
+    for (let left = steps; left > 0 && this.memoryWords <= wordsMax; left -= SLICE_STEPS) {
+      const slice = Math.min(left, SLICE_STEPS);
+      const before = search.work;
+      const isLarge = search.memoryWords > SEARCH_WORDS_MAX;
+      const waits = isLarge && this.#sweeps?.status === "open";
+      if (!waits && search.advance(slice, wordsMax) !== "open") break;
+      if (!isLarge && search.work < HEAD_START_WORK * this.#spans.length) continue;
+      this.#sweeps ??= new Sweeps(this.#machine, this.#spans);
+      this.#sweeps.advanceTo(this.#sweeps.work + Math.max(slice, search.work - before));
+      const { status } = this.#sweeps;
+      if (status === "linearizable" || status === "illegal") return status;
+    }
+    return search.status;
+  }
+}

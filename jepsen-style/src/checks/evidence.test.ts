@@ -1,0 +1,164 @@
+import { describe, expect, test } from "vitest";
+import { type CustomModel, check, type HistoryEvent, type ModelChoice, type ModelName } from "../index.js";
+import { checkTexts, WHOLE } from "./share.js";
+
+/** Sequential calls, each with its function, its argument and the fields of its completion. */
+function calls(...all: [f: string, value: unknown, completion?: object][]): HistoryEvent[] {
+  return all.flatMap(([f, value, completion], process): HistoryEvent[] => [
+    { process, type: "invoke", f, value },
+    { process, type: "ok", f, ...completion },
+  ]);
+}
+const threw = { type: "info", error: "TypeError: gett is not a function" };
+const counter: CustomModel<number, number> = {
+  init: () => 0,
+  step: (sum, { f, input }) => (f === "add" ? { state: sum + input } : { state: sum, output: sum }),
+};
+
+describe("the evidence for ok", () => {
+  test.each([
+    ["register", "write", "read"],
+    ["append", "put", "get"],
+    ["set", "add", "read"],
+    ["counter", "add", "read"],
+    ["queue", "enqueue", "dequeue"],
+    [counter, "add", "get"],
+  ] as const)("a history of %o is unknown if every read threw", (model, write, read) => {
+    const result = check(calls([write, model === "append" ? "1" : 1], [read, null, threw]), model);
+    expect(result.verdict).toBe("unknown");
+    expect(result.explanation.split("\n")).toEqual([
+      "unknown: no operation that observes the state succeeded, so the history proves nothing",
+      "  operations: 1 succeeded, 0 failed, 1 unknown",
+      `  ${read} never succeeded (1 unknown); first error, on line 4: TypeError: gett is not a function`,
+    ]);
+  });
+
+  test.each([
+    [null, "ok"],
+    [7, "illegal"],
+  ])("after a read of %o, the verdict %s names the functions that never succeeded", (output, verdict) => {
+    const history = calls(
+      ["write", 1, { type: "fail" }],
+      ["cas", [1, 2], { output: false }],
+      ["read", null, { output }],
+    );
+    const result = check(history, "register");
+    expect(result).toMatchObject({ verdict, outcomes: { succeeded: 2, refused: 1, failed: 1, unknown: 0 } });
+    expect(result.explanation).toContain(
+      "  operations: 2 succeeded (1 of them returned false), 1 failed, 0 unknown\n" +
+        "  write never succeeded (1 failed)\n  cas never succeeded (1 returned false)",
+    );
+  });
+
+  test("an output that a custom model compared is evidence, although another function never succeeded", () => {
+    expect(check(calls(["add", 1, threw], ["get", null, { output: 0 }]), counter).verdict).toBe("ok");
+  });
+
+  test("reads of null that cas-register ignores are counted, and are no evidence", () => {
+    const history = calls(["write", 1], ["read", null, { output: null }]);
+    expect(check(history, { name: "cas-register", initial: 0 })).toMatchObject({
+      verdict: "unknown",
+      notes: [expect.stringMatching(/^reads of null.*: 1, first on line 4$/)],
+    });
+  });
+});
+
+describe("the output of a conditional operation", () => {
+  test.each<[ModelName | ModelChoice, string, unknown, unknown[]]>([
+    ["mutex", "acquire", "a", [true, null]],
+    ["mutex", "acquire", "a", [null, "OK"]],
+    ["mutex", "release", "a", [0]],
+    [{ name: "semaphore", initial: 1 }, "acquire", 1, [1, 0]],
+    ["register", "cas", [1, 2], [null]],
+    ["lock", "write", 1, ["OK"]],
+    [{ name: "bank", initial: { a: 1 } }, "transfer", { from: "a", to: "b", amount: 1 }, [true, null]],
+  ])("%o rejects %s of %o with the outputs %o", (model, f, value, outputs) => {
+    const history = calls(...outputs.map((output): [string, unknown, object] => [f, value, { output }]));
+    expect(() => check(history, model)).toThrow(`expected the output of ${f} as true or false`);
+  });
+
+  test.each([null, { handle: 1 }])(
+    "an acquire that always returns %o succeeded, and a note says so",
+    (output) => {
+      const acquire: [string, unknown, object] = ["acquire", null, { output }];
+      expect(check(calls(acquire, ["release", null], acquire), "mutex")).toMatchObject({
+        verdict: "ok",
+        notes: [expect.stringMatching(/taken as successful: 2/)],
+      });
+      expect(check(calls(acquire, acquire), "mutex").explanation).toMatch(
+        /^hint: .*record a refusal as false$/m,
+      );
+    },
+  );
+});
+
+describe("the fields of a history", () => {
+  const records = (...rows: object[]) =>
+    checkTexts(
+      [{ lines: rows.map((row) => JSON.stringify(row)) }],
+      { model: { name: "register" } },
+      WHOLE,
+      {},
+    );
+
+  test("output is the result if value repeats the argument", () => {
+    const read = (output: number) => calls(["write", 1], ["read", null, { value: null, output }]);
+    expect([1, 2].map((output) => check(read(output), "register").verdict)).toEqual(["ok", "illegal"]);
+    expect(check(calls(["cas", [1, 2], { value: [1, 2], output: false }]), "register").verdict).toBe("ok");
+  });
+
+  test("output needs no key of its own beside an independent value", () => {
+    const history = calls(["write", ["k", 1]], ["read", ["k", null], { value: ["k", null], output: 1 }]);
+    const texts = [{ lines: history.map((event) => JSON.stringify(event)) }];
+    expect(checkTexts(texts, { model: { name: "register" }, independent: true }, WHOLE, {}).verdict).toBe(
+      "ok",
+    );
+  });
+
+  test.each<[ModelName, HistoryEvent[], string]>([
+    ["register", calls(["read", null, { value: 1, output: 2 }]), 'expected "value" to repeat'],
+    ["register", calls(["cas", [1, 2], { result: true, output: false }]), "to agree"],
+    ["set", calls(["add", undefined]), "expected the element to add"],
+    ["multi-register", calls(["txn", [["r", "x"]], { value: [["r", "x"]] }]), "register, value]"],
+    ["list-append", calls(["txn", [["r", "x"]], { value: [["r", "x"]] }]), "key, list]"],
+  ])("%s rejects a missing or contradictory value: %j", (model, history, message) => {
+    expect(() => check(history, model)).toThrow(message);
+  });
+
+  test.each<[ModelName, HistoryEvent[], string]>([
+    ["register", calls(["write", 1, { status: "timeout" }]), 'fields that were ignored ("status")'],
+    ["register", calls(["write", 1, { error: "timeout" }]), 'fields that were ignored ("error")'],
+    ["register", calls(["write", 1, { output: "OK" }]), "outputs of functions that return nothing"],
+    ["register", calls(["write", 1, { output: false }]), "a false output"],
+    ["register", calls(["read", "k", { output: null }]), "arguments of functions that take none"],
+    ["register", calls(["read", null, { type: "info", output: 1 }]), "unknown outcome, and were ignored"],
+    ["counter", calls(["read", null, { output: null }]), "taken as 0"],
+    ["list-append", calls(["txn", [["append", "x", 1]], { value: [] }]), "other steps"],
+  ])("%s notes a value that it does not use as it is: %j", (model, history, note) => {
+    expect(check(history, model).notes).toEqual([expect.stringContaining(note)]);
+  });
+
+  test("a record with an output needs a return time", () => {
+    expect(() => records({ f: "read", output: 7, call: 3, returned: 4 })).toThrow(
+      'line 1: expected "return"',
+    );
+  });
+
+  test("an illegal verdict names the fields that were ignored", () => {
+    const write = { f: "write", path: "a", input: 1, call: 1, return: 2 };
+    const { explanation } = records(write, { f: "read", path: "b", output: null, call: 3, return: 4 });
+    expect(explanation).toContain('hint: if an ignored field ("path")');
+  });
+});
+
+test("a value that is read as another type gets a hint about types", () => {
+  const { explanation } = check(calls(["write", 1], ["read", null, { output: "1" }]), "register");
+  expect(explanation.match(/^hint: .*/gm)).toEqual([expect.stringContaining("differ only in their type")]);
+});
+
+test("transactions of two steps get no hint about --independent", () => {
+  const steps = ["x", "y"].map((register) => ["r", register, 1]);
+  expect(check(calls(["txn", steps, { value: steps }]), "multi-register").explanation).not.toContain(
+    "--independent",
+  );
+});

@@ -1,0 +1,57 @@
+import type { FunctionOutcomes, OutcomeTotals } from "../history/outcomes.js";
+
+/** The most functions that an explanation names as never successful. */
+const FUNCTIONS_SHOWN_MAX = 10;
+
+/** How the operations of a history ended. */
+export interface Outcomes extends OutcomeTotals {
+  /** The same counts for each function. */
+  readonly functions: readonly FunctionOutcomes[];
+  /** The number of completed operations whose result depends on the state, such as reads. */
+  readonly observations: number;
+}
+
+/** Adds up the outcomes of all functions. */
+export function outcomesOf(functions: readonly FunctionOutcomes[], observations: number): Outcomes {
+  const sum = (name: keyof OutcomeTotals): number => functions.reduce((total, one) => total + one[name], 0);
+  return {
+    succeeded: sum("succeeded"),
+    refused: sum("refused"),
+    failed: sum("failed"),
+    unknown: sum("unknown"),
+    observations,
+    functions,
+  };
+}
+
+/**
+ * Returns why a history without a violation is no evidence of correctness, if that is so. A user's model may
+ * check results in ways that leave no trace, so it is doubted only if some function never succeeded.
+ */
+export function lackOfEvidence(outcomes: Outcomes, isCustom: boolean): string | undefined {
+  if (outcomes.succeeded === 0) return "no operation completed";
+  if (outcomes.observations > 0 || (isCustom && !outcomes.functions.some(neverSucceeded))) return undefined;
+  return "no operation that observes the state succeeded";
+}
+
+/** Formats the counts, and a line for each function that never succeeded. */
+export function describeOutcomes({ succeeded, refused, failed, unknown, functions }: Outcomes): string[] {
+  const refusals = refused === 0 ? "" : ` (${refused} of them returned false)`;
+  return [
+    `  operations: ${succeeded} succeeded${refusals}, ${failed} failed, ${unknown} unknown`,
+    ...functions.filter(neverSucceeded).slice(0, FUNCTIONS_SHOWN_MAX).map(describeFunction),
+  ];
+}
+
+function neverSucceeded({ succeeded, refused }: FunctionOutcomes): boolean {
+  return succeeded === refused;
+}
+
+function describeFunction({ f, refused, failed, unknown, firstError }: FunctionOutcomes): string {
+  const counts = Object.entries({ "returned false": refused, failed, unknown })
+    .filter(([, count]) => count > 0)
+    .map(([name, count]) => `${count} ${name}`);
+  const error =
+    firstError === undefined ? "" : `; first error, on line ${firstError.line}: ${firstError.message}`;
+  return `  ${f} never succeeded (${counts.join(", ")})${error}`;
+}

@@ -1,0 +1,33 @@
+import type { Anomaly } from "./anomaly.js";
+import { describeList, isRead, type KeyLog, type Read, type Transaction } from "./transaction.js";
+
+/**
+ * Finds two committed transactions that read the same version of a list and both appended to it. Whichever
+ * came second did not see the other's append, even if no read reveals their order.
+ */
+export function findLostUpdate(transactions: Iterable<Transaction>): Anomaly | undefined {
+  const updaters = new Map<KeyLog, Map<number, Transaction>>();
+  for (const transaction of transactions) {
+    for (const read of updatedReads(transaction)) {
+      const byLength = updaters.get(read.log) ?? new Map<number, Transaction>();
+      updaters.set(read.log, byLength);
+      const other = byLength.get(read.length) ?? transaction;
+      byLength.set(read.length, other);
+      if (other === transaction) continue;
+      const seen = `read ${read.log.name} as ${describeList(read.log.order.slice(0, read.length))}`;
+      const cycle = [other, transaction].map((one, at) => ({
+        transaction: one,
+        dependency: "rw" as const,
+        why: `${seen} and appended to it, without seeing the append of T${2 - at}`,
+      }));
+      return { kind: "cycle", name: "lost-update", cycle };
+    }
+  }
+  return undefined;
+}
+
+/** The reads that precede a transaction's first append to the same list. */
+function updatedReads({ steps }: Transaction): Read[] {
+  const appended = new Set(steps.flatMap((step) => (isRead(step) ? [] : [step.log])));
+  return steps.filter(isRead).filter(({ log, own }) => own === 0 && appended.has(log));
+}
