@@ -74,10 +74,15 @@ export const optionalTools: readonly OptionalTool[] = [
     title: "Python",
   }),
   tool("go-etcd-client", hasGoClient, { path: "test/etcd/go-driver/" }),
-  tool("postgresql", () => postgresPrograms() !== undefined, {
-    path: "test/gate/fence-gate.ci.test.ts",
-    title: "PostgreSQL",
-  }),
+  tool(
+    "postgresql",
+    () => postgresPrograms() !== undefined,
+    {
+      path: "test/gate/fence-gate.ci.test.ts",
+      title: "PostgreSQL",
+    },
+    { path: "test/checkers/postgresql.ci.test.ts" },
+  ),
 
   tool(
     "faketime",
