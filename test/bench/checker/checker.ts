@@ -7,14 +7,17 @@ import { root } from "../../cli/cli-run.js";
 import { inDigits, median } from "../statistics.js";
 import { table } from "../table.js";
 import { writeHistory } from "./generated-history.js";
-import { histories } from "./histories.js";
+import { faultRun, histories, USER_REGISTER } from "./histories.js";
 
 const USAGE = `npm run bench -- checker [options]
   --rounds 3          histories of each kind; the medians count
   --only TEXT         only the histories whose title contains this text
+  --stale 50          how many histories with a stale read to try
   --baseline FOLDER   also run the checker of another built checkout`;
 
 const TIME_LIMIT_S = 60;
+const STALE_TITLE = "10,000 on one register, 5 clients, 5 values, 5% timeouts, stale read";
+const STALE_TIME_LIMIT_S = 10;
 /** Makes a process print its resource usage as the last line of stderr. */
 const USAGE_REPORTER = `if (require("node:worker_threads").isMainThread)
   process.on("exit", () => require("node:fs").writeSync(2, JSON.stringify(process.resourceUsage())));`;
@@ -26,6 +29,7 @@ export function benchChecker(args: string[]): void {
     options: {
       rounds: { type: "string", default: "3" },
       only: { type: "string", default: "" },
+      stale: { type: "string", default: "50" },
       baseline: { type: "string", multiple: true, default: [] },
       help: { type: "boolean", default: false },
     },
@@ -37,6 +41,14 @@ export function benchChecker(args: string[]): void {
   const dir = mkdtempSync(join(tmpdir(), "quorate-checker-"));
   const [file, reporter] = [join(dir, "history.jsonl"), join(dir, "usage.cjs")];
   writeFileSync(reporter, USAGE_REPORTER);
+  const userModel = join(dir, "register.mjs");
+  writeFileSync(userModel, USER_REGISTER);
+  const check = (checkout: string, model: string, limitS: number) =>
+    measure([
+      ...["--require", reporter, join(checkout, "jepsen-style/dist/main.js"), "check", file],
+      ...["--model", model === "custom" ? userModel : model, "--time-limit", String(limitS)],
+    ]);
+  let staleReads = "";
   const seeds = Array.from({ length: Number(values.rounds) }, (_, round) => round + 1);
   const checkouts = [root, ...values.baseline];
   const rows = [
@@ -50,12 +62,9 @@ export function benchChecker(args: string[]): void {
     for (const { title, model, verdict, shape } of histories.filter((each) =>
       each.title.includes(values.only),
     )) {
-      const command = ["check", "--model", model, "--time-limit", String(TIME_LIMIT_S), file];
       const rounds = seeds.map((seed) => {
         writeHistory(file, seed, shape());
-        const runs = checkouts.map((at) =>
-          measure(["--require", reporter, join(at, "jepsen-style/dist/main.js"), ...command]),
-        );
+        const runs = checkouts.map((at) => check(at, model, TIME_LIMIT_S));
         if (runs[0]?.verdict !== verdict)
           throw new Error(`${title}, seed ${seed}: the verdict is "${runs[0]?.verdict}"`);
         return runs;
@@ -69,10 +78,21 @@ export function benchChecker(args: string[]): void {
         ),
       );
     }
+    if (STALE_TITLE.includes(values.only) && Number(values.stale) > 0) {
+      const runs = Array.from({ length: Number(values.stale) }, (_, seed) => {
+        writeHistory(file, seed + 1, faultRun("stale read"));
+        return check(root, "register", STALE_TIME_LIMIT_S);
+      });
+      const count = (verdict: string): number => runs.filter((run) => run.verdict === verdict).length;
+      const slowest = inDigits(Math.max(...runs.map(({ cpuSeconds }) => cpuSeconds)));
+      rows.push(rowOf(STALE_TITLE, runs));
+      // A write that timed out can explain a stale read, so both verdicts are possible.
+      staleReads = `\nWith a stale read: ${count("ok") + count("illegal")} of ${runs.length} decided (${count("illegal")} illegal), the slowest in ${slowest} s of CPU time.\n`;
+    }
   } finally {
     rmSync(dir, { recursive: true });
   }
-  process.stdout.write(`${table(rows)}\n`);
+  process.stdout.write(`${table(rows)}\n${staleReads}`);
 }
 
 function measure(args: readonly string[]) {

@@ -9,12 +9,16 @@ export interface Call {
   readonly value: unknown;
   /** Applies the call to the state and returns its result. */
   readonly apply: () => unknown;
+  /** Whether the call is exempt from timeouts. */
+  readonly completes?: boolean;
 }
 
 /** How to generate a history. */
 export interface HistoryShape {
   readonly operations: number;
   readonly clients: number;
+  /** The share of calls that time out. Half of those take effect. */
+  readonly timeouts?: number;
   /** Generates a client's next call. `number` is the call's sequence number across all clients. */
   readonly next: (random: Random, number: number) => Call;
 }
@@ -26,7 +30,11 @@ const LINES = 10_000;
  * Writes a JSON Lines history of concurrent clients, each with one call in flight. Every call takes effect
  * between its invocation and its completion, so the history is valid.
  */
-export function writeHistory(file: string, seed: number, { operations, clients, next }: HistoryShape): void {
+export function writeHistory(
+  file: string,
+  seed: number,
+  { operations, clients, timeouts, next }: HistoryShape,
+): void {
   const random = new Random(seed);
   const output = openSync(file, "w");
   const lines: string[] = [];
@@ -35,7 +43,9 @@ export function writeHistory(file: string, seed: number, { operations, clients, 
   for (let begun = 0, ended = 0; ended < operations; ) {
     const client = random.integer(0, clients - 1);
     const tell = (type: string, { f, key }: Call, value: unknown): void => {
-      lines.push(`${JSON.stringify({ process: client, type, f, key, value })}\n`);
+      // A call that returns true or false reports that as its result.
+      const outcome = typeof value === "boolean" ? { result: value } : { value };
+      lines.push(`${JSON.stringify({ process: client, type, f, key, ...outcome })}\n`);
       if (lines.length >= LINES) flush();
     };
     const one = running.get(client);
@@ -45,6 +55,11 @@ export function writeHistory(file: string, seed: number, { operations, clients, 
       running.set(client, { call });
       tell("invoke", call, call.value);
       begun += 1;
+    } else if (one.answer === undefined && timeouts && !one.call.completes && random.chance(timeouts)) {
+      if (random.chance(0.5)) one.call.apply();
+      ended += 1;
+      tell("info", one.call, undefined);
+      running.delete(client);
     } else if (one.answer === undefined) {
       one.answer = { value: one.call.apply() };
     } else {

@@ -5,6 +5,7 @@ import type { Call, HistoryShape } from "./generated-history.js";
 /** A history to benchmark, and its expected verdict. */
 export interface Measured {
   readonly title: string;
+  /** A built-in model, or `custom` for {@link USER_REGISTER}. */
   readonly model: ModelName;
   readonly verdict: "ok" | "illegal";
   /** Creates a generator with fresh state. */
@@ -34,6 +35,65 @@ function registers(
       : { f: "write", key, value, apply: () => write(key, value) };
   };
   return { operations, clients, next };
+}
+
+/** The module of a register as a user would write it. */
+export const USER_REGISTER = `export default {
+  init: () => null,
+  readOnly: ["read"],
+  step(state, { f, input }) {
+    if (f === "read") return { state, output: state };
+    if (f === "write") return { state: input };
+    return state === input[0] ? { state: input[1], output: true } : { state, output: false };
+  },
+};`;
+
+const FAULT_RUN_OPERATIONS = 10_000;
+
+/**
+ * Jepsen's usual register test under faults: read, write and cas on five values, with 5% timeouts. With
+ * `lost key`, the key is gone for the last 1% of the calls, or until it is written. With `stale read`, one
+ * read returns the value before the current one.
+ */
+export function faultRun(fault?: "lost key" | "stale read"): HistoryShape {
+  let [value, previous]: (number | null)[] = [null, null];
+  let faultAt: number | undefined;
+  const write = (next: number): void => {
+    if (next !== value) [value, previous] = [next, value];
+  };
+  const next = (random: Random, number: number): Call => {
+    faultAt ??=
+      fault === "stale read" ? random.integer(10, FAULT_RUN_OPERATIONS - 1) : 0.99 * FAULT_RUN_OPERATIONS;
+    if (fault !== undefined && number === faultAt) {
+      const apply = (): unknown => {
+        if (fault === "lost key") value = null;
+        return fault === "lost key" ? null : previous;
+      };
+      return { f: "read", value: null, completes: true, apply };
+    }
+    const [from, to] = [random.integer(0, 4), random.integer(0, 4)];
+    const swap = (): boolean => {
+      const isEqual = value === from;
+      if (isEqual) write(to);
+      return isEqual;
+    };
+    const kind = random.integer(0, 2);
+    if (kind === 0) return { f: "read", value: null, apply: () => value };
+    return kind === 1
+      ? { f: "write", value: to, apply: () => write(to) }
+      : { f: "cas", value: [from, to], apply: swap };
+  };
+  return { operations: FAULT_RUN_OPERATIONS, clients: 5, timeouts: 0.05, next };
+}
+
+/** Adds of distinct elements. Every thousandth call reads the whole set, which makes a file of 36 MB. */
+function set(): HistoryShape {
+  const elements: number[] = [];
+  const next = (_: Random, value: number): Call =>
+    value % 1_000 === 999
+      ? { f: "read", value: null, apply: () => [...elements] }
+      : { f: "add", value, apply: () => void elements.push(value) };
+  return { operations: 100_000, clients: 20, timeouts: 0.05, next };
 }
 
 function queue(): HistoryShape {
@@ -141,6 +201,14 @@ export const histories: readonly Measured[] = [
     verdict: "ok",
     shape: () => registers(1_000_000, 10_000, 10),
   },
+  ...(["register", "custom"] as const).flatMap((model): Measured[] => {
+    const title = `10,000 on ${model === "custom" ? "a user's" : "one"} register, 5 clients, 5 values, 5% timeouts`;
+    return [
+      { title, model, verdict: "ok", shape: () => faultRun() },
+      { title: `${title}, lost key`, model, verdict: "illegal", shape: () => faultRun("lost key") },
+    ];
+  }),
+  { title: "100,000 on a set, 20 clients, 5% timeouts", model: "set", verdict: "ok", shape: set },
   { title: "100,000 on a queue, 5 clients", model: "queue", verdict: "ok", shape: queue },
   {
     title: "the same queue, with a repeated value",
