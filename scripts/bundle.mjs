@@ -15,6 +15,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { rolldown } from "rolldown";
 import { colonFirst, descriptors, descriptorsApart, leanYargs } from "./bundle-plugins.mjs";
+import "./commonjs.mjs";
 import { noticesOf } from "./notices.mjs";
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "..");
@@ -87,7 +88,8 @@ const testing = {
       ...["clearTimeout", "clearInterval", "clearImmediate"],
     ].map((name) => [name, [join(root, "server/dist/process/virtual-clock.js"), name]]),
   ),
-  output: { format: "esm" },
+  // Use CommonJS, because Jest cannot load an ES module without a flag.
+  output: { format: "cjs" },
 };
 
 /** The console's browser bundle. It is built after the server, because it goes in the server's folder. */

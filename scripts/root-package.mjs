@@ -45,22 +45,28 @@ function copy(from, to) {
     });
   }
   writeFileSync(join(to, "package.json"), `${JSON.stringify({ version, type, imports })}\n`);
-  if (folders.includes("dist")) linkImports(join(to, "dist"));
+  if (folders.includes("dist")) linkImports(join(to, "dist"), (entry) => entry.default ?? entry);
+  if (folders.includes("commonjs")) {
+    linkImports(join(to, "commonjs"), ({ require }, isDeclaration) =>
+      isDeclaration ? require.types.replace(/\.d\.ts$/, ".js") : require.default,
+    );
+  }
 }
 
 /**
  * Rewrites imports between the packages to relative paths, because their names do not resolve inside
- * `quorate`.
+ * `quorate`. `select` picks the file from an entry of `exports`.
  */
-function linkImports(folder) {
+function linkImports(folder, select) {
   for (const file of readdirSync(folder, { withFileTypes: true, recursive: true })) {
     if (!/\.(js|d\.ts)$/.test(file.name)) continue;
     const path = join(file.parentPath, file.name);
     const text = readFileSync(path, "utf8");
     const linked = text.replace(
-      /(?<=\bfrom |\bimport\.meta\.resolve\()"@quorate\/([\w-]+)(\/[^"]+)?"/g,
+      /(?<=\bfrom |\brequire\(|\bimport\.meta\.resolve\()"@quorate\/([\w-]+)(\/[^"]+)?"/g,
       (_, name, entry = "") => {
-        const place = relative(file.parentPath, join(target, name, fileOf(name, `.${entry}`)));
+        const selected = select(exportOf(name, `.${entry}`), file.name.endsWith(".d.ts"));
+        const place = relative(file.parentPath, join(target, name, selected));
         return JSON.stringify(place.replaceAll("\\", "/"));
       },
     );
@@ -68,13 +74,13 @@ function linkImports(folder) {
   }
 }
 
-/** Resolves a package's entry point to a file path within the package. */
-function fileOf(name, entry) {
+/** Looks up an entry point of a package: its file, or its files by condition. */
+function exportOf(name, entry) {
   if (!Object.hasOwn(parts, name))
     fail(`@quorate/${name} is imported, but is no part of the package quorate`);
   const { exports } = JSON.parse(readFileSync(join(root, parts[name], "package.json"), "utf8"));
   if (exports === undefined) return entry;
-  return exports[entry]?.default ?? exports[entry] ?? fail(`@quorate/${name} does not export ${entry}`);
+  return exports[entry] ?? fail(`@quorate/${name} does not export ${entry}`);
 }
 
 function fail(message) {

@@ -64,7 +64,7 @@ export class HostAddresses {
     host.listeners = listeners;
     const finish = (addresses: Addresses): void => {
       host.listeners = undefined;
-      host.known = addresses instanceof Error ? undefined : addresses;
+      host.known = "message" in addresses ? undefined : addresses;
       for (const listener of listeners) listener(addresses);
     };
     dns.lookup(name, { all: true }).then(

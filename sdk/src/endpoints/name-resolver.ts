@@ -67,7 +67,7 @@ class NameResolver implements experimental.Resolver {
 
   #report(addresses: Addresses): void {
     this.#cancel = undefined;
-    if (addresses instanceof Error) {
+    if ("message" in addresses) {
       const details = `Name resolution failed: ${addresses.message}`;
       this.#listener(experimental.statusOrFromError({ code: status.UNAVAILABLE, details }), {}, null, "");
       return;

@@ -52,6 +52,29 @@ export function withUnknownOutcome(cause: unknown): unknown {
  */
 export class OwnershipLost extends QuorateError {}
 
+/**
+ * Makes `instanceof` accept the errors of another copy of the SDK, such as its CommonJS build. `name`
+ * identifies `Class` in every copy. `isOwn` tells the SDK's class from an application's subclass, which
+ * inherits the check but must match only its own instances.
+ */
+function matchAcrossCopies(
+  Class: { readonly prototype: object },
+  name: string,
+  isOwn = (candidate: object): boolean => candidate === Class,
+): void {
+  const brand = Symbol.for(`quorate.error.${name}`);
+  Object.defineProperty(Class.prototype, brand, { value: true });
+  Object.defineProperty(Class, Symbol.hasInstance, {
+    value(this: object, value: unknown): boolean {
+      if (Function.prototype[Symbol.hasInstance].call(this, value)) return true;
+      return isOwn(this) && typeof value === "object" && value !== null && brand in value;
+    },
+  });
+}
+
+matchAcrossCopies(QuorateError, "QuorateError");
+matchAcrossCopies(OwnershipLost, "OwnershipLost");
+
 /** A {@link QuorateError} with a specific code. */
 export type ErrorOfCode<Code extends QuorateErrorCode> = QuorateError & {
   readonly code: Code;
@@ -78,7 +101,7 @@ export function errorClass<Code extends QuorateErrorCode>(
   code: Code,
   Parent: typeof QuorateError = QuorateError,
 ): ErrorClass<Code> {
-  return class extends Parent {
+  const Base = class extends Parent {
     override readonly name = errorName(code);
     declare readonly code: Code;
 
@@ -86,4 +109,6 @@ export function errorClass<Code extends QuorateErrorCode>(
       super(code, message, options);
     }
   };
+  matchAcrossCopies(Base, code, (candidate) => Object.getPrototypeOf(candidate) === Base);
+  return Base;
 }

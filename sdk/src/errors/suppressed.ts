@@ -1,10 +1,11 @@
+import { propertyOf } from "./property.js";
+
 /**
  * Unwraps a `SuppressedError`, which results when both a block and its `await using` disposal fail, as in an
  * outage. The block's error comes first.
  */
 export function errorsIn(error: unknown): readonly unknown[] {
   // Match by name: where Node.js lacks this class, compilers emulate it with a plain Error.
-  const isBoth =
-    error instanceof Error && error.name === "SuppressedError" && "suppressed" in error && "error" in error;
-  return isBoth ? [...errorsIn(error.suppressed), ...errorsIn(error.error)] : [error];
+  if (propertyOf(error, "name") !== "SuppressedError") return [error];
+  return [...errorsIn(propertyOf(error, "suppressed")), ...errorsIn(propertyOf(error, "error"))];
 }

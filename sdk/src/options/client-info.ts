@@ -13,7 +13,8 @@ export interface ClientInfo {
 
 /** Describes this process. */
 export function ownClientInfo(applicationName: string | undefined): ClientInfo {
-  const application =
-    applicationName ?? (process.env.npm_package_name || basename(process.argv[1] ?? "node"));
+  const { npm_package_name: npmName, pm_exec_path: pm2Script } = process.env;
+  // Under PM2, `argv` names PM2's own wrapper instead of the application's script.
+  const application = applicationName ?? (npmName || basename(pm2Script ?? process.argv[1] ?? "node"));
   return { host: hostname(), pid: process.pid, application };
 }

@@ -69,7 +69,7 @@ export class TestCluster implements AsyncDisposable {
   /** Starts a cluster; see `startCluster`. */
   static async start(options: TestClusterOptions): Promise<TestCluster> {
     const nodes = nodesOf(options);
-    const bundle = await loadServer();
+    const bundle = loadServer();
     for (let tries = 1; ; tries += 1) {
       const parts = new Parts(await makeFolder());
       try {

@@ -82,6 +82,6 @@ function isAlive(pid: number): boolean {
     return process.kill(pid, 0);
   } catch (error) {
     // A permission error means that the process exists but belongs to another user.
-    return !(error instanceof Error && "code" in error && error.code === "ESRCH");
+    return !(Reflect.get(Object(error), "code") === "ESRCH");
   }
 }

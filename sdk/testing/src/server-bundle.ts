@@ -1,3 +1,5 @@
+import { createRequire } from "node:module";
+
 /** A server in this process. */
 export interface InProcessServer {
   stop(): Promise<void>;
@@ -13,6 +15,6 @@ export interface ServerBundle {
 }
 
 /** Loads the server, which `scripts/bundle.mjs` has put beside the compiled files. */
-export async function loadServer(): Promise<ServerBundle> {
-  return import(new URL("../bundle/in-process.js", import.meta.url).href);
+export function loadServer(): ServerBundle {
+  return createRequire(import.meta.url)("../bundle/in-process.js");
 }

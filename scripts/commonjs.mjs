@@ -1,0 +1,95 @@
+// Builds `@quorate/sdk` and `@quorate/testing` as CommonJS, for loaders that cannot `require` an ES module,
+// such as Jest's. Node.js itself resolves `require` to the ES modules, through the condition `module-sync`.
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { basename, dirname, join, relative } from "node:path";
+import { fileURLToPath } from "node:url";
+import { rolldown } from "rolldown";
+import { noticesOf } from "./notices.mjs";
+
+const script = fileURLToPath(import.meta.url);
+const root = join(dirname(script), "..");
+
+const packages = [
+  {
+    folder: "sdk",
+    /** Loaded by file name, so it must be next to the code that starts it. */
+    workers: ["dist/lease/thread/lease-thread-worker.js"],
+    /** Dependencies that exist only as ES modules, and are therefore bundled. */
+    bundled: ["@quorate/proto", "leven"],
+    /** The compiled folders that make up the package, and where their declarations go. */
+    declarations: { "sdk/dist": "types", "proto/dist": "types/proto" },
+    /** Imports in the declarations that must resolve to the copies. */
+    aliases: { "@quorate/proto": "types/proto/index.js", "#common/": "types/common/" },
+  },
+  {
+    folder: "sdk/testing",
+    workers: [],
+    bundled: [],
+    declarations: { "sdk/testing/dist": "types" },
+    aliases: {},
+  },
+];
+
+await buildOutdated();
+
+async function buildOutdated() {
+  for (const each of packages) {
+    // The Docker image is built without the testing package.
+    if (!existsSync(join(root, each.folder, "dist"))) continue;
+    const dir = join(root, each.folder, "commonjs");
+    const marker = join(dir, "package.json");
+    const compiled = Object.keys(each.declarations).flatMap((folder) => filesIn(join(root, folder)));
+    const newestMs = Math.max(...[script, ...compiled].map((path) => statSync(path).mtimeMs));
+    if (existsSync(marker) && statSync(marker).mtimeMs >= newestMs) continue;
+    rmSync(dir, { recursive: true, force: true });
+    await writeCode(each, dir);
+    writeDeclarations(each, dir);
+    writeFileSync(marker, '{ "type": "commonjs" }\n');
+  }
+}
+
+async function writeCode({ folder, workers, bundled }, dir) {
+  const manifest = JSON.parse(readFileSync(join(root, folder, "package.json"), "utf8"));
+  const entries = [...Object.values(manifest.exports).map((entry) => entry.default), ...workers];
+  const external = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies }).filter(
+    (name) => !bundled.includes(name),
+  );
+  const bundle = await rolldown({
+    input: Object.fromEntries(entries.map((path) => [basename(path, ".js"), join(root, folder, path)])),
+    platform: "node",
+    external: (id) => external.some((name) => id === name || id.startsWith(`${name}/`)),
+    logLevel: "warn",
+  });
+  const { output } = await bundle.write({ dir, format: "cjs", esModule: true, keepNames: true });
+  await bundle.close();
+  const moduleIds = output.flatMap((chunk) => chunk.moduleIds ?? []);
+  if (bundled.length > 0) writeFileSync(join(dir, "THIRD-PARTY.txt"), noticesOf(moduleIds));
+}
+
+/** Copies the declarations. TypeScript takes their module format from the nearest package.json. */
+function writeDeclarations({ declarations, aliases }, dir) {
+  for (const [from, to] of Object.entries(declarations)) {
+    for (const source of filesIn(join(root, from))) {
+      if (!source.endsWith(".d.ts") || /\.test[.-]/.test(basename(source))) continue;
+      const target = join(dir, to, relative(join(root, from), source));
+      const resolve = (quoted, specifier) => {
+        const alias = Object.keys(aliases).find((name) => specifier.startsWith(name));
+        if (alias === undefined) return quoted;
+        const rest = specifier.slice(alias.length);
+        const path = join(dir, aliases[alias], rest === "" ? "" : `${rest}.js`);
+        return JSON.stringify(`./${relative(dirname(target), path).replaceAll("\\", "/")}`);
+      };
+      const text = readFileSync(source, "utf8")
+        .replace(/(?<=\bfrom |\bimport\()"([^"]+)"/g, resolve)
+        .replace(/^\/\/# sourceMappingURL=.*$/m, "");
+      mkdirSync(dirname(target), { recursive: true });
+      writeFileSync(target, text);
+    }
+  }
+}
+
+function filesIn(folder) {
+  return readdirSync(folder, { recursive: true })
+    .filter((name) => /\.(js|d\.ts)$/.test(name))
+    .map((name) => join(folder, name));
+}
