@@ -166,10 +166,16 @@ const values = {
    */
   watchRevisionBytesMax: 256 * 1024 * 1024,
   /**
-   * Delay before the holder of an uncontended lock starts watching its own key. Locks released sooner need no
-   * watch.
+   * The default wait of `withLock` and `lockDetached`. It is three times the default session TTL, so that a
+   * waiter outlasts a holder that has crashed.
    */
-  ownWatchDelayMs: 20,
+  lockWaitMs: 30_000,
+  /**
+   * Delay before the holder of an uncontended lock starts watching its own key. Locks released sooner need no
+   * watch, which costs as much as the lock itself. It is longer than most requests hold a lock, and shorter
+   * than an operator takes to break one.
+   */
+  ownWatchDelayMs: 250,
   /**
    * How long an idle watch stream stays open, so that the brief watches of lock acquisitions can reuse it.
    */

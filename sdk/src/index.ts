@@ -86,17 +86,21 @@ export type { PickOptions } from "./recipes/discovery/pick.js";
 export type { Registration } from "./recipes/discovery/registration.js";
 export type { CampaignOptions, Leadership } from "./recipes/election/leadership.js";
 export type { Leader, ObserveOptions } from "./recipes/election/observe.js";
+export type { DetachedLock } from "./recipes/locks/detached-lock.js";
 export { fenceGate } from "./recipes/locks/fence-gate.js";
+export type { GateOptions, SqlClient, SqlPool } from "./recipes/locks/gated-transaction.js";
 export type { Lock } from "./recipes/locks/lock.js";
 export type { MultiLock } from "./recipes/locks/multi-lock.js";
 export type { Permit } from "./recipes/locks/semaphore.js";
 export type { FencedWrites } from "./recipes/ownership/fenced-writes.js";
 export type {
   AcquireOptions,
+  DetachedLockOptions,
   LockOptions,
   ReleaseRequestOptions,
   RunLockedOptions,
   RunOptions,
+  WithLockOptions,
 } from "./recipes/ownership/options.js";
 export type { OwnedWork } from "./recipes/ownership/run-while-owned.js";
 export type { PartitionsOptions } from "./recipes/partitions/options.js";

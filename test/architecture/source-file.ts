@@ -21,6 +21,7 @@ const ignoredFolders = new Set([
   "node_modules",
   "dist",
   "bundle",
+  "commonjs",
   "gen",
   "docs",
   ".git",

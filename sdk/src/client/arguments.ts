@@ -37,10 +37,11 @@ import { configOptions } from "../recipes/config/arguments.js";
 import { schemas } from "../recipes/config/schema-reader.js";
 import { registerOptions } from "../recipes/discovery/arguments.js";
 import { observeOptions } from "../recipes/election/arguments.js";
-import { distinctKeys } from "../recipes/locks/arguments.js";
+import { detachedLock, distinctKeys } from "../recipes/locks/arguments.js";
 import {
   acquireOptions,
   campaignOptions,
+  detachedLockOptions,
   lockOptions,
   releaseRequestOptions,
   runLockedOptions,
@@ -94,6 +95,11 @@ export const clientCalls = {
   restoreLease: call("restoreLease", argument("lease", savedLease), options(mutationOptions)),
   lock: call("lock", key, options(lockOptions)),
   tryLock: call("tryLock", key, options(lockOptions)),
+  withLock: call("withLock", key, work, options(lockOptions)),
+  lockDetached: call("lockDetached", key, argument("ttlMs", duration), options(detachedLockOptions)),
+  tryLockDetached: call("tryLockDetached", key, argument("ttlMs", duration), options(detachedLockOptions)),
+  renewLock: call("renewLock", argument("lock", detachedLock), options(callOptions)),
+  releaseLock: call("releaseLock", argument("lock", detachedLock), options(callOptions)),
   readLock: call("readLock", key, options(lockOptions)),
   writeLock: call("writeLock", key, options(lockOptions)),
   barrier: call("barrier", key, argument("parties", parties), options(acquireOptions)),
@@ -103,6 +109,7 @@ export const clientCalls = {
   requestRelease: call("requestRelease", key, options(releaseRequestOptions)),
   fenced: call("fenced", argument("ownership", ownership)),
   semaphore: call("semaphore", key, argument("permits", positiveNumber), options(lockOptions)),
+  trySemaphore: call("trySemaphore", key, argument("permits", positiveNumber), options(lockOptions)),
   campaign: call("campaign", key, argument("name", textValue), options(campaignOptions)),
   runWhileLeading: call("runWhileLeading", key, argument("name", textValue), work, options(runOptions)),
   runWhileLocked: call("runWhileLocked", key, work, options(runLockedOptions)),

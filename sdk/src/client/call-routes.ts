@@ -50,7 +50,7 @@ export class CallRoutes implements SessionSource, TransactionClient {
   /** Runs calls without a session. */
   readonly #plain: KvClient;
   #bound: BoundClient | undefined;
-  /** Whether `tryLock` has been called, in which case an undefined fence may come from a failed attempt. */
+  /** Whether `tryLock` or the like has been called, so that an undefined fence may be its result. */
   #triesLocks = false;
 
   constructor(parts: RouteParts) {
@@ -186,7 +186,7 @@ export class CallRoutes implements SessionSource, TransactionClient {
     begin: Begin<SessionClient, Options, Result>,
   ): Promise<Result> {
     const sessions = this.#requireSession(action);
-    if (action === "tryLock") this.#triesLocks = true;
+    if (action.startsWith("try")) this.#triesLocks = true;
     if (!sessions.isUnsettled) return begin(this.#boundTo(sessions.current), options);
     const patient = { ...options, timeoutMs: options.timeoutMs ?? Number.POSITIVE_INFINITY };
     return this.#onNext(sessions, action, patient, begin);

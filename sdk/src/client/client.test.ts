@@ -3,10 +3,13 @@ import { describe, expect, it } from "vitest";
 import { fakeCluster, until } from "../../test-support/fake-cluster.js";
 import type { FakeNode } from "../../test-support/fake-node.js";
 import { FakeStore } from "../../test-support/fake-store.js";
+import { steadyClock } from "../../test-support/steady-clock.js";
 import { bounds } from "../bounds.js";
 import { Fenced } from "../errors/quorate-error.js";
 import { compare } from "../kv/compare.js";
 import { op } from "../kv/op.js";
+
+steadyClock();
 
 const { startNode, open } = fakeCluster();
 

@@ -29,7 +29,10 @@ import type { ConfigOptions } from "../recipes/config/config-options.js";
 import type { Schemas } from "../recipes/config/schemas.js";
 import { DiscoveredService } from "../recipes/discovery/discovered-service.js";
 import { type Leader, leaderOf, observeLeader } from "../recipes/election/observe.js";
+import { type DetachedLock, detachLock, releaseLock, renewLock } from "../recipes/locks/detached-lock.js";
+import { Lock } from "../recipes/locks/lock.js";
 import { requestRelease } from "../recipes/locks/request-release.js";
+import { withWaitLimit } from "../recipes/locks/with-lock.js";
 import { FencedWrites } from "../recipes/ownership/fenced-writes.js";
 import { MessageQueue } from "../recipes/queues/message-queue.js";
 import { CronSchedule } from "../recipes/schedule/cron-schedule.js";
@@ -333,6 +336,30 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
 
   discover(...given: Parameters<Quorate["discover"]>): Promise<DiscoveredService> {
     return attempt(() => DiscoveredService.open(this, ...clientCalls.discover(...given)));
+  }
+
+  async lockDetached(...given: Parameters<Quorate["lockDetached"]>): Promise<DetachedLock> {
+    const [key, ttlMs, taken] = clientCalls.lockDetached(...given);
+    const lock = await this.#routes.toOwn("lockDetached", withWaitLimit(taken), (client, left) =>
+      Lock.acquire(client, key, left),
+    );
+    return detachLock(this, lock, ttlMs, taken);
+  }
+
+  async tryLockDetached(...given: Parameters<Quorate["tryLockDetached"]>): Promise<DetachedLock | undefined> {
+    const [key, ttlMs, taken] = clientCalls.tryLockDetached(...given);
+    const lock = await this.#routes.toOwn("tryLockDetached", withWaitLimit(taken), (client, left) =>
+      Lock.tryAcquire(client, key, left),
+    );
+    return lock && detachLock(this, lock, ttlMs, taken);
+  }
+
+  renewLock(...given: Parameters<Quorate["renewLock"]>): Promise<number> {
+    return attempt(() => renewLock(this, ...clientCalls.renewLock(...given)));
+  }
+
+  releaseLock(...given: Parameters<Quorate["releaseLock"]>): Promise<boolean> {
+    return attempt(() => releaseLock(this, ...clientCalls.releaseLock(...given)));
   }
 
   requestRelease(...given: Parameters<Quorate["requestRelease"]>): Promise<boolean> {

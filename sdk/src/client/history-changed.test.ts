@@ -3,11 +3,14 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { until } from "../../test-support/fake-cluster.js";
 import { FakeNode } from "../../test-support/fake-node.js";
 import { FakeStore } from "../../test-support/fake-store.js";
+import { steadyClock } from "../../test-support/steady-clock.js";
 import { HistoryChanged, type MutationId, OutcomeUnknown } from "../errors/quorate-error.js";
 import type { ConnectOptions, StateChange } from "../options/options.js";
 import type { Watch, WatchEvent } from "../watch/watch-event.js";
 import { connect } from "./connect.js";
 import type { Quorate } from "./quorate.js";
+
+steadyClock();
 
 const [a, b] = ["aaaaaaaaaaaaaaaa", "bbbbbbbbbbbbbbbb"];
 

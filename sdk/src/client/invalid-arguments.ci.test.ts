@@ -145,6 +145,8 @@ function sense(name: string, parameters: readonly Argument<unknown>[]): unknown[
     permits: 2,
     keys: [`/all/${used}`, `/all/${used}-2`],
     ownership: { key: "/lock", token: lock.token },
+    lock: { key: "/detached", token: 1, lease: lease.id },
+    database: { query: () => Promise.resolve({ rows: [{ token: 1 }] }) },
     rows: [{ token: 1 }],
     parties: 1,
     instance: { id: "1", address: "n1:80" },
@@ -393,7 +395,7 @@ describe("argument validation of public calls", () => {
   it("calls that return no promise throw synchronously on invalid arguments", () => {
     const lazy = ["walk", "history", "watch", "leases", "leaseKeys", "observe", "ids", "saveSnapshot"];
     const sync = [
-      "fenceGate.",
+      "fenceGate.check",
       "compare.",
       "op.",
       "value ",

@@ -2,8 +2,11 @@ import { ErrorCode } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { FakeNode } from "../../test-support/fake-node.js";
 import { standStill } from "../../test-support/standstill.js";
+import { steadyClock } from "../../test-support/steady-clock.js";
 import { connect } from "./connect.js";
 import type { Quorate } from "./quorate.js";
+
+steadyClock();
 
 // These tests pause the application's process for longer than its call timeouts.
 

@@ -30,16 +30,19 @@ import type { RegisterOptions } from "../recipes/discovery/options.js";
 import type { Registration } from "../recipes/discovery/registration.js";
 import type { CampaignOptions, Leadership } from "../recipes/election/leadership.js";
 import type { Leader, ObserveOptions } from "../recipes/election/observe.js";
+import type { DetachedLock } from "../recipes/locks/detached-lock.js";
 import type { Lock } from "../recipes/locks/lock.js";
 import type { MultiLock } from "../recipes/locks/multi-lock.js";
 import type { Permit } from "../recipes/locks/semaphore.js";
 import type { FencedWrites } from "../recipes/ownership/fenced-writes.js";
 import type {
   AcquireOptions,
+  DetachedLockOptions,
   LockOptions,
   ReleaseRequestOptions,
   RunLockedOptions,
   RunOptions,
+  WithLockOptions,
 } from "../recipes/ownership/options.js";
 import type { OwnedWork } from "../recipes/ownership/run-while-owned.js";
 import type { PartitionsOptions } from "../recipes/partitions/options.js";
@@ -165,10 +168,40 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
    * than 1,000 is raised to 1,000.
    */
   lease(ttlMs: number, options?: MutationOptions): Promise<Lease>;
+  /**
+   * Waits for a mutex, runs `work` at most once while holding it, and releases it whatever happens. Resolves
+   * with the result of `work`, or rejects with its error. Rejects with DeadlineExceeded, without running
+   * `work`, if the lock is not acquired within `timeoutMs`, 30 s by default. If the lock was or may have been
+   * lost, aborts the signal of `work`, waits for `work`, and rejects with Fenced or SessionExpired even if
+   * `work` has returned; its effects may then have happened. After `holdMaxMs`, it does not wait for `work`.
+   */
+  withLock<Result>(key: string, work: OwnedWork<Lock, Result>, options?: WithLockOptions): Promise<Result>;
   /** Waits for a mutex. `timeoutMs` bounds the wait; by default it is unbounded. */
   lock(key: string, options?: LockOptions): Promise<Lock>;
   /** Acquires a mutex if it has no holder and no waiters; otherwise resolves with undefined immediately. */
   tryLock(key: string, options?: LockOptions): Promise<Lock | undefined>;
+  /**
+   * Waits for a mutex that outlives this client, in the same queue as `lock`. It is held until `releaseLock`,
+   * or until `ttlMs` pass without `renewLock`; nothing renews it automatically. `ttlMs` is at most 24 hours,
+   * and less than 1,000 is raised to 1,000. `timeoutMs` bounds the wait, and is 30 s by default.
+   */
+  lockDetached(key: string, ttlMs: number, options?: DetachedLockOptions): Promise<DetachedLock>;
+  /** Like `lockDetached`, but resolves with undefined immediately if the mutex has a holder or a waiter. */
+  tryLockDetached(
+    key: string,
+    ttlMs: number,
+    options?: DetachedLockOptions,
+  ): Promise<DetachedLock | undefined>;
+  /**
+   * Restarts the TTL of a detached lock, and resolves with that TTL in milliseconds. Throws Fenced if the
+   * lock is no longer held. Needs no session.
+   */
+  renewLock(lock: DetachedLock, options?: CallOptions): Promise<number>;
+  /**
+   * Releases a detached lock. Resolves with false if it was no longer held, and never affects a later holder.
+   * Needs no session.
+   */
+  releaseLock(lock: DetachedLock, options?: CallOptions): Promise<boolean>;
   /**
    * Waits for a read lock. Any number of readers can hold it together, but never while there is a writer. A
    * reader that arrives after a waiting writer waits for that writer.
@@ -194,6 +227,8 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
   fenced(ownership: Ownership): FencedWrites;
   /** Waits for one of `permits` permits. Every client must give the same number for a key. */
   semaphore(key: string, permits: number, options?: LockOptions): Promise<Permit>;
+  /** Takes a permit if one is free after those that waiters need; otherwise resolves with undefined. */
+  trySemaphore(key: string, permits: number, options?: LockOptions): Promise<Permit | undefined>;
   /**
    * Waits until `parties` callers (at most 100) have called this with the same key, and then releases them
    * together. Every caller must pass the same number. `timeoutMs` limits the wait; by default there is no
@@ -219,9 +254,10 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
    * and restarts `work` when it wins. Another client may become the leader soon after the signal is aborted.
    * The loop continues until `signal` is aborted or `work` returns while it is still the leader. If an outage
    * fails `work`, for example with NoQuorum or OutcomeUnknown, `onFailure` is called and `work` restarts
-   * after a delay. Resolves with the result of `work`, or with undefined if it was stopped first. Rejects
-   * with any other error from `work`, including a timeout of its own `until` or `lock` and a stale fence of
-   * another lock. Also rejects with Closed, HistoryChanged or, with `reopenSession: false`, SessionExpired.
+   * after a delay. Once the leadership is lost, any error ends only that run. Resolves with the result of
+   * `work`, or with undefined if it was stopped first. Rejects with any other error from `work`, including a
+   * timeout of its own `until` or `lock` and a stale fence of another lock.
+   * Also rejects with Closed, HistoryChanged or, with `reopenSession: false`, SessionExpired.
    */
   runWhileLeading<Result>(
     key: string,
@@ -229,7 +265,10 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
     work: OwnedWork<Leadership, Result>,
     options?: RunOptions,
   ): Promise<Result | undefined>;
-  /** Like `runWhileLeading`, but for a mutex. */
+  /**
+   * Like `runWhileLeading`, but for a mutex. It runs `work` again after a loss, even if `work` has returned
+   * by then. For work that must run at most once, use `withLock`.
+   */
   runWhileLocked<Result>(
     key: string,
     work: OwnedWork<Lock, Result>,
@@ -251,7 +290,8 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
    * is assigned to this worker. When a partition moves, the signal of `work` is aborted, and the next worker
    * starts only after `work` has returned. All workers must pass the same number of partitions; during a
    * rollout that changes the number, the greater one applies. Resolves once this worker has joined. After a
-   * transient error `work` restarts, as with `runWhileLeading`; any other error stops the worker.
+   * transient error `work` restarts, as with `runWhileLeading`. Any other error stops the worker, unless the
+   * partition was lost or is being moved.
    */
   partitions(
     key: string,

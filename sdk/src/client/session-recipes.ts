@@ -8,7 +8,13 @@ import { Lock } from "../recipes/locks/lock.js";
 import { MultiLock } from "../recipes/locks/multi-lock.js";
 import { acquireReadLock, acquireWriteLock } from "../recipes/locks/read-write-lock.js";
 import { Permit } from "../recipes/locks/semaphore.js";
-import type { AcquireOptions, RunLockedOptions, RunOptions } from "../recipes/ownership/options.js";
+import { runOnce, withWaitLimit } from "../recipes/locks/with-lock.js";
+import type {
+  AcquireOptions,
+  RunLockedOptions,
+  RunOptions,
+  WithLockOptions,
+} from "../recipes/ownership/options.js";
 import type { SessionClient } from "../recipes/ownership/queue-client.js";
 import { type OwnedWork, runWhileOwned } from "../recipes/ownership/run-while-owned.js";
 import { PartitionWorker } from "../recipes/partitions/partition-worker.js";
@@ -38,6 +44,16 @@ export abstract class SessionRecipes extends Handle implements CachedClient {
     return this.routes.toOwn("tryLock", taken, (client, left) => Lock.tryAcquire(client, queue, left));
   }
 
+  async withLock<Result>(
+    ...given: [key: string, work: OwnedWork<Lock, Result>, options?: WithLockOptions]
+  ): Promise<Result> {
+    const [queue, , { holdMaxMs, ...taken }] = clientCalls.withLock(...given);
+    const lock = await this.routes.toOwn("withLock", withWaitLimit(taken), (client, left) =>
+      Lock.acquire(client, queue, left),
+    );
+    return runOnce(lock, given[1], { signal: taken.signal, holdMaxMs });
+  }
+
   async readLock(...given: Parameters<Quorate["readLock"]>): Promise<Lock> {
     const [queue, taken] = clientCalls.readLock(...given);
     return this.routes.toOwn("readLock", taken, (client, left) => acquireReadLock(client, queue, left));
@@ -57,6 +73,13 @@ export abstract class SessionRecipes extends Handle implements CachedClient {
     const [queue, permits, taken] = clientCalls.semaphore(...given);
     return this.routes.toOwn("semaphore", taken, (client, left) =>
       Permit.acquire(client, queue, permits, left),
+    );
+  }
+
+  async trySemaphore(...given: Parameters<Quorate["trySemaphore"]>): Promise<Permit | undefined> {
+    const [queue, permits, taken] = clientCalls.trySemaphore(...given);
+    return this.routes.toOwn("trySemaphore", taken, (client, left) =>
+      Permit.tryAcquire(client, queue, permits, left),
     );
   }
 

@@ -2,9 +2,12 @@ import { ErrorCode } from "@quorate/proto";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { fakeCluster, until } from "../../test-support/fake-cluster.js";
 import type { FakeNode } from "../../test-support/fake-node.js";
+import { steadyClock } from "../../test-support/steady-clock.js";
 import { DeadlineExceeded } from "../errors/quorate-error.js";
 import { abortOf } from "../process/abort-listeners.js";
 import { IdleWatch } from "../recipes/partitions/idle-watch.js";
+
+steadyClock();
 
 const { startNode, open } = fakeCluster();
 

@@ -101,8 +101,9 @@ export function errorClass<Code extends QuorateErrorCode>(
   code: Code,
   Parent: typeof QuorateError = QuorateError,
 ): ErrorClass<Code> {
+  const name = errorName(code);
   const Base = class extends Parent {
-    override readonly name = errorName(code);
+    override readonly name = name;
     declare readonly code: Code;
 
     constructor(message: string, options?: ErrorOptions) {

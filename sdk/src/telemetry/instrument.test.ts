@@ -15,6 +15,7 @@ import { afterEach, beforeEach, expect, it } from "vitest";
 import { FakeNode } from "../../test-support/fake-node.js";
 import { connect } from "../client/connect.js";
 import type { Quorate } from "../client/quorate.js";
+import { abortOf } from "../process/abort-listeners.js";
 import { instrument } from "./instrument.js";
 
 const spans = new InMemorySpanExporter();
@@ -65,7 +66,8 @@ it("records a span for each call with its path and outcome, but never its value"
   );
 
   await reader.forceFlush();
-  const [metric] = exported.getMetrics()[0]?.scopeMetrics[0]?.metrics ?? [];
+  const all = exported.getMetrics()[0]?.scopeMetrics[0]?.metrics ?? [];
+  const metric = all.find(({ descriptor }) => descriptor.name.startsWith("db."));
   expect(metric?.descriptor).toMatchObject({ name: "db.client.operation.duration", unit: "s" });
   expect(metric?.dataPoints.map(({ attributes }) => attributes["error.type"])).toEqual([
     undefined,
@@ -84,5 +86,25 @@ it("propagates the active span to the servers, and nothing if there is none", as
   expect(sent.map(({ trace: told }) => told?.traceparent)).toEqual([
     `00-${call?.traceId}-${call?.spanId}-01`,
     undefined,
+  ]);
+});
+
+it("records how long locks are held, the age of the oldest, and each loss", async () => {
+  const read = async (name: string): Promise<readonly unknown[] | undefined> => {
+    const { resourceMetrics } = await reader.collect();
+    const all = resourceMetrics.scopeMetrics.flatMap((scope) => scope.metrics);
+    return all.find(({ descriptor }) => descriptor.name === `quorate.lock.${name}`)?.dataPoints;
+  };
+  await client.withLock("/a", () => undefined);
+  const broken = await client.lock("/b");
+  expect(await read("oldest.age")).toMatchObject([{ value: expect.toSatisfy((seconds) => seconds > 0) }]);
+  await client.delete(broken.path);
+  await abortOf(broken.signal);
+  const attributes = { "error.type": "FENCED" };
+  expect(await read("oldest.age")).toMatchObject([{ value: 0 }]);
+  expect(await read("lost")).toMatchObject([{ attributes, value: 1 }]);
+  expect(await read("hold.duration")).toMatchObject([
+    { value: { count: 1 } },
+    { attributes, value: { count: 1 } },
   ]);
 });

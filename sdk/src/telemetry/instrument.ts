@@ -3,6 +3,7 @@ import type { TraceContext } from "@quorate/proto";
 import { traceCalls } from "../calls/trace-context.js";
 import type { Quorate } from "../client/quorate.js";
 import { InvalidArgument, QuorateError } from "../errors/quorate-error.js";
+import { measureHolds } from "./hold-metrics.js";
 
 /**
  * The calls that get one span each. Iterators and long-lived objects, such as watches, have no meaningful
@@ -23,11 +24,17 @@ const tracedCalls = [
   "revokeLease",
   "lock",
   "tryLock",
+  "withLock",
+  "lockDetached",
+  "tryLockDetached",
+  "renewLock",
+  "releaseLock",
   "readLock",
   "writeLock",
   "lockAll",
   "requestRelease",
   "semaphore",
+  "trySemaphore",
   "barrier",
   "until",
   "campaign",
@@ -58,6 +65,9 @@ const instrumented = new WeakSet<Quorate>();
  * `db.client.operation.duration`, in seconds. Values are never reported. Returns the client itself. Does
  * nothing if the program has no OpenTelemetry SDK.
  *
+ * The metrics `quorate.lock.hold.duration`, `quorate.lock.oldest.age` and `quorate.lock.lost` cover the locks
+ * of all clients in the process.
+ *
  * Servers that trace add their own spans below that of the call, if the program has a context manager, as set
  * up by `NodeSDK` and `NodeTracerProvider.register()`.
  *
@@ -69,7 +79,9 @@ export function instrument<Client extends Quorate>(quorate: Client): Client {
   instrumented.add(quorate);
   traceCalls(activeSpan);
   const tracer = trace.getTracer("@quorate/sdk");
-  const duration = metrics.getMeter("@quorate/sdk").createHistogram("db.client.operation.duration", {
+  const meter = metrics.getMeter("@quorate/sdk");
+  measureHolds(meter);
+  const duration = meter.createHistogram("db.client.operation.duration", {
     description: "Duration of calls of the Quorate client",
     unit: "s",
     advice: { explicitBucketBoundaries: durationBuckets },

@@ -13,9 +13,8 @@ export const jobMutations: readonly Mutation[] = [
     edits: [
       {
         file: everyCron,
-        find: "      await begin(at);\n      last = at;\n      if (!stop.aborted) await work(stop, { key, token: lock.token, at });\n",
-        replace:
-          "      last = at;\n      await work(stop, { key, token: lock.token, at });\n      await begin(at);\n",
+        find: "      await begin(at);\n      last = at;\n      if (!stop.aborted) await Held.contenderOf(lock).supervise(run, holdMaxMs);\n",
+        replace: "      last = at;\n      await run();\n      await begin(at);\n",
       },
     ],
   },

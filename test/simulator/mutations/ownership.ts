@@ -2,7 +2,7 @@ import type { Mutation } from "./mutation.js";
 
 const contender = "sdk/src/recipes/ownership/contender.ts";
 
-const semaphore = "sdk/src/recipes/locks/semaphore.ts";
+const queueWait = "sdk/src/recipes/ownership/queue-wait.ts";
 
 const runs = "sdk/src/recipes/ownership/run-while-owned.ts";
 
@@ -22,14 +22,6 @@ export const ownershipMutations: readonly Mutation[] = [
     ],
   },
   {
-    name: "permit-taken-without-the-turn",
-    wrong: "who counted the permits takes one though its turn to do so was over meanwhile",
-    violates: ["MUTEX"],
-    caughtBy: "unit tests",
-    tests: ["sdk/src/recipes/locks/shared-locks.test.ts"],
-    edits: [{ file: semaphore, find: "others: [], fence: turn }", replace: "others: [] }" }],
-  },
-  {
     name: "writer-overtakes-readers",
     wrong: "a write lock is granted while readers have theirs",
     violates: ["MUTEX"],
@@ -43,16 +35,6 @@ export const ownershipMutations: readonly Mutation[] = [
     ],
   },
   {
-    name: "permits-miscounted",
-    wrong: "a semaphore gives one permit too many",
-    violates: ["MUTEX"],
-    caughtBy: "simulator",
-    theme: "coordination",
-    edits: [
-      { file: semaphore, find: "if (taken < permits) return;", replace: "if (taken <= permits) return;" },
-    ],
-  },
-  {
     name: "outage-ends-the-work-for-good",
     wrong: "work that fails because no node could be reached is never begun again",
     violates: ["LIVE"],
@@ -60,8 +42,8 @@ export const ownershipMutations: readonly Mutation[] = [
     tests: ["sdk/src/recipes/ownership/run-while-owned.test.ts"],
     edits: [
       {
-        file: runs,
-        find: "if (wasAborted || owned.isReleased || !errors.every(isRecoverable)) throw error;",
+        file: "sdk/src/recipes/ownership/run-failure.ts",
+        find: "if (isStopped || owned.isReleased) throw error;",
         replace: "throw error;",
       },
     ],
@@ -87,8 +69,8 @@ export const ownershipMutations: readonly Mutation[] = [
     caughtBy: "simulator",
     edits: [
       {
-        file: contender,
-        find: "    own.onGone = (reason) => void leftQueue(client, entry, stop.signal).then(() => stop.abort(reason));\n",
+        file: queueWait,
+        find: "  own.onGone = (reason) => void leftQueue(client, entry, stop.signal).then(() => stop.abort(reason));\n",
         replace: "",
       },
     ],
@@ -128,7 +110,7 @@ export const ownershipMutations: readonly Mutation[] = [
     caughtBy: "simulator",
     edits: [
       {
-        file: contender,
+        file: queueWait,
         find: "const left = leftQueue(client, entry, stop.signal);",
         replace: "const left = Promise.resolve();",
       },
@@ -142,9 +124,8 @@ export const ownershipMutations: readonly Mutation[] = [
     edits: [
       {
         file: contender,
-        find: "this.#departure ??= leaveQueue(this.#client, this);",
-        replace:
-          "this.#departure ??= reason instanceof Closed ? leaveQueue(this.#client, this) : Promise.resolve();",
+        find: "departure ?? this.#leave();",
+        replace: "departure ?? (loss === undefined ? this.#leave() : Promise.resolve());",
       },
     ],
   },

@@ -17,6 +17,7 @@ import { historyMutations } from "./histories.js";
 import { jobMutations } from "./jobs.js";
 import { leaseMutations } from "./leases.js";
 import { loadMutations } from "./load.js";
+import { lockMutations } from "./locks.js";
 import { membershipMutations } from "./membership.js";
 import { messageMutations } from "./messages.js";
 import type { Mutation } from "./mutation.js";
@@ -48,6 +49,7 @@ export const mutations: readonly Mutation[] = [
   ...stepMutations,
   ...leaseMutations,
   ...ownershipMutations,
+  ...lockMutations,
   ...transactionMutations,
   ...roundMutations,
   ...watchMutations,

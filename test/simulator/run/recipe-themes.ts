@@ -23,7 +23,12 @@ export function contended(random: Random): Partial<SimulationOptions> {
       ...(random.chance(0.5) ? { slowLink: 1_500 } : {}),
       ...(random.chance(0.3) ? { partition: 2_000 } : {}),
     },
-    workloads: random.pick([["transactions", "registers"], ["rounds", "registers"], ["sharedLocks"]]),
+    workloads: random.pick([
+      ["transactions", "registers"],
+      ["rounds", "registers"],
+      ["sharedLocks"],
+      ["scopedLocks", "detachedLocks"],
+    ]),
   };
 }
 
@@ -47,7 +52,12 @@ export function brokenQueues(random: Random): Partial<SimulationOptions> {
       ...(random.chance(0.5) ? { partition: 2_000 } : {}),
       ...(random.chance(0.3) ? { isolateLeader: 3_000 } : {}),
     },
-    workloads: random.pick([["locks"], ["locks", "elections"], ["locks", "elections"]]),
+    workloads: random.pick([
+      ["locks"],
+      ["locks", "elections"],
+      ["locks", "elections"],
+      ["locks", "scopedLocks", "detachedLocks"],
+    ]),
   };
 }
 

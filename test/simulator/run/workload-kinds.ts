@@ -16,6 +16,8 @@ const themedWorkloads = [
   "load",
   "transactions",
   "rounds",
+  "scopedLocks",
+  "detachedLocks",
   "etcdRegisters",
   "etcdWatches",
   "etcdLeases",

@@ -9,6 +9,7 @@ import { currentProcess, currentWorld } from "../world/world.js";
 import { onAbort } from "./abort-signal.js";
 import { runBursts } from "./bursts.js";
 import { runCopies } from "./copies.js";
+import { runDetachedLocks } from "./detached-locks.js";
 import { runElections } from "./elections.js";
 import { runEtcdLeases } from "./etcd/etcd-leases.js";
 import { runEtcdElections, runEtcdLocks } from "./etcd/etcd-locks.js";
@@ -26,6 +27,7 @@ import { runPipelines } from "./pipelines.js";
 import { Recorder, type RunIds } from "./recorder.js";
 import { runRegisters } from "./registers.js";
 import { runRounds } from "./rounds.js";
+import { runScopedLocks } from "./scoped-locks.js";
 import { runSentinels } from "./sentinels.js";
 import { runServices } from "./services.js";
 import { runSharedLocks } from "./shared-locks.js";
@@ -75,6 +77,8 @@ const loops: Readonly<Record<Exclude<WorkloadKind, LastingKind>, (context: Clien
     bursts: runBursts,
     sentinels: runSentinels,
     sharedLocks: runSharedLocks,
+    scopedLocks: runScopedLocks,
+    detachedLocks: runDetachedLocks,
     transactions: runTransactions,
     copies: runCopies,
     rounds: runRounds,

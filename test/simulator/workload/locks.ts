@@ -9,6 +9,9 @@ import type { ClientContext } from "./client.js";
  */
 export const lockPaths = ["/l/a", "/l/a/-b"] as const;
 
+/** A lock that no client breaks, so that every loss of it must be explained by a release or an expiry. */
+export const unbrokenLockPath = "/l/u";
+
 /** Chance that an owner keeps its lock until it is told that the lock was lost. */
 const HOLDS_ON_CHANCE = 0.05;
 /** Chance that a client breaks the lock before it tries to acquire it. */

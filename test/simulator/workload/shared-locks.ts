@@ -1,4 +1,4 @@
-import { type Ownership, QuorateError } from "@quorate/sdk";
+import { type Lock, type Ownership, type Permit, QuorateError } from "@quorate/sdk";
 import type { ClientContext } from "./client.js";
 
 /** The read-write lock under which clients read and write. */
@@ -16,28 +16,65 @@ const PERMIT_CHANCE = 0.4;
  */
 const BREAKS_CHANCE = 0.2;
 
+/** Chance that a client follows the semaphore protocol of the released SDKs. */
+const RELEASED_CHANCE = 0.3;
+const options = { timeoutMs: 3_000 };
+
 /** Acquires read-write locks and semaphore permits, and holds each for a while. */
 export async function runSharedLocks(context: ClientContext): Promise<void> {
   const { quorate, recorder, random, thinkMs, stopping, sleep } = context;
-  const options = { timeoutMs: 3_000 };
   while (!stopping()) {
     await sleep(random.exponential(thinkMs * 2));
     if (stopping()) return;
     if (random.chance(BREAKS_CHANCE)) await breakTurn(context);
+    const drawn = random.next();
+    const hold = async (acquiring: Promise<Lock | Permit | undefined>): Promise<void> => {
+      try {
+        const held = await acquiring;
+        if (held === undefined) return;
+        recorder.tell({ kind: "sharedGranted", path: held.key, token: held.token });
+        await fencedPut(context, held);
+        await sleep(random.exponential(300));
+        await held.release();
+      } catch (error) {
+        recorder.failed("sharedLock", error);
+      }
+    };
+    const permit = (): Promise<void> => {
+      if (random.chance(RELEASED_CHANCE)) return holdAsReleased(context);
+      return hold(
+        quorate[random.chance(0.3) ? "trySemaphore" : "semaphore"](semaphorePath, PERMITS, options),
+      );
+    };
+    if (drawn < PERMIT_CHANCE) await Promise.all(Array.from({ length: random.integer(1, 3) }, permit));
+    else if (drawn < PERMIT_CHANCE + WRITES_CHANCE) await hold(quorate.writeLock(readWriteLockPath, options));
+    else await hold(quorate.readLock(readWriteLockPath, options));
+  }
+}
+
+/**
+ * Holds a permit as the SDKs up to 0.2.0 do: becomes the first waiter, counts only the holders, puts its
+ * entry with the fence of the first waiter, and only then leaves the queue.
+ */
+async function holdAsReleased({ quorate, recorder, random, sleep, stopping }: ClientContext): Promise<void> {
+  const holders = `${semaphorePath}/held`;
+  try {
+    const turn = await quorate.lock(`${semaphorePath}/turn`, options);
+    let path: string;
     try {
-      const drawn = random.next();
-      const held = await (drawn < PERMIT_CHANCE
-        ? quorate.semaphore(semaphorePath, PERMITS, options)
-        : drawn < PERMIT_CHANCE + WRITES_CHANCE
-          ? quorate.writeLock(readWriteLockPath, options)
-          : quorate.readLock(readWriteLockPath, options));
-      recorder.tell({ kind: "sharedGranted", path: held.key, token: held.token });
-      await fencedPut(context, held);
-      await sleep(random.exponential(300));
-      await held.release();
-    } catch (error) {
-      recorder.failed("sharedLock", error);
+      while ((await quorate.list(holders)).nodes.length >= PERMITS) {
+        if (turn.signal.aborted || stopping()) return;
+        await sleep(50);
+      }
+      await sleep(random.exponential(20));
+      ({ path } = await quorate.put(holders, "", { sequential: true, lease: "session", fence: turn }));
+    } finally {
+      await turn.release();
     }
+    await sleep(random.exponential(300));
+    await quorate.delete(path);
+  } catch (error) {
+    recorder.failed("sharedLock", error);
   }
 }
 

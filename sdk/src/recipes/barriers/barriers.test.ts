@@ -3,9 +3,12 @@ import { DeleteRequestSchema, ErrorCode } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { until } from "../../../test-support/fake-cluster.js";
 import { FakeNode } from "../../../test-support/fake-node.js";
+import { steadyClock } from "../../../test-support/steady-clock.js";
 import { connect } from "../../client/connect.js";
 import type { Quorate } from "../../client/quorate.js";
 import type { Barrier } from "./barrier.js";
+
+steadyClock();
 
 let node: FakeNode;
 const clients: Quorate[] = [];

@@ -1,10 +1,13 @@
 import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
 import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+import { steadyClock } from "../../../test-support/steady-clock.js";
 import { Cancelled, Closed, DeadlineExceeded, HistoryChanged, TooLarge } from "../../errors/quorate-error.js";
 import { op } from "../../kv/op.js";
 import type { Cache } from "./cache.js";
 import type { CacheUpdate } from "./cache-update.js";
+
+steadyClock();
 
 const { startNode, open } = fakeCluster();
 

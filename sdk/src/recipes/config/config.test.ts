@@ -3,11 +3,14 @@ import * as v from "valibot";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { configBounds } from "#common/recipes/configurations";
 import { FakeNode } from "../../../test-support/fake-node.js";
+import { steadyClock } from "../../../test-support/steady-clock.js";
 import { connect } from "../../client/connect.js";
 import type { Quorate } from "../../client/quorate.js";
 import { InvalidDocument, TooLarge } from "../../errors/quorate-error.js";
 import { CompareFailed } from "../../kv/compare-failed.js";
 import type { Schemas } from "./schemas.js";
+
+steadyClock();
 
 const schemas = {
   limits: v.object({ requests: v.number(), burst: v.optional(v.number(), 10) }),

@@ -2,7 +2,10 @@ import { create } from "@bufbuild/protobuf";
 import { PutRequestSchema } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
 import { fakeCluster } from "../../../test-support/fake-cluster.js";
+import { steadyClock } from "../../../test-support/steady-clock.js";
 import type { DiscoveredService } from "./discovered-service.js";
+
+steadyClock();
 
 const service = "/services/orders";
 const { startNode, open } = fakeCluster();

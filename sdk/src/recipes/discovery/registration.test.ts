@@ -3,9 +3,12 @@ import { DeleteRequestSchema, ErrorCode, type Operation, PutRequestSchema } from
 import { describe, expect, it } from "vitest";
 import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
 import type { FakeNode } from "../../../test-support/fake-node.js";
+import { steadyClock } from "../../../test-support/steady-clock.js";
 import type { Quorate } from "../../client/quorate.js";
 import type { InstanceDetails } from "./instance.js";
 import type { Registration } from "./registration.js";
+
+steadyClock();
 
 const service = "/services/orders";
 const { startNode, open } = fakeCluster();

@@ -1,9 +1,13 @@
-import { argument, call } from "../../arguments/call.js";
-import { queueKey } from "../../arguments/parameters.js";
-import { listOf, type Reader } from "../../arguments/readers.js";
-import { Refusal } from "../../arguments/refusal.js";
+import { argument, call, options } from "../../arguments/call.js";
+import { fieldsOf, optionsOf } from "../../arguments/option-reader.js";
+import { queueKey, work } from "../../arguments/parameters.js";
+import { durationOrInfinity, listOf, positiveNumber, type Reader } from "../../arguments/readers.js";
+import { Refusal, unexpected } from "../../arguments/refusal.js";
 import { bounds } from "../../bounds.js";
+import { propertyOf } from "../../errors/property.js";
 import { ownership } from "../../kv/option-readers.js";
+import type { DetachedLock } from "./detached-lock.js";
+import type { GateOptions } from "./gated-transaction.js";
 
 /** Validates a list of distinct lock keys. Acquiring the same key twice would deadlock. */
 export const distinctKeys: Reader<string[]> = (given) => {
@@ -14,11 +18,30 @@ export const distinctKeys: Reader<string[]> = (given) => {
   throw new Refusal(`expected each key once, got ${JSON.stringify(twice)} twice`);
 };
 
+/** Validates a detached lock, which may have been parsed from JSON. */
+export const detachedLock = fieldsOf<Omit<DetachedLock, "shared">>({
+  key: queueKey,
+  token: positiveNumber,
+  lease: positiveNumber,
+});
+
+const database: Reader<unknown> = (given) => {
+  if (typeof propertyOf(given, "query") === "function") return given;
+  throw unexpected("a Pool or a Client of the package pg", given);
+};
+
 const anything: Reader<unknown> = (given) => given;
 
 /** Argument validators for `fenceGate`. */
 export const fenceGateCalls = {
   check: call("fenceGate.check", argument("ownership", ownership), argument("rows", listOf(anything, 1))),
+  transaction: call(
+    "fenceGate.transaction",
+    argument("database", database),
+    argument("ownership", ownership),
+    work,
+    options(optionsOf<GateOptions>({ idleTimeoutMs: durationOrInfinity })),
+  ),
 };
 
 /** Argument validators for the methods of `Lock`. */

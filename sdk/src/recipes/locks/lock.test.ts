@@ -4,10 +4,13 @@ import { DeleteRequestSchema, ErrorCode, PutRequestSchema } from "@quorate/proto
 import { describe, expect, it, vi } from "vitest";
 import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
 import type { FakeNode } from "../../../test-support/fake-node.js";
+import { steadyClock } from "../../../test-support/steady-clock.js";
 import { bounds } from "../../bounds.js";
 import { OwnershipLost } from "../../errors/quorate-error.js";
 import { op } from "../../kv/op.js";
 import type { Lock } from "./lock.js";
+
+steadyClock();
 
 const { startNode, open } = fakeCluster();
 

@@ -3,8 +3,11 @@ import { ErrorCode, PutRequestSchema } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { until } from "../../../test-support/fake-cluster.js";
 import { FakeNode } from "../../../test-support/fake-node.js";
+import { steadyClock } from "../../../test-support/steady-clock.js";
 import { connect } from "../../client/connect.js";
 import type { Quorate } from "../../client/quorate.js";
+
+steadyClock();
 
 let node: FakeNode;
 let client: Quorate;

@@ -2,6 +2,7 @@ import type { Ownership } from "../../kv/options.js";
 import { abortWith, onceAborted } from "../../process/abort-listeners.js";
 import { Handle } from "../../process/handle.js";
 import { lazyAbortController } from "../../process/lazy-abort-controller.js";
+import { Held } from "../ownership/held.js";
 import type { LockOptions } from "../ownership/options.js";
 import type { QueueClient } from "../ownership/queue-client.js";
 import { atMostOnce, whileWaiting } from "../ownership/waiting.js";
@@ -30,7 +31,7 @@ export class MultiLock extends Handle implements AsyncDisposable {
 
   /** Acquires all of the locks; see `Quorate.lockAll`. */
   static acquire(client: QueueClient, keys: readonly string[], options: LockOptions): Promise<MultiLock> {
-    const { value } = options;
+    const { value, holdMaxMs } = options;
     const onWait = atMostOnce(options.onWait);
     const what = keys.join(", ");
     return whileWaiting(client, what, options, async ({ signal }) => {
@@ -45,6 +46,7 @@ export class MultiLock extends Handle implements AsyncDisposable {
             onceAborted(lock.signal, () => waiting.abort(lock.signal.reason));
           }
           waiting.signal.throwIfAborted();
+          if (holdMaxMs !== undefined) for (const lock of locks) Held.contenderOf(lock).limitHold(holdMaxMs);
           return new MultiLock(locks);
         } catch (error) {
           // A release that times out continues in the background.

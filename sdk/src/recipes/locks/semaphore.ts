@@ -1,119 +1,71 @@
 import { holdersOf, waitersOf } from "#common/recipes/lock-queues";
-import { SessionExpired } from "../../errors/quorate-error.js";
-import { abortWith } from "../../process/abort-listeners.js";
-import { retryTemporary } from "../../process/retry.js";
 import { Contender } from "../ownership/contender.js";
+import { leaveQueue } from "../ownership/departure.js";
 import { Held } from "../ownership/held.js";
 import type { LockOptions } from "../ownership/options.js";
-import { isQueued, queuePages } from "../ownership/queue.js";
 import type { QueueClient } from "../ownership/queue-client.js";
-import { exclusiveTurn, type Turn, waitForDelete } from "../ownership/turn.js";
+import { waitInQueue } from "../ownership/queue-wait.js";
+import { Taken, type Turn, untilConfirmed } from "../ownership/turn.js";
 import { atMostOnce, whileWaiting } from "../ownership/waiting.js";
+import { hasFreePermit, waitForPermit } from "./permit-wait.js";
 
 /**
- * A semaphore permit that this client holds. Permits are granted in FIFO order. Pass it as `fence` with every
- * write that only a holder may make.
- *
- * Clients queue for permits. The first client in the queue waits until a permit is free, and takes it with a
- * write that is fenced by its queue entry. A free permit therefore wakes only one client, and the number of
- * holders never exceeds the limit, however long a client is paused.
+ * A semaphore permit that this client holds. Pass it as `fence` with every write that only a holder may make.
+ * A permit is reserved for each earlier waiter, so no client is overtaken.
  *
  * @example
  * await using permit = await quorate.semaphore("/semaphores/db", 5);
  */
 export class Permit extends Held {
-  /** Waits for a permit; see `Quorate.semaphore`. */
-  static async acquire(
+  /** Waits for a permit; see `Quorate.semaphore`. Unless `blocking`, rejects with Taken instead. */
+  static acquire(
     client: QueueClient,
     key: string,
     permits: number,
     options: LockOptions,
+    blocking = true,
   ): Promise<Permit> {
-    const value = options.value ?? "";
-    const onWait = atMostOnce(options.onWait);
-    const semaphore = { client, holders: holdersOf(key), permits, value, onWait };
-    return whileWaiting(client, key, options, async (stop) => {
-      for (;;) {
-        const turn = await Contender.contend(client, waitersOf(key), value, stop, {
-          ...exclusiveTurn,
-          onWait,
-        });
-        const taken = await takePermit(semaphore, turn, stop);
-        if (taken !== undefined) return new Permit(taken);
+    const { value = "", holdMaxMs } = options;
+    const turn: Turn = { shared: true, others: [], blocking, onWait: atMostOnce(options.onWait) };
+    const acquire = async (stop: AbortController): Promise<Permit> => {
+      const { entry, own } = await waitInQueue(client, waitersOf(key), value, stop, turn, (_, entered) =>
+        waitForPermit({ client, key, permits, signal: stop.signal }, entered, turn),
+      );
+      own.stop();
+      try {
+        const taking = { ...turn, replaces: entry };
+        const held = await waitInQueue(client, holdersOf(key), value, stop, taking, () =>
+          untilConfirmed(client, stop.signal),
+        );
+        return new Permit(new Contender(client, held, true, holdMaxMs));
+      } catch (error) {
+        void leaveQueue(client, entry);
+        throw error;
       }
-    });
+    };
+    return whileWaiting(client, key, options, acquire);
+  }
+
+  /** Takes a permit if one is free; see `Quorate.trySemaphore`. */
+  static async tryAcquire(
+    client: QueueClient,
+    key: string,
+    permits: number,
+    options: LockOptions,
+  ): Promise<Permit | undefined> {
+    // Check first: an entry that is added and removed again would reserve a permit meanwhile.
+    const { signal, timeoutMs } = options;
+    if (!(await hasFreePermit(client, key, permits, { signal, timeoutMs }))) return undefined;
+    try {
+      return await Permit.acquire(client, key, permits, options, false);
+    } catch (error) {
+      if (error instanceof Taken) return undefined;
+      throw error;
+    }
   }
 
   /** Releases the permit. Resolves when the next waiter can acquire it. */
   release(): Promise<void> {
     return this.giveUp();
   }
-}
-
-/** The parameters for acquiring a semaphore permit. */
-interface Semaphore {
-  readonly client: QueueClient;
-  /** The directory that contains one entry per held permit. */
-  readonly holders: string;
-  /** How many permits there are. */
-  readonly permits: number;
-  /** Value of the entry for this client's permit. */
-  readonly value: string | Uint8Array;
-  /** Called when no permit is free. */
-  readonly onWait: (() => void) | undefined;
-}
-
-/**
- * Takes the next permit while first in the queue, then leaves the queue. Undefined if the queue position was
- * lost because the session might have expired but did not; the client then queues again.
- */
-async function takePermit(
-  semaphore: Semaphore,
-  turn: Contender,
-  stop: AbortController,
-): Promise<Contender | undefined> {
-  const { client, holders, value } = semaphore;
-  const attempt = new AbortController();
-  const forget = abortWith(attempt, [stop.signal, turn.signal]);
-  try {
-    await waitForFreePermit(semaphore, attempt.signal);
-    const taking: Turn = { shared: true, others: [], fence: turn };
-    return await Contender.contend(client, holders, value, attempt, taking);
-  } catch (error) {
-    const { state } = client;
-    const lapsed = turn.signal.reason instanceof SessionExpired && state !== "expired" && state !== "closed";
-    if (lapsed && !stop.signal.aborted) return undefined;
-    throw attempt.signal.aborted ? attempt.signal.reason : error;
-  } finally {
-    forget();
-    // A release that times out continues in the background.
-    turn.release().catch(() => undefined);
-  }
-}
-
-/** Resolves once a permit is free. The caller is first in the queue, so no other client can take it. */
-async function waitForFreePermit(semaphore: Semaphore, signal: AbortSignal): Promise<void> {
-  const { client, holders, permits, onWait } = semaphore;
-  for (;;) {
-    const { taken, revision } = await retryTemporary(() => permitsOut(semaphore, signal), signal);
-    if (taken < permits) return;
-    onWait?.();
-    const below = { recursive: true, events: ["delete"] as const, fromRevision: revision + 1, signal };
-    await retryTemporary(() => waitForDelete(client, holders, below), signal);
-  }
-}
-
-/** Counts the held permits, stopping at the semaphore's limit. */
-async function permitsOut(
-  { client, holders, permits }: Semaphore,
-  signal: AbortSignal,
-): Promise<{ readonly taken: number; readonly revision: number }> {
-  let taken = 0;
-  let revision = 0;
-  for await (const page of queuePages(client, holders, { keysOnly: true, limit: permits, signal })) {
-    revision = page.revision;
-    for (const { entry } of page.nodes) if (isQueued(holders, entry)) taken += 1;
-    if (taken >= permits) break;
-  }
-  return { taken, revision };
 }

@@ -1,8 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
 import type { FakeNode } from "../../../test-support/fake-node.js";
+import { steadyClock } from "../../../test-support/steady-clock.js";
 import { connect } from "../../client/connect.js";
 import type { Quorate } from "../../client/quorate.js";
+
+steadyClock();
 
 const { startNode, open } = fakeCluster();
 
@@ -119,6 +122,50 @@ describe("a semaphore", () => {
     expect(most).toBe(2);
     await held[0]?.release();
     await until(() => below(node, "/s").length === 0);
+  });
+
+  it("grants free permits together, however slow an earlier waiter is", async () => {
+    const { node, clients } = await cluster(2);
+    await at(clients, 0).put("/s/turn", "paused", { sequential: true, lease: "session" });
+    const permits = Array.from({ length: 40 }, () =>
+      at(clients, 1)
+        .semaphore("/s", 40)
+        .catch(() => undefined),
+    );
+    await Promise.all(permits.slice(0, -1));
+    // The last permit is reserved for the earlier waiter.
+    expect([below(node, "/s/held").length, below(node, "/s/turn").length]).toEqual([39, 2]);
+    await at(clients, 0).close();
+    expect(await permits.at(-1)).toBeDefined();
+  });
+
+  it("keeps all permits in use under a long queue, with a bounded cost for each", async () => {
+    const { node, clients } = await cluster(1);
+    const [permits, tasks] = [5, 100];
+    const gates: (() => void)[] = [];
+    const done = Array.from({ length: tasks }, async () => {
+      await using _permit = await at(clients, 0).semaphore("/s", permits);
+      await new Promise<void>((resolve) => gates.push(resolve));
+    });
+    for (let round = 0; round < tasks / permits; round += 1) {
+      await until(() => gates.length >= permits);
+      expect(below(node, "/s/held")).toHaveLength(permits);
+      for (const finish of gates.splice(0)) finish();
+    }
+    await Promise.all(done);
+    expect(node.operations.length / tasks).toBeLessThan(15);
+  });
+
+  it("trySemaphore takes only free permits, and writes nothing if there is none", async () => {
+    const { node, clients } = await cluster(1);
+    const tries = await Promise.all(Array.from({ length: 10 }, () => at(clients, 0).trySemaphore("/s", 3)));
+    expect(tries.filter((permit) => permit !== undefined)).toHaveLength(3);
+    await until(() => below(node, "/s/turn").length === 0);
+    const { revision } = node.store;
+    expect(await at(clients, 0).trySemaphore("/s", 3)).toBeUndefined();
+    expect(node.store.revision).toBe(revision);
+    await tries[0]?.release();
+    expect(await at(clients, 0).trySemaphore("/s", 3)).toBeDefined();
   });
 
   it("takes no permit if the queue entry is deleted while the put is in flight", async () => {

@@ -1,8 +1,16 @@
 import { optionsOf } from "../../arguments/option-reader.js";
 import { callOptions } from "../../arguments/parameters.js";
-import { abortSignal, bytesOrText, listener, type Reader, textValue } from "../../arguments/readers.js";
+import {
+  abortSignal,
+  bytesOrText,
+  durationOrInfinity,
+  listener,
+  type Reader,
+  textValue,
+} from "../../arguments/readers.js";
 import type {
   AcquireOptions,
+  DetachedLockOptions,
   LockOptions,
   ReleaseRequestOptions,
   RunLockedOptions,
@@ -17,7 +25,11 @@ const onWait: Reader<() => void> = (value) => {
 };
 const waiting = { ...callOptions.readers, onWait };
 export const campaignOptions = optionsOf<AcquireOptions & WaitListener>(waiting);
-export const lockOptions = optionsOf<LockOptions>({ ...waiting, value: bytesOrText });
+export const detachedLockOptions = optionsOf<DetachedLockOptions>({ ...waiting, value: bytesOrText });
+export const lockOptions = optionsOf<LockOptions>({
+  ...detachedLockOptions.readers,
+  holdMaxMs: durationOrInfinity,
+});
 export const releaseRequestOptions = optionsOf<ReleaseRequestOptions>({
   ...callOptions.readers,
   note: textValue,

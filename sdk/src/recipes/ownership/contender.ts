@@ -1,20 +1,17 @@
-import {
-  Closed,
-  DeadlineExceeded,
-  Fenced,
-  type QuorateError,
-  SessionExpired,
-} from "../../errors/quorate-error.js";
+import { Closed, type QuorateError, SessionExpired } from "../../errors/quorate-error.js";
 import type { Ownership } from "../../kv/options.js";
+import { Deadline } from "../../process/deadline.js";
 import { lazyAbortController } from "../../process/lazy-abort-controller.js";
 import { untilDeadline } from "../../process/timeout.js";
 import { leaveQueue, untilLeft } from "./departure.js";
-import type { AcquireOptions, WaitListener } from "./options.js";
-import { OwnEntry } from "./own-entry.js";
+import { HoldExceeded } from "./hold-limit.js";
+import { beginHold } from "./hold-observer.js";
+import type { AcquireOptions, HoldLimit, WaitListener } from "./options.js";
+import { deletedError, type OwnEntry } from "./own-entry.js";
 import { noteOwned } from "./owned-keys.js";
-import type { QueueEntry } from "./queue.js";
 import type { QueueClient } from "./queue-client.js";
-import { awaitsNotification, enterQueue, exclusiveTurn, type Turn, waitForTurn } from "./turn.js";
+import { type Admitted, waitInQueue } from "./queue-wait.js";
+import { exclusiveTurn, type Turn } from "./turn.js";
 import { atMostOnce, whileWaiting } from "./waiting.js";
 
 /**
@@ -34,16 +31,22 @@ export class Contender implements Ownership {
   /** The path of the contender's queue entry. */
   readonly path: string;
   readonly #client: QueueClient;
-  /** Checks the session's clock on access, so that a paused process sees the loss before its timers fire. */
-  readonly #lost = lazyAbortController(() => this.#client.lapsed);
   readonly #own: OwnEntry;
   readonly #unsubscribe: () => void;
   readonly #disown: () => void;
-  #isReleased = false;
+  readonly #reportEnd = beginHold();
+  /** Created on first use: a signal and its abort reason cost more than the rest of an acquisition. */
+  #controller: AbortController | undefined;
+  #holdLimit: Deadline | undefined;
+  /** Why the ownership was lost; undefined while it is held, and after a release. */
+  #loss: QuorateError | undefined;
+  /** Whether the release found that another client had deleted the entry. */
+  #wasMissing = false;
   /** Resolves once the queue entry is deleted; undefined while the contender still owns the key. */
   #departure: Promise<void> | undefined;
 
-  private constructor(client: QueueClient, { key, path, token }: QueueEntry, own: OwnEntry, shared: boolean) {
+  constructor(client: QueueClient, { entry, own }: Admitted, shared: boolean, holdMaxMs?: number) {
+    const { key, path, token } = entry;
     this.#client = client;
     this.#own = own;
     this.key = key;
@@ -51,11 +54,12 @@ export class Contender implements Ownership {
     this.token = token;
     this.shared = shared;
     this.#disown = noteOwned(client, key);
-    this.#unsubscribe = client.onLapse((reason) => this.#lose(reason));
+    this.#unsubscribe = client.onLapse((reason) => this.#end(reason));
+    if (holdMaxMs !== undefined) this.limitHold(holdMaxMs);
     if (client.lapsed) {
-      this.#lose(new SessionExpired(`${key}: the session may have expired while the ownership was acquired`));
+      this.#end(new SessionExpired(`${key}: the session may have expired while the ownership was acquired`));
     }
-    own.onGone = (reason) => this.#lose(reason);
+    own.onGone = (reason) => this.#end(reason);
   }
 
   /**
@@ -67,55 +71,63 @@ export class Contender implements Ownership {
     client: QueueClient,
     key: string,
     value: string | Uint8Array,
-    options: AcquireOptions & WaitListener,
+    options: AcquireOptions & WaitListener & HoldLimit,
     turn: Turn = exclusiveTurn,
   ): Promise<Contender> {
     const onWait = atMostOnce(options.onWait);
-    const contend = (stop: AbortController): Promise<Contender> =>
-      Contender.contend(client, key, value, stop, { ...turn, onWait });
+    const contend = async (stop: AbortController): Promise<Contender> => {
+      const admitted = await waitInQueue(client, key, value, stop, { ...turn, onWait });
+      return new Contender(client, admitted, turn.shared, options.holdMaxMs);
+    };
     return whileWaiting(client, key, options, contend, [key, ...turn.others]);
-  }
-
-  /** Like `acquire`, but waits until `stop` is aborted. Deleting the queue entry also aborts `stop`. */
-  static async contend(
-    client: QueueClient,
-    key: string,
-    value: string | Uint8Array,
-    stop: AbortController,
-    turn: Turn = exclusiveTurn,
-  ): Promise<Contender> {
-    const entered = await enterQueue(client, key, value, stop.signal, turn);
-    const { entry } = entered;
-    const own = new OwnEntry(client, entry, awaitsNotification(entered, turn));
-    own.onGone = (reason) => void leftQueue(client, entry, stop.signal).then(() => stop.abort(reason));
-    try {
-      await waitForTurn(client, entered, stop.signal, turn, own.turn);
-      stop.signal.throwIfAborted();
-      return new Contender(client, entry, own, turn.shared);
-    } catch (error) {
-      own.stop();
-      const left = leftQueue(client, entry, stop.signal);
-      if (error instanceof Fenced && !stop.signal.aborted) await left;
-      throw error;
-    }
   }
 
   /**
    * Aborted when the ownership is released, the queue entry is deleted, or the session has or may have
-   * expired.
+   * expired. Reading it checks the session's clock, so a paused process sees the loss before its timers fire.
    */
   get signal(): AbortSignal {
-    return this.#lost.signal;
+    if (this.#controller === undefined) {
+      this.#controller = lazyAbortController(() => this.#client.lapsed);
+      if (this.#departure !== undefined) this.#abort();
+    }
+    return this.#controller.signal;
+  }
+
+  /** Why the ownership was or may have been lost; undefined while it is held, and after a release. */
+  get loss(): QuorateError | undefined {
+    // Reading `lapsed` checks the session's clock, and ends the ownership if the session may have expired.
+    if (this.#departure === undefined) void this.#client.lapsed;
+    return this.#loss;
   }
 
   /** Whether the ownership ended by an explicit release rather than by being lost. */
   get isReleased(): boolean {
-    return this.#isReleased;
+    return this.#departure !== undefined && this.#loss === undefined;
   }
 
   /** Aborted when another client requests the release. */
   get releaseRequested(): AbortSignal {
     return this.#own.releaseRequested;
+  }
+
+  /** Ends the ownership with HoldExceeded if it is still held `holdMaxMs` from now. */
+  limitHold(holdMaxMs: number): void {
+    if (this.#departure !== undefined) return;
+    this.#holdLimit = new Deadline(holdMaxMs, () => this.#end(new HoldExceeded(this.key, holdMaxMs)));
+  }
+
+  /**
+   * Waits for work that runs under the ownership. After `holdMaxMs`, ends the ownership and rejects with
+   * HoldExceeded, because work that hangs may ignore its signal.
+   */
+  async supervise<Result>(work: () => Result | Promise<Result>, holdMaxMs?: number): Promise<Result> {
+    if (holdMaxMs === undefined) return work();
+    return untilDeadline(Promise.resolve(work()), holdMaxMs, () => {
+      const reason = new HoldExceeded(this.key, holdMaxMs);
+      this.#end(reason);
+      return reason;
+    });
   }
 
   /**
@@ -124,26 +136,54 @@ export class Contender implements Ownership {
    * continues in the background, and calling this again waits for it.
    */
   release(): Promise<void> {
-    this.#isReleased ||= !this.signal.aborted;
-    return untilLeft(this.#client, this.key, this.#lose(new Closed(`${this.key}: released`)));
+    return untilLeft(this.#client, this.key, this.#end(this.loss));
   }
 
-  #lose(reason: QuorateError): Promise<void> {
-    if (this.#departure === undefined) this.#disown();
-    this.#departure ??= leaveQueue(this.#client, this);
-    this.#lost.abort(reason);
+  /**
+   * Releases the ownership, and resolves with the reason if it had been lost by then, including by a deletion
+   * of which this client had not been notified. Never rejects: a release that times out continues in the
+   * background.
+   */
+  async finish(): Promise<QuorateError | undefined> {
+    await this.release().catch(() => undefined);
+    return this.#loss ?? (this.#wasMissing ? deletedError(this) : undefined);
+  }
+
+  /** Ends this client's ownership, and leaves the entry in the queue. */
+  detach(): void {
+    this.#end(undefined, Promise.resolve());
+  }
+
+  #end(loss: QuorateError | undefined, departure?: Promise<void>): Promise<void> {
+    if (this.#departure !== undefined) return this.#departure;
+    this.#loss = loss;
+    this.#departure = departure ?? this.#leave();
+    this.#disown();
     this.#unsubscribe();
     this.#own.stop();
+    this.#holdLimit?.cancel();
+    this.#reportEnd?.(loss);
+    this.#abort();
     return this.#departure;
+  }
+
+  #leave(): Promise<void> {
+    return leaveQueue(this.#client, this, [], () => {
+      this.#wasMissing = true;
+    });
+  }
+
+  #abort(): void {
+    this.#controller?.abort(this.#loss ?? released(this.key));
   }
 }
 
-/**
- * Leaves the queue and waits for the response, bounded by `signal` and the request timeout. The response
- * distinguishes a deleted entry from a revoked session, whose error takes precedence.
- */
-function leftQueue(client: QueueClient, entry: QueueEntry, signal: AbortSignal): Promise<void> {
-  const unanswered = (): QuorateError => new DeadlineExceeded(`${entry.key}: no response`);
-  const left = leaveQueue(client, entry);
-  return untilDeadline(left, client.requestTimeoutMs, unanswered, signal).catch(() => undefined);
+/** Builds the abort reason of a release, without a stack trace, which would cost as much as the release. */
+function released(key: string): Closed {
+  const { stackTraceLimit } = Error;
+  // Unlike an assignment, this does not throw under --frozen-intrinsics.
+  Reflect.set(Error, "stackTraceLimit", 0);
+  const reason = new Closed(`${key}: released`);
+  Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
+  return reason;
 }

@@ -10,16 +10,17 @@ import type { QueueClient } from "./queue-client.js";
 /**
  * Deletes a contender's entry, which would otherwise block the queue for as long as the session lives, and
  * resolves once it is gone. The dependent keys `others` are deleted with it. An entry that another client has
- * recreated at the same path is left alone.
+ * recreated at the same path is left alone. `onMissing` is called if another client had deleted the entry.
  */
 export function leaveQueue(
   client: QueueClient,
   { path, token }: QueueEntry,
   others: readonly string[] = [],
+  onMissing?: () => void,
 ): Promise<void> {
   // Delete recursively, because a release request may be stored below the entry.
   const then = [op.delete(path, { recursive: true }), ...others.map((other) => op.delete(other))];
-  return deleteFromSession(client, compare.createRevision(path).equals(token), then);
+  return deleteFromSession(client, compare.createRevision(path).equals(token), then, onMissing);
 }
 
 /**
@@ -37,20 +38,23 @@ export function untilLeft(client: QueueClient, key: string, departure: Promise<v
 /**
  * Deletes a key attached to the client's session, in a transaction that runs `then` if the compare `own`
  * holds. Retries until the key is gone, because it would otherwise last as long as the session. Never
- * rejects.
+ * rejects. `onMissing` is called if the compare fails, unless an earlier attempt may have deleted the key.
  */
 export async function deleteFromSession(
   client: QueueClient,
   own: TxnCompare,
   then: readonly TxnOp[],
+  onMissing?: () => void,
 ): Promise<void> {
-  for (;;) {
+  for (let mayBeDeleted = false; ; ) {
     try {
       const timeoutMs = Number.POSITIVE_INFINITY;
-      await client.txn({ compares: [own], then }, { timeoutMs });
+      const { succeeded } = await client.txn({ compares: [own], then }, { timeoutMs });
+      if (!succeeded && !mayBeDeleted) onMissing?.();
       return;
     } catch (error) {
       if (endsWithSession(error)) return;
+      mayBeDeleted ||= error instanceof OutcomeUnknown;
     }
     await pause(DISTURBED_PAUSE_MS);
   }

@@ -11,6 +11,11 @@ export abstract class Held extends Handle implements Ownership, AsyncDisposable 
     this.#contender = contender;
   }
 
+  /** Gives other recipes the contender, which is not part of the public API. */
+  static contenderOf(held: Held): Contender {
+    return held.#contender;
+  }
+
   get key(): string {
     return this.#contender.key;
   }

@@ -1,9 +1,12 @@
 import { expect, it, vi } from "vitest";
 import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+import { steadyClock } from "../../../test-support/steady-clock.js";
 import { bounds } from "../../bounds.js";
 import { Overloaded } from "../../errors/quorate-error.js";
 import { abortOf } from "../../process/abort-listeners.js";
 import { SessionSuccession } from "../../session/session-succession.js";
+
+steadyClock();
 
 const { startNode, open } = fakeCluster();
 

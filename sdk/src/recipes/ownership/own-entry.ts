@@ -10,17 +10,22 @@ import type { QueueClient } from "./queue-client.js";
  * Builds the error for a missing queue entry, which either expired with the session or was deleted by another
  * client.
  */
-export function goneError(client: QueueClient, { key, path }: QueueEntry): QuorateError {
+export function goneError(client: QueueClient, entry: QueueEntry): QuorateError {
   // The client's TTL estimate runs out before the servers' does, so the entry cannot have expired unless
   // `lapsed` is true.
   return client.lapsed
-    ? new SessionExpired(`${key}: the session expired, which deleted the entry ${path}`)
-    : new Fenced(`${key}: the entry ${path} was deleted by another client, or its session was revoked`);
+    ? new SessionExpired(`${entry.key}: the session expired, which deleted the entry ${entry.path}`)
+    : deletedError(entry);
+}
+
+/** Builds the error for a queue entry that was deleted while its session had not expired. */
+export function deletedError({ key, path }: QueueEntry): Fenced {
+  return new Fenced(`${key}: the entry ${path} was deleted by another client, or its session was revoked`);
 }
 
 /**
  * Watches a contender's own queue entry, both while waiting and while holding the key, so that a deletion
- * (for example by an operator) is noticed immediately. Recreating the entry does not restore the contender's
+ * (for example by an operator) is noticed promptly. Recreating the entry does not restore the contender's
  * place.
  */
 export class OwnEntry {
@@ -33,7 +38,7 @@ export class OwnEntry {
   #isStopped = false;
   #gone: QuorateError | undefined;
   #onGone: ((reason: QuorateError) => void) | undefined;
-  readonly #releaseRequest = new AbortController();
+  #releaseRequest: AbortController | undefined;
   /**
    * Resolves with the revision at which the server reported that this entry holds the lock, or with undefined
    * if the contender must read the queue to find out. The field is set only with `awaitsTurn`.
@@ -64,6 +69,7 @@ export class OwnEntry {
 
   /** Aborted when another client requests the release, with the note of that request. */
   get releaseRequested(): AbortSignal {
+    this.#releaseRequest ??= new AbortController();
     return this.#releaseRequest.signal;
   }
 
@@ -138,6 +144,7 @@ export class OwnEntry {
     const note = entry.text();
     // Keep this wording: released versions of the recipes print it.
     const message = `${key}: ${entry.user || "somebody"} asks for it${note === "" ? "" : `: ${note}`}`;
+    this.#releaseRequest ??= new AbortController();
     this.#releaseRequest.abort(new DOMException(message, "AbortError"));
   }
 

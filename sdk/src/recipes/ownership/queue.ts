@@ -137,12 +137,42 @@ export async function placeInQueue(
   }
 }
 
+/** The entries that directly precede an entry, oldest first. */
+export interface EntriesAhead {
+  readonly ahead: readonly string[];
+  /** A revision at which all of them were in the queue. */
+  readonly firstRevision: number;
+  /** A revision by which every entry that the scan missed had left the queue. */
+  readonly revision: number;
+}
+
+/**
+ * Finds the `count` entries that directly precede an entry, or all of them if there are fewer. It scans
+ * backwards like `placeInQueue`. `known` is the front of the queue, if it has been read already.
+ */
+export async function entriesAhead(
+  client: QueueReader,
+  entry: QueueEntry,
+  count: number,
+  options: ListOptions,
+  known?: Listing,
+): Promise<EntriesAhead> {
+  const first = { ...options, limit: count + 1 };
+  const front = await scanQueue(client, entry, entryPath(entry.key, 0), first, known);
+  if (front.complete) return { ...front, ahead: front.ahead.slice(-count) };
+  for (let revisions = 2 * count; ; revisions *= LOOK_BACK_GROWTH) {
+    const from = Math.max(0, entry.token - revisions);
+    const scan = await scanQueue(client, entry, entryPath(entry.key, from), options);
+    if (scan.ahead.length >= count || from === 0) return { ...scan, ahead: scan.ahead.slice(-count) };
+  }
+}
+
 /** Options for a read that is at least as new as `since`; linearizable if no revision is known. */
 export function readSince(since: number | undefined): ListOptions {
   return since === undefined ? {} : { consistency: "serializable", minRevision: since };
 }
 
-interface ScanResult extends QueuePlace {
+interface ScanResult extends QueuePlace, EntriesAhead {
   /** Whether the scan reached the contender's own position. */
   readonly complete: boolean;
 }
@@ -158,7 +188,8 @@ async function scanQueue(
   known?: Listing,
 ): Promise<ScanResult> {
   const { limit } = options;
-  let predecessor: string | undefined;
+  const ahead: string[] = [];
+  let firstRevision: number | undefined;
   for (let page = known, from = after; ; page = undefined) {
     page ??= await client.list(key, {
       ...options,
@@ -167,10 +198,18 @@ async function scanQueue(
       after: from,
     });
     const { revision } = page;
+    firstRevision ??= revision;
+    const seen = { ahead, revision, firstRevision };
+    const result = (complete: boolean, present = false): ScanResult => ({
+      complete,
+      present,
+      predecessor: ahead.at(-1),
+      ...seen,
+    });
     for (const node of page.nodes) {
       if (node.path >= path) {
         const present = node.path === path && node.entry?.createRevision === token;
-        return { complete: true, present, predecessor, revision };
+        return result(true, present);
       }
       if (!isQueued(key, node.entry)) continue;
       if (isItem(node.entry)) {
@@ -178,11 +217,11 @@ async function scanQueue(
           `${key}: ${node.path} is a sequential key; use a separate path for a lock or election`,
         );
       }
-      predecessor = node.path;
+      ahead.push(node.path);
     }
     const last = page.nodes.at(-1);
-    if (!page.more || last === undefined) return { complete: true, present: false, predecessor, revision };
-    if (limit !== undefined) return { complete: false, present: false, predecessor, revision };
+    if (!page.more || last === undefined) return result(true);
+    if (limit !== undefined) return result(false);
     from = last.path;
   }
 }

@@ -2,6 +2,7 @@ import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
 import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
 import type { FakeNode } from "../../../test-support/fake-node.js";
+import { steadyClock } from "../../../test-support/steady-clock.js";
 import {
   Closed,
   DeadlineExceeded,
@@ -12,6 +13,8 @@ import {
 } from "../../errors/quorate-error.js";
 import type { Lock } from "../locks/lock.js";
 import type { RunFailure } from "./options.js";
+
+steadyClock();
 
 const { startNode, open } = fakeCluster();
 

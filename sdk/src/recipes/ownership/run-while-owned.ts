@@ -1,14 +1,13 @@
-import { isAuthError, isFinal, isRecoverable } from "../../errors/classification.js";
-import { Fenced, QuorateError, SessionExpired } from "../../errors/quorate-error.js";
-import { errorsIn } from "../../errors/suppressed.js";
+import { isAuthError, isFinal } from "../../errors/classification.js";
+import { Fenced, SessionExpired } from "../../errors/quorate-error.js";
 import { abortWith } from "../../process/abort-listeners.js";
 import { lazyAbortController } from "../../process/lazy-abort-controller.js";
 import { DISTURBED_PAUSE_MS, pause, RestartPause } from "../../process/retry.js";
 import type { Held } from "./held.js";
 import { nextSession } from "./next-session.js";
 import type { AcquireOptions, RunFailure, RunOptions } from "./options.js";
-import { isCausedByOutage } from "./outage.js";
 import type { SessionClient, SessionSource } from "./queue-client.js";
+import { type FailedRun, failureOf, isLost } from "./run-failure.js";
 
 /**
  * Work to run while holding a lock or leadership. Stop promptly when `signal` is aborted, because another
@@ -30,6 +29,8 @@ interface RunWhileOwnedOptions extends RunOptions {
    * a misconfiguration. Default false.
    */
   readonly hasStoredData?: boolean;
+  /** Whether an abort of `signal` means that the ownership was reassigned, not that the caller stopped. */
+  readonly isReassigned?: () => boolean;
 }
 
 /**
@@ -39,7 +40,7 @@ interface RunWhileOwnedOptions extends RunOptions {
  * fail. Rejects if the first attempt is denied permission or storage is full.
  *
  * Invariants: only one run of the work is in progress at a time, each with its own ownership and token. A run
- * returns before the next starts and before this call settles. An outage aborts only the current run.
+ * returns before the next starts and before this call settles. An outage or a loss ends only the current run.
  */
 export async function runWhileOwned<Owned extends Held, Result>(
   sessions: SessionSource,
@@ -48,11 +49,7 @@ export async function runWhileOwned<Owned extends Held, Result>(
   work: OwnedWork<Owned, Result>,
   options: RunWhileOwnedOptions = {},
 ): Promise<Result | undefined> {
-  const {
-    signal = new AbortController().signal,
-    hasStoredData = false,
-    onFailure = warnOf(action),
-  } = options;
+  const { signal = new AbortController().signal, hasStoredData = false, isReassigned, onFailure } = options;
   const restart = new RestartPause();
   for (let hasOwned = false; !signal.aborted; hasOwned = true) {
     const begun = { hasOwned, hasStoredData: hasStoredData || hasOwned };
@@ -62,49 +59,35 @@ export async function runWhileOwned<Owned extends Held, Result>(
     const stop = lazyAbortController(() => owned.signal.aborted);
     const forget = abortWith(stop, [owned.signal, signal]);
     const begunAtMs = performance.now();
-    let failure: QuorateError | undefined;
+    let failure: FailedRun | undefined;
     try {
       // Do not start work under an aborted signal: it might wait for ever for an `abort` event.
       if (stop.signal.aborted) continue;
       const result = await work(stop.signal, owned);
       if (signal.aborted || !isLost(owned)) return result;
     } catch (error) {
-      const wasAborted = signal.aborted || isLost(owned);
-      if (wasAborted && isCausedByAbort(error, stop.signal)) continue;
-      const errors = errorsIn(error);
-      // Work that released the lock itself intended to stop, so it is not restarted.
-      if (wasAborted || owned.isReleased || !errors.every(isRecoverable)) throw error;
-      [failure] = errors;
-      if (failure !== undefined && !(await isCausedByOutage(failure, client, owned))) throw error;
+      const isStopped = signal.aborted;
+      const isMoved = isStopped && isReassigned?.() === true;
+      failure = await failureOf(error, { client, owned, signal: stop.signal, isStopped, isMoved });
     } finally {
       forget();
       // If the release times out, it continues in the background.
       await owned[Symbol.asyncDispose]().catch(() => undefined);
     }
     if (failure === undefined) continue;
-    onFailure({ error: failure, key: owned.key, attempt: restart.failed(begunAtMs) });
+    const report = { error: failure.error, key: owned.key, attempt: restart.failed(begunAtMs) };
+    if (onFailure === undefined) warn(action, report, failure.isTransient);
+    else onFailure(report);
     await restart.wait(signal);
   }
   return undefined;
 }
 
-/** Whether the ownership ended without its owner releasing it. */
-function isLost({ signal, isReleased }: Held): boolean {
-  return signal.aborted && !isReleased;
-}
-
-/** The default `onFailure` listener, which warns about work that keeps failing. */
-function warnOf(action: string): (failure: RunFailure) => void {
-  return ({ error, key, attempt }) => {
-    if (attempt !== FAILURES_TO_WARN) return;
-    process.emitWarning(
-      `${action}: the work on ${key} has failed ${attempt} times in a row: ${error.message}`,
-      {
-        type: "QuorateWarning",
-        code: error.code,
-      },
-    );
-  };
+/** Reports a failure if there is no `onFailure` listener. Transient errors matter only if they recur. */
+function warn(action: string, { error, key, attempt }: RunFailure, isTransient: boolean): void {
+  if (isTransient && attempt !== FAILURES_TO_WARN) return;
+  const recurs = isTransient ? `the work on ${key} has failed ${attempt} times in a row: ` : "";
+  process.emitWarning(`${action}: ${recurs}${error.message}`, { type: "QuorateWarning", code: error.code });
 }
 
 /**
@@ -135,17 +118,4 @@ async function acquireWithRetry<Owned>(
     await pause(DISTURBED_PAUSE_MS);
   }
   return undefined;
-}
-
-/**
- * Whether the work failed because it was stopped: one of its calls was cancelled, or threw the signal's
- * reason.
- */
-export function isCausedByAbort(thrown: unknown, { reason }: AbortSignal): boolean {
-  return errorsIn(thrown).every(
-    (error) =>
-      error === reason ||
-      error instanceof QuorateError ||
-      (error instanceof Error && error.name === "AbortError"),
-  );
 }

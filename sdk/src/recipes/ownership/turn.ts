@@ -7,9 +7,10 @@ import {
   InvalidArgument,
   QuorateError,
 } from "../../errors/quorate-error.js";
+import { compare } from "../../kv/compare.js";
 import { op } from "../../kv/op.js";
-import type { Ownership } from "../../kv/options.js";
 import type { Listing } from "../../kv/outcome.js";
+import { putOperation } from "../../kv/txn.js";
 import type { WithdrawOptions } from "../../process/call-options.js";
 import { pause, retryTemporary } from "../../process/retry.js";
 import { untilDeadline, within } from "../../process/timeout.js";
@@ -46,8 +47,8 @@ export interface Turn {
   readonly blocking?: boolean;
   /** Called when another contender is found to be ahead. */
   readonly onWait?: (() => void) | undefined;
-  /** The ownership that must be held for the entry to be queued. */
-  readonly fence?: Ownership;
+  /** An entry of another queue, which must still exist, and is deleted as the new one is put. */
+  readonly replaces?: QueueEntry;
 }
 
 /** Exclusive ownership, granted in FIFO order. */
@@ -79,7 +80,7 @@ export async function enterQueue(
   value: string | Uint8Array,
   signal: AbortSignal,
   {
-    fence,
+    replaces,
     blocking = true,
     shared = false,
     withdraw: abandoned = signal,
@@ -90,14 +91,14 @@ export async function enterQueue(
   // Abandoning it could leave an orphaned entry that blocks the queue for the lifetime of the session.
   const timedOut = blocking ? undefined : new AbortController();
   const withdraw = timedOut?.signal ?? abandoned;
-  const then = [op.put(key, value, { sequential: true, lease: "session" }), frontOfQueue(key, shared)];
-  const options = {
-    ...(fence === undefined ? {} : { fence }),
-    timeoutMs: Number.POSITIVE_INFINITY,
-    withdraw,
-  };
+  const then = [putOperation(key, value, { sequential: true, lease: "session" }), frontOfQueue(key, shared)];
+  const compares =
+    replaces === undefined ? [] : [compare.createRevision(replaces.path).equals(replaces.token)];
+  if (replaces !== undefined) then.push(op.delete(replaces.path));
+  const options = { timeoutMs: Number.POSITIVE_INFINITY, withdraw };
   const enter = async (waitsForEtcd: boolean): Promise<Entered> => {
-    const { revision, results } = await client.txn({ then, waitsForEtcd }, options);
+    const { succeeded, revision, results } = await client.txn({ compares, then, waitsForEtcd }, options);
+    if (!succeeded && replaces !== undefined) throw goneError(client, replaces);
     const [, front] = results;
     if (front?.kind !== "list") throw new Internal(`${key}: the queue was not listed`);
     // Also check the listing: a cluster with older members does not reject the put when an etcd client is
@@ -153,6 +154,8 @@ export async function waitForTurn(
 ): Promise<void> {
   const { entry } = entered;
   const { token } = entry;
+  const isAlone = others.length === 0 && !entered.isBehindEtcd && entered.front.nodes[0]?.path === entry.path;
+  if (isAlone && !client.lapsed) return;
   const isBlocking = blocking ?? true;
   // The initial listing is usable only if there are no other queues to wait for. Otherwise it is outdated by
   // then.
@@ -221,8 +224,16 @@ export async function waitForTurn(
   }
 }
 
+/** Resolves once the session is known to be alive, which may take a successful keepalive. */
+export async function untilConfirmed(client: QueueClient, signal: AbortSignal): Promise<void> {
+  while (client.lapsed) {
+    await pause(LAPSED_PAUSE_MS);
+    signal.throwIfAborted();
+  }
+}
+
 /** Retries a paginated read if its revision is compacted or the cluster is unavailable. */
-async function latest<T>(read: () => Promise<T>, signal: AbortSignal): Promise<T> {
+export async function latest<T>(read: () => Promise<T>, signal: AbortSignal): Promise<T> {
   for (;;) {
     try {
       return await retryTemporary(read, signal);
@@ -237,7 +248,7 @@ async function latest<T>(read: () => Promise<T>, signal: AbortSignal): Promise<T
  * undefined if it was compacted. Each contender watches a single entry, so a release wakes only one waiter.
  * Other entries may still be ahead, so the caller must read the queue again.
  */
-function goneAfter(
+export function goneAfter(
   client: QueueClient,
   path: string,
   revision: number,
@@ -251,7 +262,7 @@ function goneAfter(
  * Watches for the next delete and resolves with its revision. Resolves with undefined after a compaction, in
  * which case the caller must read the queue again.
  */
-export async function waitForDelete(
+async function waitForDelete(
   client: QueueClient,
   path: string,
   options: WatchOptions,

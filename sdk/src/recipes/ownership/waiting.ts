@@ -4,6 +4,7 @@ import { Cancelled } from "../../errors/quorate-error.js";
 import { waitTimeout } from "../../errors/wait-timeout.js";
 import { onAbort } from "../../process/abort-listeners.js";
 import { Deadline } from "../../process/deadline.js";
+import { LightAbortController } from "../../process/light-abort-controller.js";
 import type { AcquireOptions } from "./options.js";
 import { ownsAny } from "./owned-keys.js";
 import type { QueueClient } from "./queue-client.js";
@@ -33,7 +34,7 @@ export async function whileWaiting<T>(
   work: (stop: AbortController) => Promise<T>,
   awaited: readonly string[] = [],
 ): Promise<T> {
-  const stop = new AbortController();
+  const stop = new LightAbortController();
   const abort = (): void =>
     stop.abort(new Cancelled(`${key}: aborted while waiting`, { cause: signal?.reason }));
   const lapse = client.onLapse((reason) => {

@@ -17,6 +17,8 @@ export interface PartitionRunsOptions extends RunListeners {
   readonly id: string;
   readonly work: OwnedWork<Partition, unknown>;
   readonly drainMs: number;
+  /** Whether the application has asked the worker to leave the group. */
+  readonly isLeaving: () => boolean;
   /** Called when the work throws a non-transient error, or no partition can be acquired any more. */
   readonly onOver: (reason: unknown) => void;
   /** Called when the owned or assigned partitions change, or a run ends. */
@@ -77,7 +79,7 @@ export class PartitionRuns {
   }
 
   async #run(partition: number): Promise<void> {
-    const { sessions, paths, id, onFailure, onOver, onChange } = this.#options;
+    const { sessions, paths, id, isLeaving, onFailure, onOver, onChange } = this.#options;
     const stop = new AbortController();
     this.#runs.set(partition, stop);
     try {
@@ -93,7 +95,7 @@ export class PartitionRuns {
         (signal, owned) => this.#work(signal, owned),
         // The worker has already written its membership key, so a rejection does not indicate a
         // misconfiguration.
-        { signal: stop.signal, hasStoredData: true, onFailure },
+        { signal: stop.signal, hasStoredData: true, isReassigned: () => !isLeaving(), onFailure },
       );
     } catch (error) {
       onOver(error);

@@ -1,12 +1,15 @@
 import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
 import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+import { steadyClock } from "../../../test-support/steady-clock.js";
 import type { Quorate } from "../../client/quorate.js";
 import { Unavailable } from "../../errors/quorate-error.js";
 import type { RunFailure } from "../ownership/options.js";
 import type { PartitionsOptions } from "./options.js";
 import type { Partition } from "./partition.js";
 import type { PartitionWorker } from "./partition-worker.js";
+
+steadyClock();
 
 const root = "/work/orders";
 const { startNode, open } = fakeCluster();

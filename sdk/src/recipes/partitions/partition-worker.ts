@@ -70,6 +70,7 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
       drainMs,
       onFailure: listeners.onFailure,
       work: (signal, partition) => this.#ownWork.run(() => work(signal, partition)),
+      isLeaving: () => this.#left !== undefined,
       onOver: (reason) => this.#fail(reason),
       onChange: () => this.#changed(),
     });

@@ -3,10 +3,13 @@ import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
 import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
 import type { FakeNode } from "../../../test-support/fake-node.js";
+import { steadyClock } from "../../../test-support/steady-clock.js";
 import { compare } from "../../kv/compare.js";
 import { op } from "../../kv/op.js";
 import type { Message } from "./message.js";
 import type { ConsumeFailure } from "./options.js";
+
+steadyClock();
 
 const path = "/queues/mail";
 const { startNode, open } = fakeCluster();

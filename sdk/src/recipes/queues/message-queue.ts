@@ -19,9 +19,10 @@ import { DISTURBED_PAUSE_MS, pause, retryTemporary } from "../../process/retry.j
 import { timeLeft } from "../../process/time-left.js";
 import { within } from "../../process/timeout.js";
 import type { SubtreeStat } from "../../space/space.js";
+import { isCancellation } from "../ownership/cancellation.js";
 import type { AcquireOptions } from "../ownership/options.js";
 import type { QueueClient, SessionSource } from "../ownership/queue-client.js";
-import { isCausedByAbort, type OwnedWork } from "../ownership/run-while-owned.js";
+import type { OwnedWork } from "../ownership/run-while-owned.js";
 import { whileWaiting } from "../ownership/waiting.js";
 import { queueCalls } from "./arguments.js";
 import { giveBack, Message } from "./message.js";
@@ -347,7 +348,7 @@ async function processMessage(message: Message, consuming: Consuming): Promise<b
       await work(stop.signal, message);
     } catch (error) {
       // The work was aborted and did not fail, so the message is redelivered immediately.
-      if (stop.signal.aborted && isCausedByAbort(error, stop.signal)) return false;
+      if (stop.signal.aborted && isCancellation(error, stop.signal)) return false;
       const { path, value, attempt } = message;
       onFailure?.({ error, path, value, attempt });
       const delayMs = Math.min(RETRY_DELAY_MAX_MS, retryDelayMs * 2 ** (attempt - 1));

@@ -1,5 +1,5 @@
 import { optionsOf } from "../../arguments/option-reader.js";
-import { nonEmptyText } from "../../arguments/readers.js";
+import { durationOrInfinity, nonEmptyText } from "../../arguments/readers.js";
 import { Refusal } from "../../arguments/refusal.js";
 import { runOptions } from "../ownership/arguments.js";
 import { CronSchedule } from "./cron-schedule.js";
@@ -24,4 +24,8 @@ function validated(text: string, read: (text: string) => unknown): string {
   }
 }
 
-export const cronOptions = optionsOf<CronOptions>({ ...runOptions.readers, timezone });
+export const cronOptions = optionsOf<CronOptions>({
+  ...runOptions.readers,
+  timezone,
+  holdMaxMs: durationOrInfinity,
+});

@@ -1,9 +1,12 @@
 import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
 import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+import { steadyClock } from "../../../test-support/steady-clock.js";
 import type { Quorate } from "../../client/quorate.js";
 import { CronSchedule } from "./cron-schedule.js";
 import type { CronRun } from "./every-cron.js";
+
+steadyClock();
 
 const { startNode, open } = fakeCluster();
 const everySecond = "* * * * * *";
@@ -124,4 +127,22 @@ describe("everyCron", () => {
       /"0 0 30 2 \*" never matches/,
     );
   });
+});
+
+it("a run that exceeds holdMaxMs is aborted and reported, and the schedule continues", async () => {
+  const client = await open(await startNode());
+  const stop = new AbortController();
+  const signals: AbortSignal[] = [];
+  const seen: unknown[] = [];
+  const work = async (signal: AbortSignal): Promise<void> => {
+    if (signals.push(signal) === 1) await new Promise(() => undefined);
+    stop.abort();
+  };
+  await client.everyCron("/jobs/a", everySecond, work, {
+    signal: stop.signal,
+    holdMaxMs: 50,
+    onFailure: ({ error }) => seen.push(error.message),
+  });
+  expect(seen).toEqual([expect.stringContaining("longer than holdMaxMs, 50 ms")]);
+  expect(signals.map(({ reason }) => reason.name)).toEqual(["Fenced", "AbortError"]);
 });

@@ -9,7 +9,8 @@ import type { CallOptions } from "../../process/call-options.js";
 import { RefusalWarning } from "../../process/refusal-warning.js";
 import { DISTURBED_PAUSE_MS, pause, pauseUnlessAborted, retryTemporary } from "../../process/retry.js";
 import { Lock } from "../locks/lock.js";
-import type { AcquireOptions, RunOptions } from "../ownership/options.js";
+import { Held } from "../ownership/held.js";
+import type { AcquireOptions, HoldLimit, RunOptions } from "../ownership/options.js";
 import type { SessionClient, SessionSource } from "../ownership/queue-client.js";
 import { runWhileOwned } from "../ownership/run-while-owned.js";
 import type { CronSchedule } from "./cron-schedule.js";
@@ -50,7 +51,7 @@ export async function everyCron(
   key: string,
   schedule: CronSchedule,
   work: CronWork,
-  options: RunOptions,
+  { holdMaxMs, ...options }: RunOptions & HoldLimit,
 ): Promise<void> {
   let isFirst = true;
   const refusals = new RefusalWarning(`everyCron ${key}: cannot run the job`);
@@ -77,9 +78,10 @@ export async function everyCron(
         await pauseUnlessAborted(Math.min(bounds.clockPollMs, at.getTime() - Date.now()), stop);
         continue;
       }
+      const run = (): unknown => work(stop, { key, token: lock.token, at });
       await begin(at);
       last = at;
-      if (!stop.aborted) await work(stop, { key, token: lock.token, at });
+      if (!stop.aborted) await Held.contenderOf(lock).supervise(run, holdMaxMs);
     }
   };
   const lock = (client: SessionClient, waiting: AcquireOptions): Promise<Lock> =>

@@ -1,7 +1,10 @@
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { FakeNode } from "../../../test-support/fake-node.js";
+import { steadyClock } from "../../../test-support/steady-clock.js";
 import { connect } from "../../client/connect.js";
 import type { Quorate } from "../../client/quorate.js";
+
+steadyClock();
 
 let node: FakeNode;
 let client: Quorate;

@@ -1,11 +1,14 @@
 import { ErrorCode } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { FakeNode } from "../../../test-support/fake-node.js";
+import { steadyClock } from "../../../test-support/steady-clock.js";
 import { bounds } from "../../bounds.js";
 import { connect } from "../../client/connect.js";
 import type { Quorate } from "../../client/quorate.js";
 import type { Transaction } from "./transaction.js";
 import { Turns } from "./turns.js";
+
+steadyClock();
 
 let node: FakeNode;
 let client: Quorate;

@@ -1,0 +1,69 @@
+import { ErrorCode } from "@quorate/proto";
+import { expect, it } from "vitest";
+import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+import { steadyClock } from "../../../test-support/steady-clock.js";
+import type { DetachedLock } from "./detached-lock.js";
+
+steadyClock();
+const { startNode, open } = fakeCluster();
+
+it("a detached lock outlives its client, and another client renews, uses and releases it", async () => {
+  const node = await startNode();
+  const [first, second, waiter] = [await open(node), await open(node), await open(node)];
+  const json = JSON.stringify(await first.lockDetached("/l", 60_000, { value: "order 7" }));
+  await first.close();
+  const waiting = waiter.lock("/l");
+  const lock: DetachedLock = JSON.parse(json);
+  expect(await second.renewLock(lock)).toBe(60_000);
+  expect(await second.leader("/l")).toEqual({ name: "order 7", token: lock.token });
+  await second.put("/paid", "1", { fence: lock });
+  expect(await second.releaseLock(lock)).toBe(true);
+  expect((await waiting).token).toBeGreaterThan(lock.token);
+  await expect(second.put("/paid", "2", { fence: lock })).rejects.toMatchObject({ code: "FENCED" });
+});
+
+it("a detached lock waits in the same queue as other locks, and can be tried", async () => {
+  const node = await startNode();
+  const client = await open(node);
+  const held = await client.lock("/l");
+  expect(await client.tryLockDetached("/l", 5_000)).toBeUndefined();
+  const waiting = client.lockDetached("/l", 5_000);
+  await until(() => node.store.entries.size === 2);
+  // A waiter that dies must not block the queue for the lock's TTL.
+  expect([...node.store.entries.values()].map(({ leaseId }) => Number(leaseId))).toEqual([
+    client.sessionId,
+    client.sessionId,
+  ]);
+  await held.release();
+  await waiting;
+  expect(await client.tryLock("/l")).toBeUndefined();
+});
+
+it.each(["expired", "was broken"])("renewLock rejects a lock that %s", async (how) => {
+  const node = await startNode();
+  const client = await open(node);
+  const lock = await client.lockDetached("/l", 5_000);
+  if (how === "expired") node.store.endLease(BigInt(lock.lease));
+  else await client.delete("/l", { recursive: true });
+  await expect(client.renewLock(lock)).rejects.toMatchObject({ code: "FENCED" });
+});
+
+it("lockDetached leaves nothing behind if the lease is refused", async () => {
+  const node = await startNode();
+  const client = await open(node);
+  node.onOperation = ({ operation }) =>
+    operation.case === "grant" ? { kind: "answer", code: ErrorCode.LEASES_EXCEEDED } : { kind: "serve" };
+  await expect(client.lockDetached("/l", 5_000)).rejects.toMatchObject({ code: "LEASES_EXCEEDED" });
+  expect(node.store.entries.size).toBe(0);
+});
+
+it("lockDetached fails if the lock is broken before it moves to its lease", async () => {
+  const node = await startNode();
+  const client = await open(node);
+  node.onOperation = ({ operation }) => {
+    if (operation.case === "put") node.store.entries.clear();
+    return { kind: "serve" };
+  };
+  await expect(client.lockDetached("/l", 5_000)).rejects.toMatchObject({ code: "FENCED" });
+  expect(node.store.entries.size).toBe(0);
+});

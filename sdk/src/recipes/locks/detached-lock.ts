@@ -1,0 +1,90 @@
+import { Fenced, LeaseNotFound } from "../../errors/quorate-error.js";
+import type { Entry } from "../../kv/entry.js";
+import type { GetOptions, Ownership, PutOptions } from "../../kv/options.js";
+import type { PutOutcome } from "../../kv/outcome.js";
+import type { Leases } from "../../lease/leases.js";
+import type { CallOptions } from "../../process/call-options.js";
+import { timeLeft } from "../../process/time-left.js";
+import { Held } from "../ownership/held.js";
+import type { DetachedLockOptions } from "../ownership/options.js";
+import { entryPath } from "../ownership/queue.js";
+import type { Lock } from "./lock.js";
+
+/**
+ * A mutex that belongs to no process. It is plain data: store it or send it as JSON. Any client of the same
+ * user can pass it as `fence`, and to `renewLock` and `releaseLock`. It ends when its TTL passes without a
+ * renewal.
+ */
+export interface DetachedLock extends Ownership {
+  /** The ID of the lease that the lock's queue entry is attached to. */
+  readonly lease: number;
+}
+
+/** The client methods that detached locks use. None of them needs a session. */
+interface LeaseClient extends Pick<Leases, "grantLease" | "keepLeaseAlive" | "revokeLease"> {
+  get(path: string, options?: GetOptions): Promise<Entry | undefined>;
+  put(path: string, value: string | Uint8Array, options?: PutOptions): Promise<PutOutcome>;
+}
+
+/**
+ * Moves a held lock's entry from the session to a new lease, or else releases the lock and rejects. The entry
+ * keeps its place and token. A contender waits on its session, so that one that dies in the queue delays the
+ * others by a session's TTL, and not by the lock's.
+ */
+export async function detachLock(
+  client: LeaseClient,
+  lock: Lock,
+  ttlMs: number,
+  { value = "", signal }: DetachedLockOptions,
+): Promise<DetachedLock> {
+  const contender = Held.contenderOf(lock);
+  let lease: number | undefined;
+  try {
+    ({ id: lease } = await client.grantLease(ttlMs, { signal }));
+    // Without the fence, this put would recreate an entry that has been deleted.
+    await client.put(lock.path, value, { lease, fence: lock, signal });
+    // After a loss, the contender is already deleting the entry.
+    if (contender.loss !== undefined) throw contender.loss;
+    contender.detach();
+    return { key: lock.key, token: lock.token, lease };
+  } catch (error) {
+    // The release stops with the session, and the entry may already belong to the lease, so revoke that too.
+    const revoked = lease === undefined ? undefined : client.revokeLease(lease).catch(() => undefined);
+    await Promise.all([contender.finish(), revoked]);
+    throw error;
+  }
+}
+
+/** Restarts the TTL of a detached lock; see `Quorate.renewLock`. */
+export async function renewLock(
+  client: LeaseClient,
+  { key, token, lease }: DetachedLock,
+  options: CallOptions,
+): Promise<number> {
+  const left = timeLeft(options);
+  // The lease outlives an entry that an operator has deleted, so its renewal alone proves nothing.
+  const entry = await client.get(entryPath(key, token), { ...options, ...left(), keysOnly: true });
+  const message = `renewLock ${key}: the lock is no longer held under token ${token}: it expired or was released`;
+  if (entry?.createRevision !== token || entry.lease !== lease) throw new Fenced(message);
+  try {
+    return await client.keepLeaseAlive(lease, { ...options, ...left() });
+  } catch (cause) {
+    if (!(cause instanceof LeaseNotFound)) throw cause;
+    throw new Fenced(`${message}, or it belongs to another user`, { cause });
+  }
+}
+
+/** Releases a detached lock; see `Quorate.releaseLock`. */
+export async function releaseLock(
+  client: LeaseClient,
+  lock: DetachedLock,
+  options: CallOptions,
+): Promise<boolean> {
+  try {
+    await client.revokeLease(lock.lease, { ...options, fence: lock });
+    return true;
+  } catch (error) {
+    if (error instanceof Fenced) return false;
+    throw error;
+  }
+}

@@ -1,0 +1,56 @@
+import { bounds } from "../../bounds.js";
+import { abortWith } from "../../process/abort-listeners.js";
+import { lazyAbortController } from "../../process/lazy-abort-controller.js";
+import { refuseAborted } from "../../process/timeout.js";
+import { isCancellation } from "../ownership/cancellation.js";
+import { Held } from "../ownership/held.js";
+import type { WithLockOptions } from "../ownership/options.js";
+import type { OwnedWork } from "../ownership/run-while-owned.js";
+import type { Lock } from "./lock.js";
+
+/** Adds the default timeout of the calls whose wait for a lock is bounded. */
+export function withWaitLimit<Options extends WithLockOptions>(options: Options): Options {
+  return { ...options, timeoutMs: options.timeoutMs ?? bounds.lockWaitMs };
+}
+
+/**
+ * Runs `work` once under a lock that was just acquired, and releases the lock; see `Quorate.withLock`.
+ *
+ * Invariant: this resolves only if no loss of the lock is known by the end of the release.
+ */
+export async function runOnce<Result>(
+  lock: Lock,
+  work: OwnedWork<Lock, Result>,
+  { signal, holdMaxMs }: WithLockOptions,
+): Promise<Result> {
+  const contender = Held.contenderOf(lock);
+  const { stop, forget } = workSignal(lock, signal);
+  let result: Result;
+  try {
+    // Do not start work under an aborted signal: it might wait for ever for an `abort` event.
+    refuseAborted(`withLock ${lock.key}`, signal);
+    stop.throwIfAborted();
+    result = await contender.supervise(() => work(stop, lock), holdMaxMs);
+  } catch (error) {
+    forget();
+    const loss = await contender.finish();
+    // A library's error for the abort says less than the reason for it.
+    throw loss !== undefined && isCancellation(error, stop) ? loss : error;
+  }
+  forget();
+  const loss = await contender.finish();
+  if (loss !== undefined) throw loss;
+  return result;
+}
+
+/** Combines the lock's signal with the caller's, if there is one. */
+function workSignal(
+  lock: Lock,
+  signal: AbortSignal | undefined,
+): { readonly stop: AbortSignal; readonly forget: () => void } {
+  if (signal === undefined) return { stop: lock.signal, forget: () => undefined };
+  const both = lazyAbortController(() => lock.signal.aborted);
+  // Stay subscribed to the lock, so that the release stops whatever the work has left running.
+  abortWith(both, [lock.signal]);
+  return { stop: both.signal, forget: abortWith(both, [signal]) };
+}

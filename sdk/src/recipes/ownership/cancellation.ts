@@ -1,0 +1,44 @@
+import { propertyOf } from "../../errors/property.js";
+import { QuorateError } from "../../errors/quorate-error.js";
+import { errorsIn } from "../../errors/suppressed.js";
+
+/** How libraries mark a cancellation: Node.js, the DOM, axios, got and undici, among others. */
+const cancellationNames = /(?:Abort|Aborted|Cancel|Cancell?ed|Cancell?ation)(?:Error|Exception)$/;
+const cancellationCodes: ReadonlySet<unknown> = new Set([
+  "ABORT_ERR",
+  "ERR_ABORTED",
+  "ERR_CANCELED",
+  "ECANCELED",
+  "UND_ERR_ABORTED",
+]);
+
+/** The number of causes to follow. A chain may be circular. */
+const CAUSES_MAX = 8;
+
+/**
+ * Whether aborted work ended in the standard way: with an error of the SDK, an AbortError or the signal's
+ * reason. Such an end is never reported.
+ */
+export function isCausedByAbort(thrown: unknown, { reason }: AbortSignal): boolean {
+  return errorsIn(thrown).every((error) => isStandard(error, reason));
+}
+
+/** Like {@link isCausedByAbort}, but also recognizes libraries' errors, by name, code and cause. */
+export function isCancellation(thrown: unknown, { reason }: AbortSignal): boolean {
+  return errorsIn(thrown).every((error) => isStandard(error, reason) || hasCancelledCause(error, reason));
+}
+
+function isStandard(error: unknown, reason: unknown): boolean {
+  return error === reason || error instanceof QuorateError || propertyOf(error, "name") === "AbortError";
+}
+
+function hasCancelledCause(thrown: unknown, reason: unknown): boolean {
+  let error = thrown;
+  for (let depth = 0; depth <= CAUSES_MAX && error !== undefined; depth += 1) {
+    const name = propertyOf(error, "name");
+    if (error === reason || cancellationCodes.has(propertyOf(error, "code"))) return true;
+    if (typeof name === "string" && cancellationNames.test(name)) return true;
+    error = propertyOf(error, "cause");
+  }
+  return false;
+}

@@ -1,0 +1,130 @@
+import type { Mutation } from "./mutation.js";
+
+const permitWait = "sdk/src/recipes/locks/permit-wait.ts";
+const detached = "sdk/src/recipes/locks/detached-lock.ts";
+const withLock = "sdk/src/recipes/locks/with-lock.ts";
+const contender = "sdk/src/recipes/ownership/contender.ts";
+
+/** Bugs in semaphores, detached locks and `withLock`. */
+export const lockMutations: readonly Mutation[] = [
+  {
+    name: "permit-taken-without-the-turn",
+    wrong: "a waiter takes a permit although its queue entry was deleted after it counted",
+    violates: ["MUTEX"],
+    caughtBy: "unit tests",
+    tests: ["sdk/src/recipes/locks/shared-locks.test.ts"],
+    edits: [
+      { file: "sdk/src/recipes/locks/semaphore.ts", find: "{ ...turn, replaces: entry }", replace: "turn" },
+    ],
+  },
+  {
+    name: "permits-miscounted",
+    wrong: "a semaphore gives one permit too many",
+    violates: ["MUTEX"],
+    caughtBy: "simulator",
+    theme: "coordination",
+    edits: [
+      {
+        file: permitWait,
+        find: "if (before.size < permits) break;",
+        replace: "if (before.size <= permits) break;",
+      },
+    ],
+  },
+  {
+    name: "earlier-waiters-not-counted",
+    wrong: "a waiter reserves no permits for the waiters ahead of it",
+    violates: ["MUTEX"],
+    caughtBy: "simulator",
+    theme: "coordination",
+    edits: [{ file: permitWait, find: "new Set([...ahead, ...held])", replace: "new Set(held)" }],
+  },
+  {
+    name: "new-holder-not-counted",
+    wrong: "a waiter that follows the semaphore forgets an earlier waiter that became a holder",
+    violates: ["MUTEX"],
+    caughtBy: "simulator",
+    theme: "coordination",
+    edits: [{ file: permitWait, find: "before.add(event.path);", replace: "continue;" }],
+  },
+  {
+    name: "detached-lock-released-by-its-acquirer",
+    wrong: "the client that detaches a lock also deletes its entry",
+    violates: ["MUTEX"],
+    caughtBy: "simulator",
+    theme: "coordination",
+    edits: [{ file: detached, find: "contender.detach();", replace: "void contender.release();" }],
+  },
+  {
+    name: "detached-lock-not-renewed",
+    wrong: "renewLock reports success without restarting the TTL",
+    violates: ["MUTEX"],
+    caughtBy: "simulator",
+    theme: "coordination",
+    edits: [
+      {
+        file: detached,
+        find: "await client.keepLeaseAlive(lease, { ...options, ...left() })",
+        replace: "1_000",
+      },
+    ],
+  },
+  {
+    name: "detached-lock-stays-on-its-session",
+    wrong: "a detached lock ends with the session that acquired it",
+    violates: ["MUTEX"],
+    caughtBy: "unit tests",
+    tests: ["sdk/src/recipes/locks/detached-lock.test.ts"],
+    edits: [
+      {
+        file: detached,
+        find: "{ lease, fence: lock, signal }",
+        replace: '{ lease: "session", fence: lock, signal }',
+      },
+    ],
+  },
+  {
+    name: "deleted-lock-detached",
+    wrong: "lockDetached returns a lock whose entry was deleted meanwhile",
+    violates: ["MUTEX"],
+    caughtBy: "unit tests",
+    tests: ["sdk/src/recipes/locks/detached-lock.test.ts"],
+    edits: [{ file: detached, find: "{ lease, fence: lock, signal }", replace: "{ lease, signal }" }],
+  },
+  {
+    name: "with-lock-hides-a-loss",
+    wrong: "withLock resolves although the lock was lost while the work ran",
+    violates: ["MUTEX"],
+    caughtBy: "unit tests",
+    tests: ["sdk/src/recipes/locks/with-lock.test.ts"],
+    edits: [{ file: withLock, find: "if (loss !== undefined) throw loss;", replace: "" }],
+  },
+  {
+    name: "hung-holder-keeps-its-lock",
+    wrong: "holdMaxMs rejects the call, but does not abort the work",
+    violates: ["MUTEX"],
+    caughtBy: "unit tests",
+    tests: ["sdk/src/recipes/schedule/every-cron.test.ts"],
+    edits: [
+      {
+        file: contender,
+        find: "      this.#end(reason);\n      return reason;",
+        replace: "      return reason;",
+      },
+    ],
+  },
+  {
+    name: "error-after-a-loss-ends-the-recipe",
+    wrong: "a library's error after a lost leadership ends runWhileLeading",
+    violates: ["LIVE"],
+    caughtBy: "unit tests",
+    tests: ["sdk/src/recipes/ownership/run-failure.test.ts"],
+    edits: [
+      {
+        file: "sdk/src/recipes/ownership/run-failure.ts",
+        find: "if (isCausedByAbort(cause, signal)) return undefined;",
+        replace: "if (isCausedByAbort(cause, signal)) return undefined;\n  if (signal.aborted) throw cause;",
+      },
+    ],
+  },
+];
