@@ -32,6 +32,7 @@ const loaders: Readonly<Record<string, () => Promise<Command | CommandGroup>>> =
   once: async () => (await import("./commands/lock/once.js")).once,
   cron: async () => (await import("./commands/lock/cron.js")).cron,
   who: async () => (await import("./commands/lock/who.js")).who,
+  unlock: async () => (await import("./commands/lock/unlock.js")).unlock,
   queue: async () => (await import("./commands/queue/queue.js")).queue,
   service: async () => (await import("./commands/service/service.js")).service,
   config: async () => (await import("./commands/config/config.js")).config,

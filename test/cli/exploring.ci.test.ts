@@ -68,15 +68,25 @@ it("lists all locks and sessions with their client processes", async () => {
   await using anonymous = await cluster.connect({ sendClientInfo: false });
   await quorate.lock("/locks/a", { value: "first" });
   await anonymous.readLock("/locks/deep/b");
+  const time = expect.stringMatching(/^\d{4}-.*Z$/);
   expect(JSON.parse(await output("who", "-o", "json")).contenders).toEqual([
     {
+      queuedAt: time,
+      acquiredAt: time,
       key: "/locks/a",
       state: "holds",
       name: "first",
       token: expect.any(Number),
       client: { application: "billing", host: hostname(), pid: process.pid },
     },
-    { key: "/locks/deep/b", state: "holds", name: "", token: expect.any(Number) },
+    {
+      key: "/locks/deep/b",
+      state: "holds",
+      name: "",
+      token: expect.any(Number),
+      queuedAt: time,
+      acquiredAt: null,
+    },
   ]);
   expect(await output("who", "/locks/a")).toContain(ownProcess);
   expect(await output("who", "-r", "/locks/", "--filter", "BILLING")).not.toContain("/locks/deep/b");

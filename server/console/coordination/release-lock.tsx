@@ -1,4 +1,4 @@
-import { releaseRequestPath } from "@quorate/common/recipes/lock-queues";
+import { holderRelease } from "@quorate/common/recipes/lock-holders";
 import { useState } from "preact/hooks";
 import { numberOf } from "../api/messages.js";
 import { call } from "../api/request.js";
@@ -19,12 +19,16 @@ export function ReleaseLock({ lock, holder, isForced, changed, close }: ReleaseL
   const [note, setNote] = useState("");
   const { path, createRevision = "0", leaseId = "0" } = holder.entry;
   const run = async (): Promise<void> => {
-    // The compare ensures that only this holder is affected, not a successor.
-    const compares = [{ path, relation: "RELATION_EQUAL", createRevision }];
-    const change = isForced
-      ? { delete: { path, recursive: true } }
-      : { put: { path: releaseRequestPath(path), value: fieldOf(note), leaseId } };
-    const { succeeded } = await call<{ succeeded?: boolean }>("KV/txn", { compares, then: [change] });
+    const { compare, change } = holderRelease(
+      { path, createRevision, lease: leaseId },
+      isForced ? undefined : note,
+    );
+    const operation =
+      change.kind === "delete"
+        ? { delete: { path: change.path, recursive: change.recursive } }
+        : { put: { path: change.path, value: fieldOf(change.note), leaseId: change.lease } };
+    const compares = [{ ...compare, relation: "RELATION_EQUAL" }];
+    const { succeeded } = await call<{ succeeded?: boolean }>("KV/txn", { compares, then: [operation] });
     changed();
     if (succeeded !== true)
       throw new Error("This holder has already released the lock. Nothing was changed.");

@@ -102,6 +102,16 @@ export const exampleRuns = ({
     besidePrinted: /held/,
     prints: /^holds +\S+@\S+ \(process \d+\) since \d{4}-/m,
   },
+  "quorate unlock /locks/export --request --note 'disk swap at noon'": {
+    beside: ["quorate lock /locks/export -- sh -c 'echo held; sleep 60'"],
+    besidePrinted: /held/,
+    prints: /^sent a release request to the holder with token \d+/m,
+  },
+  "quorate unlock /locks/import": {
+    beside: ["quorate lock /locks/import -- sh -c 'echo held; sleep 60'"],
+    besidePrinted: /held/,
+    prints: /^removed the holder with token \d+/m,
+  },
   "quorate who --filter backup": {
     beside: ["quorate lock /locks/nightly-backup -- sh -c 'echo held; sleep 60'"],
     besidePrinted: /held/,

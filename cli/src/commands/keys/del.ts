@@ -1,3 +1,4 @@
+import { queuePositionOf } from "@quorate/common/recipes/lock-queues";
 import type { Quorate } from "@quorate/sdk";
 import { fenceOptions, readFence } from "../../arguments/fence-options.js";
 import { wholeNumber } from "../../arguments/whole-number.js";
@@ -60,7 +61,7 @@ export const del = defineCommand({
       if (found === 0) throw nothingAt(key);
       return;
     }
-    const { outcome, history, isDirectory } = await withClient(
+    const { outcome, history, isDirectory, isLock } = await withClient(
       context,
       { session: "brief" },
       async (client) => {
@@ -71,7 +72,8 @@ export const del = defineCommand({
           ...fenced,
         });
         const isDirectory = deletion.deleted === 0 && !recursive && (await hasKeysBelow(client, key));
-        return { outcome: deletion, history: client.historyId, isDirectory };
+        const isLock = isDirectory && (await hasContenders(client, key));
+        return { outcome: deletion, history: client.historyId, isDirectory, isLock };
       },
     );
     const { deleted, revision } = outcome;
@@ -79,6 +81,12 @@ export const del = defineCommand({
       output.document(
         { key, deleted, revision, ...historyJson(history) },
         () => `deleted ${count(deleted, "key")} at revision ${revision}\n`,
+      );
+    }
+    if (isLock) {
+      throw new CommandFailure(
+        exitCode.failed,
+        `${key}: no such key, but it is a lock: \`quorate unlock\` removes its holder, whereas --recursive would also fail its waiters`,
       );
     }
     if (isDirectory) {
@@ -90,6 +98,15 @@ export const del = defineCommand({
     if (deleted === 0) throw nothingAt(key);
   },
 });
+
+/** Checks whether the first keys below a path are a lock's queue. Only for a hint, so it never fails. */
+async function hasContenders(client: Quorate, key: string): Promise<boolean> {
+  const options = { recursive: true, keysOnly: true, limit: SHOWN_PATHS_MAX };
+  const below = await client.list(key, options).catch(() => undefined);
+  return (
+    below?.nodes.some(({ entry }) => entry !== undefined && queuePositionOf(entry)?.key === key) === true
+  );
+}
 
 function nothingAt(key: string): CommandFailure {
   return notFound(key, "no such key");

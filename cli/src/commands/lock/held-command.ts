@@ -14,6 +14,8 @@ export interface HeldCommand {
   readonly env: Readonly<Record<string, string>>;
   /** Aborted when the ownership may have been lost. */
   readonly ownership: AbortSignal;
+  /** If given, the command is killed when this is aborted, without the rest of its grace period. */
+  readonly deadline?: AbortSignal | undefined;
   /** How long the command has between SIGTERM and SIGKILL, in milliseconds. */
   readonly killGraceMs: number;
   /** Whether the command shares a terminal with this process. */
@@ -55,11 +57,14 @@ export async function runHeldCommand(held: HeldCommand, guardian = guardianUrl):
     killTimer = setTimeout(() => guarded.signal("SIGKILL"), held.killGraceMs);
   };
   held.ownership.addEventListener("abort", onLost, { once: true });
+  const kill = (): void => guarded.signal("SIGKILL");
+  held.deadline?.addEventListener("abort", kill, { once: true });
   try {
     const code = await guarded.ended;
     return held.ownership.aborted ? { kind: "lost" } : { kind: "ended", exitCode: code };
   } finally {
     held.ownership.removeEventListener("abort", onLost);
+    held.deadline?.removeEventListener("abort", kill);
     clearTimeout(killTimer);
     for (const signal of forwardedSignals) process.off(signal, forward);
     // Kill any processes left in the command's group: they must not run without the lock.

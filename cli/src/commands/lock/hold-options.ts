@@ -2,6 +2,10 @@ import { parseDurationMs } from "../../arguments/duration.js";
 import type { Options } from "../../arguments/option.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
+import { silenceLimitMs } from "./early-stop.js";
+
+/** The shortest silence after which --stop-early may stop a command. An election takes almost as long. */
+const SILENCE_MS_MIN = 2_000;
 
 /** Options of commands that hold a lock, permit or leadership. */
 export const holdOptions = {
@@ -20,7 +24,13 @@ export const holdOptions = {
     type: "string",
     value: "TIME",
     default: "5s",
-    describe: "Time that the command gets between SIGTERM and SIGKILL after the lock is lost",
+    describe:
+      "Time that the command gets between SIGTERM and SIGKILL after the lock is lost; the next holder may already be running",
+  },
+  stopEarly: {
+    type: "boolean",
+    describe:
+      "If the cluster stops responding, send SIGTERM early enough, and SIGKILL at the latest when the lock may be lost, so that the command never overlaps the next holder's",
   },
 } as const satisfies Options;
 
@@ -29,6 +39,8 @@ export interface HoldTimes {
   readonly waitMs: number | undefined;
   readonly sessionTtlMs: number;
   readonly killGraceMs: number;
+  /** With --stop-early, how long the cluster may be silent before the command is stopped. */
+  readonly silenceMs: number | undefined;
 }
 
 /** Checks the hold options. */
@@ -36,12 +48,19 @@ export function readHoldTimes(argv: {
   wait?: string | undefined;
   ttl: string;
   killGrace: string;
+  stopEarly: boolean;
 }): HoldTimes {
-  return {
-    waitMs: argv.wait === undefined ? undefined : waitMsOf(argv.wait),
-    sessionTtlMs: parseDurationMs("ttl", argv.ttl),
-    killGraceMs: parseDurationMs("kill-grace", argv.killGrace),
-  };
+  const waitMs = argv.wait === undefined ? undefined : waitMsOf(argv.wait);
+  const sessionTtlMs = parseDurationMs("ttl", argv.ttl);
+  const killGraceMs = parseDurationMs("kill-grace", argv.killGrace);
+  const silenceMs = argv.stopEarly ? silenceLimitMs(sessionTtlMs, killGraceMs) : undefined;
+  if (silenceMs !== undefined && silenceMs < SILENCE_MS_MIN) {
+    throw new CommandFailure(
+      exitCode.usage,
+      `--stop-early: --ttl ${argv.ttl} leaves too little time before --kill-grace ${argv.killGrace}: raise --ttl or lower --kill-grace`,
+    );
+  }
+  return { waitMs, sessionTtlMs, killGraceMs, silenceMs };
 }
 
 function waitMsOf(wait: string): number {

@@ -11,6 +11,7 @@ import {
   untilAborted,
 } from "../../signals/interruption.js";
 import type { Terminal } from "../../terminal.js";
+import { watchSilence } from "./early-stop.js";
 import { type HeldCommand, runHeldCommand } from "./held-command.js";
 import type { HoldTimes } from "./hold-options.js";
 
@@ -51,7 +52,7 @@ export interface HoldRequest {
   succeeded?(client: Quorate, held: Ownership): Promise<void>;
 }
 
-type TimedRequest = HoldRequest & Pick<HoldTimes, "waitMs" | "killGraceMs">;
+type TimedRequest = HoldRequest & Pick<HoldTimes, "waitMs" | "killGraceMs" | "silenceMs">;
 
 /**
  * Acquires ownership, runs the command (or waits for Ctrl-C if there is none), and releases ownership.
@@ -77,13 +78,17 @@ async function acquireAndRun(
 ): Promise<ExitCode> {
   // Listen until the end: a signal must never kill this process between acquiring and releasing.
   const interruption = listenForInterruption();
+  const ended = new AbortController();
   try {
     const held = await acquire(client, request, interruption, context.options.timeoutMs);
     reportReleaseRequest(held, request, context.terminal);
     const isDone = (await request.isDone?.(client)) === true;
-    const outcome = isDone ? exitCode.ok : await whileHeld(held, request, context, interruption);
+    const { silenceMs } = request;
+    const early = silenceMs === undefined ? [] : [await watchSilence(client, silenceMs, ended.signal)];
+    const stop = early.length === 0 ? held.signal : AbortSignal.any([held.signal, ...early]);
+    const outcome = isDone ? exitCode.ok : await whileHeld(held, stop, request, context, interruption);
     if (outcome === "lost") {
-      const { reason } = held.signal;
+      const { reason } = stop;
       const why = reason instanceof Error ? reason.message : String(reason);
       throw new CommandFailure(
         exitCode.ownershipLost,
@@ -95,6 +100,7 @@ async function acquireAndRun(
     await held.giveUp().catch(() => undefined);
     return outcome;
   } finally {
+    ended.abort();
     interruption.stop();
   }
 }
@@ -119,12 +125,14 @@ function reportReleaseRequest(
 }
 
 /** `responseTimeoutMs` is the time allowed for acquiring a free lock, however short `--wait` is. */
-export async function acquire(
+export async function acquire<Acquired extends { giveUp(): Promise<unknown> }>(
   client: Quorate,
-  request: Pick<TimedRequest, "acquire" | "noun" | "waitMs">,
+  request: Pick<TimedRequest, "noun" | "waitMs"> & {
+    acquire(client: Quorate, queueing: Queueing): Promise<Acquired>;
+  },
   interruption: Interruption,
   responseTimeoutMs: number,
-): Promise<Held> {
+): Promise<Acquired> {
   const { waitMs = Number.POSITIVE_INFINITY } = request;
   const waited = new AbortController();
   const since = performance.now();
@@ -162,19 +170,21 @@ export async function acquire(
 
 async function whileHeld(
   held: Held,
-  { command, keyVariable, killGraceMs }: TimedRequest,
+  stop: AbortSignal,
+  { command, keyVariable, killGraceMs, silenceMs }: TimedRequest,
   { output, terminal }: CommandContext,
   interruption: Interruption,
 ): Promise<ExitCode | "lost"> {
   if (command === undefined) {
     const { key, token } = held;
     output.document({ key, token }, () => `${token}\n`);
-    return untilReleased(held.signal, interruption, terminal);
+    return untilReleased(stop, interruption, terminal);
   }
   const outcome = await runHeldCommand({
     command,
     env: { [keyVariable]: held.key, QUORATE_FENCING_TOKEN: String(held.token) },
-    ownership: held.signal,
+    ownership: stop,
+    deadline: silenceMs === undefined ? undefined : held.signal,
     killGraceMs,
     onTerminal: process.stdin.isTTY === true,
   });

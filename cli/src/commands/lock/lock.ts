@@ -1,4 +1,8 @@
+import { wholeNumber } from "../../arguments/whole-number.js";
 import { defineCommand } from "../../command.js";
+import { CommandFailure } from "../../errors/command-failure.js";
+import { exitCode } from "../../errors/exit-code.js";
+import { acquireDetached, renewDetached } from "./detached.js";
 import { holdWhileRunning } from "./hold.js";
 import { holdOptions, readHeldCommand, readHoldTimes } from "./hold-options.js";
 import { lockKeyOf } from "./lock-name.js";
@@ -12,15 +16,27 @@ export const lock = defineCommand({
   name: "lock",
   summary: "Run a command only while holding a lock",
   details:
-    "The command gets QUORATE_LOCK_KEY and QUORATE_FENCING_TOKEN in its environment, and is killed (exit 5) if the lock may have been lost. `quorate lock` exits with the command's exit code. Without a command, it prints the token and holds the lock until Ctrl-C.",
+    "The command gets QUORATE_LOCK_KEY and QUORATE_FENCING_TOKEN in its environment, and is killed (exit 5) if the lock may have been lost. `quorate lock` exits with the command's exit code. Without a command, it prints the token and holds the lock until Ctrl-C. By default, a command whose machine is cut off gets SIGTERM only when the lock expires, so it can overlap the next holder's command for up to --kill-grace; --stop-early prevents that.",
   positionals: {
     key: { describe: "The lock, an absolute path", required: true, completes: "key" },
   },
-  options: holdOptions,
+  options: {
+    ...holdOptions,
+    detach: {
+      type: "boolean",
+      describe: "Print the token and exit; the lock stays held for --ttl, or until `quorate unlock`",
+    },
+    renew: {
+      type: "string",
+      value: "TOKEN",
+      describe: "Restart the TTL of a detached lock; exits 5 if it was lost",
+    },
+  },
   afterDashes: "command…",
   examples: [
     ["quorate lock /locks/backup -- ./backup.sh --full", "Run only one backup at a time"],
     ["quorate lock /locks/backup --wait 1s -- ./backup.sh", "Skip the backup if another is running"],
+    ["quorate lock /locks/deploy --detach --ttl 10m", "Hold a lock across the steps of a pipeline"],
     [
       `quorate lock /locks/x -- sh -c 'quorate put /x done --fence-key "$QUORATE_LOCK_KEY" --fence-token "$QUORATE_FENCING_TOKEN"'`,
       "Make a write that is rejected if the lock was lost",
@@ -28,7 +44,17 @@ export const lock = defineCommand({
   ],
   async run(argv, context) {
     const [times, command] = [readHoldTimes(argv), readHeldCommand(context.afterDashes)];
+    const renewed = wholeNumber("renew", argv.renew, 1);
+    const modes = [argv.detach, renewed !== undefined, command !== undefined || argv.stopEarly];
+    if (modes.filter(Boolean).length > 1) {
+      throw new CommandFailure(
+        exitCode.usage,
+        "lock: --detach, --renew and running a command exclude each other",
+      );
+    }
     const path = await lockKeyOf(argv.key, context);
+    if (renewed !== undefined) return renewDetached(path, renewed, context);
+    if (argv.detach) return acquireDetached(path, times, context);
     await holdWhileRunning(context, times, {
       noun: "lock",
       keyVariable: "QUORATE_LOCK_KEY",

@@ -17,6 +17,7 @@ export const runbookPages = [
   "expired-certificate",
   "clock-jump",
   "hanging-node",
+  "stuck-lock",
   "lost-administrator",
 ] as const;
 

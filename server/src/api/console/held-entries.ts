@@ -1,13 +1,11 @@
 import {
   etcdStart,
   innerQueues,
-  isEtcdContender,
   mayBeEtcdContender,
   parseSequentialPath,
   type QueuedEntry,
   queueAt,
   queuePositionOf,
-  queueStart,
   releaseRequestTarget,
 } from "@quorate/common/recipes/lock-queues";
 import { isClaim } from "@quorate/common/recipes/message-queues";
@@ -87,22 +85,8 @@ async function contenders(path: string, reader: Reader): Promise<Entry[]> {
   return entries.filter((entry) => queuePositionOf(queuedEntry(entry)) !== undefined);
 }
 
-/** Whether an etcd client was in the queue for a key at a revision. */
-export async function hadEtcdContender(key: string, revision: number, reader: Reader): Promise<boolean> {
-  for (const after of [queueStart(key), etcdStart(key)]) {
-    const { nodes, more } = await reader.list(key, {
-      revision,
-      after,
-      keysOnly: true,
-      limit: DIRECTORY_KEYS_MAX,
-    });
-    if (nodes.some(({ entry }) => entry && isEtcdContender(key, queuedEntry(entry)))) return true;
-    if (!more) break;
-  }
-  return false;
-}
-
-function queuedEntry(entry: Entry): QueuedEntry {
+/** Converts an entry for the rules of lock queues. */
+export function queuedEntry(entry: Entry): QueuedEntry {
   return { ...entry, path: pathOf(entry.key) };
 }
 

@@ -1,6 +1,6 @@
 import type { Entry } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { contendersOf } from "./who.js";
+import { contendersOf } from "./contenders.js";
 
 function entry(path: string, createRevision: number, lease = 7): Entry {
   return { path, createRevision, lease, text: () => `at ${createRevision}` } as Entry;
@@ -38,7 +38,7 @@ it("lists the holders and waiters of a semaphore", () => {
 });
 
 it("an etcd client is identified by its lease, as etcdctl prints it", () => {
-  expect(contendersOf("/l", [entry("/l/ff", 2, 255), entry(`/l/${name(3)}`, 3)])).toEqual([
+  expect(contendersOf("/l", [entry("/l/ff", 2, 255), entry(`/l/${name(3)}`, 3)])).toMatchObject([
     { state: "holds", name: "at 2", token: 2, etcdLease: "ff" },
     { state: "waits", name: "at 3", token: 3 },
   ]);

@@ -1,0 +1,83 @@
+// What the console and the command line do with the holder of a lock.
+import {
+  etcdStart,
+  isEtcdContender,
+  parseSequentialPath,
+  type QueuedEntry,
+  queueAt,
+  queueStart,
+  releaseRequestPath,
+} from "./lock-queues.js";
+
+/** Maximum keys to read when looking for etcd clients in a queue. */
+const QUEUE_KEYS_MAX = 1_000;
+
+/** Lists the names of a queue's direct children as of a revision. */
+export type ListQueue = (
+  queue: string,
+  options: { readonly revision: number; readonly after: string; readonly limit: number },
+) => Promise<{
+  readonly nodes: readonly { readonly path: string; readonly entry?: QueuedEntry | undefined }[];
+  readonly more: boolean;
+}>;
+
+/**
+ * Returns the revision at which a queue entry acquired its lock or election: its create revision, or the one
+ * at which its last predecessor left. 0 means unknown. It takes one read for a holder that did not wait, and
+ * up to about thirty for one that did. Rejects like `list` if the entry's revision was compacted.
+ */
+export async function acquisitionRevision(path: string, newest: number, list: ListQueue): Promise<number> {
+  const entry = parseSequentialPath(path);
+  if (entry === undefined) return 0;
+  const { directory: queue, revision: created } = entry;
+  const { kind } = queueAt(queue);
+  // A semaphore permit is held from the creation of its entry. For a read-write lock the revision is reported
+  // as unknown, because it depends on two queues.
+  if (kind === "held") return created;
+  if (kind === "read" || kind === "write") return 0;
+  const after = queueStart(queue);
+  const atFirst = { revision: created, limit: QUEUE_KEYS_MAX };
+  const front = await list(queue, { ...atFirst, after });
+  const rest = front.more ? (await list(queue, { ...atFirst, after: etcdStart(queue) })).nodes : [];
+  // The search below relies on entry names being in queue order, which is not true of etcd clients' entries.
+  if ([...front.nodes, ...rest].some((node) => node.entry && isEtcdContender(queue, node.entry))) return 0;
+  if (front.nodes[0]?.path === path) return created;
+  const isFirst = async (revision: number): Promise<boolean> =>
+    (await list(queue, { revision, after, limit: 1 })).nodes[0]?.path === path;
+  if (!(await isFirst(newest))) return 0;
+  // Binary search works because an entry that reaches the front stays there.
+  let [waited, held] = [created, newest];
+  while (held - waited > 1) {
+    const middle = Math.floor((waited + held) / 2);
+    if (await isFirst(middle)) held = middle;
+    else waited = middle;
+  }
+  return held;
+}
+
+/** A transaction that changes one holder. The types of revisions and leases depend on the caller's API. */
+export interface HolderRelease<Revision, Lease> {
+  /** The condition, which keeps the change from affecting a successor. */
+  readonly compare: { readonly path: string; readonly createRevision: Revision };
+  readonly change:
+    | { readonly kind: "delete"; readonly path: string; readonly recursive: true }
+    | { readonly kind: "put"; readonly path: string; readonly note: string; readonly lease: Lease };
+}
+
+/**
+ * Describes how to force a holder's release or, with a note, how to request it. Waiters keep their places.
+ * The request is stored below the holder's entry and on its lease, so that it ends with the holder.
+ */
+export function holderRelease<Revision, Lease>(
+  holder: { readonly path: string; readonly createRevision: Revision; readonly lease: Lease },
+  note: string | undefined,
+): HolderRelease<Revision, Lease> {
+  const { path, createRevision, lease } = holder;
+  return {
+    compare: { path, createRevision },
+    change:
+      note === undefined
+        ? { kind: "delete", path, recursive: true }
+        : { kind: "put", path: releaseRequestPath(path), note, lease },
+  };
+}

@@ -1,0 +1,153 @@
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Quorate } from "@quorate/sdk";
+import { TcpProxy } from "@quorate/testing/network";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { eventually } from "../cluster/eventually.js";
+import { LocalCluster } from "../cluster/local-cluster.js";
+import { type CliEnd, CliProcess, cli, isAlive } from "./cli-run.js";
+
+let cluster: LocalCluster;
+let client: Quorate;
+
+beforeAll(async () => {
+  cluster = await LocalCluster.start({ nodes: 1 });
+  client = await cluster.connect();
+});
+
+afterAll(async () => {
+  await client.close();
+  await cluster[Symbol.asyncDispose]();
+});
+
+const quorate = (...args: readonly string[]): Promise<CliEnd> => cli(args, { endpoints: cluster.endpoints });
+
+describe("who", () => {
+  it("counts the time from the acquisition, and not from the start of the wait", async () => {
+    const first = await client.lock("/aged");
+    const waiting = client.lock("/aged");
+    // A node samples the times of revisions four times a second.
+    await sleep(1_000);
+    expect((await quorate("who", "/aged")).stdout).toMatch(
+      /^holds .* held for \d.*\nwaits .* queued \d.* ago$/m,
+    );
+    const releasedMs = Date.now();
+    await first.release();
+    await waiting;
+    const [holder] = JSON.parse((await quorate("who", "/aged", "-o", "json")).stdout).contenders;
+    expect(Date.parse(holder.queuedAt)).toBeLessThan(releasedMs);
+    expect(Date.parse(holder.acquiredAt)).toBeGreaterThanOrEqual(releasedMs);
+  });
+
+  it("lists the names of many locks that lie among other keys", async () => {
+    const keys = Array.from({ length: 60 }, (_, at) => `/many/${100 + at}`);
+    await Promise.all(keys.map((key) => client.lock(key, { value: `of ${key}` })));
+    await Promise.all(["/many", "/many/120", "/many/130/data"].map((path) => client.put(path, "data")));
+    const { contenders } = JSON.parse((await quorate("who", "-r", "/many", "-o", "json")).stdout);
+    expect(contenders).toMatchObject(keys.map((key) => ({ key, name: `of ${key}` })));
+  });
+});
+
+describe("unlock", () => {
+  it("removes only the holder, and del points to it", async () => {
+    const holder = await client.lock("/stuck", { value: "billing" });
+    const [second, third] = [client.lock("/stuck"), client.lock("/stuck")];
+    expect(await quorate("del", "/stuck")).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("quorate unlock"),
+    });
+    expect((await quorate("unlock", "/stuck", "--request", "--note", "overdue")).code).toBe(0);
+    await eventually(() => String(holder.releaseRequested.reason).includes("overdue"), "the request");
+    expect(holder.signal.aborted).toBe(false);
+    const stdout = `removed the holder with token ${holder.token}: billing\n`;
+    expect(await quorate("unlock", "/stuck")).toMatchObject({ code: 0, stdout });
+    const next = await second;
+    expect((await quorate("unlock", "/stuck", "--fence-token", String(holder.token))).code).toBe(1);
+    await next.release();
+    await (await third).release();
+    expect(await quorate("unlock", "/stuck")).toMatchObject({
+      code: 1,
+      stderr: "quorate: /stuck: there is no holder\n",
+    });
+  });
+
+  it("removes one of several holders only by its token", async () => {
+    const [first, second] = [await client.semaphore("/pool", 2), await client.semaphore("/pool", 2)];
+    expect((await quorate("unlock", "/pool")).code).toBe(2);
+    expect((await quorate("unlock", "/pool", "--fence-token", String(second.token))).code).toBe(0);
+    expect((await client.list("/pool/held")).nodes.map(({ path }) => path)).toEqual([first.path]);
+  });
+});
+
+describe("lock --detach", () => {
+  it("holds the lock after the command exits, and other processes renew and release it", async () => {
+    const lock = JSON.parse(
+      (await quorate("lock", "/deploy", "--detach", "--ttl", "10m", "-o", "json")).stdout,
+    );
+    const token = String(lock.token);
+    expect((await quorate("lock", "/deploy", "--detach", "--wait", "0")).code).toBe(1);
+    expect(await client.renewLock(lock)).toBe(600_000);
+    expect((await quorate("lock", "/deploy", "--renew", token)).code).toBe(0);
+    expect(
+      (await quorate("put", "/deployed", "1", "--fence-key", "/deploy", "--fence-token", token)).code,
+    ).toBe(0);
+    expect((await quorate("unlock", "/deploy", "--fence-token", token)).code).toBe(0);
+    expect((await quorate("lock", "/deploy", "--renew", token)).code).toBe(5);
+    expect(await client.releaseLock(lock)).toBe(false);
+  });
+
+  it("expires without a renewal", async () => {
+    expect((await quorate("lock", "/brief", "--detach", "--ttl", "1s")).stdout).toMatch(/^\d+\n$/);
+    await client.lock("/brief");
+  });
+
+  it("rejects a command, and the renewal of a lock that a session holds", async () => {
+    expect((await quorate("lock", "/own", "--detach", "--", "true")).code).toBe(2);
+    const { token } = await client.lock("/own");
+    expect((await quorate("lock", "/own", "--renew", String(token))).code).toBe(2);
+  });
+});
+
+describe("lock --stop-early", () => {
+  it("warns and kills a cut-off command before its successor acquires the lock", async () => {
+    const dir = mkdtempSync(join(tmpdir(), "quorate-early-"));
+    onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
+    // The command follows the leader to its advertised address, so that must be the proxy's.
+    await using own = await LocalCluster.start({ nodes: 1 });
+    using proxy = await TcpProxy.open(own.node(0).clientPort);
+    await own.shutDown(0);
+    own.launch(0, ["--client-advertise", proxy.address]);
+    await own.waitForLeader();
+    await using successor = await own.connect({ followLeader: false });
+    const stubborn = 'trap "touch $DIR/warned" TERM; echo $$; while :; do sleep 0.1; done';
+    const args = [
+      "lock",
+      "/cut",
+      "--stop-early",
+      "--ttl",
+      "8s",
+      "--kill-grace",
+      "3s",
+      "--",
+      "sh",
+      "-c",
+      stubborn,
+    ];
+    await using holder = new CliProcess(args, { endpoints: [proxy.address], env: { DIR: dir } });
+    await holder.prints(/^\d+\n/);
+    // Outlast the limit on silence while the cluster responds.
+    await sleep(5_000);
+    expect(existsSync(join(dir, "warned"))).toBe(false);
+    proxy.close();
+    await successor.lock("/cut", { timeoutMs: 60_000 });
+    expect([existsSync(join(dir, "warned")), isAlive(Number(holder.stdout))]).toEqual([true, false]);
+    expect((await holder.end()).code).toBe(5);
+  });
+
+  it("rejects a TTL that leaves no time for the grace period", async () => {
+    const end = await quorate("lock", "/cut", "--stop-early", "--ttl", "5s", "--", "true");
+    expect(end).toMatchObject({ code: 2, stderr: expect.stringContaining("raise --ttl") });
+  });
+});
