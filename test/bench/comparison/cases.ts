@@ -31,6 +31,8 @@ export const cases = {
   get: { ...read, title: "linearizable get", sizes: [1, 200] },
   "get-paced": { ...read, title: "linearizable get, 10 ms apart", sizes: [1], pauseMs: 10 },
   "lock-free": { ...lock, title: "uncontended lock and release", unit: "in flight", sizes: [1] },
+  "lock-keys": { ...write, title: "lock and release, distinct keys", sizes: [100] },
+  "lock-keys-held": { ...write, title: "lock held for 50 ms, distinct keys", sizes: [100, 1_000] },
   lock: { ...lock, title: "lock hand-over", sizes: [2, 200] },
   list: { ...read, title: "list of 1,000 keys, repeated", sizes: [10], warmUp: 1_000 },
   "list-uncached": { ...read, title: "list of 1,000 keys, uncached", sizes: [10], warmUp: 1_000 },

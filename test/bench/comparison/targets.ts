@@ -93,6 +93,8 @@ export const targets: readonly Target[] = [
   beside(["list-uncached", 10], "throughput", "at least", 1),
   beside(["fan-out", 1_000], "p99 latency", "at most", 1),
   beside(["lease-grant", 100], "throughput", "at least", 1),
+  beside(["lock-free", 1], "throughput", "at least", 1),
+  beside(["lock-keys", 100], "throughput", "at least", 2),
   beside(["lock", 200], "throughput", "at least", 1.6),
   beside(["lock", 200], "throughput", "at least", 1, "zookeeper"),
   found("failover-kill", "gapMs", 300),

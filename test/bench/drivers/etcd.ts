@@ -25,6 +25,8 @@ export const etcdDriver: Driver = {
     get,
     "get-paced": get,
     "lock-free": goClient("lock-free"),
+    "lock-keys": goClient("lock-keys"),
+    "lock-keys-held": goClient("lock-keys-held"),
     lock: goClient("lock"),
     list: nodeProgram("etcd", "list", BARE_CLIENT),
     "list-uncached": nodeProgram("etcd", "list-uncached", BARE_CLIENT),

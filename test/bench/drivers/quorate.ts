@@ -20,6 +20,8 @@ export const quorateDriver: Driver = {
     get,
     "get-paced": get,
     "lock-free": throughSdk("lock-free"),
+    "lock-keys": throughSdk("lock-keys"),
+    "lock-keys-held": throughSdk("lock-keys-held"),
     lock: throughSdk("lock"),
     list: nodeProgram("quorate", "list", BARE_CLIENT),
     "list-uncached": nodeProgram("quorate", "list-uncached", BARE_CLIENT),

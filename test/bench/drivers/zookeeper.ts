@@ -57,6 +57,8 @@ export const zookeeperDriver: Driver = {
     get,
     "get-paced": get,
     "lock-free": javaClient("lock-free"),
+    "lock-keys": javaClient("lock-keys", "a parent node for each lock"),
+    "lock-keys-held": javaClient("lock-keys-held", "a parent node for each lock"),
     lock: javaClient("lock"),
     list: javaClient("list", "getChildren() and one multi-read"),
     txn: javaClient("txn"),

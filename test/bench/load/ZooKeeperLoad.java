@@ -4,6 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Scanner;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -12,6 +16,7 @@ import org.apache.zookeeper.AsyncCallback.StringCallback;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
+import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
@@ -84,6 +89,10 @@ public final class ZooKeeperLoad {
         return (worker, answered) -> get(client, answered);
       case "lock-free":
         return (worker, answered) -> acquire(client, own -> client.delete(own, -1, (code, path, context) -> answered.accept(code), null));
+      case "lock-keys":
+        return distinctLocks(client, 0);
+      case "lock-keys-held":
+        return distinctLocks(client, 50);
       case "list":
         return (worker, answered) -> client.getChildren(DIRECTORY, false, (code, path, context, names) -> {
           List<Op> reads = new ArrayList<>();
@@ -123,6 +132,28 @@ public final class ZooKeeperLoad {
     };
   }
 
+  /** Acquires, holds and releases a new lock each time. Its parent is created and deleted with the lock's node. */
+  private static Operation distinctLocks(ZooKeeper client, int holdMs) {
+    AtomicLong count = new AtomicLong(System.nanoTime());
+    ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    return (worker, answered) -> {
+      String lock = LOCK + "-" + count.incrementAndGet();
+      List<Op> enter = List.of(
+          Op.create(lock, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT),
+          Op.create(lock + "/", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL_SEQUENTIAL));
+      client.multi(enter, (code, path, context, results) -> {
+        if (code != KeeperException.Code.OK.intValue()) {
+          answered.accept(code);
+          return;
+        }
+        String own = ((OpResult.CreateResult) results.get(1)).getPath();
+        List<Op> leave = List.of(Op.delete(own, -1), Op.delete(lock, -1));
+        Runnable release = () -> client.multi(leave, (left, leftPath, leftContext, leftResults) -> answered.accept(left), null);
+        awaitTurn(client, lock, own, holdMs == 0 ? release : () -> timer.schedule(release, holdMs, TimeUnit.MILLISECONDS));
+      }, null);
+    };
+  }
+
   private void contend(ZooKeeper client) {
     acquire(client, own -> {
       release = () -> client.delete(own, -1, (code, path, context) -> contend(client), null);
@@ -131,24 +162,24 @@ public final class ZooKeeperLoad {
   }
 
   private static void acquire(ZooKeeper client, Consumer<String> owned) {
-    StringCallback entered = (code, path, context, own) -> awaitTurn(client, own, () -> owned.accept(own));
+    StringCallback entered = (code, path, context, own) -> awaitTurn(client, LOCK, own, () -> owned.accept(own));
     client.create(LOCK + "/", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL_SEQUENTIAL, entered, null);
   }
 
   /** ZooKeeper's lock recipe: the lowest node owns the lock, and each of the others waits for its predecessor to go. */
-  private static void awaitTurn(ZooKeeper client, String own, Runnable owned) {
-    client.getChildren(LOCK, false, (code, path, context, names) -> {
+  private static void awaitTurn(ZooKeeper client, String lock, String own, Runnable owned) {
+    client.getChildren(lock, false, (code, path, context, names) -> {
       Optional<String> before =
-          names.stream().map(name -> LOCK + "/" + name).filter(name -> name.compareTo(own) < 0).max(String::compareTo);
+          names.stream().map(name -> lock + "/" + name).filter(name -> name.compareTo(own) < 0).max(String::compareTo);
       if (before.isEmpty()) {
         owned.run();
         return;
       }
       Watcher gone = event -> {
-        if (event.getType() == Watcher.Event.EventType.NodeDeleted) awaitTurn(client, own, owned);
+        if (event.getType() == Watcher.Event.EventType.NodeDeleted) awaitTurn(client, lock, own, owned);
       };
       client.exists(before.get(), gone, (existsCode, existsPath, existsContext, stat) -> {
-        if (stat == null) awaitTurn(client, own, owned);
+        if (stat == null) awaitTurn(client, lock, own, owned);
       }, null);
     }, null);
   }

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"go.etcd.io/etcd/clientv3"
@@ -48,10 +49,26 @@ func connect() *clientv3.Client {
 	return must(clientv3.New(clientv3.Config{Endpoints: os.Args[1:2]}))
 }
 
-func newMutex() *concurrency.Mutex {
+func newSession() *concurrency.Session {
 	session := must(concurrency.NewSession(connect(), concurrency.WithTTL(sessionTTLSeconds)))
 	sessions = append(sessions, session)
-	return concurrency.NewMutex(session, lockName)
+	return session
+}
+
+func newMutex() *concurrency.Mutex {
+	return concurrency.NewMutex(newSession(), lockName)
+}
+
+// distinctLocks acquires, holds and releases a new lock each time. All workers share one session.
+func distinctLocks(hold time.Duration) work {
+	session := newSession()
+	var count atomic.Int64
+	return timed(func() {
+		mutex := concurrency.NewMutex(session, fmt.Sprint(lockName, "/", count.Add(1)))
+		check(mutex.Lock(ctx))
+		time.Sleep(hold)
+		check(mutex.Unlock(ctx))
+	})
 }
 
 func timed(operation func()) work {
@@ -116,6 +133,10 @@ func scenario(name string, size int) (_ work, workers int) {
 			check(mutex.Lock(ctx))
 			check(mutex.Unlock(ctx))
 		}), 1
+	case "lock-keys":
+		return distinctLocks(0), size
+	case "lock-keys-held":
+		return distinctLocks(50 * time.Millisecond), size
 	case "lock":
 		return handOver(size), 1
 	case "fan-out":

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { create } from "@bufbuild/protobuf";
 import {
   GrantRequestSchema,
@@ -26,6 +27,7 @@ import {
 
 const KEY = keyAt(0);
 const LOCK = `/bench/lock/${process.pid}`;
+const HOLD_MS = 50;
 const kv = grpcServiceDefinition(KVService);
 const grant = create(GrantRequestSchema, { ttlMs: BigInt(LEASE_TTL_SECONDS * 1_000) });
 const list = (call: number) => create(ListRequestSchema, { path: DIRECTORY, after: beforeFirstKey(call) });
@@ -123,6 +125,8 @@ export const quorateScenarios: Readonly<Record<string, Scenario>> = {
     client.txn({ then: Array.from({ length: 10 }, (_, i) => op.put(keyAt(i), VALUE)) }),
   ),
   "lock-free": shared(async (client) => (await client.lock(LOCK)).release()),
+  "lock-keys": shared((client) => client.withLock(`${LOCK}/${count++}`, () => undefined)),
+  "lock-keys-held": shared((client) => client.withLock(`${LOCK}/${count++}`, () => sleep(HOLD_MS))),
   lock: handOver,
   "fan-out": fanOut,
   list: bareCalls(kv.list, () => list(0), WHOLE_LIST),
