@@ -13,6 +13,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { commonJsResults, runAsCommonJs } from "./commonjs.js";
 import { installQuorate } from "./quorate-package.js";
 import { typeErrors } from "./type-check.js";
 
@@ -35,7 +36,7 @@ interface Manifest {
   readonly version: string;
   readonly files: readonly string[];
   readonly bin: Readonly<Record<string, string>>;
-  readonly exports: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  readonly exports: Readonly<Record<string, object>>;
   readonly dependencies: Readonly<Record<string, string>>;
   readonly optionalDependencies: Readonly<Record<string, string>>;
   readonly peerDependencies: Readonly<Record<string, string>>;
@@ -62,7 +63,7 @@ afterAll(() => {
 describe("the package quorate", () => {
   it("the quorate package contains exactly its components' folders and the files in its manifest", () => {
     const { bin, exports } = manifestOf("");
-    const named = [...Object.values(bin), ...Object.values(exports).flatMap((door) => Object.values(door))];
+    const named = [...Object.values(bin), ...(JSON.stringify(exports).match(/\.\/packages\/[^"]+/g) ?? [])];
     const folders = Object.entries(parts).flatMap(([name, source]) =>
       manifestOf(source)
         .files.filter((file) => !/^!|\.md$/.test(file))
@@ -79,7 +80,10 @@ describe("the package quorate", () => {
   it("the quorate package re-exports every entry point of its components", () => {
     const offered = (part: keyof typeof parts): Manifest["exports"] =>
       JSON.parse(
-        JSON.stringify(manifestOf(parts[part]).exports).replaceAll('"./dist/', `"./packages/${part}/dist/`),
+        JSON.stringify(manifestOf(parts[part]).exports).replace(
+          /"\.\/(?=dist|commonjs)/g,
+          `"./packages/${part}/`,
+        ),
       );
     expect(manifestOf("").exports).toEqual({
       ...offered("sdk"),
@@ -114,6 +118,16 @@ describe("the package quorate", () => {
       expect(await typeErrors(source, folder, root, module)).toBe("");
     },
   );
+
+  it("the quorate package loads and compiles as CommonJS", async () => {
+    expect(await runAsCommonJs(folder, "quorate", "quorate/testing")).toEqual(commonJsResults);
+    const source = `import { connect } from "quorate";
+      import { startCluster } from "quorate/testing";
+      export const held: Promise<number> = startCluster()
+        .then(({ endpoints }) => connect(endpoints))
+        .then((quorate) => quorate.withLock("/l", (_, { token }) => token));`;
+    expect(await typeErrors(source, folder, root, "node16", "main.cts")).toBe("");
+  });
 
   it("the packaged quorate-jepsen finds the other components", async () => {
     const jepsen = join(installed, manifestOf("").bin["quorate-jepsen"] ?? "");

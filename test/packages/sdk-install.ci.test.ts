@@ -12,6 +12,7 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { commonJsResults, runAsCommonJs } from "./commonjs.js";
 import { installDependencies } from "./dependencies.js";
 import { typeErrors } from "./type-check.js";
 
@@ -19,9 +20,9 @@ import { typeErrors } from "./type-check.js";
 
 const run = promisify(execFile);
 const root = join(import.meta.dirname, "../..");
-/** The instructions in `docs/sdk.md` for packing the SDK. */
+/** The instructions in `docs/frameworks.md` for packing the SDK. */
 const documented = (
-  /^npm pack (.+)$/m.exec(readFileSync(join(root, "docs/sdk.md"), "utf8"))?.[1] ?? ""
+  /^npm pack (.+)$/m.exec(readFileSync(join(root, "docs/frameworks.md"), "utf8"))?.[1] ?? ""
 ).split(" ");
 let folder: string;
 /** The archives that the documented command creates. */
@@ -61,7 +62,7 @@ const program = `
 
 describe("the SDK in a project of its own", () => {
   it("the documented command packs the SDK as two archives with the documented names", () => {
-    const page = readFileSync(join(root, "docs/sdk.md"), "utf8");
+    const page = readFileSync(join(root, "docs/frameworks.md"), "utf8");
     const installed = /^npm install (.+\.tgz)$/m
       .exec(page)?.[1]
       ?.split(" ")
@@ -95,6 +96,15 @@ describe("the SDK in a project of its own", () => {
     writeFileSync(join(folder, file), source);
     const { stdout } = await run(process.execPath, [file], { cwd: folder });
     expect(stdout).toBe("true UNAVAILABLE true\n");
+  });
+
+  it("require() and import load the same copy of the SDK", async () => {
+    const same = `import("@quorate/sdk").then((sdk) => console.log(sdk.connect === require("@quorate/sdk").connect))`;
+    expect((await run(process.execPath, ["-e", same], { cwd: folder })).stdout).toBe("true\n");
+  });
+
+  it("the CommonJS build works without require(esm), and its errors match those of the ES modules", async () => {
+    expect(await runAsCommonJs(folder, "@quorate/sdk", "@quorate/testing")).toEqual(commonJsResults);
   });
 
   it("the testing package starts a cluster with only the SDK installed", async () => {

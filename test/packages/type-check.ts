@@ -13,11 +13,12 @@ export async function typeErrors(
   folder: string,
   root: string,
   module: "node16" | "esnext",
+  file: "main.mts" | "main.cts" = "main.mts",
 ): Promise<string> {
   for (const name of ["@types/node", "undici-types"]) {
     cpSync(join(root, "node_modules", name), join(folder, "node_modules", name), { recursive: true });
   }
-  writeFileSync(join(folder, "main.mts"), program);
+  writeFileSync(join(folder, file), program);
   const compilerOptions = {
     strict: true,
     noEmit: true,
@@ -28,7 +29,7 @@ export async function typeErrors(
     module,
     moduleResolution: module === "esnext" ? "bundler" : module,
   };
-  writeFileSync(join(folder, "tsconfig.json"), JSON.stringify({ compilerOptions, files: ["main.mts"] }));
+  writeFileSync(join(folder, "tsconfig.json"), JSON.stringify({ compilerOptions, files: [file] }));
   const tsc = join(root, "node_modules/typescript/bin/tsc");
   const { stdout } = await run(process.execPath, [tsc, "-p", folder]).catch((error: unknown) =>
     Object(error),
