@@ -14,7 +14,11 @@ export const lockMutations: readonly Mutation[] = [
     caughtBy: "unit tests",
     tests: ["sdk/src/recipes/locks/shared-locks.test.ts"],
     edits: [
-      { file: "sdk/src/recipes/locks/semaphore.ts", find: "{ ...turn, replaces: entry }", replace: "turn" },
+      {
+        file: "sdk/src/recipes/ownership/turn.ts",
+        find: "[compare.createRevision(replaces.path).equals(replaces.token)]",
+        replace: "[]",
+      },
     ],
   },
   {

@@ -14,7 +14,7 @@ it("a detached lock outlives its client, and another client renews, uses and rel
   await first.close();
   const waiting = waiter.lock("/l");
   const lock: DetachedLock = JSON.parse(json);
-  expect(await second.renewLock(lock)).toBe(60_000);
+  await expect(second.renewLock(lock)).resolves.toBe(60_000);
   expect(await second.leader("/l")).toEqual({ name: "order 7", token: lock.token });
   await second.put("/paid", "1", { fence: lock });
   expect(await second.releaseLock(lock)).toBe(true);

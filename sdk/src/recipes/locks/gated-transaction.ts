@@ -4,16 +4,26 @@ import { DeadlineExceeded, InvalidArgument } from "../../errors/quorate-error.js
 
 /** A connection to PostgreSQL, such as a `Client` or `PoolClient` of the package pg. */
 export interface SqlClient {
+  /** Executes a statement. */
   query(text: string, values?: unknown[]): Promise<{ readonly rows: unknown[]; readonly command?: string }>;
+  /** Adds a listener for the loss of the connection. */
   on?(event: "error", listener: (error: Error) => void): unknown;
+  /** Removes that listener. */
   off?(event: "error", listener: (error: Error) => void): unknown;
+}
+
+/** A connection that was taken from a pool. */
+interface Pooled {
+  /** Returns the connection to its pool or, with `destroy`, closes it. */
+  release(destroy?: boolean): void;
 }
 
 /** A `Pool` of the package pg. */
 export interface SqlPool<Client extends SqlClient> {
   /** Distinguishes a pool from a client, which also has `connect`. */
   readonly totalCount: number;
-  connect(): Promise<Client & { release(destroy?: boolean): void }>;
+  /** Takes a connection from the pool. */
+  connect(): Promise<Client & Pooled>;
   /** Never called. TypeScript infers `Client` only if the overloads line up with those of pg. */
   connect(callback: never): void;
 }

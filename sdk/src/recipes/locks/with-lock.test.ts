@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from "vitest";
 import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
-import { OwnershipLost } from "../../errors/quorate-error.js";
+import { OutcomeUnknown, OwnershipLost } from "../../errors/quorate-error.js";
 import { abortOf } from "../../process/abort-listeners.js";
 
 steadyClock();
@@ -63,8 +63,9 @@ describe("withLock", () => {
       });
     const canceled = Object.assign(new Error("canceled"), { code: "ERR_CANCELED" });
     await expect(failAfterLoss(canceled)).rejects.toMatchObject({ code: "FENCED" });
-    const own = new Error("own");
-    await expect(failAfterLoss(own)).rejects.toBe(own);
+    for (const own of [new Error("own"), new OutcomeUnknown("put")]) {
+      await expect(failAfterLoss(own)).rejects.toBe(own);
+    }
   });
 
   it("passes the caller's abort to the work, and holds the lock until the work returns", async () => {

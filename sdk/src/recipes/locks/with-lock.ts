@@ -1,4 +1,5 @@
 import { bounds } from "../../bounds.js";
+import { OutcomeUnknown } from "../../errors/quorate-error.js";
 import { abortWith } from "../../process/abort-listeners.js";
 import { lazyAbortController } from "../../process/lazy-abort-controller.js";
 import { refuseAborted } from "../../process/timeout.js";
@@ -34,8 +35,9 @@ export async function runOnce<Result>(
   } catch (error) {
     forget();
     const loss = await contender.finish();
-    // A library's error for the abort says less than the reason for it.
-    throw loss !== undefined && isCancellation(error, stop) ? loss : error;
+    // An error for the abort says less than the reason for it, unless it identifies a write in doubt.
+    const isAbort = isCancellation(error, stop) && !(error instanceof OutcomeUnknown);
+    throw loss !== undefined && isAbort ? loss : error;
   }
   forget();
   const loss = await contender.finish();

@@ -138,11 +138,12 @@ it("a run that exceeds holdMaxMs is aborted and reported, and the schedule conti
     if (signals.push(signal) === 1) await new Promise(() => undefined);
     stop.abort();
   };
-  await client.everyCron("/jobs/a", everySecond, work, {
+  const job = client.everyCron("/jobs/a", everySecond, work, {
     signal: stop.signal,
     holdMaxMs: 50,
     onFailure: ({ error }) => seen.push(error.message),
   });
+  await expect(job).resolves.toBeUndefined();
   expect(seen).toEqual([expect.stringContaining("longer than holdMaxMs, 50 ms")]);
   expect(signals.map(({ reason }) => reason.name)).toEqual(["Fenced", "AbortError"]);
 });
