@@ -1,3 +1,4 @@
+import { describeLines } from "../history/operations.js";
 import type { Counterexample } from "./counterexample.js";
 import { count } from "./report.js";
 
@@ -54,7 +55,7 @@ export function drawCounterexample(
       const lines =
         completionLine === undefined
           ? `line ${invokeLine}, outcome unknown`
-          : `lines ${invokeLine}-${completionLine}`;
+          : describeLines(invokeLine, completionLine);
       const timeline = `${" ".repeat(column(begins))}${bar}`.padEnd(column(end) + 4);
       return `    ${(calls[at] ?? "").padEnd(width)}  ${timeline}  process ${process}, ${lines}`;
     }),

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { type CustomModel, check, type HistoryEvent, type ModelChoice, type ModelName } from "../index.js";
+import { mergeReports } from "./report.js";
 import { checkTexts, WHOLE } from "./share.js";
 
 /** Sequential calls, each with its function, its argument and the fields of its completion. */
@@ -54,6 +55,27 @@ describe("the evidence for ok", () => {
     expect(check(calls(["add", 1, threw], ["get", null, { output: 0 }]), counter).verdict).toBe("ok");
   });
 
+  test.each([1, 2, 3])("ok names the keys that nothing observed, in %i threads", (of) => {
+    const lines = [
+      ...["a", "b", "c"].map((key) => ({ f: "write", key, input: 1, call: 1, return: 2 })),
+      { f: "read", key: "/a", output: null, call: 3, return: 4 },
+      { f: "read", key: "b", call: 3 },
+      { f: "read", key: "c", output: 1, call: 3, return: 4 },
+    ].map((record) => JSON.stringify(record));
+    const shares = Array.from({ length: of }, (_, index) =>
+      checkTexts([{ lines }], { model: { name: "register" } }, { index, of }, {}),
+    );
+    expect(mergeReports(shares, 0)).toMatchObject({
+      verdict: "ok",
+      explanation: expect.stringMatching(/^hint: nothing observed 2 keys, such as key "[ab]"/m),
+    });
+  });
+
+  test("ok has no hint if every key was observed", () => {
+    const { explanation } = check(calls(["write", 1], ["read", null, { output: 1 }]), "register");
+    expect(explanation).not.toContain("hint");
+  });
+
   test("reads of null that cas-register ignores are counted, and are no evidence", () => {
     const history = calls(["write", 1], ["read", null, { output: null }]);
     expect(check(history, { name: "cas-register", initial: 0 })).toMatchObject({
@@ -90,6 +112,21 @@ describe("the output of a conditional operation", () => {
       );
     },
   );
+});
+
+describe("a lock", () => {
+  const acquire = (output: number): [string, unknown, object] => ["acquire", null, { output }];
+
+  test("may pass to the next owner without a release, unless the old owner confirms its lease", () => {
+    expect(check(calls(acquire(1), acquire(2)), "lock").verdict).toBe("ok");
+    expect(check(calls(acquire(1), acquire(2), ["confirm", 1]), "lock").verdict).toBe("illegal");
+  });
+
+  test("is not held under a token whose release returned false, but is after a release that failed", () => {
+    const verdictAfter = (release: object) =>
+      check(calls(acquire(1), ["release", 1, release], ["write", 1]), "lock").verdict;
+    expect([{ output: false }, { type: "fail" }].map(verdictAfter)).toEqual(["illegal", "ok"]);
+  });
 });
 
 describe("the fields of a history", () => {
@@ -141,6 +178,27 @@ describe("the fields of a history", () => {
   test("a record with an output needs a return time", () => {
     expect(() => records({ f: "read", output: 7, call: 3, returned: 4 })).toThrow(
       'line 1: expected "return"',
+    );
+  });
+
+  test("an error about a record names the field that records use", () => {
+    expect(() => records({ f: "read", ouput: 7, call: 3, return: 4 })).toThrow('or "output"');
+    expect(() => records({ f: "write", inptu: 7, call: 3, return: 4 })).toThrow('or "input"');
+  });
+
+  test("an error about a number beyond 2^53 says that it was rounded, and what to do", () => {
+    expect(() => records({ f: "write", input: 2 ** 53, call: 3, return: 4 })).toThrow(
+      "found about 9007199254740992; write it as a string",
+    );
+  });
+
+  test("a counterexample gives one line for each record", () => {
+    expect(records({ f: "read", output: 7, call: 3, return: 4 }).explanation).toMatch(/process 0, line 1$/m);
+  });
+
+  test.each([[[]], [["[]"]], [["[ ]"]]])("the lines %j are reported as an empty history", (lines) => {
+    expect(() => checkTexts([{ lines }], { model: { name: "register" } }, WHOLE, {})).toThrow(
+      "line 1: expected a history, found no operation",
     );
   });
 

@@ -1,4 +1,5 @@
 import type { FunctionOutcomes, OutcomeTotals } from "../history/outcomes.js";
+import type { Model, Operation } from "../models/model.js";
 
 /** The most functions that an explanation names as never successful. */
 const FUNCTIONS_SHOWN_MAX = 10;
@@ -9,6 +10,21 @@ export interface Outcomes extends OutcomeTotals {
   readonly functions: readonly FunctionOutcomes[];
   /** The number of completed operations whose result depends on the state, such as reads. */
   readonly observations: number;
+  /** The keys that no such operation observed; absent if there are none, and for a user's model. */
+  readonly unobserved?: { readonly count: number; readonly example: string };
+}
+
+/** Finds the keys that have no completed operation whose result depends on the state. */
+export function unobservedOf<Call>(
+  model: Model<Call>,
+  operations: readonly Operation<Call>[],
+  observations: readonly Operation<Call>[],
+): Pick<Outcomes, "unobserved"> {
+  const keys = new Set<string>();
+  for (const { call } of operations) keys.add(model.partition(call));
+  for (const { call } of observations) keys.delete(model.partition(call));
+  const [example] = keys;
+  return example === undefined ? {} : { unobserved: { count: keys.size, example } };
 }
 
 /** Adds up the outcomes of all functions. */

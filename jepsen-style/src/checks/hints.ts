@@ -42,7 +42,7 @@ export function hintsFor(
   }
   if (notes.unusedFields !== "") {
     hints.push(
-      `if an ignored field (${notes.unusedFields}) has the key or the outcome, rename it to key or type`,
+      `if an ignored field (${notes.unusedFields}) has the key, the result or the outcome, rename it to key, output or type`,
     );
   }
   if (notes.has("earlierTime")) {

@@ -61,6 +61,13 @@ export function mergeReports(reports: readonly CheckReport[], durationMs: number
       : report.explanation.split("\n");
   const isHint = (line: string): boolean => line.startsWith("hint: ");
   const hints = new Set(lines.filter(isHint));
+  if (verdict === "ok" && outcomes.unobserved !== undefined) {
+    const { count: keys, example } = outcomes.unobserved;
+    hints.add(
+      `hint: nothing observed ${count(keys, "key")}, such as ${example}, which can hide a lost write; ` +
+        "read every key at the end, and check that reads and writes spell it alike",
+    );
+  }
   const explanation = [...lines.filter((line) => !isHint(line)), ...describeOutcomes(outcomes), ...hints];
   return { ...report, explanation: explanation.join("\n") };
 }
@@ -82,11 +89,13 @@ function totalsOf(
 ): Pick<CheckReport, "operations" | "indeterminate" | "partitions" | "outcomes"> {
   const outcomes = reports.find((report) => report.outcomes !== undefined)?.outcomes;
   const observations = reports.reduce((sum, report) => sum + (report.outcomes?.observations ?? 0), 0);
+  const parts = reports.flatMap((report) => report.outcomes?.unobserved ?? []);
+  const unobserved = parts[0] && { ...parts[0], count: parts.reduce((sum, part) => sum + part.count, 0) };
   return {
     operations: Math.max(...reports.map(({ operations }) => operations)),
     indeterminate: Math.max(...reports.map(({ indeterminate }) => indeterminate)),
     partitions: reports.reduce((sum, { partitions }) => sum + partitions, 0),
-    ...(outcomes && { outcomes: { ...outcomes, observations } }),
+    ...(outcomes && { outcomes: { ...outcomes, observations, ...(unobserved && { unobserved }) } }),
   };
 }
 

@@ -13,7 +13,7 @@ import type { NondeterministicModel } from "../models/custom-model.js";
 import type { Model, Operation } from "../models/model.js";
 import { counterexampleOf } from "./counterexample.js";
 import { drawCounterexample } from "./counterexample-text.js";
-import { outcomesOf } from "./evidence.js";
+import { outcomesOf, unobservedOf } from "./evidence.js";
 import { adviceFor, hintsFor } from "./hints.js";
 import { InputError } from "./input-error.js";
 import { signatureOf, withModel } from "./model-choice.js";
@@ -122,13 +122,14 @@ function reportOf<Call>(
   refuted: ShareOptions["refuted"],
 ): CheckReport {
   const { operations, originOf, count, indeterminate } = history;
-  const observations = operations.reduce(
-    (sum, { call, completedAt }) =>
-      sum + Number(completedAt !== undefined && model.observes?.(call) !== false),
-    0,
+  const observations = operations.filter(
+    ({ call, completedAt }) => completedAt !== undefined && model.observes?.(call) !== false,
   );
   const report = {
-    outcomes: outcomesOf(history.functions, observations),
+    outcomes: {
+      ...outcomesOf(history.functions, observations.length),
+      ...(request.model.name !== "custom" && unobservedOf(model, operations, observations)),
+    },
     verdict: verdict.kind,
     model: request.model.name,
     ...notesOf(history.notes),

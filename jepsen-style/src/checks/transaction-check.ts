@@ -3,6 +3,7 @@ import { HistoryReader } from "../history/operations.js";
 import { ISOLATION_LEVELS, type Isolation, includes } from "../transactions/isolation.js";
 import { findAnomalies } from "../transactions/list-append.js";
 import { ListLogs } from "../transactions/list-log.js";
+import { missingAppends } from "../transactions/missing-appends.js";
 import { isRead } from "../transactions/transaction.js";
 import { happened } from "../transactions/unread-appends.js";
 import { outcomesOf } from "./evidence.js";
@@ -55,6 +56,14 @@ export function checkTransactions(
   } else if (isolation === "snapshot" && hasUnorderedAppends(logs)) {
     lines.push(
       "hint: no read shows the order of some appends, which can hide a conflict; read every key at the end",
+    );
+  }
+  const missing = isOk ? missingAppends(operations) : [];
+  if (missing[0] !== undefined) {
+    const { log, element, transaction } = missing[0];
+    lines.push(
+      `hint: even later reads lack ${count(missing.length, "committed append")}, such as append ${log.name} ${element} ` +
+        `on line ${transaction.line}; this level allows stale reads, so it cannot tell them from lost writes`,
     );
   }
   return {

@@ -1,4 +1,4 @@
-import type { History, Origin } from "../history/operations.js";
+import { describeLines, type History, type Origin } from "../history/operations.js";
 import type { Operation } from "../models/model.js";
 import { type Anomaly, type Dependency, MEANINGS } from "../transactions/anomaly.js";
 import { describeTransaction, type Transaction } from "../transactions/transaction.js";
@@ -66,8 +66,7 @@ export function explainAnomalies(anomalies: readonly ReportedAnomaly[]): string 
         `illegal: ${name}, ${meaning}`,
         ...(chain.length > 0 ? [`  ${chain.join(" -> ")}`] : []),
         ...transactions.flatMap(({ call, process, invokeLine, completionLine, why }, at) => {
-          const lines =
-            completionLine === undefined ? `line ${invokeLine}` : `lines ${invokeLine}-${completionLine}`;
+          const lines = describeLines(invokeLine, completionLine);
           return [`  T${at + 1} (process ${process}, ${lines}): ${call}`, `    ${why}`];
         }),
       ].join("\n");

@@ -17,7 +17,7 @@ export function decodeAppendCall(invocation: Invocation, outcome: Outcome): Appe
       if (typeof value !== "string") {
         throw new HistoryError(
           completionLine,
-          `expected the string read in "value", found ${canonical(value)}`,
+          `expected the string read in "value" or "output", found ${canonical(value)}`,
         );
       }
       return { f: "get", key, value };
@@ -28,7 +28,7 @@ export function decodeAppendCall(invocation: Invocation, outcome: Outcome): Appe
       if (typeof value !== "string") {
         throw new HistoryError(
           line,
-          `expected a string in "value" for ${invoke.f}, found ${canonical(value)}`,
+          `expected a string in "value" or "input" for ${invoke.f}, found ${canonical(value)}`,
         );
       }
       return { f: invoke.f, key, value };

@@ -14,7 +14,9 @@ export function canonical(value: unknown): string {
   if (typeof value === "string") return JSON.stringify(value);
   if (typeof value === "bigint" || Number.isSafeInteger(value)) return String(value);
   if (typeof value === "number" && Number.isInteger(value)) {
-    throw new InexactNumber(`expected whole numbers up to 2^53 or strings, found ${value}`);
+    throw new InexactNumber(
+      `expected whole numbers up to 2^53 or strings, found about ${value}; write it as a string`,
+    );
   }
   if (Array.isArray(value)) return `[${value.map(canonical).join(",")}]`;
   if (typeof value === "object" && value !== null) {

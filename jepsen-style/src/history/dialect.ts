@@ -9,7 +9,7 @@ export type DialectName = (typeof DIALECT_NAMES)[number];
 /** Detects the dialect from a file's first non-blank line. Throws a HistoryError if it matches none. */
 export function dialectOf(text: string, line: number): DialectName {
   const start = text.trim();
-  if (/^(?:\[\s*)?\{$|^\[\s*\{\s*"/.test(start)) return "json";
+  if (/^\[\s*\]$|^(?:\[\s*)?\{$|^\[\s*\{\s*"/.test(start)) return "json";
   if (/^\{\s*["}]/.test(start)) return "jsonl";
   if (/\bjepsen\b/.test(start) && !/^[#[({;]/.test(start)) return "log";
   if (/^(?:\d+|:nemesis)\s+:\w+\s+:/.test(start)) return "log";

@@ -61,7 +61,7 @@ export function decodeQueueCall(invocation: Invocation, outcome: Outcome): Queue
     case "enqueue": {
       const value = argumentOf(invocation);
       if (value === null || value === undefined) {
-        throw new HistoryError(line, 'expected the value to enqueue in "value", other than null');
+        throw new HistoryError(line, 'expected the value to enqueue in "value" or "input", other than null');
       }
       return { f: "enqueue", key, value: canonical(value) };
     }

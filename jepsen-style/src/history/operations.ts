@@ -28,6 +28,11 @@ export interface Origin {
   readonly completionLine: number | undefined;
 }
 
+/** Formats the lines of an operation. A record with call and return times has only one. */
+export function describeLines(first: number, last = first): string {
+  return last === first ? `line ${first}` : `lines ${first}-${last}`;
+}
+
 /** A history ready for a checker. */
 export interface History<Call> {
   /** The operations that happened or may have; their times are positions among the events. */
@@ -92,7 +97,7 @@ export class HistoryReader<Call> {
   /** Ends the history. Throws a {@link HistoryError} if it has no events, since that proves nothing. */
   end(): History<Call> {
     if (this.#events === 0)
-      throw new HistoryError(this.events.lines, "expected a history, found no operation");
+      throw new HistoryError(Math.max(1, this.events.lines), "expected a history, found no operation");
     for (const invocation of this.#open.rest()) this.#take(invocation);
     return {
       operations: this.#operations,

@@ -14,12 +14,16 @@ export function decodeRegisterCall(invocation: Invocation, outcome: Outcome): Re
     case "read": {
       if (outcome === "unknown") return { f: "read", key, value: canonical(null) };
       if (completion?.event.value === undefined) {
-        throw new HistoryError(completionLine, 'expected the value read in "value" (null for none)');
+        throw new HistoryError(
+          completionLine,
+          'expected the value read in "value" or "output" (null for none)',
+        );
       }
       return { f: "read", key, value: canonical(completion.event.value) };
     }
     case "write": {
-      if (invoke.value === undefined) throw new HistoryError(line, 'expected the value to write in "value"');
+      if (invoke.value === undefined)
+        throw new HistoryError(line, 'expected the value to write in "value" or "input"');
       return { f: "write", key, value: canonical(argumentOf(invocation)) };
     }
     case "delete":

@@ -30,7 +30,7 @@ export function setDecoder(): DecodeCall<SetCall> {
       case "remove": {
         const element = argumentOf(invocation);
         if (element === undefined)
-          throw new HistoryError(line, `expected the element to ${invoke.f} in "value"`);
+          throw new HistoryError(line, `expected the element to ${invoke.f} in "value" or "input"`);
         const value = textOf(element);
         if (typeof element !== "object") texts.set(element, value);
         return { f: invoke.f, key, value };

@@ -33,7 +33,10 @@ export function returnedBy({ invoke, line, completion }: Invocation, outcome: Ou
   if (outcome === "unknown") return undefined;
   const value = completion?.event.value;
   if (value !== undefined) return value;
-  throw new HistoryError(completion?.line ?? line, `expected the result of ${invoke.f} in "value"`);
+  throw new HistoryError(
+    completion?.line ?? line,
+    `expected the result of ${invoke.f} in "value" or "output"`,
+  );
 }
 
 /** Returns the result of a completed read. Many stores return null for an object that was never written. */

@@ -62,3 +62,25 @@ test("rejects an unknown level, one for another model, and one that contradicts 
   expect(() => check(writeSkew, { name: "multi-register", isolation })).toThrow("applies only to");
   expect(() => check(writeSkew, { name: "list-append", isolation, realtime: false })).toThrow("contradicts");
 });
+
+test.each<Isolation>(["read-committed", "snapshot", "serializable"])(
+  "at %s, a hint names a committed append that even later reads lack",
+  (isolation) => {
+    const explain = (history: HistoryEvent[]) =>
+      check(history, { name: "list-append", isolation }).explanation;
+    const [write, stale, fresh] = [concurrent([x1]), concurrent([read("x")]), concurrent([read("x", 1)])];
+    expect(explain([...write, ...stale])).toMatch(
+      /^hint: even later reads lack 1 committed append, such as append x 1 on line 1;/m,
+    );
+    const harmless = [
+      [...write, ...stale, ...fresh],
+      [...stale, ...write],
+      concurrent([x1], [read("x")]),
+      [
+        ...write.map((event): HistoryEvent => (event.type === "ok" ? { ...event, type: "info" } : event)),
+        ...stale,
+      ],
+    ];
+    for (const history of harmless) expect(explain(history)).not.toContain("hint");
+  },
+);
