@@ -21,8 +21,10 @@ import { Administration } from "./members/administration.js";
 import { Autopilot } from "./members/autopilot.js";
 import { ConfigurationFollower } from "./members/configuration-follower.js";
 import { Decommission } from "./members/decommission.js";
+import { BadLinkHandOver } from "./members/leadership/bad-link-hand-over.js";
 import { LeaderPreference } from "./members/leadership/leader-preference.js";
 import { LeaderTracker } from "./members/leadership/leader-tracker.js";
+import { LinkSurvey } from "./members/leadership/link-survey.js";
 import { LowSpaceHandOver } from "./members/leadership/low-space-hand-over.js";
 import { MemberList } from "./members/member-list.js";
 import { MemberPublisher } from "./members/member-publisher.js";
@@ -250,7 +252,18 @@ export function assemble(setting: NodeSetting): NodeAssembly {
   const lowSpace = new LowSpaceControl({ self, raft, memberList, capacity, logger });
   const hasSpace = (id: number): boolean => lowSpace.hasSpace(id);
   const lowSpaceHandOver = new LowSpaceHandOver({ raft, memberList, capacity, hasSpace, logger });
-  const preference = new LeaderPreference({ self, raft, memberList, logger, hasSpace });
+  const survey = new LinkSurvey({ self, raft, outbox, tickMs });
+  const badLinkHandOver = new BadLinkHandOver({
+    self,
+    raft,
+    memberList,
+    survey,
+    hasSpace,
+    logger,
+    tickMs,
+    electionTimeoutMs,
+  });
+  const preference = new LeaderPreference({ self, raft, memberList, survey, logger, hasSpace });
   const autopilot = new Autopilot({
     raft,
     memberList,
@@ -293,6 +306,8 @@ export function assemble(setting: NodeSetting): NodeAssembly {
     revisionWaits,
     lowSpace,
     lowSpaceHandOver,
+    survey,
+    badLinkHandOver,
     watches,
     applyBarrier,
   };
@@ -303,6 +318,7 @@ export function assemble(setting: NodeSetting): NodeAssembly {
     route,
     leases,
     agreement,
+    survey,
     lowSpace,
     heldHistory,
     roundTrips,

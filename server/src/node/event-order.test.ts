@@ -26,6 +26,8 @@ const names = Object.keys({
   revisionWaits: 0,
   lowSpace: 0,
   lowSpaceHandOver: 0,
+  survey: 0,
+  badLinkHandOver: 0,
   watches: 0,
   applyBarrier: 0,
 } satisfies Record<keyof Parts, 0>);

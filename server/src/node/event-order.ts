@@ -8,8 +8,10 @@ import type { Administration } from "./members/administration.js";
 import type { Autopilot } from "./members/autopilot.js";
 import type { ConfigurationFollower } from "./members/configuration-follower.js";
 import type { Decommission } from "./members/decommission.js";
+import type { BadLinkHandOver } from "./members/leadership/bad-link-hand-over.js";
 import type { LeaderPreference } from "./members/leadership/leader-preference.js";
 import type { LeaderTracker } from "./members/leadership/leader-tracker.js";
+import type { LinkSurvey } from "./members/leadership/link-survey.js";
 import type { LowSpaceHandOver } from "./members/leadership/low-space-hand-over.js";
 import type { MemberPublisher } from "./members/member-publisher.js";
 import type { PartEvents } from "./part.js";
@@ -44,6 +46,8 @@ export interface Parts {
   readonly revisionWaits: RevisionWaits;
   readonly lowSpace: LowSpaceControl;
   readonly lowSpaceHandOver: LowSpaceHandOver;
+  readonly survey: LinkSurvey;
+  readonly badLinkHandOver: BadLinkHandOver;
   readonly watches: WatchHub;
   readonly applyBarrier: ApplyBarrier;
 }
@@ -73,7 +77,7 @@ export function orderOf(parts: Parts): PartEvents {
     maintenance,
   } = parts;
   const { membership, memory, preference, proposals, publisher, readiness, reads, revisionWaits } = parts;
-  const { diskStall, lowSpace, lowSpaceHandOver, watches, applyBarrier } = parts;
+  const { diskStall, lowSpace, lowSpaceHandOver, survey, badLinkHandOver, watches, applyBarrier } = parts;
 
   const applied = inOrder<"applied">({
     agreement,
@@ -104,6 +108,7 @@ export function orderOf(parts: Parts): PartEvents {
     // proposals from the previous term.
     leases,
     lowSpace,
+    badLinkHandOver,
     preference,
     autopilot,
     maintenance,
@@ -134,6 +139,8 @@ export function orderOf(parts: Parts): PartEvents {
     // Must precede `preference`: a leadership transfer for low space is urgent, while one to a
     // higher-priority node can wait.
     lowSpaceHandOver,
+    survey,
+    badLinkHandOver,
     preference,
     autopilot,
     // Must follow the components that fail timed-out requests, because it may write the state to disk, which

@@ -7,6 +7,7 @@ import type { LogQueue } from "./durability/log-queue.js";
 import type { Lessor } from "./leases/lessor.js";
 import type { HeldHistory } from "./maintenance/held-history.js";
 import type { LowSpaceControl } from "./maintenance/low-space-control.js";
+import type { LinkSurvey } from "./members/leadership/link-survey.js";
 import type { PeerRoundTrips } from "./peer-round-trips.js";
 import type { ProposalRoute } from "./requests/proposal-route.js";
 import type { StateAgreement } from "./state-check/state-agreement.js";
@@ -20,6 +21,7 @@ export interface PeerInboxParts {
   readonly route: ProposalRoute;
   readonly leases: Lessor;
   readonly agreement: StateAgreement;
+  readonly survey: LinkSurvey;
   readonly lowSpace: LowSpaceControl;
   readonly heldHistory: HeldHistory;
   readonly roundTrips: Pick<PeerRoundTrips, "answered">;
@@ -76,6 +78,10 @@ export class PeerInbox {
       case "renewLeases":
       case "renewLeasesResult":
         this.#parts.leases.receive(from, message);
+        return;
+      case "linkProbe":
+      case "linkProbeResult":
+        this.#parts.survey.receive(from, message);
         return;
       case "stateSample":
       case "stateAnswer":

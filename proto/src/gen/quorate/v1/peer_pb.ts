@@ -16,7 +16,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file quorate/v1/peer.proto.
  */
 export const file_quorate_v1_peer: GenFile = /*@__PURE__*/
-  fileDesc("ChVxdW9yYXRlL3YxL3BlZXIucHJvdG8SCnF1b3JhdGUudjEiEQoPRGlzY292ZXJSZXF1ZXN0IrQBChBEaXNjb3ZlclJlc3BvbnNlEgwKBG5hbWUYASABKAkSEwoLY2x1c3Rlcl9pZHMYAiADKAQSDQoFc2NvcGUYAyABKAkSDgoGZm9ybWVkGAQgASgIEhMKC2luY2FybmF0aW9uGAUgASgJEhIKCmhpc3RvcnlfaWQYBiABKAkSDgoGbGVhZGVyGAcgASgJEhYKDmxlYWRlcl9hZGRyZXNzGAggASgJEg0KBXN0YXJ0GAkgASgJInMKDUVucm9sbFJlcXVlc3QSDAoEbmFtZRgBIAEoCRITCgtpbmNhcm5hdGlvbhgCIAEoCRISCgpyZW1vdmVkX2lkGAMgASgEEhsKE3JlbW92ZWRfaW5jYXJuYXRpb24YBCABKAkSDgoGZm9ybWF0GAUgASgNIjcKDkVucm9sbFJlc3BvbnNlEhIKCmNsdXN0ZXJfaWQYASABKAQSEQoJbWVtYmVyX2lkGAIgASgEIjcKDkluc3BlY3RSZXF1ZXN0EhAKCGRldGFpbGVkGAEgASgIEhMKC3Nlc3Npb25faWRzGAIgAygDIoQBCg9JbnNwZWN0UmVzcG9uc2USKgoGc3RhdHVzGAEgASgLMhoucXVvcmF0ZS52MS5TdGF0dXNSZXNwb25zZRIqCgZyZXBvcnQYAiABKAsyGi5xdW9yYXRlLnYxLlJlcG9ydFJlc3BvbnNlEhkKEXNlc3Npb25fYWRkcmVzc2VzGAMgAygJIhEKD0FjcXVhaW50UmVxdWVzdCInChBBY3F1YWludFJlc3BvbnNlEhMKC2luY2FybmF0aW9uGAEgASgJItYCChFBZG1pbmlzdGVyUmVxdWVzdBIrCgNhZGQYASABKAsyHC5xdW9yYXRlLnYxLkFkZE1lbWJlclJlcXVlc3RIABIzCgdwcm9tb3RlGAIgASgLMiAucXVvcmF0ZS52MS5Qcm9tb3RlTWVtYmVyUmVxdWVzdEgAEjEKBnJlbW92ZRgDIAEoCzIfLnF1b3JhdGUudjEuUmVtb3ZlTWVtYmVyUmVxdWVzdEgAEjkKCHRyYW5zZmVyGAQgASgLMiUucXVvcmF0ZS52MS5UcmFuc2ZlckxlYWRlcnNoaXBSZXF1ZXN0SAASMQoGdXBkYXRlGAUgASgLMh8ucXVvcmF0ZS52MS5VcGRhdGVNZW1iZXJSZXF1ZXN0SAASMwoHcmVwbGFjZRgGIAEoCzIgLnF1b3JhdGUudjEuUmVwbGFjZU1lbWJlclJlcXVlc3RIAEIJCgdyZXF1ZXN0IncKEkFkbWluaXN0ZXJSZXNwb25zZRIRCgltZW1iZXJfaWQYASABKAQSDQoFaW5kZXgYAiABKAQSIAoFZXJyb3IYAyABKAsyES5xdW9yYXRlLnYxLkVycm9yEg8KB21pc3NpbmcYBCABKAgSDAoEdGVybRgFIAEoBCI8Cg9FeGNoYW5nZVJlcXVlc3QSKQoIbWVzc2FnZXMYASADKAsyFy5xdW9yYXRlLnYxLlBlZXJNZXNzYWdlIhIKEEV4Y2hhbmdlUmVzcG9uc2Ui3gYKC1BlZXJNZXNzYWdlEjMKDmFwcGVuZF9lbnRyaWVzGAEgASgLMhkucXVvcmF0ZS52MS5BcHBlbmRFbnRyaWVzSAASQAoVYXBwZW5kX2VudHJpZXNfcmVzdWx0GAIgASgLMh8ucXVvcmF0ZS52MS5BcHBlbmRFbnRyaWVzUmVzdWx0SAASKgoJaGVhcnRiZWF0GAMgASgLMhUucXVvcmF0ZS52MS5IZWFydGJlYXRIABI3ChBoZWFydGJlYXRfcmVzdWx0GAQgASgLMhsucXVvcmF0ZS52MS5IZWFydGJlYXRSZXN1bHRIABIvCgxyZXF1ZXN0X3ZvdGUYBSABKAsyFy5xdW9yYXRlLnYxLlJlcXVlc3RWb3RlSAASPAoTcmVxdWVzdF92b3RlX3Jlc3VsdBgGIAEoCzIdLnF1b3JhdGUudjEuUmVxdWVzdFZvdGVSZXN1bHRIABIrCgpyZWFkX2luZGV4GAcgASgLMhUucXVvcmF0ZS52MS5SZWFkSW5kZXhIABI4ChFyZWFkX2luZGV4X3Jlc3VsdBgIIAEoCzIbLnF1b3JhdGUudjEuUmVhZEluZGV4UmVzdWx0SAASJgoHcHJvcG9zZRgJIAEoCzITLnF1b3JhdGUudjEuUHJvcG9zZUgAEjcKEHByb3Bvc2VfcmVqZWN0ZWQYCiABKAsyGy5xdW9yYXRlLnYxLlByb3Bvc2VSZWplY3RlZEgAEi8KDHJlbmV3X2xlYXNlcxgLIAEoCzIXLnF1b3JhdGUudjEuUmVuZXdMZWFzZXNIABI8ChNyZW5ld19sZWFzZXNfcmVzdWx0GAwgASgLMh0ucXVvcmF0ZS52MS5SZW5ld0xlYXNlc1Jlc3VsdEgAEi0KC3RpbWVvdXRfbm93GA0gASgLMhYucXVvcmF0ZS52MS5UaW1lb3V0Tm93SAASLwoMc3RhdGVfc2FtcGxlGA4gASgLMhcucXVvcmF0ZS52MS5TdGF0ZVNhbXBsZUgAEi8KDHN0YXRlX2Fuc3dlchgPIAEoCzIXLnF1b3JhdGUudjEuU3RhdGVBbnN3ZXJIABIxCg1zdGF0ZV92ZXJkaWN0GBAgASgLMhgucXVvcmF0ZS52MS5TdGF0ZVZlcmRpY3RIAEIJCgdtZXNzYWdlIioKC1N0YXRlU2FtcGxlEg0KBWluZGV4GAEgASgEEgwKBGhhc2gYAiABKAkiKgoLU3RhdGVBbnN3ZXISDQoFaW5kZXgYASABKAQSDAoEaGFzaBgCIAEoCSI9CgxTdGF0ZVZlcmRpY3QSDQoFaW5kZXgYASABKAQSDAoEaGFzaBgCIAEoCRIQCghtYWpvcml0eRgDIAEoCCKGAQoITG9nRW50cnkSDQoFaW5kZXgYASABKAQSDAoEdGVybRgCIAEoBBImCgRraW5kGAMgASgOMhgucXVvcmF0ZS52MS5Mb2dFbnRyeUtpbmQSDAoEZGF0YRgEIAEoDBInCgZ0cmFjZXMYBSABKAsyFy5xdW9yYXRlLnYxLkVudHJ5VHJhY2VzIjYKC0VudHJ5VHJhY2VzEicKBXNwYW5zGAEgAygLMhgucXVvcmF0ZS52MS5UcmFjZUNvbnRleHQiwAEKDUFwcGVuZEVudHJpZXMSDAoEdGVybRgBIAEoBBIWCg5wcmV2aW91c19pbmRleBgCIAEoBBIVCg1wcmV2aW91c190ZXJtGAMgASgEEhQKDGNvbW1pdF9pbmRleBgEIAEoBBIlCgdlbnRyaWVzGAUgAygLMhQucXVvcmF0ZS52MS5Mb2dFbnRyeRIaChJhY2tub3dsZWRnZWRfaW5kZXgYBiABKAQSGQoRYWNrbm93bGVkZ2VkX3Rlcm0YByABKAQiawoTQXBwZW5kRW50cmllc1Jlc3VsdBIMCgR0ZXJtGAEgASgEEhAKCHJlamVjdGVkGAIgASgIEg0KBWluZGV4GAMgASgEEhIKCmhpbnRfaW5kZXgYBCABKAQSEQoJaGludF90ZXJtGAUgASgEIsoBCglIZWFydGJlYXQSDAoEdGVybRgBIAEoBBIUCgxjb21taXRfaW5kZXgYAiABKAQSEgoKcmVhZF9yb3VuZBgDIAEoBBIXCgpoZWFyZF90aWNrGAQgASgESACIAQESFQoNaGVsZF9yZXZpc2lvbhgFIAEoBBIPCgdzdGFsbGVkGAYgASgIEhoKEmFja25vd2xlZGdlZF9pbmRleBgHIAEoBBIZChFhY2tub3dsZWRnZWRfdGVybRgIIAEoBEINCgtfaGVhcmRfdGljayJ9Cg9IZWFydGJlYXRSZXN1bHQSDAoEdGVybRgBIAEoBBISCgpyZWFkX3JvdW5kGAIgASgEEgwKBHRpY2sYAyABKAQSEAoIZGlza19sb3cYBCABKAgSFQoNaGVsZF9yZXZpc2lvbhgFIAEoBBIRCgl1bndhdGNoZWQYBiABKAgiZgoLUmVxdWVzdFZvdGUSDAoEdGVybRgBIAEoBBIQCghwcmVfdm90ZRgCIAEoCBISCgpsYXN0X2luZGV4GAMgASgEEhEKCWxhc3RfdGVybRgEIAEoBBIQCgh0cmFuc2ZlchgFIAEoCCIaCgpUaW1lb3V0Tm93EgwKBHRlcm0YASABKAQiRAoRUmVxdWVzdFZvdGVSZXN1bHQSDAoEdGVybRgBIAEoBBIQCghwcmVfdm90ZRgCIAEoCBIPCgdncmFudGVkGAMgASgIIhwKCVJlYWRJbmRleBIPCgdjb250ZXh0GAEgASgEIkMKD1JlYWRJbmRleFJlc3VsdBIPCgdjb250ZXh0GAEgASgEEg0KBWluZGV4GAIgASgEEhAKCHJlamVjdGVkGAMgASgIIkMKB1Byb3Bvc2USDwoHYmF0Y2hlcxgBIAMoDBInCgZ0cmFjZXMYAiABKAsyFy5xdW9yYXRlLnYxLkVudHJ5VHJhY2VzIk4KD1Byb3Bvc2VSZWplY3RlZBIRCgliYXRjaF9pZHMYASADKAQSEgoKb3ZlcmxvYWRlZBgCIAEoCBIUCgx0cmFuc2ZlcnJpbmcYAyABKAgiPwoLUmVuZXdMZWFzZXMSDwoHY29udGV4dBgBIAEoBBIRCglsZWFzZV9pZHMYAiADKAMSDAoEcGVlaxgDIAEoCCJHChFSZW5ld0xlYXNlc1Jlc3VsdBIPCgdjb250ZXh0GAEgASgEEg8KB3R0bHNfbXMYAiADKAMSEAoIcmVqZWN0ZWQYAyABKAgiTwoIU25hcHNob3QSEgoKbGFzdF9pbmRleBgBIAEoBBIRCglsYXN0X3Rlcm0YAiABKAQSDAoEc2l6ZRgDIAEoBBIOCgZzaGEyNTYYBCABKAwieAoTU2VuZFNuYXBzaG90UmVxdWVzdBIMCgR0ZXJtGAEgASgEEiYKCHNuYXBzaG90GAIgASgLMhQucXVvcmF0ZS52MS5TbmFwc2hvdBIOCgZvZmZzZXQYAyABKAQSDAoEZGF0YRgEIAEoDBINCgVjcmMzMhgFIAEoByI+ChRTZW5kU25hcHNob3RSZXNwb25zZRITCgtuZXh0X29mZnNldBgBIAEoBBIRCglpbnN0YWxsZWQYAiABKAgqhgEKDExvZ0VudHJ5S2luZBIeChpMT0dfRU5UUllfS0lORF9VTlNQRUNJRklFRBAAEhcKE0xPR19FTlRSWV9LSU5EX05PT1AQARIbChdMT0dfRU5UUllfS0lORF9DT01NQU5EUxACEiAKHExPR19FTlRSWV9LSU5EX0NPTkZJR1VSQVRJT04QAzKJBAoLUGVlclNlcnZpY2USRwoIRXhjaGFuZ2USGy5xdW9yYXRlLnYxLkV4Y2hhbmdlUmVxdWVzdBocLnF1b3JhdGUudjEuRXhjaGFuZ2VSZXNwb25zZSgBEkUKCEFjcXVhaW50EhsucXVvcmF0ZS52MS5BY3F1YWludFJlcXVlc3QaHC5xdW9yYXRlLnYxLkFjcXVhaW50UmVzcG9uc2USSwoKQWRtaW5pc3RlchIdLnF1b3JhdGUudjEuQWRtaW5pc3RlclJlcXVlc3QaHi5xdW9yYXRlLnYxLkFkbWluaXN0ZXJSZXNwb25zZRJRCgxTZW5kU25hcHNob3QSHy5xdW9yYXRlLnYxLlNlbmRTbmFwc2hvdFJlcXVlc3QaIC5xdW9yYXRlLnYxLlNlbmRTbmFwc2hvdFJlc3BvbnNlEkIKB0luc3BlY3QSGi5xdW9yYXRlLnYxLkluc3BlY3RSZXF1ZXN0GhsucXVvcmF0ZS52MS5JbnNwZWN0UmVzcG9uc2USRQoIRGlzY292ZXISGy5xdW9yYXRlLnYxLkRpc2NvdmVyUmVxdWVzdBocLnF1b3JhdGUudjEuRGlzY292ZXJSZXNwb25zZRI/CgZFbnJvbGwSGS5xdW9yYXRlLnYxLkVucm9sbFJlcXVlc3QaGi5xdW9yYXRlLnYxLkVucm9sbFJlc3BvbnNlYgZwcm90bzM", [file_quorate_v1_cluster, file_quorate_v1_types]);
+  fileDesc("ChVxdW9yYXRlL3YxL3BlZXIucHJvdG8SCnF1b3JhdGUudjEiEQoPRGlzY292ZXJSZXF1ZXN0IrQBChBEaXNjb3ZlclJlc3BvbnNlEgwKBG5hbWUYASABKAkSEwoLY2x1c3Rlcl9pZHMYAiADKAQSDQoFc2NvcGUYAyABKAkSDgoGZm9ybWVkGAQgASgIEhMKC2luY2FybmF0aW9uGAUgASgJEhIKCmhpc3RvcnlfaWQYBiABKAkSDgoGbGVhZGVyGAcgASgJEhYKDmxlYWRlcl9hZGRyZXNzGAggASgJEg0KBXN0YXJ0GAkgASgJInMKDUVucm9sbFJlcXVlc3QSDAoEbmFtZRgBIAEoCRITCgtpbmNhcm5hdGlvbhgCIAEoCRISCgpyZW1vdmVkX2lkGAMgASgEEhsKE3JlbW92ZWRfaW5jYXJuYXRpb24YBCABKAkSDgoGZm9ybWF0GAUgASgNIjcKDkVucm9sbFJlc3BvbnNlEhIKCmNsdXN0ZXJfaWQYASABKAQSEQoJbWVtYmVyX2lkGAIgASgEIjcKDkluc3BlY3RSZXF1ZXN0EhAKCGRldGFpbGVkGAEgASgIEhMKC3Nlc3Npb25faWRzGAIgAygDIoQBCg9JbnNwZWN0UmVzcG9uc2USKgoGc3RhdHVzGAEgASgLMhoucXVvcmF0ZS52MS5TdGF0dXNSZXNwb25zZRIqCgZyZXBvcnQYAiABKAsyGi5xdW9yYXRlLnYxLlJlcG9ydFJlc3BvbnNlEhkKEXNlc3Npb25fYWRkcmVzc2VzGAMgAygJIhEKD0FjcXVhaW50UmVxdWVzdCInChBBY3F1YWludFJlc3BvbnNlEhMKC2luY2FybmF0aW9uGAEgASgJItYCChFBZG1pbmlzdGVyUmVxdWVzdBIrCgNhZGQYASABKAsyHC5xdW9yYXRlLnYxLkFkZE1lbWJlclJlcXVlc3RIABIzCgdwcm9tb3RlGAIgASgLMiAucXVvcmF0ZS52MS5Qcm9tb3RlTWVtYmVyUmVxdWVzdEgAEjEKBnJlbW92ZRgDIAEoCzIfLnF1b3JhdGUudjEuUmVtb3ZlTWVtYmVyUmVxdWVzdEgAEjkKCHRyYW5zZmVyGAQgASgLMiUucXVvcmF0ZS52MS5UcmFuc2ZlckxlYWRlcnNoaXBSZXF1ZXN0SAASMQoGdXBkYXRlGAUgASgLMh8ucXVvcmF0ZS52MS5VcGRhdGVNZW1iZXJSZXF1ZXN0SAASMwoHcmVwbGFjZRgGIAEoCzIgLnF1b3JhdGUudjEuUmVwbGFjZU1lbWJlclJlcXVlc3RIAEIJCgdyZXF1ZXN0IncKEkFkbWluaXN0ZXJSZXNwb25zZRIRCgltZW1iZXJfaWQYASABKAQSDQoFaW5kZXgYAiABKAQSIAoFZXJyb3IYAyABKAsyES5xdW9yYXRlLnYxLkVycm9yEg8KB21pc3NpbmcYBCABKAgSDAoEdGVybRgFIAEoBCI8Cg9FeGNoYW5nZVJlcXVlc3QSKQoIbWVzc2FnZXMYASADKAsyFy5xdW9yYXRlLnYxLlBlZXJNZXNzYWdlIhIKEEV4Y2hhbmdlUmVzcG9uc2UixQcKC1BlZXJNZXNzYWdlEjMKDmFwcGVuZF9lbnRyaWVzGAEgASgLMhkucXVvcmF0ZS52MS5BcHBlbmRFbnRyaWVzSAASQAoVYXBwZW5kX2VudHJpZXNfcmVzdWx0GAIgASgLMh8ucXVvcmF0ZS52MS5BcHBlbmRFbnRyaWVzUmVzdWx0SAASKgoJaGVhcnRiZWF0GAMgASgLMhUucXVvcmF0ZS52MS5IZWFydGJlYXRIABI3ChBoZWFydGJlYXRfcmVzdWx0GAQgASgLMhsucXVvcmF0ZS52MS5IZWFydGJlYXRSZXN1bHRIABIvCgxyZXF1ZXN0X3ZvdGUYBSABKAsyFy5xdW9yYXRlLnYxLlJlcXVlc3RWb3RlSAASPAoTcmVxdWVzdF92b3RlX3Jlc3VsdBgGIAEoCzIdLnF1b3JhdGUudjEuUmVxdWVzdFZvdGVSZXN1bHRIABIrCgpyZWFkX2luZGV4GAcgASgLMhUucXVvcmF0ZS52MS5SZWFkSW5kZXhIABI4ChFyZWFkX2luZGV4X3Jlc3VsdBgIIAEoCzIbLnF1b3JhdGUudjEuUmVhZEluZGV4UmVzdWx0SAASJgoHcHJvcG9zZRgJIAEoCzITLnF1b3JhdGUudjEuUHJvcG9zZUgAEjcKEHByb3Bvc2VfcmVqZWN0ZWQYCiABKAsyGy5xdW9yYXRlLnYxLlByb3Bvc2VSZWplY3RlZEgAEi8KDHJlbmV3X2xlYXNlcxgLIAEoCzIXLnF1b3JhdGUudjEuUmVuZXdMZWFzZXNIABI8ChNyZW5ld19sZWFzZXNfcmVzdWx0GAwgASgLMh0ucXVvcmF0ZS52MS5SZW5ld0xlYXNlc1Jlc3VsdEgAEi0KC3RpbWVvdXRfbm93GA0gASgLMhYucXVvcmF0ZS52MS5UaW1lb3V0Tm93SAASLwoMc3RhdGVfc2FtcGxlGA4gASgLMhcucXVvcmF0ZS52MS5TdGF0ZVNhbXBsZUgAEi8KDHN0YXRlX2Fuc3dlchgPIAEoCzIXLnF1b3JhdGUudjEuU3RhdGVBbnN3ZXJIABIxCg1zdGF0ZV92ZXJkaWN0GBAgASgLMhgucXVvcmF0ZS52MS5TdGF0ZVZlcmRpY3RIABIrCgpsaW5rX3Byb2JlGBQgASgLMhUucXVvcmF0ZS52MS5MaW5rUHJvYmVIABI4ChFsaW5rX3Byb2JlX3Jlc3VsdBgVIAEoCzIbLnF1b3JhdGUudjEuTGlua1Byb2JlUmVzdWx0SABCCQoHbWVzc2FnZSInCglMaW5rUHJvYmUSCgoCaWQYASABKA0SDgoGc3VydmV5GAIgASgIIkkKD0xpbmtQcm9iZVJlc3VsdBIKCgJpZBgBIAEoDRIZCgxsYXRlX3BlcmNlbnQYAiABKA1IAIgBAUIPCg1fbGF0ZV9wZXJjZW50IioKC1N0YXRlU2FtcGxlEg0KBWluZGV4GAEgASgEEgwKBGhhc2gYAiABKAkiKgoLU3RhdGVBbnN3ZXISDQoFaW5kZXgYASABKAQSDAoEaGFzaBgCIAEoCSI9CgxTdGF0ZVZlcmRpY3QSDQoFaW5kZXgYASABKAQSDAoEaGFzaBgCIAEoCRIQCghtYWpvcml0eRgDIAEoCCKGAQoITG9nRW50cnkSDQoFaW5kZXgYASABKAQSDAoEdGVybRgCIAEoBBImCgRraW5kGAMgASgOMhgucXVvcmF0ZS52MS5Mb2dFbnRyeUtpbmQSDAoEZGF0YRgEIAEoDBInCgZ0cmFjZXMYBSABKAsyFy5xdW9yYXRlLnYxLkVudHJ5VHJhY2VzIjYKC0VudHJ5VHJhY2VzEicKBXNwYW5zGAEgAygLMhgucXVvcmF0ZS52MS5UcmFjZUNvbnRleHQiwAEKDUFwcGVuZEVudHJpZXMSDAoEdGVybRgBIAEoBBIWCg5wcmV2aW91c19pbmRleBgCIAEoBBIVCg1wcmV2aW91c190ZXJtGAMgASgEEhQKDGNvbW1pdF9pbmRleBgEIAEoBBIlCgdlbnRyaWVzGAUgAygLMhQucXVvcmF0ZS52MS5Mb2dFbnRyeRIaChJhY2tub3dsZWRnZWRfaW5kZXgYBiABKAQSGQoRYWNrbm93bGVkZ2VkX3Rlcm0YByABKAQiawoTQXBwZW5kRW50cmllc1Jlc3VsdBIMCgR0ZXJtGAEgASgEEhAKCHJlamVjdGVkGAIgASgIEg0KBWluZGV4GAMgASgEEhIKCmhpbnRfaW5kZXgYBCABKAQSEQoJaGludF90ZXJtGAUgASgEIsoBCglIZWFydGJlYXQSDAoEdGVybRgBIAEoBBIUCgxjb21taXRfaW5kZXgYAiABKAQSEgoKcmVhZF9yb3VuZBgDIAEoBBIXCgpoZWFyZF90aWNrGAQgASgESACIAQESFQoNaGVsZF9yZXZpc2lvbhgFIAEoBBIPCgdzdGFsbGVkGAYgASgIEhoKEmFja25vd2xlZGdlZF9pbmRleBgHIAEoBBIZChFhY2tub3dsZWRnZWRfdGVybRgIIAEoBEINCgtfaGVhcmRfdGljayJ9Cg9IZWFydGJlYXRSZXN1bHQSDAoEdGVybRgBIAEoBBISCgpyZWFkX3JvdW5kGAIgASgEEgwKBHRpY2sYAyABKAQSEAoIZGlza19sb3cYBCABKAgSFQoNaGVsZF9yZXZpc2lvbhgFIAEoBBIRCgl1bndhdGNoZWQYBiABKAgiZgoLUmVxdWVzdFZvdGUSDAoEdGVybRgBIAEoBBIQCghwcmVfdm90ZRgCIAEoCBISCgpsYXN0X2luZGV4GAMgASgEEhEKCWxhc3RfdGVybRgEIAEoBBIQCgh0cmFuc2ZlchgFIAEoCCIaCgpUaW1lb3V0Tm93EgwKBHRlcm0YASABKAQiRAoRUmVxdWVzdFZvdGVSZXN1bHQSDAoEdGVybRgBIAEoBBIQCghwcmVfdm90ZRgCIAEoCBIPCgdncmFudGVkGAMgASgIIhwKCVJlYWRJbmRleBIPCgdjb250ZXh0GAEgASgEIkMKD1JlYWRJbmRleFJlc3VsdBIPCgdjb250ZXh0GAEgASgEEg0KBWluZGV4GAIgASgEEhAKCHJlamVjdGVkGAMgASgIIkMKB1Byb3Bvc2USDwoHYmF0Y2hlcxgBIAMoDBInCgZ0cmFjZXMYAiABKAsyFy5xdW9yYXRlLnYxLkVudHJ5VHJhY2VzIk4KD1Byb3Bvc2VSZWplY3RlZBIRCgliYXRjaF9pZHMYASADKAQSEgoKb3ZlcmxvYWRlZBgCIAEoCBIUCgx0cmFuc2ZlcnJpbmcYAyABKAgiPwoLUmVuZXdMZWFzZXMSDwoHY29udGV4dBgBIAEoBBIRCglsZWFzZV9pZHMYAiADKAMSDAoEcGVlaxgDIAEoCCJHChFSZW5ld0xlYXNlc1Jlc3VsdBIPCgdjb250ZXh0GAEgASgEEg8KB3R0bHNfbXMYAiADKAMSEAoIcmVqZWN0ZWQYAyABKAgiTwoIU25hcHNob3QSEgoKbGFzdF9pbmRleBgBIAEoBBIRCglsYXN0X3Rlcm0YAiABKAQSDAoEc2l6ZRgDIAEoBBIOCgZzaGEyNTYYBCABKAwieAoTU2VuZFNuYXBzaG90UmVxdWVzdBIMCgR0ZXJtGAEgASgEEiYKCHNuYXBzaG90GAIgASgLMhQucXVvcmF0ZS52MS5TbmFwc2hvdBIOCgZvZmZzZXQYAyABKAQSDAoEZGF0YRgEIAEoDBINCgVjcmMzMhgFIAEoByI+ChRTZW5kU25hcHNob3RSZXNwb25zZRITCgtuZXh0X29mZnNldBgBIAEoBBIRCglpbnN0YWxsZWQYAiABKAgqhgEKDExvZ0VudHJ5S2luZBIeChpMT0dfRU5UUllfS0lORF9VTlNQRUNJRklFRBAAEhcKE0xPR19FTlRSWV9LSU5EX05PT1AQARIbChdMT0dfRU5UUllfS0lORF9DT01NQU5EUxACEiAKHExPR19FTlRSWV9LSU5EX0NPTkZJR1VSQVRJT04QAzKJBAoLUGVlclNlcnZpY2USRwoIRXhjaGFuZ2USGy5xdW9yYXRlLnYxLkV4Y2hhbmdlUmVxdWVzdBocLnF1b3JhdGUudjEuRXhjaGFuZ2VSZXNwb25zZSgBEkUKCEFjcXVhaW50EhsucXVvcmF0ZS52MS5BY3F1YWludFJlcXVlc3QaHC5xdW9yYXRlLnYxLkFjcXVhaW50UmVzcG9uc2USSwoKQWRtaW5pc3RlchIdLnF1b3JhdGUudjEuQWRtaW5pc3RlclJlcXVlc3QaHi5xdW9yYXRlLnYxLkFkbWluaXN0ZXJSZXNwb25zZRJRCgxTZW5kU25hcHNob3QSHy5xdW9yYXRlLnYxLlNlbmRTbmFwc2hvdFJlcXVlc3QaIC5xdW9yYXRlLnYxLlNlbmRTbmFwc2hvdFJlc3BvbnNlEkIKB0luc3BlY3QSGi5xdW9yYXRlLnYxLkluc3BlY3RSZXF1ZXN0GhsucXVvcmF0ZS52MS5JbnNwZWN0UmVzcG9uc2USRQoIRGlzY292ZXISGy5xdW9yYXRlLnYxLkRpc2NvdmVyUmVxdWVzdBocLnF1b3JhdGUudjEuRGlzY292ZXJSZXNwb25zZRI/CgZFbnJvbGwSGS5xdW9yYXRlLnYxLkVucm9sbFJlcXVlc3QaGi5xdW9yYXRlLnYxLkVucm9sbFJlc3BvbnNlYgZwcm90bzM", [file_quorate_v1_cluster, file_quorate_v1_types]);
 
 /**
  * @generated from message quorate.v1.DiscoverRequest
@@ -558,6 +558,22 @@ export type PeerMessage = Message<"quorate.v1.PeerMessage"> & {
      */
     value: StateVerdict;
     case: "stateVerdict";
+  } | {
+    /**
+     * Measures the link to the receiver.
+     *
+     * @generated from field: quorate.v1.LinkProbe link_probe = 20;
+     */
+    value: LinkProbe;
+    case: "linkProbe";
+  } | {
+    /**
+     * The response.
+     *
+     * @generated from field: quorate.v1.LinkProbeResult link_probe_result = 21;
+     */
+    value: LinkProbeResult;
+    case: "linkProbeResult";
   } | { case: undefined; value?: undefined };
 };
 
@@ -567,6 +583,59 @@ export type PeerMessage = Message<"quorate.v1.PeerMessage"> & {
  */
 export const PeerMessageSchema: GenMessage<PeerMessage> = /*@__PURE__*/
   messageDesc(file_quorate_v1_peer, 12);
+
+/**
+ * @generated from message quorate.v1.LinkProbe
+ */
+export type LinkProbe = Message<"quorate.v1.LinkProbe"> & {
+  /**
+   * Identifies the probe to its sender.
+   *
+   * @generated from field: uint32 id = 1;
+   */
+  id: number;
+
+  /**
+   * Set by the leader: the receiver measures its own links for the next few seconds.
+   *
+   * @generated from field: bool survey = 2;
+   */
+  survey: boolean;
+};
+
+/**
+ * Describes the message quorate.v1.LinkProbe.
+ * Use `create(LinkProbeSchema)` to create a new message.
+ */
+export const LinkProbeSchema: GenMessage<LinkProbe> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_peer, 13);
+
+/**
+ * @generated from message quorate.v1.LinkProbeResult
+ */
+export type LinkProbeResult = Message<"quorate.v1.LinkProbeResult"> & {
+  /**
+   * The ID of the probe.
+   *
+   * @generated from field: uint32 id = 1;
+   */
+  id: number;
+
+  /**
+   * The percentage of late probes on the worst link that the responding node would need for a majority; absent until it
+   * has been measured.
+   *
+   * @generated from field: optional uint32 late_percent = 2;
+   */
+  latePercent?: number | undefined;
+};
+
+/**
+ * Describes the message quorate.v1.LinkProbeResult.
+ * Use `create(LinkProbeResultSchema)` to create a new message.
+ */
+export const LinkProbeResultSchema: GenMessage<LinkProbeResult> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_peer, 14);
 
 /**
  * @generated from message quorate.v1.StateSample
@@ -592,7 +661,7 @@ export type StateSample = Message<"quorate.v1.StateSample"> & {
  * Use `create(StateSampleSchema)` to create a new message.
  */
 export const StateSampleSchema: GenMessage<StateSample> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 13);
+  messageDesc(file_quorate_v1_peer, 15);
 
 /**
  * @generated from message quorate.v1.StateAnswer
@@ -618,7 +687,7 @@ export type StateAnswer = Message<"quorate.v1.StateAnswer"> & {
  * Use `create(StateAnswerSchema)` to create a new message.
  */
 export const StateAnswerSchema: GenMessage<StateAnswer> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 14);
+  messageDesc(file_quorate_v1_peer, 16);
 
 /**
  * @generated from message quorate.v1.StateVerdict
@@ -652,7 +721,7 @@ export type StateVerdict = Message<"quorate.v1.StateVerdict"> & {
  * Use `create(StateVerdictSchema)` to create a new message.
  */
 export const StateVerdictSchema: GenMessage<StateVerdict> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 15);
+  messageDesc(file_quorate_v1_peer, 17);
 
 /**
  * One entry of the log.
@@ -701,7 +770,7 @@ export type LogEntry = Message<"quorate.v1.LogEntry"> & {
  * Use `create(LogEntrySchema)` to create a new message.
  */
 export const LogEntrySchema: GenMessage<LogEntry> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 16);
+  messageDesc(file_quorate_v1_peer, 18);
 
 /**
  * The traces that commands of one log entry belong to.
@@ -722,7 +791,7 @@ export type EntryTraces = Message<"quorate.v1.EntryTraces"> & {
  * Use `create(EntryTracesSchema)` to create a new message.
  */
 export const EntryTracesSchema: GenMessage<EntryTraces> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 17);
+  messageDesc(file_quorate_v1_peer, 19);
 
 /**
  * @generated from message quorate.v1.AppendEntries
@@ -783,7 +852,7 @@ export type AppendEntries = Message<"quorate.v1.AppendEntries"> & {
  * Use `create(AppendEntriesSchema)` to create a new message.
  */
 export const AppendEntriesSchema: GenMessage<AppendEntries> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 18);
+  messageDesc(file_quorate_v1_peer, 20);
 
 /**
  * @generated from message quorate.v1.AppendEntriesResult
@@ -830,7 +899,7 @@ export type AppendEntriesResult = Message<"quorate.v1.AppendEntriesResult"> & {
  * Use `create(AppendEntriesResultSchema)` to create a new message.
  */
 export const AppendEntriesResultSchema: GenMessage<AppendEntriesResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 19);
+  messageDesc(file_quorate_v1_peer, 21);
 
 /**
  * @generated from message quorate.v1.Heartbeat
@@ -902,7 +971,7 @@ export type Heartbeat = Message<"quorate.v1.Heartbeat"> & {
  * Use `create(HeartbeatSchema)` to create a new message.
  */
 export const HeartbeatSchema: GenMessage<Heartbeat> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 20);
+  messageDesc(file_quorate_v1_peer, 22);
 
 /**
  * @generated from message quorate.v1.HeartbeatResult
@@ -957,7 +1026,7 @@ export type HeartbeatResult = Message<"quorate.v1.HeartbeatResult"> & {
  * Use `create(HeartbeatResultSchema)` to create a new message.
  */
 export const HeartbeatResultSchema: GenMessage<HeartbeatResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 21);
+  messageDesc(file_quorate_v1_peer, 23);
 
 /**
  * @generated from message quorate.v1.RequestVote
@@ -1004,7 +1073,7 @@ export type RequestVote = Message<"quorate.v1.RequestVote"> & {
  * Use `create(RequestVoteSchema)` to create a new message.
  */
 export const RequestVoteSchema: GenMessage<RequestVote> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 22);
+  messageDesc(file_quorate_v1_peer, 24);
 
 /**
  * @generated from message quorate.v1.TimeoutNow
@@ -1023,7 +1092,7 @@ export type TimeoutNow = Message<"quorate.v1.TimeoutNow"> & {
  * Use `create(TimeoutNowSchema)` to create a new message.
  */
 export const TimeoutNowSchema: GenMessage<TimeoutNow> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 23);
+  messageDesc(file_quorate_v1_peer, 25);
 
 /**
  * @generated from message quorate.v1.RequestVoteResult
@@ -1056,7 +1125,7 @@ export type RequestVoteResult = Message<"quorate.v1.RequestVoteResult"> & {
  * Use `create(RequestVoteResultSchema)` to create a new message.
  */
 export const RequestVoteResultSchema: GenMessage<RequestVoteResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 24);
+  messageDesc(file_quorate_v1_peer, 26);
 
 /**
  * @generated from message quorate.v1.ReadIndex
@@ -1075,7 +1144,7 @@ export type ReadIndex = Message<"quorate.v1.ReadIndex"> & {
  * Use `create(ReadIndexSchema)` to create a new message.
  */
 export const ReadIndexSchema: GenMessage<ReadIndex> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 25);
+  messageDesc(file_quorate_v1_peer, 27);
 
 /**
  * @generated from message quorate.v1.ReadIndexResult
@@ -1108,7 +1177,7 @@ export type ReadIndexResult = Message<"quorate.v1.ReadIndexResult"> & {
  * Use `create(ReadIndexResultSchema)` to create a new message.
  */
 export const ReadIndexResultSchema: GenMessage<ReadIndexResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 26);
+  messageDesc(file_quorate_v1_peer, 28);
 
 /**
  * @generated from message quorate.v1.Propose
@@ -1134,7 +1203,7 @@ export type Propose = Message<"quorate.v1.Propose"> & {
  * Use `create(ProposeSchema)` to create a new message.
  */
 export const ProposeSchema: GenMessage<Propose> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 27);
+  messageDesc(file_quorate_v1_peer, 29);
 
 /**
  * @generated from message quorate.v1.ProposeRejected
@@ -1167,7 +1236,7 @@ export type ProposeRejected = Message<"quorate.v1.ProposeRejected"> & {
  * Use `create(ProposeRejectedSchema)` to create a new message.
  */
 export const ProposeRejectedSchema: GenMessage<ProposeRejected> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 28);
+  messageDesc(file_quorate_v1_peer, 30);
 
 /**
  * @generated from message quorate.v1.RenewLeases
@@ -1200,7 +1269,7 @@ export type RenewLeases = Message<"quorate.v1.RenewLeases"> & {
  * Use `create(RenewLeasesSchema)` to create a new message.
  */
 export const RenewLeasesSchema: GenMessage<RenewLeases> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 29);
+  messageDesc(file_quorate_v1_peer, 31);
 
 /**
  * @generated from message quorate.v1.RenewLeasesResult
@@ -1233,7 +1302,7 @@ export type RenewLeasesResult = Message<"quorate.v1.RenewLeasesResult"> & {
  * Use `create(RenewLeasesResultSchema)` to create a new message.
  */
 export const RenewLeasesResultSchema: GenMessage<RenewLeasesResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 30);
+  messageDesc(file_quorate_v1_peer, 32);
 
 /**
  * Identifies the snapshot that a chunk belongs to. It is the same for every attempt to send the snapshot, in any term.
@@ -1275,7 +1344,7 @@ export type Snapshot = Message<"quorate.v1.Snapshot"> & {
  * Use `create(SnapshotSchema)` to create a new message.
  */
 export const SnapshotSchema: GenMessage<Snapshot> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 31);
+  messageDesc(file_quorate_v1_peer, 33);
 
 /**
  * @generated from message quorate.v1.SendSnapshotRequest
@@ -1322,7 +1391,7 @@ export type SendSnapshotRequest = Message<"quorate.v1.SendSnapshotRequest"> & {
  * Use `create(SendSnapshotRequestSchema)` to create a new message.
  */
 export const SendSnapshotRequestSchema: GenMessage<SendSnapshotRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 32);
+  messageDesc(file_quorate_v1_peer, 34);
 
 /**
  * @generated from message quorate.v1.SendSnapshotResponse
@@ -1348,7 +1417,7 @@ export type SendSnapshotResponse = Message<"quorate.v1.SendSnapshotResponse"> & 
  * Use `create(SendSnapshotResponseSchema)` to create a new message.
  */
 export const SendSnapshotResponseSchema: GenMessage<SendSnapshotResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 33);
+  messageDesc(file_quorate_v1_peer, 35);
 
 /**
  * Kinds of LogEntry.

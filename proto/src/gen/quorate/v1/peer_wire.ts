@@ -6,7 +6,7 @@
 
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
-import type { AcquaintRequest, AcquaintResponse, AdministerRequest, AdministerResponse, AppendEntries, AppendEntriesResult, DiscoverRequest, DiscoverResponse, EnrollRequest, EnrollResponse, EntryTraces, ExchangeRequest, ExchangeResponse, Heartbeat, HeartbeatResult, InspectRequest, InspectResponse, LogEntry, PeerMessage, Propose, ProposeRejected, ReadIndex, ReadIndexResult, RenewLeases, RenewLeasesResult, RequestVote, RequestVoteResult, SendSnapshotRequest, SendSnapshotResponse, Snapshot, StateAnswer, StateSample, StateVerdict, TimeoutNow } from "./peer_pb.js";
+import type { AcquaintRequest, AcquaintResponse, AdministerRequest, AdministerResponse, AppendEntries, AppendEntriesResult, DiscoverRequest, DiscoverResponse, EnrollRequest, EnrollResponse, EntryTraces, ExchangeRequest, ExchangeResponse, Heartbeat, HeartbeatResult, InspectRequest, InspectResponse, LinkProbe, LinkProbeResult, LogEntry, PeerMessage, Propose, ProposeRejected, ReadIndex, ReadIndexResult, RenewLeases, RenewLeasesResult, RequestVote, RequestVoteResult, SendSnapshotRequest, SendSnapshotResponse, Snapshot, StateAnswer, StateSample, StateVerdict, TimeoutNow } from "./peer_pb.js";
 import type { WireReader } from "../../../wire/reader.js";
 import { readAddMemberRequest, readPromoteMemberRequest, readRemoveMemberRequest, readReplaceMemberRequest, readReportResponse, readStatusResponse, readTransferLeadershipRequest, readUpdateMemberRequest, writeAddMemberRequest, writePromoteMemberRequest, writeRemoveMemberRequest, writeReplaceMemberRequest, writeReportResponse, writeStatusResponse, writeTransferLeadershipRequest, writeUpdateMemberRequest } from "./cluster_wire.js";
 import { readError, readTraceContext, writeError, writeTraceContext } from "./types_wire.js";
@@ -492,6 +492,16 @@ export function readExchangeResponse(r: WireReader, end: number): ExchangeRespon
 
 export function writePeerMessage(w: WireWriter, m: Written<PeerMessage>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.message.case === "linkProbeResult") {
+    const end = w.length;
+    writeLinkProbeResult(w, m.message.value);
+    w.lengthFrom(end, 170);
+  }
+  if (m.message.case === "linkProbe") {
+    const end = w.length;
+    writeLinkProbe(w, m.message.value);
+    w.lengthFrom(end, 162);
+  }
   if (m.message.case === "stateVerdict") {
     const end = w.length;
     writeStateVerdict(w, m.message.value);
@@ -644,6 +654,77 @@ export function readPeerMessage(r: WireReader, end: number): PeerMessage {
       case 130:
         if (m.message.case !== undefined) r.leave();
         m.message = { case: "stateVerdict", value: readStateVerdict(r, r.end(end)) };
+        break;
+      case 162:
+        if (m.message.case !== undefined) r.leave();
+        m.message = { case: "linkProbe", value: readLinkProbe(r, r.end(end)) };
+        break;
+      case 170:
+        if (m.message.case !== undefined) r.leave();
+        m.message = { case: "linkProbeResult", value: readLinkProbeResult(r, r.end(end)) };
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeLinkProbe(w: WireWriter, m: Written<LinkProbe>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.survey !== false) {
+    w.bool(m.survey, 16);
+  }
+  if (m.id !== 0) {
+    w.uint32(m.id, 8);
+  }
+}
+
+export function readLinkProbe(r: WireReader, end: number): LinkProbe {
+  const m: LinkProbe = {
+    $typeName: "quorate.v1.LinkProbe",
+    id: 0,
+    survey: false,
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 8:
+        m.id = r.uint32();
+        break;
+      case 16:
+        m.survey = r.bool();
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeLinkProbeResult(w: WireWriter, m: Written<LinkProbeResult>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.latePercent !== undefined) {
+    w.uint32(m.latePercent, 16);
+  }
+  if (m.id !== 0) {
+    w.uint32(m.id, 8);
+  }
+}
+
+export function readLinkProbeResult(r: WireReader, end: number): LinkProbeResult {
+  const m: LinkProbeResult = {
+    $typeName: "quorate.v1.LinkProbeResult",
+    id: 0,
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 8:
+        m.id = r.uint32();
+        break;
+      case 16:
+        m.latePercent = r.uint32();
         break;
       default:
         r.leave();

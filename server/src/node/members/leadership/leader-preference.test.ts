@@ -15,6 +15,7 @@ class Leader {
   #nowMs = 0;
   readonly transfers: number[] = [];
   readonly low = new Set<number>();
+  readonly scores = new Map<number, number>();
   readonly behind = new Set<number>();
   readonly learners = new Set<number>();
   readonly #priorities: Readonly<Record<number, number>>;
@@ -26,6 +27,11 @@ class Leader {
       self: SELF,
       raft: this,
       memberList: { priorityOf: (id) => priorities[id] ?? 50 },
+      survey: {
+        request: () => undefined,
+        scoreOf: (id) => this.scores.get(id),
+        latePercentOf: () => undefined,
+      },
       hasSpace: (id) => !this.low.has(id),
       logger: pino({ level: "silent" }),
     });
@@ -63,6 +69,11 @@ describe("leader priority", () => {
     expect(leader.until(FIT_MS - TICK_MS)).toEqual([]);
     expect(leader.until(FIT_MS)).toEqual([3]);
     expect(leader.preference.transfers).toBe(1);
+  });
+
+  it("passes over a preferred voter whose links are worse than the leader's", () => {
+    leader.scores.set(3, 50);
+    expect(leader.until(FIT_MS)).toEqual([2]);
   });
 
   it("keeps leadership if no voter has a higher priority", () => {

@@ -4,6 +4,7 @@ import type { Raft } from "../../../raft/index.js";
 import type { Part } from "../../part.js";
 import type { MemberList } from "../member-list.js";
 import { SteadyMembers } from "../steady-members.js";
+import { GOOD_SCORE_MAX, type LinkSurvey } from "./link-survey.js";
 import { successorOf } from "./successor.js";
 
 /** Dependencies of {@link LeaderPreference}. */
@@ -13,6 +14,7 @@ export interface LeaderPreferenceParts {
   readonly memberList: Pick<MemberList, "priorityOf">;
   /** Whether a follower has enough free disk space and memory. */
   readonly hasSpace: (id: number) => boolean;
+  readonly survey: Pick<LinkSurvey, "request" | "scoreOf" | "latePercentOf">;
   readonly logger: Logger;
 }
 
@@ -22,6 +24,7 @@ export interface LeaderPreferenceParts {
  * Invariants:
  * - Elections are left to Raft. This class only starts leadership transfers, as an operator could.
  * - The target always has a higher priority than the leader, so leadership never moves back and forth.
+ * - The target's links are not much worse than the leader's.
  * - The target must have been continuously eligible in this term for a period that doubles with each recent
  *   transfer by this node. A preferred node that keeps failing therefore causes few elections.
  */
@@ -77,6 +80,14 @@ export class LeaderPreference implements Part {
       .filter(
         ({ id, standing, caughtUp }) => standing === "voter" && caughtUp && isPreferred(id) && hasSpace(id),
       );
-    return fit.map(({ id }) => id);
+    if (fit.length > 0) this.#parts.survey.request();
+    return fit.map(({ id }) => id).filter((id) => !this.#hasWorseLinks(id));
+  }
+
+  /** A voter whose links are unknown is accepted, because an older version cannot measure them. */
+  #hasWorseLinks(id: number): boolean {
+    const { self, survey } = this.#parts;
+    const score = Math.max(survey.scoreOf(id) ?? 0, survey.latePercentOf(id) ?? 0);
+    return score > (survey.scoreOf(self) ?? 0) + GOOD_SCORE_MAX;
   }
 }
