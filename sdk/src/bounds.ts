@@ -11,8 +11,10 @@ const values = {
   writeWindowMax: 8_192,
   /** The limit on writes in flight (the write window) after a rejection, and its minimum under overload. */
   writeWindowMin: 32,
-  /** Writes slower than this shrink the write window. Well below the default timeout. */
-  writeLatencyTargetMs: 1_000,
+  /**
+   * Writes that wait longer in their node's queue shrink the write window. Well below the default timeout.
+   */
+  writeQueuedMaxMs: 500,
   /** Maximum operations per message. Larger batches gain nothing and delay the first response. */
   batchOperationsMax: 512,
   /**
@@ -42,7 +44,7 @@ const values = {
    * sixth of the TTL, so that the fourth node is still tried in time if three hang.
    */
   keepAliveHedgeDelayMaxMs: 2_000,
-  /** How long to wait for a connection to one endpoint before trying the next. */
+  /** How long to wait for a connection to one endpoint before the attempt counts as failed. */
   dialTimeoutMs: 1_000,
   /** How long a dial waits for DNS before it uses the name's last known addresses. */
   lookupWaitMs: 100,
@@ -60,22 +62,17 @@ const values = {
    * moving to the leader. This many can reconnect within half a second.
    */
   largeFleetSessions: 256,
+  /** Maximum concurrent attempts to resume a session: enough to bypass three hung nodes of seven. */
+  racingDialsMax: 4,
+  /** Delay before another endpoint is dialled concurrently. A healthy, near node responds sooner. */
+  dialHeadStartMs: 200,
   /**
-   * Used instead of `dialTimeoutMs` and `welcomeTimeoutMs` in a cluster with many sessions, where early
-   * retries only add load.
+   * Round trips up to this long count as near, and smaller differences between nodes are ignored. It is above
+   * the distance between the zones of a region, and above the noise of a busy machine.
    */
-  largeFleetDialTimeoutMs: 2_500,
-  largeFleetWelcomeTimeoutMs: 5_000,
-  /**
-   * Maximum concurrent attempts to resume a session: enough to bypass a hung node without overloading busy
-   * ones.
-   */
-  racingDialsMax: 2,
-  /**
-   * Minimum delay before a second, concurrent connection attempt, even with a short TTL. A healthy node
-   * responds sooner.
-   */
-  dialHeadStartMinMs: 200,
+  nearMs: 10,
+  /** How many sessions of a cluster measure the distance to its nodes in one second. */
+  surveysPerSecond: 20,
   /**
    * Minimum number of responses from a different cluster before a client concludes that its cluster was
    * replaced.
@@ -99,24 +96,20 @@ const values = {
    */
   moveIntervalMs: 1_000,
   /**
-   * How long a session waits before it retries migrating to an unreachable endpoint, such as one behind a
-   * NAT.
+   * How long a client avoids an endpoint that failed, is unreachable (for example behind a NAT) or is far
+   * away, before it considers that endpoint again.
    */
   moveRetryMs: 30_000,
   /**
-   * How long a node with pending requests may be silent before the session checks another node for a new
-   * leader. It is far longer than a write, but short enough to find a new leader promptly. It doubles each
-   * time the leader is unchanged, up to the maximum, so that a slow cluster is not probed repeatedly.
+   * How long a client waits for a node before it sends a ping, and then for the ping before it looks for
+   * another node. Twice this leaves half of the promised two seconds for finding one.
    */
   silenceTimeoutMs: 500,
-  silenceTimeoutMaxMs: 8_000,
+  /** The upload rate that a ping's timeout allows for, since the ping queues behind requests: 5 Mbit/s. */
+  uploadBytesPerSecondMin: 625_000,
   /**
-   * How many sessions per second may probe another node when their own is unresponsive. See `FleetPacing`.
-   */
-  suspectingPerSecond: 20,
-  /**
-   * How many sessions per second migrate from a stopped node. At a higher rate, dials would time out and be
-   * retried, which slows the new node further.
+   * How many clients of one node ping it or leave it in one second. At a higher rate, dials would time out
+   * and be retried, which slows the new node further.
    */
   reconnectingPerSecond: 500,
   /**
@@ -124,18 +117,17 @@ const values = {
    * than this.
    */
   leaveMaxMs: 2_500,
-  /** How long operations may fail with NO_QUORUM before the session looks for a node that has one. */
-  noQuorumTimeoutMs: 300,
   /**
    * How long a replaced stream may still deliver responses before its requests are resent on the new stream.
    */
   drainTimeoutMs: 1_000,
   /** The minimum delay between retries when a call is close to its deadline. */
   lastTriesMs: 50,
-  /** How long `close` waits for outstanding operations and for the session to end. */
+  /**
+   * How long `close` waits for outstanding operations and for the session to end. If the operations take all
+   * of that time, the end of the session gets half as long again.
+   */
   closeTimeoutMs: 2_000,
-  /** Minimum time that an endpoint gets to respond to a unary read before the next is tried. */
-  unaryAttemptMs: 1_000,
   /** Delay before retrying a failed token refresh while the current token is still valid. */
   loginRetryMs: 60_000,
   /**

@@ -28,6 +28,8 @@ import {
   type OperationResult,
   type OutcomeRequest,
   type OutcomeResponse,
+  type PingRequest,
+  type PingResponse,
   type PutRequest,
   type PutResponse,
   Role,
@@ -43,7 +45,7 @@ import {
   type WatchRequest,
   WatchService,
 } from "@quorate/proto";
-import { FakeStore, wireError } from "./fake-store.js";
+import { FakeStore, trailer, wireError } from "./fake-store.js";
 import { FakeWatches } from "./fake-watches.js";
 
 type Result = OperationResult["result"];
@@ -77,6 +79,10 @@ export class FakeNode {
   welcomeAfter: Promise<void> | undefined;
   /** Delays responses until it resolves. The operations are applied first. */
   answersAfter: Promise<void> | undefined;
+  /** How the node responds to pings: normally, not at all, with an error, or like a version without them. */
+  onPing: "serve" | "ignore" | "unsupported" | ErrorCode = "serve";
+  /** Every ping received. */
+  readonly pings: PingRequest[] = [];
   /** Every keepalive received. */
   readonly keepAlives: KeepAliveRequest[] = [];
   /**
@@ -205,14 +211,22 @@ export class FakeNode {
       this.memberListRequests += 1;
       done(null, { $typeName: "quorate.v1.MembersResponse", members: this.#members() });
     };
+    const ping: handleUnaryCall<PingRequest, PingResponse> = ({ request }, done) => {
+      this.pings.push(request);
+      const { onPing } = this;
+      if (onPing === "serve") done(null, { $typeName: "quorate.v1.PingResponse", clients: this.sessions });
+      else if (onPing === "unsupported") done({ code: status.UNIMPLEMENTED });
+      else if (onPing !== "ignore") done({ code: status.UNAVAILABLE, metadata: trailer(onPing) });
+    };
     const {
+      ping: pingMethod,
       status: statusMethod,
       members: membersMethod,
       ...changes
     } = grpcServiceDefinition(ClusterService);
     server.addService(
-      { status: statusMethod, members: membersMethod },
-      { status: nodeStatus, members: this.#bound(members) },
+      { status: statusMethod, members: membersMethod, ping: pingMethod },
+      { status: nodeStatus, members: this.#bound(members), ping: this.#bound(ping) },
     );
     const stat: handleUnaryCall<StatRequest, StatResponse> = (call, done) =>
       done(null, this.store.stat(call.request.path));
@@ -240,6 +254,11 @@ export class FakeNode {
   breakSessions(): void {
     for (const call of this.#sessionCalls)
       call.emit("error", { code: status.UNAVAILABLE, details: "broken" });
+  }
+
+  /** Stops reading the open session streams. */
+  pauseSessions(): void {
+    for (const call of this.#sessionCalls) call.pause();
   }
 
   /** The operations received, in order, including retries. */
@@ -421,10 +440,4 @@ export class FakeNode {
 
 function reply(results: OperationResult[], leaderEndpoint: string): SessionReply {
   return { $typeName: "quorate.v1.SessionReply", results, leaderEndpoint, endpoints: [], historyId: "" };
-}
-
-function trailer(code: ErrorCode): Metadata {
-  const metadata = new Metadata();
-  metadata.set("quorate-error", ErrorCode[code] ?? "INTERNAL");
-  return metadata;
 }

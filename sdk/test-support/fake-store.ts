@@ -1,3 +1,4 @@
+import { Metadata } from "@grpc/grpc-js";
 import {
   type Compare,
   type Entry,
@@ -375,4 +376,11 @@ function changesTwice(operations: readonly TxnOperation[]): boolean {
 
 function toResult(result: TxnOperationResult["result"] | WireError): Result {
   return "$typeName" in result ? { case: "error", value: result } : result;
+}
+
+/** The trailers of a call that fails with this code. */
+export function trailer(code: ErrorCode): Metadata {
+  const metadata = new Metadata();
+  metadata.set("quorate-error", ErrorCode[code] ?? "INTERNAL");
+  return metadata;
 }

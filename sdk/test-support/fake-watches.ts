@@ -1,6 +1,6 @@
 import { type ServerDuplexStream, status } from "@grpc/grpc-js";
 import { ErrorCode, type WatchCreate, type WatchReply, type WatchRequest } from "@quorate/proto";
-import { type FakeStore, wireError } from "./fake-store.js";
+import { type FakeStore, trailer, wireError } from "./fake-store.js";
 
 type WatchCall = ServerDuplexStream<WatchRequest, WatchReply>;
 
@@ -21,6 +21,8 @@ export class FakeWatches {
   promisesTurns = false;
   /** All watch create requests received. */
   readonly creates: WatchCreate[] = [];
+  /** Fails every new stream at once with this code. */
+  rejection: ErrorCode | undefined;
   /** Ends every new watch at once with this code. */
   refusal: ErrorCode | undefined;
   /**
@@ -59,8 +61,12 @@ export class FakeWatches {
 
   /** Serves a stream. */
   serve(call: WatchCall): void {
-    this.#calls.set(call, new Map());
     this.opened += 1;
+    if (this.rejection !== undefined) {
+      call.emit("error", { code: status.UNAUTHENTICATED, metadata: trailer(this.rejection) });
+      return;
+    }
+    this.#calls.set(call, new Map());
     const gone = (): void => {
       this.#drop(call);
       this.#calls.delete(call);

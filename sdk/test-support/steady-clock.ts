@@ -1,22 +1,34 @@
-import { afterEach, beforeEach, vi } from "vitest";
+import { performance as realClock } from "node:perf_hooks";
+import { afterAll, beforeAll, vi } from "vitest";
 
-/** The virtual milliseconds that pass in one iteration of the event loop, at most. */
-const STEP_MS = 2;
+/** The most virtual milliseconds that pass in one iteration of the event loop. */
+const STEP_MAX_MS = 20;
+/** The event loop counts as idle if it has worked for less than this between two steps, in milliseconds. */
+const IDLE_MS = 0.2;
 
 /**
- * Runs the tests of a file in virtual time that advances only while the event loop turns. A pause of the
- * process counts as one step, so a client's short timeout cannot expire ahead of an in-process node's
- * response. Call it before `fakeCluster`, so that the clients are closed in virtual time too.
+ * Runs the tests of a file in virtual time, which advances with the iterations of the event loop: by one
+ * millisecond while the loop has work, and by more the longer it is idle. Fake nodes in the same process then
+ * respond before any timeout, however slow the machine is and however long the process is paused. Call it
+ * once in a file, outside its tests.
  */
 export function steadyClock(): void {
-  beforeEach(() => {
+  let ticker: NodeJS.Timeout | undefined;
+  beforeAll(() => {
+    let stepMs = 1;
+    let activeMs = 0;
+    ticker = setInterval(() => {
+      const isIdle = realClock.eventLoopUtilization().active - activeMs < IDLE_MS;
+      stepMs = isIdle ? Math.min(stepMs + 1, STEP_MAX_MS) : 1;
+      vi.advanceTimersByTime(stepMs);
+      activeMs = realClock.eventLoopUtilization().active;
+    }, 1);
     vi.useFakeTimers({
-      toFake: ["setTimeout", "clearTimeout", "setInterval", "clearInterval", "performance", "Date"],
-      shouldAdvanceTime: true,
-      advanceTimeDelta: STEP_MS,
+      toFake: ["setTimeout", "clearTimeout", "setInterval", "clearInterval", "Date", "performance"],
     });
   });
-  afterEach(() => {
+  afterAll(() => {
     vi.useRealTimers();
+    clearInterval(ticker);
   });
 }

@@ -88,7 +88,9 @@ export class ClientServices {
 
     const server = guardedServer(this.#grpc, guard, quorateProtocol);
     this.sessions = addSessionService(server, node, operations, callers, new LostRevisions(logger));
-    this.streamWatches = addWatchService(server, operations, guard);
+    const watchStreams = addWatchService(server, operations, guard);
+    this.streamWatches = watchStreams.watchesMax;
+    const clientCount = (): number => Math.max(this.sessions.count, watchStreams.count());
     const backups = new PhysicalBackups({
       node,
       directory: options.dataDir,
@@ -99,7 +101,7 @@ export class ClientServices {
       ...addKvService(server, operations),
       ...addLeaseService(server, operations, this.sessions),
       ...addSpaceService(server, operations),
-      ...addClusterService(server, node, operations, identity, callers, backups),
+      ...addClusterService(server, node, operations, identity, callers, backups, clientCount),
     ]);
     addReflectionService(this.#grpc, [...services, Health]);
     this.endHealth = addHealthService(this.#grpc, {

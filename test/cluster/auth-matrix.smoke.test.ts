@@ -92,6 +92,7 @@ const space: Rows<typeof SpaceService> = {
 
 const cluster: Rows<typeof ClusterService> = {
   status: { request: {}, letIn: everybody },
+  ping: { request: { confirm: true }, letIn: everybody },
   members: { request: {}, letIn: users },
   addMember: { request: {}, letIn: administrators, refusal: "INVALID_ARGUMENT" },
   promoteMember: { request: {}, letIn: administrators, refusal: "INVALID_ARGUMENT" },

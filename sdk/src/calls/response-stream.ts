@@ -55,7 +55,7 @@ export class ResponseStream<Request extends Message, Response extends Message> {
       error: new Unavailable(`${this.#endpoint}: no response`),
       fromServer: false,
     };
-    return { kind: "failed", sent: true, failure };
+    return { kind: "failed", failure };
   }
 
   /** Returns the next response, or undefined at the end of the stream. Rejects with a QuorateError. */

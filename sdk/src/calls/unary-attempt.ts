@@ -21,8 +21,6 @@ export type UnaryAttempt<Response> =
 
 export interface FailedAttempt {
   readonly kind: "failed";
-  /** Whether the server may have seen the call. */
-  readonly sent: boolean;
   readonly failure: CallFailure;
 }
 
@@ -40,6 +38,8 @@ export interface UnaryRequest<Request extends Message, Response extends Message>
   readonly sessionSecret?: string | undefined;
   /** The span that the call belongs to; undefined for none. */
   readonly trace?: TraceContext | undefined;
+  /** Receives a function that cancels the attempt. */
+  readonly onStart?: ((cancel: () => void) => void) | undefined;
 }
 
 /**
@@ -59,6 +59,7 @@ export function sendUnary<Request extends Message, Response extends Message>(
     history: named,
     sessionSecret,
     trace,
+    onStart,
   }: UnaryRequest<Request, Response>,
 ): Promise<UnaryAttempt<Response>> {
   const metadata = new Metadata();
@@ -74,7 +75,7 @@ export function sendUnary<Request extends Message, Response extends Message>(
       const late = deadline.passed;
       deadline.cancel();
       if (response !== undefined) resolve({ kind: "answered", response, history });
-      else resolve({ kind: "failed", sent: true, failure: failureOf(error, late) });
+      else resolve({ kind: "failed", failure: failureOf(error, late) });
     };
     const failureOf = (error: ServiceError | null, late: boolean): CallFailure => {
       if (signal?.aborted) {
@@ -102,6 +103,7 @@ export function sendUnary<Request extends Message, Response extends Message>(
     });
     // Created last, so that the deadline does not leak if the channel throws.
     const deadline = new Deadline(timeoutMs, () => grpcCall.cancel());
+    onStart?.(() => grpcCall.cancel());
     if (signal !== undefined) forget = onAbort(signal, () => grpcCall.cancel());
   });
 }

@@ -4,7 +4,7 @@ import { UnaryRunner } from "../calls/unary-runner.js";
 import { ClusterClient } from "../cluster/cluster-client.js";
 import type { Member } from "../cluster/member.js";
 import type { NodeStatus } from "../cluster/node-status.js";
-import { ChannelCache } from "../endpoints/channel.js";
+import { ChannelCache } from "../endpoints/channel-cache.js";
 import { breakerOptions } from "../endpoints/circuit-breaker.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { attempt } from "../errors/attempt.js";
@@ -86,7 +86,7 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
     super();
     this.#options = options;
     this.#pool = pool;
-    this.#channels = new ChannelCache(pool.security, bounds.sharedDialMs);
+    this.#channels = new ChannelCache(pool, bounds.sharedDialMs);
     this.#sessions = sessions;
     const served = (endpoint: string): void => {
       // A connected session's stream already reports every change of the members.
@@ -96,7 +96,7 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
     this.#cluster = new ClusterClient(this.#unary, pool);
     this.quota = new SpaceClient(this.#unary);
     this.auth = new AuthClient(this.#unary);
-    this.#keepAlives = new KeepAlives(pool, options.backoff, () => undefined);
+    this.#keepAlives = new KeepAlives(pool, options.backoff);
     // Without a session, an idle stream would keep a finished process alive.
     const idleMs = sessions === undefined ? 0 : bounds.idleWatchStreamMs;
     this.#watches = new WatchConnections(pool, options, served, idleMs);
@@ -314,7 +314,7 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
       return keepLeaseAlive(this.#routes.renewer, lease, {
         timeoutMs,
         signal,
-        hedgeDelayMs: bounds.unaryAttemptMs,
+        hedgeDelayMs: bounds.silenceTimeoutMs,
       });
     });
   }

@@ -120,7 +120,8 @@ class World {
 }
 
 const events = fc.oneof<fc.Arbitrary<ConnectionEvent>[]>(
-  fc.constantFrom({ kind: "streamLost" }, { kind: "silent", forMs: 1e6 }),
+  fc.constantFrom({ kind: "streamLost" }, { kind: "surveyed" }),
+  fc.record({ kind: fc.constant("health"), verdict: fc.constantFrom("serving", "slow", "failing") }),
   fc.record({
     kind: fc.constant("received"),
     outcome: fc.constantFrom("served", "rejected", "none"),
@@ -173,7 +174,7 @@ it("reconnects after a random sequence of node faults ends", () => {
     const world = new World(setup);
     play(world, script);
     world.healthOf = () => "healthy";
-    world.run(2 * setup.ttlMs + 10_000);
+    world.run(2 * setup.ttlMs + 60_000);
     const dials = world.count("dial");
     world.run(setup.ttlMs);
     expect([world.machine.state, world.count("dial")]).toEqual(["ready", dials]);
@@ -195,6 +196,35 @@ it("renews the session within its TTL when its own node and one other fail in an
     expect(world.gapMaxMs).toBeLessThan(setup.ttlMs);
   });
   fc.assert(property, { ...RUNS, numRuns: 2_000 });
+});
+
+it("finds a node within a second once its own has failed, plus 2 ms for each session, whatever the TTL", () => {
+  const property = fc.property(
+    setups,
+    fc.constantFrom(...faults),
+    fc.nat(20_000),
+    (setup, otherFault, atMs) => {
+      const world = new World({ ...setup, latencyMs: 20 });
+      world.run(atMs);
+      const own = world.current;
+      const [other, healthy] = MEMBERS.filter((endpoint) => endpoint !== own);
+      world.healthOf = (endpoint) =>
+        endpoint === own ? "hung" : endpoint === other ? otherFault : "healthy";
+      world.step({ kind: "health", verdict: "failing" });
+      world.run(1_000 + 2 * setup.sessions);
+      expect(world.current).toBe(healthy);
+    },
+  );
+  fc.assert(property, RUNS);
+});
+
+it("leaves each node at most once in half a minute while the whole cluster is slow", () => {
+  const world = new World({ ...small, ttlMs: 60_000 });
+  for (let i = 0; i < 25; i++) {
+    world.step({ kind: "health", verdict: "slow" });
+    world.run(1_000);
+  }
+  expect(world.count("adopt")).toBe(MEMBERS.length);
 });
 
 it("resumes after an outage during which one endpoint belonged to another cluster", () => {

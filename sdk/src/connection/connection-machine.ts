@@ -1,11 +1,15 @@
 import { bounds } from "../bounds.js";
+import type { Verdict } from "../endpoints/connection-health.js";
 import { Rejections } from "../endpoints/rejections.js";
-import { isAuthError, isRollback } from "../errors/classification.js";
+import { isRollback } from "../errors/classification.js";
 import { type QuorateError, Unavailable } from "../errors/quorate-error.js";
 import { DialLoop } from "./dial-loop.js";
 import { connectPlan, migrationPlan, type PlanInputs } from "./dial-plans.js";
 import type { ConnectionAction, ConnectionEvent } from "./events.js";
 import { isUrgent, type MigrationReason, MigrationTriggers } from "./migration-triggers.js";
+
+/** How long a new session waits for a connected node before it also asks another, in milliseconds. */
+const HELLO_HEAD_START_MS = 3 * bounds.silenceTimeoutMs;
 
 /** The current stream. */
 interface Link {
@@ -39,13 +43,13 @@ export class ConnectionMachine {
   #actions: ConnectionAction[] = [];
   #nowMs = 0;
   #renewedAtMs = Number.NEGATIVE_INFINITY;
-  /** The last reported leader endpoint. Cleared when a dial to it fails. */
+  /** The last reported leader endpoint. */
   #leader: string | undefined;
   /**
-   * Maps unreachable leader endpoints (for example, behind a NAT) to the time when the session may try them
-   * again.
+   * Maps endpoints that were unreachable, far or unresponsive to the time when the session may choose them as
+   * a destination again.
    */
-  readonly #unreachableUntilMs = new Map<string, number>();
+  readonly #avoidedUntilMs = new Map<string, number>();
   /** The earliest time for the next non-urgent migration. */
   #migrationAllowedAtMs = 0;
 
@@ -93,6 +97,11 @@ export class ConnectionMachine {
     switch (event.kind) {
       case "tick":
         break;
+      case "connected":
+        // Each hello creates a session, so the first node to respond gets time to commit it.
+        if (state.name === "connecting")
+          this.#loop.favour(event.dial, nowMs + HELLO_HEAD_START_MS, this.#actions);
+        break;
       case "welcomed":
         this.#welcomed(event);
         break;
@@ -101,10 +110,17 @@ export class ConnectionMachine {
         break;
       case "received":
         link?.triggers.received(event, nowMs);
-        if (event.leader !== "") this.#learnLeader(event.leader);
+        if (event.leader !== "") {
+          this.#leader = event.leader;
+          this.#followLeader(nowMs);
+        }
         break;
-      case "silent":
-        link?.triggers.silent(event.forMs, nowMs);
+      case "health":
+        if (link !== undefined) this.#judged(link, event.verdict);
+        break;
+      case "surveyed":
+        if (link !== undefined && this.#options.pool.proximity.isFar(link.endpoint))
+          link.triggers.set("nearer", nowMs);
         break;
       case "streamLost":
         if (link !== undefined) this.#reconnect(link.endpoint);
@@ -120,7 +136,7 @@ export class ConnectionMachine {
       }
       case "close":
         this.#state = { name: "closing", link };
-        if (link !== undefined) this.#loop.stop(this.#actions);
+        if (state.name === "migrating" && !isUrgent(state.reason)) this.#loop.stop(this.#actions);
         // Reconnect immediately. Otherwise `close` could time out during the reconnect delay, and leave the
         // session's locks held.
         if (state.name === "reconnecting")
@@ -142,6 +158,7 @@ export class ConnectionMachine {
       // migration.
       state.link.triggers.clear(state.reason);
       this.#state = { name: "ready", link: state.link };
+      if (state.reason === "leader") this.#followLeader(this.#nowMs + bounds.moveIntervalMs);
     }
   }
 
@@ -153,7 +170,8 @@ export class ConnectionMachine {
     const previous = state.name === "migrating" ? state.reason : undefined;
     const reason = link.triggers.due(nowMs, previous === undefined ? this.#migrationAllowedAtMs : 0);
     if (reason === previous) return;
-    if (previous === "silent" && reason === undefined) link.triggers.tolerateSilence();
+    // All urgent migrations have the same plan.
+    if (previous !== undefined && reason !== undefined && isUrgent(previous) && isUrgent(reason)) return;
     if (reason === undefined || (previous !== undefined && !isUrgent(reason))) {
       this.#loop.stop(this.#actions);
       this.#state = { name: "ready", link };
@@ -164,8 +182,34 @@ export class ConnectionMachine {
     this.#state = { name: "migrating", link, reason };
     if (!isUrgent(reason)) this.#migrationAllowedAtMs = nowMs + bounds.moveIntervalMs;
     if (previous === undefined) this.#rejections.clear();
-    const delayMs = this.#loop.isDialling ? bounds.dialHeadStartMinMs : 0;
-    this.#loop.start(migrationPlan(this.#planInputs, link.endpoint, reason), nowMs + delayMs);
+    const delayMs = this.#loop.isDialling ? bounds.dialHeadStartMs : 0;
+    const inputs = { ...this.#planInputs, destination: this.#destination(link, reason) };
+    this.#loop.start(migrationPlan(inputs, link.endpoint, reason), nowMs + delayMs);
+  }
+
+  #destination({ endpoint: current }: Link, reason: MigrationReason): string | undefined {
+    const { pool, leader, isAvoided } = this.#planInputs;
+    const isAllowed = (endpoint: string): boolean => endpoint !== current && !isAvoided(endpoint);
+    const choices =
+      reason === "nearer"
+        ? pool.candidates(this.#nowMs, leader).filter((each) => pool.proximity.isNear(each))
+        : leader === undefined
+          ? []
+          : [leader];
+    return choices.find(isAllowed);
+  }
+
+  #judged(link: Link, verdict: Verdict): void {
+    const nowMs = this.#nowMs;
+    if (verdict === "slow") {
+      // A follower can confirm reads while the writes that it forwards are lost, and a proxy can send pings
+      // to another node than the stream. If the leader itself is slow, so is every node.
+      if (link.endpoint !== this.#leader) link.triggers.set("slow", nowMs);
+    } else if (this.#state.name === "closing") {
+      if (verdict === "serving") this.#loop.stop(this.#actions);
+      else this.#loop.start(migrationPlan(this.#planInputs, link.endpoint, "failing"), nowMs);
+    } else if (verdict === "serving") link.triggers.clear("failing");
+    else link.triggers.set("failing", nowMs);
   }
 
   #reconnect(broken: string): void {
@@ -184,24 +228,21 @@ export class ConnectionMachine {
     const { pool } = this.#options;
     pool.succeeded(endpoint);
     const state = this.#state;
-    let unresponsive: string | undefined;
     if (state.name === "migrating") {
       const { link, reason } = state;
-      // If the unresponsive node is still the leader, the whole cluster is slow and migrating would not help.
-      const isNoBetter = reason === "silent" && (leader === "" || leader === link.endpoint);
-      if (isNoBetter) link.triggers.clear("silent");
-      if (isNoBetter || isStopping) {
+      if (isStopping) {
         this.#actions.push({ kind: "cancel", dial });
         return;
       }
-      if (reason === "silent" || reason === "unrenewed") unresponsive = link.endpoint;
+      // The leader serves the other node, so only this client's path to it is broken.
+      if (reason === "slow" || (isUrgent(reason) && leader === link.endpoint)) this.#avoid(link.endpoint);
     }
     this.#loop.stop(this.#actions);
     this.#rejections.clear();
-    this.#unreachableUntilMs.delete(endpoint);
+    if (!pool.isBalancer(endpoint)) this.#avoidedUntilMs.delete(endpoint);
     const link = { endpoint, triggers: new MigrationTriggers(pool.pacing) };
     this.#state = state.name === "closing" ? { name: "closing", link } : { name: "ready", link };
-    this.#actions.push({ kind: "adopt", dial, unresponsive });
+    this.#actions.push({ kind: "adopt", dial });
   }
 
   #dialFailed({ dial, error }: Event<"dialFailed">): void {
@@ -217,10 +258,7 @@ export class ConnectionMachine {
       const reported =
         code === "DEADLINE_EXCEEDED" ? new Unavailable(error.message, { cause: error }) : error;
       this.#actions.push({ kind: "report", endpoint, error: this.reportable(reported) });
-    } else if (endpoint === this.#leader && (code === "UNAVAILABLE" || code === "HISTORY_CHANGED")) {
-      this.#leader = undefined;
-      this.#unreachableUntilMs.set(endpoint, this.#nowMs + bounds.moveRetryMs);
-    }
+    } else if (code !== "NO_QUORUM") this.#avoid(endpoint);
   }
 
   #isFatal(error: QuorateError): boolean {
@@ -230,24 +268,37 @@ export class ConnectionMachine {
     const hasLapsed = name !== "connecting" && this.#validMs <= 0;
     // An authentication error is final unless the session is still valid: the client may get a new token in
     // time.
-    if (isAuthError(error)) return name === "connecting" || hasLapsed;
+    if (error.code === "PERMISSION_DENIED") return name === "connecting" || hasLapsed;
+    if (error.code === "UNAUTHENTICATED") {
+      return hasLapsed
+        ? this.#rejections.isCommon(error.code)
+        : name === "connecting" && this.#rejections.isFinal(error);
+    }
     if (error.code !== "HISTORY_CHANGED") return error.code === "INVALID_ARGUMENT";
-    return this.#rejections.isUnanimous(error.code) || (hasLapsed && this.#isHistoryLost(error));
+    return this.#rejections.isFinal(error) || (hasLapsed && this.#isHistoryLost(error));
   }
 
   #isHistoryLost(error: QuorateError): boolean {
     return isRollback(error) || this.#rejections.isCommon("HISTORY_CHANGED");
   }
 
-  #learnLeader(endpoint: string): void {
-    for (const [other, untilMs] of this.#unreachableUntilMs) {
-      if (untilMs <= this.#nowMs) this.#unreachableUntilMs.delete(other);
-    }
-    this.#leader = this.#unreachableUntilMs.has(endpoint) ? undefined : endpoint;
+  /** Schedules a move to the leader, no earlier than `atMs`. */
+  #followLeader(atMs: number): void {
     const { link } = this.#state;
-    const { leader } = this.#planInputs;
-    if (leader === undefined || leader === link?.endpoint) link?.triggers.clear("leader");
-    else link?.triggers.set("leader", this.#nowMs);
+    const leader = this.#leader;
+    if (leader === undefined || leader === link?.endpoint || !this.#prefersLeader)
+      link?.triggers.clear("leader");
+    else link?.triggers.set("leader", Math.max(atMs, this.#avoidedUntilMs.get(leader) ?? 0));
+  }
+
+  #avoid(endpoint: string): void {
+    for (const other of this.#avoidedUntilMs.keys())
+      if (!this.#isAvoided(other)) this.#avoidedUntilMs.delete(other);
+    this.#avoidedUntilMs.set(endpoint, this.#nowMs + bounds.moveRetryMs);
+  }
+
+  #isAvoided(endpoint: string): boolean {
+    return this.#nowMs < (this.#avoidedUntilMs.get(endpoint) ?? this.#nowMs);
   }
 
   #end(error: QuorateError | undefined): void {
@@ -261,9 +312,22 @@ export class ConnectionMachine {
     return this.#renewedAtMs + this.#options.pool.pacing.ttlMs - this.#nowMs;
   }
 
+  get #prefersLeader(): boolean {
+    const { pool, followLeader } = this.#options;
+    return followLeader && pool.pacing.prefersLeader;
+  }
+
   get #planInputs(): PlanInputs {
-    const { pool, backoff, random, followLeader } = this.#options;
-    const leader = followLeader && pool.pacing.prefersLeader ? this.#leader : undefined;
-    return { pool, backoff, random, leader, rejections: this.#rejections };
+    const { pool, backoff, random } = this.#options;
+    const isWanted = this.#prefersLeader && !this.#isAvoided(this.#leader ?? "");
+    const leader = isWanted ? this.#leader : undefined;
+    return {
+      pool,
+      backoff,
+      random,
+      leader,
+      rejections: this.#rejections,
+      isAvoided: (endpoint) => this.#isAvoided(endpoint),
+    };
   }
 }

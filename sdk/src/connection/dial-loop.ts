@@ -7,6 +7,14 @@ export interface DialPlan {
   targets(round: number, nowMs: number): readonly string[];
   /** Returns the delay after a failed round in milliseconds, or undefined to stop dialling. */
   pauseMs(round: number, nowMs: number): number | undefined;
+  /** Whether a node is acceptable only if it is about as near as the current one. */
+  readonly onlyIfNear?: boolean;
+}
+
+interface Dial {
+  readonly endpoint: string;
+  readonly startedAtMs: number;
+  isFavoured: boolean;
 }
 
 /**
@@ -17,14 +25,16 @@ export interface DialPlan {
  */
 export class DialLoop {
   readonly #isBalancer: (endpoint: string) => boolean;
-  /** The endpoints of the dials in flight, by ID. */
-  readonly #dials = new Map<number, string>();
+  /** The dials in flight, by ID. */
+  readonly #dials = new Map<number, Dial>();
   #lastDial = 0;
   #plan: DialPlan | undefined;
   #round = 0;
   /** The endpoints still to be tried in this round; undefined between rounds. */
   #targets: string[] | undefined;
   #nextAtMs = 0;
+  /** The latest pause between two rounds. */
+  #pauseMs = Number.POSITIVE_INFINITY;
 
   /** `isBalancer`: whether each connection to an endpoint may reach a different node. */
   constructor(isBalancer: (endpoint: string) => boolean) {
@@ -54,6 +64,7 @@ export class DialLoop {
     this.#round = 0;
     this.#targets = undefined;
     this.#nextAtMs = atMs;
+    this.#pauseMs = Number.POSITIVE_INFINITY;
   }
 
   stop(actions: ConnectionAction[]): void {
@@ -64,17 +75,39 @@ export class DialLoop {
 
   /** Removes a dial that has ended. Returns its endpoint; undefined if it was cancelled. */
   finish(dial: number, nowMs: number): string | undefined {
-    const endpoint = this.#dials.get(dial);
-    const isCurrent = this.#dials.delete(dial) && dial === this.#lastDial && this.#targets !== undefined;
-    if (isCurrent) this.#nextAtMs = nowMs;
-    return endpoint;
+    const ended = this.#dials.get(dial);
+    if (ended === undefined) return undefined;
+    this.#dials.delete(dial);
+    // The time that a dial has waited counts towards the pause, or a healed network would be found late.
+    if (this.#targets === undefined)
+      this.#nextAtMs = Math.min(this.#nextAtMs, ended.startedAtMs + this.#pauseMs);
+    else if (dial === this.#lastDial || ended.isFavoured) this.#nextAtMs = nowMs;
+    return ended.endpoint;
+  }
+
+  /**
+   * Starts no other dial before `untilMs`, unless this one fails. In the first round, dials that are still
+   * connecting are also cancelled, and repeated at the end of the round.
+   */
+  favour(dial: number, untilMs: number, actions: ConnectionAction[]): void {
+    const favoured = this.#dials.get(dial);
+    if (favoured === undefined || this.#targets === undefined) return;
+    favoured.isFavoured = true;
+    this.#nextAtMs = Math.max(this.#nextAtMs, untilMs);
+    if (this.#round > 0) return;
+    for (const [other, { endpoint, isFavoured }] of [...this.#dials]) {
+      if (isFavoured) continue;
+      this.#dials.delete(other);
+      this.#targets.push(endpoint);
+      actions.push({ kind: "cancel", dial: other });
+    }
   }
 
   /** Starts the next connection attempt if it is due. No concurrent attempt starts for `headStartMs`. */
   poll(nowMs: number, headStartMs: number, actions: ConnectionAction[]): void {
     const plan = this.#plan;
     if (plan === undefined || nowMs < this.wakeAtMs) return;
-    const busy = [...this.#dials.values()];
+    const busy = [...this.#dials.values()].map(({ endpoint }) => endpoint);
     const [endpoint, ...rest] = (this.#targets ?? plan.targets(this.#round, nowMs)).filter(
       (target) => !busy.includes(target) || this.#isBalancer(target),
     );
@@ -82,14 +115,17 @@ export class DialLoop {
       const pauseMs = plan.pauseMs(this.#round++, nowMs);
       this.#targets = undefined;
       if (pauseMs === undefined) this.#plan = undefined;
-      else this.#nextAtMs = nowMs + Math.max(1, pauseMs);
+      else {
+        this.#pauseMs = Math.max(1, pauseMs);
+        this.#nextAtMs = nowMs + this.#pauseMs;
+      }
       return;
     }
     const dial = ++this.#lastDial;
-    this.#dials.set(dial, endpoint);
+    this.#dials.set(dial, { endpoint, startedAtMs: nowMs, isFavoured: false });
     this.#targets = rest;
     this.#nextAtMs = nowMs + headStartMs;
     const timeoutFactor = Math.min(2 ** this.#round, bounds.dialTimeoutFactorMax);
-    actions.push({ kind: "dial", dial, endpoint, timeoutFactor });
+    actions.push({ kind: "dial", dial, endpoint, timeoutFactor, onlyIfNear: plan.onlyIfNear === true });
   }
 }

@@ -2,7 +2,7 @@ import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import type { Rejections } from "../endpoints/rejections.js";
 import { type BackoffOptions, backoffMs } from "../process/backoff.js";
 import type { DialPlan } from "./dial-loop.js";
-import { isUrgent, type MigrationReason } from "./migration-triggers.js";
+import { hasDestination, isUrgent, type MigrationReason } from "./migration-triggers.js";
 
 /** The inputs of a dial plan. */
 export interface PlanInputs {
@@ -12,18 +12,11 @@ export interface PlanInputs {
   readonly rejections: Rejections;
   /** The leader's endpoint, if the session should connect to the leader. */
   readonly leader: string | undefined;
+  /** Whether an endpoint was recently found to be slow or unreachable. */
+  readonly isAvoided: (endpoint: string) => boolean;
+  /** The only endpoint to dial, if the migration has a destination. */
+  readonly destination?: string | undefined;
 }
-
-/**
- * Initial retry delay of a failed migration, as a fraction of the TTL. A migration caused by a missing
- * renewal starts with a third of the TTL left.
- */
-const MIGRATION_BACKOFF_SHARE = 1 / 16;
-/**
- * Without a quorum, the backoff starts this many doublings higher, because connection attempts would only
- * slow the election.
- */
-const NO_QUORUM_STEPS = 4;
 
 /** The dial plan for a session without a stream. `broken` is the endpoint of its last stream. */
 export function connectPlan(inputs: PlanInputs, broken: string | undefined): DialPlan {
@@ -41,23 +34,33 @@ export function connectPlan(inputs: PlanInputs, broken: string | undefined): Dia
 
 /** The dial plan for a session that migrates away from the endpoint `current`. */
 export function migrationPlan(inputs: PlanInputs, current: string, reason: MigrationReason): DialPlan {
-  const { pool, random, rejections, leader } = inputs;
+  const { pool, backoff, random, rejections, destination } = inputs;
+  const isQuorumLost = (): boolean =>
+    rejections.has(current, "NO_QUORUM") && rejections.isCommon("NO_QUORUM");
   return {
-    targets: (round, nowMs) => {
-      if (reason === "leader") return leader === undefined ? [] : [leader];
+    onlyIfNear: reason === "leader",
+    targets: (_round, nowMs) => {
+      if (hasDestination(reason)) return destination === undefined ? [] : [destination];
       const first = firstChoice(inputs, current);
+      // Each node is left for slowness only once, or a slow cluster would keep its sessions moving.
+      if (reason === "slow") {
+        return pool
+          .candidates(nowMs, first)
+          .filter(
+            (endpoint) => !inputs.isAvoided(endpoint) && (endpoint !== current || pool.isBalancer(current)),
+          );
+      }
       const all = isUrgent(reason) ? pool.everyCandidate(nowMs, first) : pool.candidates(nowMs, first);
       const others = rejections.sorted(all).filter((endpoint) => endpoint !== current);
       if (pool.isBalancer(current)) return [current, ...others];
       // Also retry the current endpoint: the connection may be dead while the node is alive.
-      const triesOwn = isUrgent(reason) && (round === 0 || others.length === 0);
-      return triesOwn ? [...others, current] : others;
+      return isUrgent(reason) ? [...others, current] : others;
     },
     pauseMs: (round) => {
       if (!isUrgent(reason)) return undefined;
-      const isQuorumLost = rejections.has(current, "NO_QUORUM") && rejections.isCommon("NO_QUORUM");
-      const share = MIGRATION_BACKOFF_SHARE * 2 ** (round + (isQuorumLost ? NO_QUORUM_STEPS : 0));
-      return (pool.pacing.ttlMs * Math.min(1, share) * (1 + random())) / 2;
+      // Without a quorum, dials only slow the election, and the current stream will serve after it.
+      if (isQuorumLost()) return pool.pacing.spreadMs() + (random() * backoff.maxMs) / 2;
+      return backoffMs(round, backoff, random) + random() * pool.pacing.reconnectWindowMs;
     },
   };
 }

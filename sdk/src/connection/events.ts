@@ -1,9 +1,12 @@
+import type { Verdict } from "../endpoints/connection-health.js";
 import type { QuorateError } from "../errors/quorate-error.js";
 
 /** An input of the connection state machine. Times are milliseconds on one monotonic clock. */
 export type ConnectionEvent =
   /** `wakeAtMs` has been reached. */
   | { readonly kind: "tick" }
+  /** A dial has completed its handshake, and is about to send the hello. */
+  | { readonly kind: "connected"; readonly dial: number }
   /** A node accepted the session. The machine responds with `adopt` or `cancel`. */
   | {
       readonly kind: "welcomed";
@@ -12,6 +15,7 @@ export type ConnectionEvent =
       readonly leader: string;
       readonly isStopping: boolean;
     }
+  /** A dial failed. The error is Cancelled if `onlyIfNear` was set and the node is far. */
   | { readonly kind: "dialFailed"; readonly dial: number; readonly error: QuorateError }
   /** The current stream delivered a message. */
   | {
@@ -22,8 +26,10 @@ export type ConnectionEvent =
       readonly leader: string;
       readonly isStopping: boolean;
     }
-  /** The current stream has operations in flight, and has delivered nothing for `forMs`. */
-  | { readonly kind: "silent"; readonly forMs: number }
+  /** The health of the current stream's connection has changed. */
+  | { readonly kind: "health"; readonly verdict: Verdict }
+  /** The distances to the nodes were measured. */
+  | { readonly kind: "surveyed" }
   | { readonly kind: "streamLost" }
   /** A keepalive or a hello that was sent at `sentAtMs` renewed the session. */
   | { readonly kind: "renewed"; readonly sentAtMs: number }
@@ -46,11 +52,13 @@ export type ConnectionAction =
       readonly dial: number;
       readonly endpoint: string;
       readonly timeoutFactor: number;
+      /** Whether to measure the node first, and give up if it is much farther than the current one. */
+      readonly onlyIfNear: boolean;
     }
   /** Aborts a dial, or discards its stream. */
   | { readonly kind: "cancel"; readonly dial: number }
-  /** Makes the dial's stream the current one. `unresponsive` is the previous endpoint, if its node hangs. */
-  | { readonly kind: "adopt"; readonly dial: number; readonly unresponsive: string | undefined }
+  /** Makes the dial's stream the current one. */
+  | { readonly kind: "adopt"; readonly dial: number }
   /** Explains why the session still has no stream. */
   | { readonly kind: "report"; readonly endpoint: string; readonly error: QuorateError }
   /** The session cannot be opened or resumed. The machine has ended. */

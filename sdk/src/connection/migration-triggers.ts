@@ -3,15 +3,20 @@ import type { FleetPacing } from "../endpoints/fleet-pacing.js";
 import type { ConnectionEvent } from "./events.js";
 
 /** The reasons for migrating a session away from a connected node, most urgent first. */
-const reasons = ["unrenewed", "stopping", "silent", "noQuorum", "leader"] as const;
+const reasons = ["unrenewed", "failing", "stopping", "noQuorum", "slow", "nearer", "leader"] as const;
 export type MigrationReason = (typeof reasons)[number];
 
 /**
- * Whether staying on the current node puts the session at risk. Urgent migrations are retried and are not
- * rate-limited.
+ * Whether staying on the current node puts the session or its calls at risk. Urgent migrations are retried
+ * and are not rate-limited.
  */
 export function isUrgent(reason: MigrationReason): boolean {
-  return reason === "unrenewed" || reason === "stopping";
+  return reason === "unrenewed" || reason === "failing" || reason === "stopping";
+}
+
+/** Whether the session moves to one particular node, rather than to any that works. */
+export function hasDestination(reason: MigrationReason): boolean {
+  return reason === "nearer" || reason === "leader";
 }
 
 const NEVER = Number.POSITIVE_INFINITY;
@@ -19,9 +24,16 @@ const NEVER = Number.POSITIVE_INFINITY;
 /** Decides from the behaviour of the current stream when its session should migrate. */
 export class MigrationTriggers {
   readonly #pacing: FleetPacing;
-  readonly #dueAtMs = { unrenewed: NEVER, stopping: NEVER, silent: NEVER, noQuorum: NEVER, leader: NEVER };
+  readonly #dueAtMs = {
+    unrenewed: NEVER,
+    failing: NEVER,
+    stopping: NEVER,
+    noQuorum: NEVER,
+    slow: NEVER,
+    nearer: NEVER,
+    leader: NEVER,
+  };
   #rejectedSinceMs: number | undefined;
-  #silenceTimeoutMs = bounds.silenceTimeoutMs;
 
   constructor(pacing: FleetPacing) {
     this.#pacing = pacing;
@@ -58,26 +70,17 @@ export class MigrationTriggers {
   }
 
   received({ outcome, isStopping }: Extract<ConnectionEvent, { kind: "received" }>, nowMs: number): void {
-    this.clear("silent");
     if (isStopping && this.#dueAtMs.stopping === NEVER) this.set("stopping", nowMs + this.#pacing.leaveMs);
     if (outcome === "served") {
       this.#rejectedSinceMs = undefined;
       this.clear("noQuorum");
+      this.clear("slow");
     } else if (outcome === "rejected") {
+      // Pings reveal the same, but older nodes do not support them.
       this.#rejectedSinceMs ??= nowMs;
-      const timeoutMs = bounds.noQuorumTimeoutMs + this.#pacing.suspicionMs;
+      const timeoutMs = bounds.silenceTimeoutMs + this.#pacing.suspicionMs;
       if (nowMs - this.#rejectedSinceMs >= timeoutMs) this.set("noQuorum", nowMs);
     }
-  }
-
-  silent(forMs: number, nowMs: number): void {
-    if (forMs >= this.#silenceTimeoutMs + this.#pacing.suspicionMs) this.set("silent", nowMs);
-  }
-
-  /** Raises the silence threshold after a node turned out to be slow rather than hung. */
-  tolerateSilence(): void {
-    this.clear("silent");
-    this.#silenceTimeoutMs = Math.min(2 * this.#silenceTimeoutMs, bounds.silenceTimeoutMaxMs);
   }
 
   /**

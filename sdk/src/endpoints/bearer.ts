@@ -6,6 +6,7 @@ import {
   type StatusObject,
 } from "@grpc/grpc-js";
 import { statusOf } from "../errors/wire-error.js";
+import { pingMethod } from "./ping.js";
 
 /** Provides the current token. */
 export interface TokenSource {
@@ -21,6 +22,8 @@ export interface TokenSource {
  */
 export function bearerInterceptor(source: TokenSource): Interceptor {
   return (options, nextCall) => {
+    // A ping needs no token, and must not wait for one.
+    if (options.method_definition?.path === pingMethod.path) return new InterceptingCall(nextCall(options));
     /** Cancels a call that is still waiting for its token, and so has not reached gRPC yet. */
     let end: ((status: StatusObject) => void) | undefined;
     return new InterceptingCall(nextCall(options), {

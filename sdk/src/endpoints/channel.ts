@@ -1,5 +1,7 @@
+import type { Socket } from "node:net";
 import { Client, connectivityState, Metadata } from "@grpc/grpc-js";
 import { connectionProblem, endingSilentConnections } from "@quorate/proto";
+import { bounds } from "../bounds.js";
 import { duration } from "../errors/duration.js";
 import { Unavailable } from "../errors/quorate-error.js";
 import { Deadline } from "../process/deadline.js";
@@ -21,12 +23,38 @@ const PING_TIMEOUT_MS = 8_000;
 const FAILURE_TOLD_MS = 100;
 
 /**
+ * The longest wait for a TCP connection, in milliseconds. The kernel's retransmissions slow down after a
+ * second, so a new attempt finds a healed network sooner.
+ */
+export const CONNECT_TIMEOUT_MS = 2 * bounds.dialTimeoutMs;
+
+/** The latest socket of each channel. */
+const sockets = new WeakMap<Client, Socket>();
+
+/** The bytes received on the channel's current connection. */
+export function receivedBytes(channel: Client): number {
+  return sockets.get(channel)?.bytesRead ?? 0;
+}
+
+/**
+ * Whether the channel has a TCP connection. A frozen node accepts one, but does not complete the handshake.
+ */
+export function isAccepted(channel: Client): boolean {
+  return sockets.get(channel)?.readyState === "open";
+}
+
+/**
  * Opens a channel with a dedicated connection to one endpoint, so that channels cannot block each other. A
  * closed channel does not keep the process alive. `security` comes from the client's endpoint pool.
  */
 export function openChannel(endpoint: string, security: ChannelSecurity): Client {
   const { credentials, options } = security(endpoint);
-  return new Client(targetOf(endpoint), endingSilentConnections(credentials, nextDial), {
+  const trackDial: typeof nextDial = (dialled) =>
+    nextDial((socket) => {
+      sockets.set(channel, socket);
+      dialled(socket);
+    });
+  const channel: Client = new Client(targetOf(endpoint), endingSilentConnections(credentials, trackDial), {
     ...options,
     "grpc.use_local_subchannel_pool": 1,
     "grpc.enable_channelz": 0,
@@ -41,8 +69,9 @@ export function openChannel(endpoint: string, security: ChannelSecurity): Client
     "grpc.keepalive_time_ms": PING_INTERVAL_MS,
     "grpc.keepalive_timeout_ms": PING_TIMEOUT_MS,
     "grpc.initial_reconnect_backoff_ms": 100,
-    "grpc.max_reconnect_backoff_ms": 1_000,
+    "grpc.max_reconnect_backoff_ms": 500,
   });
+  return channel;
 }
 
 /**
@@ -52,9 +81,14 @@ export function openChannel(endpoint: string, security: ChannelSecurity): Client
 export function channelReady(client: Client, endpoint: string, timeoutMs: number): Promise<void> {
   const channel = client.getChannel();
   return new Promise((resolve, reject) => {
-    const deadline = new Deadline(timeoutMs, () => {
+    const giveUp = (afterMs: number): void => {
       const missing = isUnresolved(endpoint) ? "no response from DNS" : "no connection";
-      reject(new Unavailable(`${endpoint}: ${missing} within ${duration(timeoutMs)}`));
+      reject(new Unavailable(`${endpoint}: ${missing} within ${duration(afterMs)}`));
+    };
+    const connectMs = Math.min(timeoutMs, CONNECT_TIMEOUT_MS);
+    let deadline = new Deadline(connectMs, () => {
+      if (connectMs === timeoutMs || !isAccepted(client)) giveUp(connectMs);
+      else deadline = new Deadline(timeoutMs - connectMs, () => giveUp(timeoutMs));
     });
     const check = (): void => {
       if (deadline.passed) return;
@@ -107,86 +141,4 @@ function failureOf(client: Client): Promise<string> {
     // Limit the wait: the channel may already be reconnecting, which would block the call.
     const deadline = new Deadline(FAILURE_TOLD_MS, () => call.cancel());
   });
-}
-
-/**
- * Whether the channel is trying to connect. After a failure it goes on trying, but reports TRANSIENT_FAILURE.
- */
-function isDialled(client: Client): boolean {
-  const state = client.getChannel().getConnectivityState(false);
-  return state === connectivityState.CONNECTING || state === connectivityState.TRANSIENT_FAILURE;
-}
-
-function hasFailed(client: Client): boolean {
-  return client.getChannel().getConnectivityState(false) === connectivityState.TRANSIENT_FAILURE;
-}
-
-interface Cached {
-  readonly channel: Client;
-  /** When the channel started to connect. Its internal retries do not reset this. */
-  dialledAtMs: number;
-}
-
-/** One shared channel per endpoint, for unary calls. */
-export class ChannelCache {
-  readonly #security: ChannelSecurity;
-  readonly #dialTimeoutMs: number;
-  readonly #cached = new Map<string, Cached>();
-
-  /** `dialTimeoutMs` is the time after which a pending dial is abandoned. */
-  constructor(security: ChannelSecurity, dialTimeoutMs: number) {
-    this.#security = security;
-    this.#dialTimeoutMs = dialTimeoutMs;
-  }
-
-  /**
-   * Returns the endpoint's channel once it is connected. A slow connection attempt is abandoned and the next
-   * call dials again, because after a partition heals the kernel may take many seconds to retransmit. A
-   * `hurried` call skips the channel's reconnect backoff.
-   * @throws Unavailable if connecting fails or takes longer than `timeoutMs`.
-   */
-  async connected(endpoint: string, timeoutMs: number, hurried = false): Promise<Client> {
-    const before = hurried ? this.#cached.get(endpoint) : undefined;
-    if (before !== undefined && hasFailed(before.channel)) this.#drop(endpoint, before);
-    const cached = this.#get(endpoint);
-    const { channel } = cached;
-    if (!isDialled(channel)) cached.dialledAtMs = performance.now();
-    try {
-      await channelReady(channel, endpoint, timeoutMs);
-      return channel;
-    } catch (error) {
-      const lastedMs = performance.now() - cached.dialledAtMs;
-      if (isDialled(channel) && lastedMs >= this.#dialTimeoutMs) this.#drop(endpoint, cached);
-      throw error;
-    }
-  }
-
-  /**
-   * Evicts the channel so that later calls reconnect, since the endpoint may now route to a different node.
-   */
-  retire(endpoint: string, channel: Client): void {
-    if (this.#cached.get(endpoint)?.channel !== channel) return;
-    this.#cached.delete(endpoint);
-    // Delay the close: it lets in-flight calls finish, but would fail calls that are about to start.
-    setTimeout(() => channel.close(), this.#dialTimeoutMs).unref();
-  }
-
-  #get(endpoint: string): Cached {
-    let cached = this.#cached.get(endpoint);
-    if (cached === undefined) {
-      cached = { channel: openChannel(endpoint, this.#security), dialledAtMs: performance.now() };
-      this.#cached.set(endpoint, cached);
-    }
-    return cached;
-  }
-
-  #drop(endpoint: string, cached: Cached): void {
-    if (this.#cached.get(endpoint) === cached) this.#cached.delete(endpoint);
-    cached.channel.close();
-  }
-
-  close(): void {
-    for (const { channel } of this.#cached.values()) channel.close();
-    this.#cached.clear();
-  }
 }

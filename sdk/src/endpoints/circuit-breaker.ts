@@ -11,8 +11,8 @@ export interface BreakerOptions {
   readonly open: BackoffOptions;
 }
 
-/** The breaker opens quickly, and stays open no longer than a failover takes. */
-export const breakerOptions: BreakerOptions = { failuresMax: 3, open: { baseMs: 250, maxMs: 2_000 } };
+/** The breaker opens quickly, and stays open for only a quarter of the promised recovery time. */
+export const breakerOptions: BreakerOptions = { failuresMax: 3, open: { baseMs: 250, maxMs: 500 } };
 
 /**
  * Prevents repeated dials to a dead endpoint. Closed: attempts are allowed. Open: none is allowed until the

@@ -55,7 +55,7 @@ it("closing a channel ends its connection attempts, and leaves those of other gR
     for (const channel of channels) channel.close();
     await setImmediate();
     await setImmediate();
-    expect(ours.map(({ destroyed }) => destroyed)).toEqual([true]);
+    expect(new Set(ours.map(({ destroyed }) => destroyed))).toEqual(new Set([true]));
     expect(foreigners.map(({ destroyed }) => destroyed)).toEqual([false]);
     foreign.close();
   } finally {

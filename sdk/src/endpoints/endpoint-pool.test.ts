@@ -52,6 +52,14 @@ describe("an endpoint pool", () => {
     expect(pool.candidates(0, "c:1", (endpoint) => endpoint === "a:1")).toEqual(["c:1", "b:1", "a:1"]);
   });
 
+  it("tries a suspected endpoint last, even if it is preferred, until it responds again", () => {
+    const pool = new EndpointPool(["a:1", "b:1"], breaker, () => 0);
+    pool.suspect("a:1", 0);
+    expect(pool.candidates(0, "a:1")).toEqual(["b:1", "a:1"]);
+    pool.succeeded("a:1");
+    expect(pool.candidates(0, "a:1")).toEqual(["a:1", "b:1"]);
+  });
+
   it("skips endpoints with an open breaker, and reports the time until the next probe", () => {
     const pool = new EndpointPool(["a:1", "b:1"], breaker, () => 1);
     for (const endpoint of ["a:1", "a:1", "b:1", "b:1"]) pool.failed(endpoint, 0);

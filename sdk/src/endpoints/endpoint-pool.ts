@@ -1,8 +1,11 @@
+import { bounds } from "../bounds.js";
 import { InvalidArgument, type QuorateError } from "../errors/quorate-error.js";
 import { type ChannelSecurity, channelSecurity } from "./channel-security.js";
 import { type BreakerOptions, CircuitBreaker } from "./circuit-breaker.js";
 import { FleetPacing } from "./fleet-pacing.js";
 import { HistoryBinding } from "./history-binding.js";
+import { Proximity } from "./proximity.js";
+import { mayBeForeign } from "./rejections.js";
 
 /** Maximum number of endpoints, both configured and discovered. A cluster has far fewer. */
 export const ENDPOINTS_MAX = 64;
@@ -34,8 +37,8 @@ export type SessionPlace =
   | undefined;
 
 /**
- * Tracks a client's known endpoints, a circuit breaker for each, and the expected history ID. The session,
- * unary calls and watches share one pool, so membership updates received by any of them are visible to all.
+ * Tracks a client's known endpoints, their health and distance, and the expected history ID. The session,
+ * keepalives, unary calls and watches share one pool, so what any of them learns is visible to all.
  */
 export class EndpointPool {
   readonly history: HistoryBinding;
@@ -43,6 +46,7 @@ export class EndpointPool {
   readonly security: ChannelSecurity;
   /** Paces the connections of the session, the keepalives and the watches. */
   readonly pacing = new FleetPacing();
+  readonly proximity: Proximity = new Proximity(this);
   readonly #breakers = new Map<string, CircuitBreaker>();
   readonly #breakerOptions: BreakerOptions;
   readonly #random: () => number;
@@ -54,7 +58,9 @@ export class EndpointPool {
   readonly #onSession = new Set<() => void>();
   readonly #learns: boolean;
   #rotation: number;
-  readonly #onHang = new Set<(endpoint: string) => void>();
+  /** Until when each endpoint that has failed is tried after the others. */
+  readonly #suspectedUntilMs = new Map<string, number>();
+  readonly #onSuspicion = new Set<() => void>();
 
   /** `learns`: whether to learn the members' endpoints from servers. */
   constructor(
@@ -92,9 +98,9 @@ export class EndpointPool {
   }
 
   /** Whether reconnecting to the same endpoint after this error might reach a different, working node. */
-  needsRedial(endpoint: string, { code }: QuorateError): boolean {
-    if (code === "HISTORY_CHANGED" || code === "UNAUTHENTICATED") return true;
-    return (code === "NO_QUORUM" || code === "DEADLINE_EXCEEDED") && this.isBalancer(endpoint);
+  needsRedial(endpoint: string, error: QuorateError): boolean {
+    if (mayBeForeign(error)) return true;
+    return (error.code === "NO_QUORUM" || error.code === "DEADLINE_EXCEEDED") && this.isBalancer(endpoint);
   }
 
   get session(): SessionPlace {
@@ -131,14 +137,18 @@ export class EndpointPool {
     this.#members = endpoints;
     if (!this.#learns) return;
     for (const known of this.endpoints) {
-      if (!this.given.includes(known) && !endpoints.includes(known)) this.#breakers.delete(known);
+      if (this.given.includes(known) || endpoints.includes(known)) continue;
+      this.#breakers.delete(known);
+      this.#suspectedUntilMs.delete(known);
+      this.proximity.forget(known);
     }
     for (const endpoint of endpoints) this.learn(endpoint);
   }
 
   /**
-   * Returns the endpoints to try, in order: `preferred` if its circuit breaker allows it, healthy endpoints
-   * in round-robin order, endpoints due for a probe, and finally those marked to be avoided.
+   * Returns the endpoints to try, in order: near ones, far ones, those that have failed recently, and those
+   * that the caller avoids. The near ones rotate, except that `preferred` comes first. Endpoints with an open
+   * circuit breaker are omitted.
    */
   candidates(
     nowMs: number,
@@ -155,7 +165,14 @@ export class EndpointPool {
       if (state === "closed") closed.push(endpoint);
       else if (state === "half-open") probes.push(endpoint);
     }
-    const rank = (endpoint: string): number => (endpoint === preferred ? 0 : isAvoided(endpoint) ? 2 : 1);
+    const rank = (endpoint: string): number => {
+      // The next connection to a load balancer may reach another node.
+      if (endpoint === preferred && this.isBalancer(endpoint)) return 0;
+      if (isAvoided(endpoint)) return 4;
+      if (nowMs < (this.#suspectedUntilMs.get(endpoint) ?? nowMs)) return 3;
+      if (this.proximity.isFar(endpoint)) return 2;
+      return endpoint === preferred ? 0 : 1;
+    };
     return [...closed, ...probes].sort((a, b) => rank(a) - rank(b));
   }
 
@@ -178,28 +195,34 @@ export class EndpointPool {
     return waitMs;
   }
 
-  /**
-   * Registers a listener that is called with the endpoint of each node found to be unresponsive. Returns a
-   * function that unsubscribes it.
-   */
-  onHang(listener: (endpoint: string) => void): () => void {
-    this.#onHang.add(listener);
-    return () => this.#onHang.delete(listener);
+  /** Calls `listener` whenever a node is suspected. Returns a function that unsubscribes it. */
+  onSuspicion(listener: () => void): () => void {
+    this.#onSuspicion.add(listener);
+    return () => this.#onSuspicion.delete(listener);
   }
 
   /**
-   * Reports that a node has stopped responding while the rest of the cluster works, so that the client's
-   * other connections can leave it too.
+   * Reports that a node does not serve one of the client's connections. It is then tried after the others,
+   * and the client's other connections are checked.
    */
-  hangs(endpoint: string): void {
-    for (const listener of [...this.#onHang]) listener(endpoint);
+  suspect(endpoint: string, nowMs: number): void {
+    this.#demote(endpoint, nowMs);
+    for (const listener of [...this.#onSuspicion]) listener();
   }
 
   succeeded(endpoint: string): void {
     this.#breakers.get(endpoint)?.succeeded();
+    this.#suspectedUntilMs.delete(endpoint);
   }
 
+  /** Reports that a connection to the endpoint broke or could not be opened. */
   failed(endpoint: string, nowMs: number): void {
     this.#breakers.get(endpoint)?.failed(nowMs);
+    this.#demote(endpoint, nowMs);
+    this.proximity.forget(endpoint);
+  }
+
+  #demote(endpoint: string, nowMs: number): void {
+    if (this.#breakers.has(endpoint)) this.#suspectedUntilMs.set(endpoint, nowMs + bounds.moveRetryMs);
   }
 }

@@ -1,5 +1,4 @@
 import { expect, it } from "vitest";
-import { bounds } from "../bounds.js";
 import { FleetPacing } from "./fleet-pacing.js";
 
 function suspicionMs(sessions: number, place: number): number {
@@ -8,14 +7,11 @@ function suspicionMs(sessions: number, place: number): number {
   return pacing.suspicionMs;
 }
 
-it("limits how many sessions per second probe for a replacement of an unresponsive node, without delaying a lone session", () => {
-  const sessions = 5 * bounds.suspectingPerSecond;
-  const waits = Array.from({ length: sessions }, (_, i) => suspicionMs(sessions, i / sessions));
-  for (const second of [0, 1, 2, 3]) {
-    const suspecting = waits.filter((ms) => ms >= second * 1_000 && ms < (second + 1) * 1_000);
-    expect(suspecting).toHaveLength(bounds.suspectingPerSecond);
-  }
-  expect(suspicionMs(1, 0.999)).toBeLessThan(100);
+it("delays a session by at most 2 ms for each session of its node, whatever its TTL", () => {
+  expect([0, 0.5, 1].map((place) => suspicionMs(5_000, place))).toEqual([0, 5_000, 10_000]);
+  const pacing = new FleetPacing();
+  pacing.joined({ nodeSessions: 300, clusterSessions: 900 }, 3_600_000, 1);
+  expect([pacing.reconnectMs(3_600_000), pacing.watchReconnectMs(true)]).toEqual([600, 600]);
   // An older server does not report its session count.
   expect(suspicionMs(0, 0.999)).toBe(0);
 });
@@ -25,7 +21,7 @@ it.each([3_000, 10_000])("lets every session fail over from a frozen node within
   const [first, last] = [new FleetPacing(), new FleetPacing()];
   first.joined(fleet, ttlMs, 0);
   last.joined(fleet, ttlMs, 1);
-  expect(last.reconnectMs(ttlMs) + last.dialTimeoutMs()).toBeLessThan((2 / 3) * fleet.ttlMs);
+  expect(last.reconnectMs(ttlMs) + last.headStartMs(ttlMs)).toBeLessThan((2 / 3) * fleet.ttlMs);
   expect(last.reconnectMs(0)).toBeLessThan(first.reconnectMs(ttlMs));
-  expect(first.watchReconnectMs).toBeGreaterThanOrEqual(last.reconnectMs(ttlMs));
+  expect(first.watchReconnectMs(false)).toBeGreaterThanOrEqual(last.reconnectMs(ttlMs));
 });

@@ -14,16 +14,14 @@ const RECONNECT_SHARE = 1 / 4;
  * at the same time.
  */
 const RANDOM_SHARE = 1 / 3;
-/** Minimum delay before a second, concurrent connection attempt, as a fraction of the TTL. */
-const HEAD_START_SHARE = 1 / 10;
 
 /**
  * Computes a client's reconnect delays from the number of sessions (the "fleet") and the client's random rank
  * among them.
  *
  * When a node stalls briefly, all its sessions notice at once. If they all connected to another node, the new
- * connections would slow the cluster further, and it would not recover. So the more sessions there are, the
- * longer a client waits, as far as its TTL allows.
+ * connections would slow the cluster further, and it would not recover. So the clients of a node act at
+ * `reconnectingPerSecond`, which is the 2 ms per session in the promised recovery time.
  */
 export class FleetPacing {
   #place = 0;
@@ -60,20 +58,20 @@ export class FleetPacing {
   }
 
   /**
-   * Returns `small` for up to half of `largeFleetSessions` sessions and `large` from `largeFleetSessions` on,
-   * and interpolates linearly in between.
+   * Returns the milliseconds that the node's sessions, or its `clients` if they are more, need to reconnect.
    */
-  scaled(small: number, large: number): number {
-    const weight = Math.max(
-      0,
-      Math.min(1, (2 * this.#sessions) / Math.max(1, bounds.largeFleetSessions) - 1),
-    );
-    return (1 - weight) * small + weight * large;
+  spreadMs(clients = 0): number {
+    return (Math.max(clients, this.#nodeSessions) * 1_000) / bounds.reconnectingPerSecond;
   }
 
-  /** Extra milliseconds before the session suspects that its node hangs or is partitioned. */
+  /** This client's turn within `spreadMs`: the extra milliseconds before it suspects its node. */
   get suspicionMs(): number {
-    return (this.#place * this.#nodeSessions * 1_000) / bounds.suspectingPerSecond;
+    return this.#place * this.spreadMs();
+  }
+
+  /** The extra milliseconds before this client measures the distance to the nodes. */
+  get surveyMs(): number {
+    return (this.#place * this.#sessions * 1_000) / bounds.surveysPerSecond;
   }
 
   /**
@@ -83,30 +81,26 @@ export class FleetPacing {
   reconnectMs(validMs: number): number {
     // 1 just after a keepalive, and 0 when the next one is due.
     const freshness = Math.max(0, (3 * validMs) / this.#ttlMs - 2);
-    const delayMs = (RANDOM_SHARE * this.#place + (1 - RANDOM_SHARE) * freshness) * this.#reconnectWindowMs;
+    const delayMs = (RANDOM_SHARE * this.#place + (1 - RANDOM_SHARE) * freshness) * this.reconnectWindowMs;
     return delayMs > bounds.tickMs ? delayMs : 0;
   }
 
   /**
-   * The reconnect delay of a watch stream. Watches lose nothing by waiting, so they reconnect after all
-   * sessions.
+   * Returns the reconnect delay of a watch stream. If nobody waits for its events, as with a held lock, it
+   * reconnects after all sessions.
    */
-  get watchReconnectMs(): number {
-    return this.scaled(0, (1 + this.#place) * this.#reconnectWindowMs);
+  watchReconnectMs(isAwaited: boolean): number {
+    return (this.#place + (isAwaited ? 0 : 1)) * this.reconnectWindowMs;
   }
 
   /** The delay in milliseconds before the session migrates away from a node that is shutting down. */
   get leaveMs(): number {
-    return this.#place * Math.min(this.#reconnectWindowMs, bounds.leaveMaxMs);
+    return this.#place * Math.min(this.reconnectWindowMs, bounds.leaveMaxMs);
   }
 
-  /**
-   * The timeout for a node's HTTP/2 handshake, in milliseconds. A frozen node still accepts TCP connections,
-   * so the timeout must leave enough of the TTL to try another node. `factor` grows after failed rounds.
-   */
+  /** The timeout for a node's HTTP/2 handshake, in milliseconds. `factor` grows after failed rounds. */
   dialTimeoutMs(factor = 1): number {
-    const largeMs = Math.min(bounds.largeFleetDialTimeoutMs, this.#ttlMs / 4);
-    return Math.max(factor * bounds.dialTimeoutMs, this.scaled(0, largeMs));
+    return factor * bounds.dialTimeoutMs + this.reconnectWindowMs;
   }
 
   /**
@@ -114,24 +108,20 @@ export class FleetPacing {
    * node is running.
    */
   welcomeTimeoutMs(factor = 1): number {
-    const largeMs = Math.min(bounds.largeFleetWelcomeTimeoutMs, this.#ttlMs / 2);
-    return Math.max(factor * bounds.welcomeTimeoutMs, this.scaled(0, largeMs));
+    return factor * bounds.welcomeTimeoutMs + this.reconnectWindowMs;
   }
 
   /**
-   * Returns the delay in milliseconds before the next endpoint is dialled in parallel, given the session's
-   * remaining TTL `validMs`. A new or possibly expired session has no deadline, and dials one endpoint at a
-   * time.
+   * Returns the delay in milliseconds before the next endpoint is dialled in parallel. It shrinks with the
+   * session's remaining TTL `validMs`, unless the session may already have expired.
    */
-  headStartMs(validMs: number): number {
-    if (validMs <= 0) return Number.POSITIVE_INFINITY;
-    return Math.max(bounds.dialHeadStartMinMs, this.#ttlMs * HEAD_START_SHARE, this.scaled(0, validMs / 2));
+  headStartMs(validMs = 0): number {
+    const limitMs = validMs > 0 ? validMs / 3 : Number.POSITIVE_INFINITY;
+    return bounds.dialHeadStartMs + Math.min(this.reconnectWindowMs, limitMs);
   }
 
-  get #reconnectWindowMs(): number {
-    return Math.min(
-      (this.#nodeSessions * 1_000) / bounds.reconnectingPerSecond,
-      this.#ttlMs * RECONNECT_SHARE,
-    );
+  /** Milliseconds within which all sessions of a failed node start to reconnect. */
+  get reconnectWindowMs(): number {
+    return Math.min(this.spreadMs(), this.#ttlMs * RECONNECT_SHARE);
   }
 }

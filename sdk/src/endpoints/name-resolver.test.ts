@@ -1,6 +1,9 @@
 import { promises as dns, type LookupAddress } from "node:dns";
 import { expect, it, vi } from "vitest";
 import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import { steadyClock } from "../../test-support/steady-clock.js";
+
+steadyClock();
 
 const { startNode, open } = fakeCluster();
 const loopback = [{ address: "127.0.0.1", family: 4 }];

@@ -1,14 +1,22 @@
 import { describe, expect, it } from "vitest";
 import { HistoryChanged, Unauthenticated } from "../errors/quorate-error.js";
+import { breakerOptions } from "./circuit-breaker.js";
 import { EndpointPool } from "./endpoint-pool.js";
-import { NodeSearch, type Order, type SearchCallbacks } from "./node-search.js";
+import { HistoryBinding } from "./history-binding.js";
+import { NodeSearch, type Order } from "./node-search.js";
 
 const backoff = { baseMs: 10, maxMs: 1_000 };
 const changed = new HistoryChanged("another cluster");
 
 /** A pool whose breakers open on the second failure, for the maximum backoff. */
 function poolOf(...endpoints: string[]): EndpointPool {
-  return new EndpointPool(endpoints, { failuresMax: 2, open: { baseMs: 60_000, maxMs: 60_000 } }, () => 0);
+  return new EndpointPool(
+    endpoints,
+    { failuresMax: 2, open: { baseMs: 60_000, maxMs: 60_000 } },
+    () => 0,
+    true,
+    new HistoryBinding("a".repeat(16)),
+  );
 }
 
 /** Runs `rounds` search rounds, and returns the endpoints tried in each and the pauses between them. */
@@ -18,7 +26,7 @@ async function asked(
   {
     order = {},
     tryEndpoint = async () => undefined,
-  }: { order?: Order; tryEndpoint?: SearchCallbacks<"found" | "over">["tryEndpoint"] } = {},
+  }: { order?: Order; tryEndpoint?: (endpoint: string, round: number) => Promise<"found" | undefined> } = {},
 ): Promise<{ found: string; endpoints: string[][]; pausesMs: number[] }> {
   const endpoints: string[][] = [];
   const pausesMs: number[] = [];
@@ -28,9 +36,12 @@ async function asked(
       endpoints.push([]);
       return order;
     },
-    tryEndpoint: (endpoint, turn) => {
-      endpoints.at(-1)?.push(endpoint);
-      return tryEndpoint(endpoint, turn);
+    tryRound: async (round) => {
+      for (const endpoint of round) {
+        endpoints.at(-1)?.push(endpoint);
+        if (await tryEndpoint(endpoint, pausesMs.length)) return "found";
+      }
+      return undefined;
     },
     pause: async (ms) => void pausesMs.push(ms),
   });
@@ -43,7 +54,7 @@ describe("a search for a node", () => {
     const order = { preferred: "c", isAvoided: (endpoint: string) => endpoint === "a" };
     const { found, endpoints } = await asked(search, 9, {
       order,
-      tryEndpoint: async (_endpoint, { round, left }) => (round === 2 && left === 2 ? "found" : undefined),
+      tryEndpoint: async (endpoint, round) => (round === 2 && endpoint === "b" ? "found" : undefined),
     });
     expect(found).toBe("found");
     expect(endpoints).toEqual([
@@ -82,6 +93,18 @@ describe("a search for a node", () => {
     expect(search.isRefusedEverywhere("c", changed)).toBe(false);
     search.served();
     expect(search.isRefusedEverywhere("d:1", changed)).toBe(false);
+  });
+
+  it("treats an authentication error as final only if all nodes return it, or the client has no cluster yet", () => {
+    const denied = new Unauthenticated("unknown token");
+    const bound = new NodeSearch(poolOf("a", "b"), backoff);
+    expect(["a", "a", "b"].map((endpoint) => bound.isRefusedEverywhere(endpoint, denied))).toEqual([
+      false,
+      false,
+      true,
+    ]);
+    const unbound = new NodeSearch(new EndpointPool(["a", "b"], breakerOptions, () => 0), backoff);
+    expect(unbound.isRefusedEverywhere("a", denied)).toBe(true);
   });
 
   it("tries only the given endpoint when restricted to one", async () => {

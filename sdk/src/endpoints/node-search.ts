@@ -13,21 +13,15 @@ export interface Order {
   readonly every?: boolean;
 }
 
-/** The position of an attempt within a search. */
-export interface Turn {
-  /** The number of failed rounds so far. */
-  readonly round: number;
-  /** The number of endpoints left to try in this round, including this one. */
-  readonly left: number;
-}
-
 /** The callbacks that drive a search. */
 export interface SearchCallbacks<Found> {
-  /** Called before each round and each attempt. Returning a value or throwing ends the search. */
+  /** Called before and after each round. Returning a value or throwing ends the search. */
   readonly ended: () => Found | undefined;
-  readonly order: (round: number) => Order;
-  /** Tries one endpoint. If it returns no result, the next is tried; an exception ends the search. */
-  readonly tryEndpoint: (endpoint: string, turn: Turn) => Promise<Found | undefined>;
+  readonly order: () => Order;
+  /**
+   * Tries the endpoints, best first. Without a result another round follows; an exception ends the search.
+   */
+  readonly tryRound: (endpoints: readonly string[]) => Promise<Found | undefined>;
   /** Waits before the next round, for at least `ms` unless the caller's deadline is nearer. */
   readonly pause: (ms: number) => Promise<void>;
 }
@@ -36,9 +30,9 @@ export interface SearchCallbacks<Found> {
  * Finds a working node for calls, watches and keepalives.
  *
  * Invariant: each round tries every endpoint whose circuit breaker allows it once, best first. A failed round
- * is followed by a growing backoff, which also lasts until some breaker allows an attempt, unless the search
- * is urgent. So a recovered node is found within the maximum backoff, and clients do not flood a cluster that
- * is down.
+ * is followed by a growing backoff, which counts from the start of the round, and also lasts until some
+ * breaker allows an attempt unless the search is urgent. So a recovered node is found within the maximum
+ * backoff or one round, and clients do not flood a cluster that is down.
  *
  * Some rejections are permanent: the node has another history ID, or belongs to a cluster that does not know
  * the caller. The endpoint may be misconfigured, so it is tried last and the search continues. Once all known
@@ -56,7 +50,9 @@ export class NodeSearch {
     this.#pool = pool;
     this.#backoff = backoff;
     this.#only = only;
-    this.#rejections = new Rejections(only === undefined ? pool : { endpoints: [only], given: [only] });
+    this.#rejections = new Rejections(
+      only === undefined ? pool : { endpoints: [only], given: [only], history: pool.history },
+    );
   }
 
   /** Tries the endpoints in rounds until one returns a result or the caller ends the search. */
@@ -64,16 +60,11 @@ export class NodeSearch {
     for (;;) {
       const ended = callbacks.ended();
       if (ended !== undefined) return ended;
-      const round = this.#round;
-      const order = callbacks.order(round);
-      const endpoints = this.#candidates(order);
-      for (const [index, endpoint] of endpoints.entries()) {
-        const found =
-          callbacks.ended() ??
-          (await callbacks.tryEndpoint(endpoint, { round, left: endpoints.length - index }));
-        if (found !== undefined) return found;
-      }
-      await callbacks.pause(this.nextBackoffMs(order.every));
+      const order = callbacks.order();
+      const startedAtMs = performance.now();
+      const found = (await callbacks.tryRound(this.#candidates(order))) ?? callbacks.ended();
+      if (found !== undefined) return found;
+      await callbacks.pause(this.nextBackoffMs(order.every, performance.now() - startedAtMs));
     }
   }
 
@@ -90,17 +81,17 @@ export class NodeSearch {
    * Records a failed round, or a node that connected but did not serve. Returns the backoff in milliseconds.
    * An urgent search does not wait for open circuit breakers.
    */
-  nextBackoffMs(isUrgent = false): number {
-    const pauseMs = backoffMs(this.#round, this.#backoff, Math.random);
+  nextBackoffMs(isUrgent = false, spentMs = 0): number {
+    const pauseMs = Math.max(0, backoffMs(this.#round, this.#backoff, Math.random) - spentMs);
     this.#round += 1;
     if (isUrgent || this.#only !== undefined) return pauseMs;
     return Math.max(pauseMs, this.#pool.waitMs(performance.now()));
   }
 
-  /** Records a permanent rejection. Returns whether all endpoints have rejected with the same code. */
+  /** Records a rejection that may come from another cluster. Returns whether it is final. */
   isRefusedEverywhere(endpoint: string, error: QuorateError): boolean {
     this.#rejections.add(endpoint, error);
-    return this.#rejections.isUnanimous(error.code);
+    return this.#rejections.isFinal(error);
   }
 
   /** Records a success, which resets the search. */

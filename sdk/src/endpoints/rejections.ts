@@ -8,6 +8,15 @@ export interface KnownEndpoints {
   readonly endpoints: readonly string[];
   /** The endpoints that the application configured. The others were discovered, and may no longer exist. */
   readonly given: readonly string[];
+  readonly history: { readonly id: string };
+}
+
+/**
+ * Whether the error may come from a node of another cluster. With authentication on, such a node rejects the
+ * client's token before it compares history IDs.
+ */
+export function mayBeForeign({ code }: QuorateError): boolean {
+  return code === "HISTORY_CHANGED" || code === "UNAUTHENTICATED";
 }
 
 /** The last error of each endpoint during one search for a node. */
@@ -37,14 +46,21 @@ export class Rejections {
   }
 
   /**
-   * Whether every endpoint last failed with this code. HISTORY_CHANGED also needs at least
-   * `foreignResponsesMin` responses in total.
+   * Whether a rejection that may come from another cluster is final: every endpoint last responded with it.
+   * HISTORY_CHANGED also needs `foreignResponsesMin` responses in total. A client that has no history ID yet
+   * has no cluster of its own to look for, so the first authentication error is final.
    */
-  isUnanimous(code: Code): boolean {
-    const { endpoints } = this.#known;
-    if (!endpoints.every((endpoint) => this.has(endpoint, code))) return false;
-    const responses = endpoints.reduce((sum, endpoint) => sum + (this.#last.get(endpoint)?.repeats ?? 0), 0);
-    return code !== "HISTORY_CHANGED" || responses >= bounds.foreignResponsesMin;
+  isFinal(error: QuorateError): boolean {
+    if (error.code === "UNAUTHENTICATED" && this.#known.history.id === "") return true;
+    let responses = 0;
+    for (const endpoint of this.#known.endpoints) {
+      const last = this.#last.get(endpoint);
+      if (last?.error.code !== error.code) return false;
+      responses += last.repeats;
+    }
+    return (
+      mayBeForeign(error) && (error.code !== "HISTORY_CHANGED" || responses >= bounds.foreignResponsesMin)
+    );
   }
 
   /**
@@ -65,8 +81,10 @@ export class Rejections {
 
   /** Moves the endpoints that seem to belong to another cluster to the end. */
   sorted(endpoints: string[]): string[] {
-    const rank = (endpoint: string): number =>
-      Number(this.has(endpoint, "HISTORY_CHANGED") || this.has(endpoint, "UNAUTHENTICATED"));
+    const rank = (endpoint: string): number => {
+      const last = this.#last.get(endpoint);
+      return Number(last !== undefined && mayBeForeign(last.error));
+    };
     return endpoints.sort((a, b) => rank(a) - rank(b));
   }
 }

@@ -3,7 +3,10 @@ import { type AddressInfo, createServer, Socket } from "node:net";
 import { credentials } from "@grpc/grpc-js";
 import { endingSilentConnections } from "@quorate/proto";
 import { expect, it } from "vitest";
+import { steadyClock } from "../../test-support/steady-clock.js";
 import { channelReady, openChannel } from "./channel.js";
+
+steadyClock();
 
 it.each([
   ["plain", () => credentials.createInsecure()],

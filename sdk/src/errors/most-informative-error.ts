@@ -9,5 +9,5 @@ export function mostInformativeError(before: QuorateError | undefined, latest: Q
 }
 
 function isInformative({ code }: QuorateError): boolean {
-  return code === "NO_QUORUM" || code === "HISTORY_CHANGED";
+  return code === "NO_QUORUM" || code === "HISTORY_CHANGED" || code === "UNAUTHENTICATED";
 }

@@ -72,16 +72,12 @@ class KeepAliveConnection {
  * Carries keepalives so that they never queue behind other traffic. They use the session's stream while it
  * has few pending requests, which is much cheaper than a call and needs no connection. Otherwise they use a
  * dedicated connection per endpoint, and open another if a call gets no response for long, since the
- * connection may be dead while the node is alive. A pending call runs until its timeout: a late response
- * still counts, and a missing one marks the node as silent.
+ * connection may be dead while the node is alive. A pending call runs until its timeout, since a late
+ * response still counts.
  */
 export class KeepAliveConnections {
   /** The connections of each endpoint, newest last. */
   readonly #connections = new Map<string, KeepAliveConnection[]>();
-  /** When each endpoint last responded, on any connection or stream. */
-  readonly #heardAtMs = new Map<string, number>();
-  /** For each endpoint, since when a keepalive has been pending on the session's stream. */
-  readonly #pendingOnStream = new Map<string, { readonly sinceMs: number }>();
   readonly #security: ChannelSecurity;
   readonly #session: Partial<RenewedSession>;
   #closed = false;
@@ -89,18 +85,6 @@ export class KeepAliveConnections {
   constructor(security: ChannelSecurity, session: Partial<RenewedSession>) {
     this.#security = security;
     this.#session = session;
-  }
-
-  /** How long the endpoint has been silent with a request pending, in milliseconds. */
-  silentMs(endpoint: string, nowMs: number): number {
-    const heardAtMs = this.#heardAtMs.get(endpoint) ?? Number.NEGATIVE_INFINITY;
-    const connections = this.#connections.get(endpoint) ?? [];
-    const owed = [
-      this.#pendingOnStream.get(endpoint)?.sinceMs,
-      ...connections.map((each) => each.silentSinceMs),
-    ];
-    const sinceMs = Math.min(nowMs, ...owed.flatMap((ms) => (ms === undefined || ms < heardAtMs ? [] : ms)));
-    return nowMs - sinceMs;
   }
 
   /**
@@ -118,7 +102,8 @@ export class KeepAliveConnections {
     const startedAtMs = performance.now();
     const sendOnStream = this.#session.idleStream?.(endpoint);
     if (sendOnStream !== undefined) {
-      const answer = await this.#onStream(endpoint, sendOnStream(leaseIds), startedAtMs);
+      const answer = await sendOnStream(leaseIds);
+      this.#closeUnused(endpoint);
       return "error" in answer
         ? { kind: "failed", failure: answer }
         : { kind: "answered", ttlsMs: answer, history };
@@ -131,10 +116,7 @@ export class KeepAliveConnections {
       await channelReady(connection.channel, endpoint, Math.min(timeoutMs, bounds.sharedDialMs));
       const leftMs = timeoutMs - (performance.now() - startedAtMs);
       const answer = await this.#tryEndpoint(connection, call, endpoint, leaseIds, history, leftMs);
-      if (answer.kind === "answered" || answer.failure.fromServer) {
-        connection.heardAtMs = performance.now();
-        this.#heardAtMs.set(endpoint, connection.heardAtMs);
-      }
+      if (answer.kind === "answered" || answer.failure.fromServer) connection.heardAtMs = performance.now();
       return answer;
     } catch (error) {
       if (!(error instanceof QuorateError)) throw error;
@@ -146,22 +128,12 @@ export class KeepAliveConnections {
     }
   }
 
-  async #onStream(
-    endpoint: string,
-    answering: Promise<StreamKeepAliveResult>,
-    sinceMs: number,
-  ): Promise<StreamKeepAliveResult> {
-    const owes = { sinceMs };
-    this.#pendingOnStream.set(endpoint, owes);
-    const answer = await answering;
-    if (this.#pendingOnStream.get(endpoint) === owes) this.#pendingOnStream.delete(endpoint);
+  #closeUnused(endpoint: string): void {
     const nowMs = performance.now();
-    if (!("error" in answer) || answer.fromServer) this.#heardAtMs.set(endpoint, nowMs);
     for (const each of this.#connections.get(endpoint) ?? []) {
       if (nowMs - each.usedAtMs >= UNUSED_MS) each.broken = true;
     }
     this.#tidy(endpoint);
-    return answer;
   }
 
   /** Makes the next keepalive to the endpoint use a new connection. */
@@ -175,7 +147,6 @@ export class KeepAliveConnections {
     for (const [other, connections] of [...this.#connections]) {
       if (endpoints.includes(other) || connections.some(({ calls }) => calls.size > 0)) continue;
       this.#connections.delete(other);
-      this.#heardAtMs.delete(other);
       for (const { channel } of connections) channel.close();
     }
   }

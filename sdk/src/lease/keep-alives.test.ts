@@ -4,6 +4,7 @@ import { afterEach, describe, expect, it } from "vitest";
 import { fakeCluster, until } from "../../test-support/fake-cluster.js";
 import type { FakeNode } from "../../test-support/fake-node.js";
 import { FakeStore } from "../../test-support/fake-store.js";
+import { steadyClock } from "../../test-support/steady-clock.js";
 import { breakerOptions } from "../endpoints/circuit-breaker.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { HistoryBinding } from "../endpoints/history-binding.js";
@@ -11,6 +12,8 @@ import { HistoryChanged } from "../errors/quorate-error.js";
 import { KeepAlives } from "./keep-alives.js";
 import { keepLeaseAlive } from "./lease-calls.js";
 import { LeaseKeeper } from "./lease-keeper.js";
+
+steadyClock();
 
 const { startNode, open } = fakeCluster();
 const ends: (() => void)[] = [];
@@ -35,7 +38,11 @@ async function silent(): Promise<{ endpoint: string; connections: () => number }
 
 function keepAlives(endpoints: string[], preferred?: string, history?: string): KeepAlives {
   const pool = new EndpointPool(endpoints, breakerOptions, () => 0, true, new HistoryBinding(history));
-  const made = new KeepAlives(pool, { baseMs: 5, maxMs: 20 }, () => preferred);
+  const made = new KeepAlives(
+    pool,
+    { baseMs: 5, maxMs: 20 },
+    preferred === undefined ? undefined : () => preferred,
+  );
   ends.push(() => made.close());
   return made;
 }
@@ -43,27 +50,25 @@ function keepAlives(endpoints: string[], preferred?: string, history?: string): 
 const isKeepAlive = (name: string | undefined): boolean => name === "keepAlive";
 
 describe("a keepalive", () => {
-  it("a keepalive fails over from a silent preferred node, which is then tried last", async () => {
+  it("a keepalive fails over from a silent node, which is then tried last", async () => {
     const store = new FakeStore();
     const [hung, other] = [await startNode(store), await startNode(store)];
     hung.onOperation = ({ operation }) => ({ kind: isKeepAlive(operation.case) ? "ignore" : "serve" });
     const id = Number(store.createSession(9_000n));
-    const sent = keepAlives([hung.endpoint, other.endpoint], hung.endpoint);
+    const sent = keepAlives([hung.endpoint, other.endpoint]);
     const startedAtMs = performance.now();
     const renewal = await sent.renew(id, { timeoutMs: 60_000, hedgeDelayMs: 500 });
     expect(renewal.ttlMs).toBe(9_000);
     // The TTL counts from when the successful call was sent, not from the first attempt.
     expect(renewal.sentAtMs - startedAtMs).toBeGreaterThan(450);
     expect(hung.keepAlives).toHaveLength(1);
-    expect(sent.silentMs(hung.endpoint)).toBeGreaterThan(450);
-    expect(sent.silentMs(other.endpoint)).toBe(0);
     await sent.renew(id, { timeoutMs: 60_000, hedgeDelayMs: 500 });
     expect(hung.keepAlives).toHaveLength(1);
     expect(other.keepAlives).toHaveLength(2);
   });
 
   it.each([0, 1])(
-    "a keepalive eventually leaves a preferred node that goes silent after %i rejections",
+    "a keepalive eventually leaves the session's node that goes silent after %i rejections",
     async (count) => {
       const own = await startNode();
       const other = await startNode(own.store);
@@ -71,7 +76,7 @@ describe("a keepalive", () => {
         own.keepAlives.length <= count ? { kind: "answer", code: ErrorCode.NO_QUORUM } : { kind: "ignore" };
       const id = Number(own.store.createSession(9_000n));
       const sent = keepAlives([own.endpoint, other.endpoint], own.endpoint);
-      const renewal = sent.renew(id, { timeoutMs: 10_000, hedgeDelayMs: 60_000, preferredOnlyMs: 300 });
+      const renewal = sent.renew(id, { timeoutMs: 10_000, hedgeDelayMs: 300 });
       await expect(renewal).resolves.toMatchObject({ ttlMs: 9_000 });
     },
   );
@@ -122,8 +127,13 @@ describe("a keepalive", () => {
   });
 
   it("a keepalive fails immediately for another user's lease, or when no node authenticates the caller", async () => {
-    const nodes = [await startNode(), await startNode()];
-    const sent = keepAlives(nodes.map(({ endpoint }) => endpoint));
+    const historyId = "a".repeat(16);
+    const nodes = [await startNode(undefined, { historyId }), await startNode(undefined, { historyId })];
+    const sent = keepAlives(
+      nodes.map(({ endpoint }) => endpoint),
+      undefined,
+      historyId,
+    );
     const patiently = { timeoutMs: 60_000, hedgeDelayMs: 60_000 };
     for (const [code, asked] of [
       ["PERMISSION_DENIED", 1],

@@ -1,5 +1,8 @@
 import { expect, it } from "vitest";
 import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import { steadyClock } from "../../test-support/steady-clock.js";
+
+steadyClock();
 
 const { startNode, open } = fakeCluster();
 const TTL_MS = 300;

@@ -17,8 +17,6 @@ export interface RenewOptions extends CallOptions {
   readonly timeoutMs: number;
   /** How long to wait for a response before also trying another node, in milliseconds. */
   readonly hedgeDelayMs: number;
-  /** For this many milliseconds, only the preferred node is used, if there is one. Default 0. */
-  readonly preferredOnlyMs?: number;
   /** Called with the error each time that a node did not renew the lease. */
   readonly onAttemptError?: ((error: QuorateError) => void) | undefined;
 }

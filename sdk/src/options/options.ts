@@ -80,9 +80,9 @@ export interface ConnectOptions {
   readonly backoff?: Partial<BackoffOptions> | undefined;
   /**
    * Whether the client connects to the endpoints that the servers advertise. If true, the session moves to
-   * the leader unless the cluster has more than 256 sessions, and the client uses the other members when the
-   * configured nodes are gone. A client with a session is notified of endpoint changes immediately; one
-   * without a session polls every few seconds while it has calls or watches. Default true.
+   * the leader if that is near and the cluster has at most 256 sessions, and the client uses the other
+   * members when the configured nodes are gone. A client with a session is notified of endpoint changes
+   * immediately; one without a session polls every few seconds while it has calls or watches. Default true.
    */
   readonly followLeader?: boolean | undefined;
   /**

@@ -1,6 +1,9 @@
 import { expect, it } from "vitest";
 import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import { steadyClock } from "../../test-support/steady-clock.js";
 import type { Quorate } from "../client/quorate.js";
+
+steadyClock();
 
 const { startNode, open } = fakeCluster();
 

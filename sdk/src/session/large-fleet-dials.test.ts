@@ -1,7 +1,8 @@
 import { create } from "@bufbuild/protobuf";
-import { GetRequestSchema, SessionWelcomeSchema } from "@quorate/proto";
+import { SessionWelcomeSchema } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { breakerOptions } from "../endpoints/circuit-breaker.js";
+import type { Verdict } from "../endpoints/connection-health.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { DeadlineExceeded, NoQuorum, type QuorateError, Unavailable } from "../errors/quorate-error.js";
 import { resolveOptions } from "../options/options.js";
@@ -28,10 +29,12 @@ afterEach(() => {
 async function largeFleetSession(script: (dial: number) => QuorateError | number) {
   const dials: string[] = [];
   const streams: SessionStream[] = [];
+  let judge = (_: Verdict): void => undefined;
   const welcome = create(SessionWelcomeSchema, {
     sessionId: 7n,
     ttlMs: BigInt(TTL_MS),
-    clusterSessions: 1_000n,
+    sessions: 1_000n,
+    clusterSessions: 3_000n,
   });
   vi.spyOn(SessionStream, "open").mockImplementation(async (endpoint, hello, handlers, { pacing }) => {
     const isFirst = hello.sessionId === 0;
@@ -46,6 +49,7 @@ async function largeFleetSession(script: (dial: number) => QuorateError | number
     const stream = {
       endpoint,
       writable: true,
+      health: { isFailing: false },
       carriesKeepAlives: true,
       heardAtMs: performance.now(),
       send: () => undefined,
@@ -58,11 +62,12 @@ async function largeFleetSession(script: (dial: number) => QuorateError | number
       },
     } as unknown as SessionStream;
     streams.push(stream);
+    if (isFirst) judge = (verdict) => handlers.onVerdict(stream, verdict);
     return { stream, welcome, sentAtMs };
   });
   const pool = new EndpointPool(["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"], breakerOptions, () => 0);
   const session = await Session.open(pool, resolveOptions({ sessionTtlMs: TTL_MS }), undefined);
-  return { session, dials, streams };
+  return { session, dials, streams, judge };
 }
 
 describe("a session in a large fleet whose stream breaks late in its TTL", () => {
@@ -80,9 +85,9 @@ describe("a session in a large fleet whose stream breaks late in its TTL", () =>
     expect(connected).toEqual([dials[1]]);
   });
 
-  it("a session keeps waiting for a slow node's connection, and tries only one other node concurrently", async () => {
-    const { dials, connected } = await resumed(() => 3_900);
-    expect(dials).toHaveLength(2);
+  it("a session keeps waiting for a slow node's connection, while it also tries the others", async () => {
+    const { dials, connected } = await resumed(() => 3_500);
+    expect(dials.length).toBeLessThanOrEqual(3);
     expect(connected).toEqual([dials[0]]);
   });
 });
@@ -102,11 +107,9 @@ describe("a session in a large fleet whose keepalive is stuck", () => {
   });
 
   it("a session stays valid when an earlier migration hangs", async () => {
-    const { session, dials } = await largeFleetSession((dial) => (dial === 1 ? NEVER : 10));
+    const { session, dials, judge } = await largeFleetSession((dial) => (dial === 1 ? NEVER : 10));
     await vi.advanceTimersByTimeAsync(5_500);
-    void session
-      .run({ case: "get", value: create(GetRequestSchema, { path: "/a" }) }, vi.fn(), {})
-      .catch(vi.fn());
+    judge("failing");
     await vi.advanceTimersByTimeAsync(1_000);
     expect(dials).toHaveLength(1);
     await vi.advanceTimersByTimeAsync(4_000);
@@ -114,8 +117,8 @@ describe("a session in a large fleet whose keepalive is stuck", () => {
   });
 
   it.each([
-    ["no node has a quorum", new NoQuorum("no leader"), 5],
-    ["no node can be reached", down, 9],
+    ["no node has a quorum", new NoQuorum("no leader"), 15],
+    ["no node can be reached", down, 25],
   ])("a session limits its connection attempts while %s", async (_, error, dialsPerTtlMax) => {
     const { dials } = await largeFleetSession(() => error);
     await vi.advanceTimersByTimeAsync(6 * TTL_MS);

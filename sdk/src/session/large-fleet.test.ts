@@ -1,9 +1,12 @@
 import { ErrorCode } from "@quorate/proto";
 import { afterEach, expect, it, vi } from "vitest";
 import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import { steadyClock } from "../../test-support/steady-clock.js";
 import { bounds } from "../bounds.js";
 import { FleetPacing } from "../endpoints/fleet-pacing.js";
 import { pause } from "../process/retry.js";
+
+steadyClock();
 
 const { startNode, open } = fakeCluster();
 
@@ -54,6 +57,7 @@ it("with many sessions, a keepalive is retried on the same node during an electi
 
 it("with many sessions, a client waits for a slow session handshake on one connection, and delays its watches until then", async () => {
   const [node] = await largeFleetNodes();
+  node.sessions = 500n;
   const client = await open(node.endpoint, { sessionTtlMs: 60_000 });
   await using _watch = client.watch("/a");
   await until(() => node.watches.creates.length === 1);

@@ -1,4 +1,5 @@
 import type { Operation, OperationResult } from "@quorate/proto";
+import { bounds } from "../bounds.js";
 import { isMutation, type OperationRequest, type OperationResponse, responseOf } from "../calls/operation.js";
 import { presentTrace } from "../calls/trace-context.js";
 import { callName } from "../errors/call-name.js";
@@ -13,7 +14,7 @@ import {
 import { type BackoffOptions, backoffMs } from "../process/backoff.js";
 import { abandonedError, deadlineError, finalError } from "./operation-errors.js";
 import type { PendingOperation, StreamId } from "./pending-operation.js";
-import { predecessorOf, WritePipeline } from "./write-pipeline.js";
+import { orphanSuccessor, predecessorOf, WritePipeline } from "./write-pipeline.js";
 
 /** The minimum time before its deadline at which a mutation is still retried, in milliseconds. */
 const LAST_RETRY_MARGIN_MS = 100;
@@ -78,7 +79,7 @@ export class OperationQueue {
   #lastMutation = 0;
   /** The rejection that caused writes to be resent; undefined once the backlog has been sent. */
   #writeRejection: QuorateError | undefined;
-  /** Latency of the last write that ended while others waited in the pipeline. */
+  /** Latency of the last write that ended while an overload held others back. */
   #writeLatencyMs: number | undefined;
   /** The queue of unsent reads, starting at index `#readyHead`. */
   #ready: PendingOperation[] = [];
@@ -175,6 +176,7 @@ export class OperationQueue {
       lastError: undefined,
       settled: false,
       isPipelined: spec.request.case === "txn" || isMutation(spec.request),
+      isOrphaned: false,
       earlier: undefined,
       later: undefined,
     };
@@ -209,6 +211,7 @@ export class OperationQueue {
       if (operation.settled) continue;
       operation.stream = stream;
       operation.sentAtMs = nowMs;
+      operation.isOrphaned = false;
       bytes += operation.bytes;
       const sent: Operation = {
         $typeName: "quorate.v1.Operation",
@@ -246,9 +249,9 @@ export class OperationQueue {
 
   /**
    * Settles or retries the operations in a stream's reply. Ignores results for operations that are not
-   * pending.
+   * pending. `queuedMs` is how long the node reports that the stream's writes wait in its queue.
    */
-  answer(stream: StreamId, results: readonly OperationResult[], nowMs: number): ReplySummary {
+  answer(stream: StreamId, results: readonly OperationResult[], nowMs: number, queuedMs = 0): ReplySummary {
     let settled = 0;
     let lastError: QuorateError | undefined;
     let expired: QuorateError | undefined;
@@ -256,10 +259,12 @@ export class OperationQueue {
       const operation = this.#pending.get(Number(sequence));
       if (operation === undefined) continue;
       const response = responseOf(result);
-      const latencyMs = nowMs - operation.sentAtMs;
-      if (operation.isPipelined && this.#writes.next !== undefined) this.#writeLatencyMs = latencyMs;
+      if (operation.isPipelined) {
+        const isBacklogged = this.#writes.next !== undefined && this.#writes.isThrottled;
+        this.#writeLatencyMs = isBacklogged ? nowMs - operation.sentAtMs : undefined;
+      }
       if (!(response instanceof QuorateError)) {
-        if (operation.isPipelined) this.#writes.succeeded(latencyMs);
+        if (operation.isPipelined) this.#writes.succeeded(queuedMs);
         this.#settle(operation);
         operation.succeed(response);
         settled += 1;
@@ -273,6 +278,7 @@ export class OperationQueue {
         this.#dropIfWithdrawn(operation);
       } else {
         if (response.code === "SESSION_EXPIRED") expired = response;
+        if (isMutation(operation.request)) orphanSuccessor(operation);
         this.#fail(operation, finalError(operation, response, this.#options.mutationId));
         settled += 1;
       }
@@ -305,6 +311,9 @@ export class OperationQueue {
     operation.stream = undefined;
     if (operation.isPipelined) {
       if (!this.#writes.returned(operation)) return;
+      // The node rejected the write only because its predecessor failed, so it can be resent at once.
+      if (operation.isOrphaned && error.code === "OVERLOADED") return;
+      this.#writes.rejected(error.code === "OVERLOADED" || error.code === "SESSION_FULL");
       this.#writeRejection = error;
     }
     operation.lastError = error;
@@ -338,13 +347,17 @@ export class OperationQueue {
     this.#readyHead = 0;
   }
 
-  /** When the stream's oldest in-flight operation was sent; undefined if it has none. */
-  inFlightSinceMs(stream: StreamId): number | undefined {
-    let sinceMs: number | undefined;
-    for (const operation of this.#pending.values()) {
-      if (operation.stream === stream) sinceMs = Math.min(sinceMs ?? operation.sentAtMs, operation.sentAtMs);
+  /** The send time and approximate size of the stream's oldest unanswered message, if it has one. */
+  oldestMessage(stream: StreamId): { readonly sentAtMs: number; readonly bytes: number } | undefined {
+    let oldest: { readonly sentAtMs: number; bytes: number } | undefined;
+    for (const { stream: sentOn, sentAtMs, bytes } of this.#pending.values()) {
+      if (sentOn !== stream) continue;
+      if (oldest === undefined || sentAtMs < oldest.sentAtMs) oldest = { sentAtMs, bytes };
+      // One flush can send several messages.
+      else if (sentAtMs === oldest.sentAtMs && oldest.bytes + bytes <= bounds.batchBytesMax)
+        oldest.bytes += bytes;
     }
-    return sinceMs;
+    return oldest;
   }
 
   /** Marks the operations whose backoff has elapsed as ready to send. */
@@ -386,7 +399,10 @@ export class OperationQueue {
   unsendable(sequence: number, reason: QuorateError): void {
     const operation = this.#pending.get(sequence);
     if (operation === undefined) return;
-    if (operation.isPipelined && operation.stream !== undefined) this.#writes.returned(operation);
+    if (operation.isPipelined && operation.stream !== undefined) {
+      orphanSuccessor(operation);
+      this.#writes.returned(operation);
+    }
     operation.stream = undefined;
     this.giveUp(operation, reason);
   }

@@ -32,8 +32,6 @@ export interface SenderOptions extends Pick<ClientOptions, "backoff" | "requestT
   readonly lastError: () => QuorateError | undefined;
   /** Called when no operation is pending any more. */
   readonly onDrained: () => void;
-  /** Called repeatedly while the stream has operations in flight and has been silent for `silentMs`. */
-  readonly onSilent: (silentMs: number) => void;
 }
 
 /**
@@ -142,18 +140,9 @@ export class OperationSender {
    * silent for long.
    */
   expectsOf(stream: SessionStream): boolean {
-    const owes = this.queue.inFlightSinceMs(stream) !== undefined;
-    return owes && this.#silentMs(stream, performance.now()) < bounds.silenceTimeoutMs;
-  }
-
-  /**
-   * How long a stream has been silent with operations in flight, in milliseconds; 0 if it received a message
-   * within `silenceTimeoutMs`.
-   */
-  #silentMs(stream: SessionStream, nowMs: number): number {
-    const unheardMs = nowMs - stream.heardAtMs;
-    if (unheardMs < bounds.silenceTimeoutMs) return 0;
-    return Math.min(unheardMs, nowMs - (this.queue.inFlightSinceMs(stream) ?? nowMs));
+    const oldest = this.queue.oldestMessage(stream);
+    if (oldest === undefined) return false;
+    return performance.now() - Math.max(oldest.sentAtMs, stream.heardAtMs) < bounds.silenceTimeoutMs;
   }
 
   /** Fails an operation that cannot be encoded. */
@@ -184,12 +173,7 @@ export class OperationSender {
     const nowMs = performance.now();
     const judgedMs = ticks.tick(nowMs);
     // Deferred, so that responses already waiting in the sockets are read first.
-    immediately(() => {
-      queue.expire(judgedMs, this.#options.lastError());
-      const stream = this.#options.stream();
-      const silentMs = stream === undefined ? 0 : this.#silentMs(stream, judgedMs);
-      if (silentMs > 0) this.#options.onSilent(silentMs);
-    });
+    immediately(() => queue.expire(judgedMs, this.#options.lastError()));
     queue.releaseRetries(nowMs);
     if (queue.hasReady) this.flush();
     if (queue.size > 0) return;

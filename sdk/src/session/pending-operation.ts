@@ -43,6 +43,8 @@ export interface PendingOperation {
   settled: boolean;
   /** Whether it goes through the `WritePipeline`. */
   readonly isPipelined: boolean;
+  /** Whether the predecessor that its attempt in flight names has failed. */
+  isOrphaned: boolean;
   /** The previous and next operations in the `WritePipeline`. */
   earlier: PendingOperation | undefined;
   later: PendingOperation | undefined;

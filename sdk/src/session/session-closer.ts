@@ -8,12 +8,14 @@ export interface ClosingSession {
   readonly isOver: () => boolean;
   /** Sends the close request, if there is a stream. */
   readonly sendClose: () => void;
+  /** Fails all pending operations. Returns whether the session has a stream. */
+  readonly dropBacklog: () => boolean;
 }
 
 /**
  * Closes a session at its client's request: waits for outstanding operations, then for the server to end the
  * session, so that its keys and locks are free at once. Both waits share one time limit; after that the
- * session ends by its TTL.
+ * session ends by its TTL. If the operations use up that limit they fail, and the close is still sent.
  */
 export class SessionCloser {
   readonly #session: ClosingSession;
@@ -25,15 +27,18 @@ export class SessionCloser {
   }
 
   async close(): Promise<void> {
-    const { isBusy, isOver } = this.#session;
-    const deadline = new Deadline(bounds.closeTimeoutMs, () => {
+    const { isBusy, isOver, dropBacklog } = this.#session;
+    const giveUp = (): void => {
       this.drained();
       this.finished();
-    });
+    };
+    let deadline = new Deadline(bounds.closeTimeoutMs, giveUp);
     await new Promise<void>((resolve) => {
       if (isBusy()) this.#onDrained = resolve;
       else resolve();
     });
+    if (deadline.passed && !isOver() && dropBacklog())
+      deadline = new Deadline(bounds.closeTimeoutMs / 2, giveUp);
     if (!isOver() && !deadline.passed) {
       await new Promise<void>((resolve) => {
         this.#onFinished = resolve;

@@ -3,7 +3,8 @@ import { ConnectionMachine } from "../connection/connection-machine.js";
 import type { ConnectionAction, ConnectionEvent } from "../connection/events.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import type { Fleet } from "../endpoints/fleet-pacing.js";
-import { QuorateError, Unavailable } from "../errors/quorate-error.js";
+import type { Connection } from "../endpoints/ping.js";
+import { Cancelled, QuorateError, Unavailable } from "../errors/quorate-error.js";
 import type { ClientOptions } from "../options/options.js";
 import { Deadline } from "../process/deadline.js";
 import { type Dialled, type Hello, SessionStream, type StreamHandlers } from "./session-stream.js";
@@ -12,6 +13,8 @@ import { type Dialled, type Hello, SessionStream, type StreamHandlers } from "./
 export interface ConnectionOwner {
   readonly handlers: StreamHandlers;
   hello(): Hello;
+  /** Returns the current stream, if any. */
+  stream(): SessionStream | undefined;
   /** Makes the stream the current one. */
   adopt(dialled: Dialled): void;
   /** Called when a dial fails while the session is disconnected. */
@@ -31,6 +34,7 @@ export class SessionConnection {
   readonly #owner: ConnectionOwner;
   readonly #machine: ConnectionMachine;
   readonly #dials = new Map<number, Dial>();
+  readonly #unsubscribe: () => void;
   #timer: Deadline | undefined;
   #timerAtMs = Number.POSITIVE_INFINITY;
 
@@ -38,12 +42,14 @@ export class SessionConnection {
     this.#pool = pool;
     this.#owner = owner;
     this.#machine = new ConnectionMachine({ pool, backoff, followLeader, random: Math.random });
+    this.#unsubscribe = pool.proximity.onSurvey(() => this.step({ kind: "surveyed" }));
   }
 
   /** Passes an event to the machine, and carries out its actions. The first event starts the dialling. */
   step(event: ConnectionEvent): void {
     const actions = this.#machine.step(event, performance.now());
     this.#setTimer();
+    if (event.kind === "end") this.#unsubscribe();
     for (const action of actions) this.#carryOut(action);
   }
 
@@ -89,7 +95,6 @@ export class SessionConnection {
       case "adopt": {
         const dialled = this.#take(action.dial)?.dialled;
         if (dialled !== undefined) this.#adopt(dialled);
-        if (action.unresponsive !== undefined) this.#pool.hangs(action.unresponsive);
         return;
       }
       case "report":
@@ -110,6 +115,7 @@ export class SessionConnection {
     dial: id,
     endpoint,
     timeoutFactor,
+    onlyIfNear,
   }: Extract<ConnectionAction, { kind: "dial" }>): Promise<void> {
     const dial: Dial = { cancel: new AbortController() };
     this.#dials.set(id, dial);
@@ -119,6 +125,10 @@ export class SessionConnection {
       dial.dialled = await SessionStream.open(endpoint, owner.hello(), owner.handlers, this.#pool, {
         timeoutFactor,
         signal,
+        onConnected: async (connection) => {
+          this.step({ kind: "connected", dial: id });
+          if (onlyIfNear) await this.#requireNear(connection, signal);
+        },
       });
       if (dial.dialled.stream.ended) throw new Unavailable(`${endpoint}: the stream ended after its welcome`);
     } catch (cause) {
@@ -137,6 +147,14 @@ export class SessionConnection {
         leader: welcome.leaderEndpoint,
         isStopping: stream.isStopping,
       });
+  }
+
+  async #requireNear(connection: Connection, signal: AbortSignal): Promise<void> {
+    const { proximity } = this.#pool;
+    if (await proximity.measure(connection, signal)) return;
+    const current = this.#owner.stream();
+    if (current !== undefined) await proximity.measure(current, signal);
+    if (!proximity.isNear(connection.endpoint)) throw new Cancelled(`${connection.endpoint}: too far away`);
   }
 
   #adopt(dialled: Dialled): void {

@@ -1,7 +1,9 @@
 import { type Client, type ClientDuplexStream, Metadata, type StatusObject } from "@grpc/grpc-js";
 import {
+  ErrorCode,
   grpcServiceDefinition,
   type Operation,
+  type OperationResult,
   type SessionReply,
   type SessionRequest,
   SessionService,
@@ -9,7 +11,9 @@ import {
 } from "@quorate/proto";
 import { bounds } from "../bounds.js";
 import { channelReady, openChannel } from "../endpoints/channel.js";
+import { ConnectionHealth, type Verdict } from "../endpoints/connection-health.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
+import type { Connection } from "../endpoints/ping.js";
 import { duration } from "../errors/duration.js";
 import { DeadlineExceeded, type QuorateError, Unavailable } from "../errors/quorate-error.js";
 import { type CallFailure, failureOfStatus } from "../errors/wire-error.js";
@@ -46,6 +50,14 @@ export interface Dialled {
   readonly sentAtMs: number;
 }
 
+/** Options of a dial. */
+export interface DialOptions {
+  readonly timeoutFactor: number;
+  readonly signal: AbortSignal;
+  /** Called before the hello is sent. A rejection ends the dial. */
+  readonly onConnected: (connection: Connection) => Promise<void>;
+}
+
 /** Callbacks from a stream to its session. */
 export interface StreamHandlers {
   /**
@@ -58,14 +70,20 @@ export interface StreamHandlers {
   onDrain(stream: SessionStream): void;
   /** Called when an operation was not sent because it could not be encoded. */
   onUnsendable(operation: Operation, cause: unknown): void;
+  /** Whether operations or a close request wait for responses. */
+  isWaiting(): boolean;
+  /** Returns the bytes of the stream's oldest unanswered message. */
+  uploadBytes(stream: SessionStream): number;
+  onVerdict(stream: SessionStream, verdict: Verdict): void;
   /** Called when the stream ends. No further callback follows. */
   onEnd(stream: SessionStream, failure: CallFailure): void;
 }
 
 /** A bidirectional session stream on a dedicated channel. */
-export class SessionStream {
+export class SessionStream implements Connection {
   readonly endpoint: string;
-  readonly #channel: Client;
+  readonly channel: Client;
+  readonly health: ConnectionHealth;
   readonly #call: ClientDuplexStream<SessionRequest, SessionReply>;
   readonly #handlers: StreamHandlers;
   #welcomed: ((welcome: SessionWelcome) => void) | undefined;
@@ -80,9 +98,9 @@ export class SessionStream {
   readonly #keepAlives = new StreamKeepAlives();
 
   private constructor(
-    endpoint: string,
+    { endpoint, channel }: Connection,
     { historyId, secret, sessionId }: Hello,
-    channel: Client,
+    pool: EndpointPool,
     handlers: StreamHandlers,
     onWelcome: (welcome: SessionWelcome) => void,
     onRefused: (error: QuorateError) => void,
@@ -90,7 +108,12 @@ export class SessionStream {
     this.endpoint = endpoint;
     this.#historyId = historyId;
     this.#isNew = sessionId === 0;
-    this.#channel = channel;
+    this.channel = channel;
+    this.health = new ConnectionHealth(this, pool, {
+      isWaiting: () => this.#isWaiting,
+      uploadBytes: () => handlers.uploadBytes(this),
+      onVerdict: (verdict) => handlers.onVerdict(this, verdict),
+    });
     this.#handlers = handlers;
     this.#welcomed = onWelcome;
     this.#refused = onRefused;
@@ -124,14 +147,16 @@ export class SessionStream {
     endpoint: string,
     hello: Hello,
     handlers: StreamHandlers,
-    { security, pacing }: Pick<EndpointPool, "security" | "pacing">,
-    { timeoutFactor, signal }: { readonly timeoutFactor: number; readonly signal: AbortSignal },
+    pool: EndpointPool,
+    { timeoutFactor, signal, onConnected }: DialOptions,
   ): Promise<Dialled> {
+    const { security, pacing } = pool;
     const channel = openChannel(endpoint, security);
     let cancel = (): void => channel.close();
     onAbort(signal, () => cancel());
     try {
       await channelReady(channel, endpoint, pacing.dialTimeoutMs(timeoutFactor));
+      await onConnected({ endpoint, channel });
       if (signal.aborted) throw abandoned;
     } catch (error) {
       channel.close();
@@ -140,9 +165,9 @@ export class SessionStream {
     const sentAtMs = performance.now();
     return new Promise((resolve, reject) => {
       const stream = new SessionStream(
-        endpoint,
+        { endpoint, channel },
         hello,
-        channel,
+        pool,
         handlers,
         (welcome) => {
           deadline.cancel();
@@ -185,6 +210,10 @@ export class SessionStream {
     return this.#writable && !this.#ended;
   }
 
+  get #isWaiting(): boolean {
+    return this.#keepAlives.size > 0 || this.#handlers.isWaiting();
+  }
+
   get ended(): boolean {
     return this.#ended;
   }
@@ -200,6 +229,7 @@ export class SessionStream {
   }
 
   send(operations: Operation[], lowestPending: number): void {
+    this.health.wait();
     this.#write({
       $typeName: "quorate.v1.SessionRequest",
       lowestPending: BigInt(lowestPending),
@@ -225,6 +255,7 @@ export class SessionStream {
 
   /** Asks the server to end the session. */
   sendClose(lowestPending: number): void {
+    this.health.wait();
     this.#write({
       $typeName: "quorate.v1.SessionRequest",
       lowestPending: BigInt(lowestPending),
@@ -252,6 +283,7 @@ export class SessionStream {
       end();
       return;
     }
+    this.health.stop();
     if (!this.#ended) this.#call.end();
     setTimeout(end, bounds.drainTimeoutMs).unref();
   }
@@ -284,15 +316,18 @@ export class SessionStream {
       this.#refused = undefined;
       welcomed(reply.welcome);
     }
+    if (reply.welcome !== undefined || reply.results.some(isServed)) this.health.served();
     const results = this.#keepAlives.take(reply.results);
     this.#handlers.onReply(this, results === reply.results ? reply : { ...reply, results });
+    if (!this.#isWaiting) this.health.rest();
   }
 
   #finish(failure: CallFailure): void {
     if (this.#ended) return;
     this.#ended = true;
+    this.health.stop();
     this.#call.cancel();
-    this.#channel.close();
+    this.channel.close();
     this.#keepAlives.end(failure);
     const refused = this.#refused;
     this.#refused = undefined;
@@ -300,4 +335,15 @@ export class SessionStream {
     if (refused === undefined) this.#handlers.onEnd(this, failure);
     else refused(failure.error);
   }
+}
+
+/** The errors of a node that is cut off from the leader. */
+const unserved: ReadonlySet<ErrorCode> = new Set([
+  ErrorCode.NO_QUORUM,
+  ErrorCode.UNAVAILABLE,
+  ErrorCode.OUTCOME_UNKNOWN,
+]);
+
+function isServed({ result }: OperationResult): boolean {
+  return result.case !== "error" || !unserved.has(result.value.code);
 }

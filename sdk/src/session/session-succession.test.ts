@@ -3,9 +3,12 @@ import type { StandardSchemaV1 } from "@standard-schema/spec";
 import { describe, expect, it } from "vitest";
 import { fakeCluster, until } from "../../test-support/fake-cluster.js";
 import type { FakeNode } from "../../test-support/fake-node.js";
+import { steadyClock } from "../../test-support/steady-clock.js";
 import type { Quorate } from "../client/quorate.js";
 import { OutcomeUnknown } from "../errors/quorate-error.js";
 import type { StateChange } from "../options/options.js";
+
+steadyClock();
 
 const { startNode, open } = fakeCluster();
 const reopening = (node: FakeNode): Promise<Quorate> => open(node);

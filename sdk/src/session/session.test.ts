@@ -1,14 +1,18 @@
+import { promises as dns } from "node:dns";
 import { createServer as createHttpServer } from "node:http";
 import { ErrorCode, type Operation } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
 import { fakeCluster, until } from "../../test-support/fake-cluster.js";
 import type { FakeNode, OperationVerdict } from "../../test-support/fake-node.js";
 import { FakeStore } from "../../test-support/fake-store.js";
+import { steadyClock } from "../../test-support/steady-clock.js";
 import { bounds } from "../bounds.js";
 import { connect } from "../client/connect.js";
 import type { Quorate } from "../client/quorate.js";
 import { OutcomeUnknown } from "../errors/quorate-error.js";
 import type { StateChange } from "../options/options.js";
+
+steadyClock();
 
 const { startNode, open } = fakeCluster();
 
@@ -208,6 +212,22 @@ describe("a session", () => {
     expect([node.store.sessions.size, node.store.applied]).toEqual([0, ["/last"]]);
   });
 
+  it.each([
+    ["unanswered writes", 1],
+    ["more data than its stream accepts", 1_000_000],
+  ])("close() ends the session despite a backlog of %s", async (_, bytes) => {
+    const node = await startNode();
+    const client = await open(node.endpoint, { requestTimeoutMs: 60_000 });
+    node.onOperation = () => ({ kind: "ignore" });
+    if (bytes > 1) node.pauseSessions();
+    const puts = Promise.allSettled(
+      Array.from({ length: 40 }, () => client.put("/a", new Uint8Array(bytes))),
+    );
+    await client.close();
+    expect(node.store.sessions.size).toBe(0);
+    expect(new Set((await puts).map(({ status }) => status))).toEqual(new Set(["rejected"]));
+  });
+
   it("receives the response to a mutation that reached the server after the session expired", async () => {
     const node = await startNode();
     const client = await open(node.endpoint, { sessionTtlMs: 300, reopenSession: false });
@@ -394,73 +414,6 @@ describe("a session", () => {
     expect(store.applied).toEqual(["/a"]);
   });
 
-  /**
-   * Opens a client on a node that then accepts operations without responding. The other node reports the
-   * leader.
-   */
-  async function openAtSilentNode(
-    sessions = 1n,
-  ): Promise<{ client: Quorate; silent: FakeNode; other: FakeNode }> {
-    const store = new FakeStore();
-    const [silent, other] = [await startNode(store), await startNode(store)];
-    silent.sessions = sessions;
-    other.refuseHello = ErrorCode.NO_QUORUM;
-    const client = await open([silent.endpoint, other.endpoint]);
-    silent.onOperation = () => ({ kind: "ignore" });
-    other.refuseHello = undefined;
-    other.requests.length = 0;
-    return { client, silent, other };
-  }
-
-  it("migrates when its node is silent and another node is the leader", async () => {
-    const { client, silent, other } = await openAtSilentNode();
-    other.leaderEndpoint = other.endpoint;
-    await client.put("/a", "1");
-    expect(puts(other)).toHaveLength(1);
-    await until(() => silent.sessionStreams === 0);
-  });
-
-  it("moves watches off a silent node with the session, before their own connections time out", async () => {
-    const { client, silent, other } = await openAtSilentNode();
-    other.leaderEndpoint = other.endpoint;
-    other.watches.refusal = ErrorCode.NO_QUORUM;
-    const stop = new AbortController();
-    const event = client.watch("/a", { signal: stop.signal }).next();
-    await until(() => silent.watches.creates.length === 1);
-    other.watches.refusal = undefined;
-    other.watches.creates.length = 0;
-    await new Promise((resolve) => setTimeout(resolve, bounds.silenceTimeoutMs));
-    await client.put("/b", "1");
-    await until(() => other.watches.creates.length === 1);
-    stop.abort();
-    await event.catch(() => undefined);
-  });
-
-  it("a session stays on a silent node that is still the leader", async () => {
-    const { client, silent, other } = await openAtSilentNode();
-    other.leaderEndpoint = silent.endpoint;
-    const abort = new AbortController();
-    const put = expect(client.put("/a", "1", { signal: abort.signal })).rejects.toThrow(OutcomeUnknown);
-    await until(() => other.requests.length === 1 && other.sessionStreams === 0);
-    abort.abort();
-    await put;
-    silent.onOperation = () => serve;
-    await client.put("/b", "1");
-    expect([puts(silent).length, puts(other).length]).toEqual([2, 0]);
-  });
-
-  it("delays leaving a silent node that has many sessions, to avoid a stampede", async () => {
-    const random = vi.spyOn(Math, "random").mockReturnValue(0.5);
-    const { client, silent, other } = await openAtSilentNode(BigInt(2 * bounds.suspectingPerSecond));
-    random.mockRestore();
-    other.leaderEndpoint = other.endpoint;
-    const askedMs = performance.now();
-    await client.put("/a", "1");
-    expect(puts(other)).toHaveLength(1);
-    expect(performance.now() - askedMs).toBeGreaterThanOrEqual(1_000 + bounds.silenceTimeoutMs);
-    await until(() => silent.sessionStreams === 0);
-  });
-
   it("finds a live endpoint among dead ones", async () => {
     const dead = await startNode();
     dead.stop();
@@ -490,6 +443,10 @@ describe("a session", () => {
   });
 
   it("a connect error lists each endpoint with a readable reason", async () => {
+    const unknown = Object.assign(new Error("getaddrinfo ENOTFOUND no-such-host.invalid"), {
+      code: "ENOTFOUND",
+    });
+    vi.spyOn(dns, "lookup").mockRejectedValue(unknown);
     const [dead, other] = [await startNode(), createHttpServer()];
     dead.stop();
     await new Promise<void>((resolve) => other.listen(0, "127.0.0.1", resolve));

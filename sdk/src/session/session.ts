@@ -13,6 +13,7 @@ import {
 } from "../errors/quorate-error.js";
 import type { CallFailure } from "../errors/wire-error.js";
 import type { LeaseId } from "../kv/lease-id.js";
+import type { KeepAlives } from "../lease/keep-alives.js";
 import { LeaseKeeper } from "../lease/lease-keeper.js";
 import type { Renewal, Renewer, RenewOptions } from "../lease/renewer.js";
 import { LeaseThread } from "../lease/thread/lease-thread.js";
@@ -26,9 +27,12 @@ import { SessionCloser } from "./session-closer.js";
 import { SessionConnection } from "./session-connection.js";
 import { SessionIdentity } from "./session-identity.js";
 import { SessionOpening } from "./session-opening.js";
-import { SessionRenewals } from "./session-renewals.js";
+import { sessionRenewals } from "./session-renewals.js";
 import { SessionStates } from "./session-states.js";
 import type { Dialled, SessionStream, StreamHandlers } from "./session-stream.js";
+
+/** Limits the time allowed for an upload to that of a link 32 times slower than the assumed minimum. */
+const UPLOAD_DOUBLINGS_MAX = 5;
 
 /**
  * A client session. It has one stream at a time, which is replaced when it breaks, and its operations outlive
@@ -42,7 +46,7 @@ export class Session implements OperationRunner, Renewer {
   readonly #sender: OperationSender;
   readonly #queue: OperationQueue;
   readonly #connection: SessionConnection;
-  readonly #renewals: SessionRenewals;
+  readonly #renewals: KeepAlives;
   readonly #lapseListeners = new Set<(reason: QuorateError) => void>();
   /** Callbacks to run once it is known whether a possibly expired session is still alive. */
   readonly #undecided = new Set<() => void>();
@@ -58,6 +62,11 @@ export class Session implements OperationRunner, Renewer {
   readonly #thread: LeaseThread | undefined;
   /** The latest connection error or server rejection. */
   #lastError: QuorateError | undefined;
+  /**
+   * How often in a row the session has left a failing stream without completing an operation. Its link may
+   * be too slow for a large request, so each such move doubles the time allowed for the upload.
+   */
+  #fruitlessMoves = 0;
   #closing = false;
   #closed: Promise<void> | undefined;
   /** The reason why the session ended, or undefined while it is active. */
@@ -76,13 +85,13 @@ export class Session implements OperationRunner, Renewer {
       stream: () => this.#current,
       lastError: () => this.#lastError,
       onDrained: () => this.#closer.drained(),
-      onSilent: (forMs) => this.#connection.step({ kind: "silent", forMs }),
     });
     this.#queue = this.#sender.queue;
     this.#closer = new SessionCloser({
       isBusy: () => this.#queue.size > 0,
       isOver: () => this.#states.over,
       sendClose: () => this.#current?.sendClose(this.#queue.lowestPending),
+      dropBacklog: () => this.#dropBacklog(),
     });
     const handlers: StreamHandlers = {
       onHistory: (reported, named, endpoint) => pool.history.mismatch(reported, named, endpoint),
@@ -91,11 +100,17 @@ export class Session implements OperationRunner, Renewer {
         if (stream === this.#current) this.#sender.flush();
       },
       onUnsendable: (operation, cause) => this.#sender.unsendable(operation, cause),
+      isWaiting: () => this.#queue.size > 0 || this.#closing,
+      uploadBytes: (stream) => (this.#queue.oldestMessage(stream)?.bytes ?? 0) * 2 ** this.#fruitlessMoves,
+      onVerdict: (stream, verdict) => {
+        if (stream === this.#current) this.#connection.step({ kind: "health", verdict });
+      },
       onEnd: (stream, failure) => this.#streamEnded(stream, failure),
     };
     this.#connection = new SessionConnection(pool, options, {
       handlers,
       hello: () => this.#identity.hello,
+      stream: () => this.#current,
       adopt: (dialled) => this.#adopt(dialled),
       report: (endpoint, error) => {
         this.#opening?.attemptFailed(endpoint, error);
@@ -105,14 +120,12 @@ export class Session implements OperationRunner, Renewer {
       },
       fail: (error) => (this.#opening === undefined ? this.#expire(error) : this.#opening.end(error)),
     });
-    this.#renewals = new SessionRenewals({
+    this.#renewals = sessionRenewals({
       pool,
       backoff: options.backoff,
       queue: this.#queue,
       secret: this.#identity.secret,
       stream: () => this.#current,
-      isClosing: () => this.#closing,
-      sessionId: () => this.sessionId,
     });
   }
 
@@ -258,6 +271,14 @@ export class Session implements OperationRunner, Renewer {
     this.#end("closed", new Closed("the client was closed"));
   }
 
+  #dropBacklog(): boolean {
+    const stream = this.#current;
+    this.#sender.stop(new Closed("the client was closed"));
+    // The close request would wait behind the stream's unsent data, so it goes on a new stream.
+    if (stream?.writable === false) stream.destroy(new Closed("the client was closed"));
+    return stream !== undefined;
+  }
+
   /** The error that makes the session permanently unusable; undefined while it is usable. */
   get refusal(): QuorateError | undefined {
     if (this.#closing) return new Closed("the client is closed");
@@ -295,14 +316,16 @@ export class Session implements OperationRunner, Renewer {
     const { stream, welcome, sentAtMs } = dialled;
     if (this.#keeper === undefined) this.#begin(dialled);
     const previous = this.#current;
+    if (previous?.health.isFailing)
+      this.#fruitlessMoves = Math.min(this.#fruitlessMoves + 1, UPLOAD_DOUBLINGS_MAX);
     this.#current = stream;
     this.#lastError = undefined;
     this.#pool.setSession({
       endpoint: stream.endpoint,
       isLeader: welcome.leaderEndpoint === stream.endpoint,
     });
-    this.#renewals.resume();
     previous?.replaced(this.#sender.expectsOf(previous));
+    this.#renewals.resume();
     this.#states.connected();
     // A welcome renews the session for its full TTL.
     this.#keeper?.renewed(sentAtMs, Number(welcome.ttlMs));
@@ -317,7 +340,13 @@ export class Session implements OperationRunner, Renewer {
     if (last?.case === "put" || last?.case === "txn" || last?.case === "delete") {
       this.#pool.history.saw(last.value.revision);
     }
-    const { settled, lastError, expired } = this.#queue.answer(stream, reply.results, performance.now());
+    const { settled, lastError, expired } = this.#queue.answer(
+      stream,
+      reply.results,
+      performance.now(),
+      reply.queuedMs,
+    );
+    if (settled > 0) this.#fruitlessMoves = 0;
     if (expired !== undefined) this.#expire(expired);
     if (stream === this.#current) {
       const outcome = lastError !== undefined ? "rejected" : settled > 0 ? "served" : "none";

@@ -9,8 +9,9 @@ import type { PendingOperation, StreamId } from "./pending-operation.js";
  * Invariant: a write is sent only while all earlier pending writes are in flight on the same stream. After a
  * rejection, sending restarts from the rejected write.
  *
- * A window limits the writes in flight. It shrinks when writes are rejected or slow, so that a backlog waits
- * in the client, where a timeout leaves no doubt about the outcome.
+ * A window limits the writes in flight. It shrinks only when the node queues or rejects writes because of
+ * their number, so that the backlog waits in the client, where a timeout leaves no doubt about the outcome.
+ * Fewer writes would not speed up a slow disk, a long link or a busy client.
  */
 export class WritePipeline {
   /**
@@ -20,6 +21,13 @@ export class WritePipeline {
   #next: PendingOperation | undefined;
   #inFlight = 0;
   #window = bounds.writeWindowMax;
+  /** Set while the node rejects writes for any reason, since resending a full window would be wasted. */
+  #isProbing = false;
+
+  /** Whether an overload has reduced the window. */
+  get isThrottled(): boolean {
+    return this.#window < bounds.writeWindowMax;
+  }
 
   /** The write to send next. An obsolete attempt of it may still be in flight. */
   get next(): PendingOperation | undefined {
@@ -38,7 +46,8 @@ export class WritePipeline {
     const write = this.#next;
     if (write === undefined || write.stream !== undefined || write.retryAtMs !== 0) return undefined;
     if (write.earlier === undefined) return write;
-    return write.earlier.stream === stream && this.#inFlight < this.#window ? write : undefined;
+    const window = this.#isProbing ? bounds.writeWindowMin : this.#window;
+    return write.earlier.stream === stream && this.#inFlight < window ? write : undefined;
   }
 
   /** Records that the sendable write was sent. */
@@ -47,11 +56,12 @@ export class WritePipeline {
     this.#next = write.later;
   }
 
-  /** Adapts the window to the latency of a successful write. */
-  succeeded(latencyMs: number): void {
+  /** Adapts the window to the time that a successful write waited in the node's queue. */
+  succeeded(queuedMs: number): void {
+    this.#isProbing = false;
     // The adjustment is made for every write, so the window doubles or halves within one round trip.
     this.#window =
-      latencyMs < bounds.writeLatencyTargetMs
+      queuedMs < bounds.writeQueuedMaxMs
         ? Math.min(bounds.writeWindowMax, this.#window + 1)
         : Math.max(bounds.writeWindowMin, Math.min(this.#window - 0.5, this.#inFlight + 1));
   }
@@ -62,10 +72,15 @@ export class WritePipeline {
    */
   returned(write: PendingOperation): boolean {
     this.#inFlight -= 1;
-    this.#window = bounds.writeWindowMin;
     if (this.#next !== undefined && this.#next.sequence <= write.sequence) return false;
     this.#next = write;
     return true;
+  }
+
+  /** Records a retryable rejection. `isOverload`: the node received more writes than it can serve. */
+  rejected(isOverload: boolean): void {
+    this.#isProbing = true;
+    if (isOverload) this.#window = bounds.writeWindowMin;
   }
 
   /** Removes a write that has finished, with or without a response. */
@@ -86,4 +101,11 @@ export function predecessorOf(write: PendingOperation): number {
   let { earlier } = write;
   while (earlier !== undefined && !isMutation(earlier.request)) earlier = earlier.earlier;
   return earlier?.sequence ?? 0;
+}
+
+/** Marks the mutation that names `failed` as its predecessor. A node may reject it for that reason alone. */
+export function orphanSuccessor(failed: PendingOperation): void {
+  let { later } = failed;
+  while (later !== undefined && !isMutation(later.request)) later = later.later;
+  if (later !== undefined) later.isOrphaned = true;
 }

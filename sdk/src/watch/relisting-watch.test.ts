@@ -3,9 +3,12 @@ import { describe, expect, it, vi } from "vitest";
 import { fakeCluster } from "../../test-support/fake-cluster.js";
 import type { FakeNode } from "../../test-support/fake-node.js";
 import { FakeStore } from "../../test-support/fake-store.js";
+import { steadyClock } from "../../test-support/steady-clock.js";
 import { bounds } from "../bounds.js";
 import type { Quorate } from "../client/quorate.js";
 import type { Watch, WatchEvent, WatchOptions } from "./watch-event.js";
+
+steadyClock();
 
 const { startNode, open } = fakeCluster();
 

@@ -71,6 +71,11 @@ export class WatchConnection implements WatchFeed, StreamUser {
     return !this.#closed && this.#wanted.size > 0;
   }
 
+  get isAwaited(): boolean {
+    for (const watcher of this.#wanted) if (!watcher.isOfLock || watcher.awaitsTurn) return true;
+    return false;
+  }
+
   get prefersLeader(): boolean {
     let awaitsTurn = false;
     for (const watcher of this.#wanted) {
@@ -140,6 +145,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
     this.#cancel(watcher);
     clearTimeout(this.#retries.get(watcher));
     this.#retries.delete(watcher);
+    this.#stream.wake();
     if (this.#wanted.size > 0 || this.#active.size > 0 || !this.#stream.isOpen) return;
     // Clear any earlier idle timer, which would otherwise close the stream under a later watch.
     clearTimeout(this.#idle);
@@ -204,7 +210,8 @@ export class WatchConnection implements WatchFeed, StreamUser {
       }
       watcher.setHistory(historyId);
     }
-    if (reply.case !== "ended") this.#stream.serves();
+    // A node sends progress notifications even while it is cut off.
+    if (reply.case !== "ended") this.#stream.serves(reply.case !== "progress");
     if (watcher === undefined) return;
     switch (reply.case) {
       case "created":

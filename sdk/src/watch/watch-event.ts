@@ -93,10 +93,10 @@ export interface WatchOptions {
   readonly knownPaths?: Iterable<string> | undefined;
   /**
    * Milliseconds that the watch may be without a working node before the iteration throws NoQuorum or
-   * Unavailable. A hung node is usually detected within two seconds by a client with a session, and within
-   * thirteen by a client without one. Default 30,000, which covers several elections or a rolling restart.
-   * With Infinity the watch waits indefinitely and resumes without a gap, or throws HistoryChanged if it
-   * cannot resume.
+   * Unavailable. The time starts when the watch loses its connection or is rejected, which takes up to
+   * thirteen seconds if every node hangs. Default 30,000, which covers several elections or a rolling
+   * restart. With Infinity the watch waits indefinitely and resumes without a gap, or throws HistoryChanged
+   * if it cannot resume.
    */
   readonly unservedTimeoutMs?: number | undefined;
   /** Ends the iteration with Cancelled when aborted. */

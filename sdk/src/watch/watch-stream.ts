@@ -1,4 +1,4 @@
-import { type Client, type ClientDuplexStream, Metadata, type StatusObject } from "@grpc/grpc-js";
+import { type ClientDuplexStream, Metadata, type StatusObject } from "@grpc/grpc-js";
 import {
   grpcServiceDefinition,
   type WatchReply,
@@ -6,25 +6,24 @@ import {
   WatchService,
   type Entry as WireEntry,
 } from "@quorate/proto";
-import { bounds } from "../bounds.js";
-import { channelReady, openChannel } from "../endpoints/channel.js";
+import { ConnectionHealth } from "../endpoints/connection-health.js";
 import type { EndpointPool, SessionPlace } from "../endpoints/endpoint-pool.js";
 import { InterruptiblePause } from "../endpoints/interruptible-pause.js";
 import { NodeSearch } from "../endpoints/node-search.js";
-import { QuorateError, Unavailable } from "../errors/quorate-error.js";
+import type { Connection } from "../endpoints/ping.js";
+import { type QuorateError, Unavailable } from "../errors/quorate-error.js";
 import { failureOfStatus } from "../errors/wire-error.js";
 import type { ClientOptions } from "../options/options.js";
 import { immediately } from "../process/immediate.js";
+import { dialForWatches } from "./watch-dials.js";
 
 const watchMethod = grpcServiceDefinition(WatchService).watch;
 
-interface Present {
-  readonly endpoint: string;
-  readonly channel: Client;
+interface Present extends Connection {
+  readonly health: ConnectionHealth;
   readonly call: ClientDuplexStream<WatchRequest, WatchReply>;
   /** Whether the server has accepted a watch on this stream, which shows that the client is authenticated. */
   letIn: boolean;
-  heardAtMs: number;
   /** Stops listening to the pool. */
   readonly forget: () => void;
 }
@@ -33,6 +32,8 @@ interface Present {
 export interface StreamUser {
   /** Whether any watch needs a stream. */
   readonly wantsStream: boolean;
+  /** Whether anybody waits for the events. The holder of a lock does not, so its stream sends no pings. */
+  readonly isAwaited: boolean;
   /**
    * Whether the watches belong to lock waiters. They prefer the leader, which reports a release one network
    * hop sooner than a follower.
@@ -52,7 +53,8 @@ export interface StreamUser {
 
 /**
  * A stream shared by many watches. It uses a dedicated channel so that heavy event traffic does not delay
- * other responses. If it breaks while watches remain, it reconnects to another endpoint.
+ * other responses. If it breaks while watches remain, it reconnects to another endpoint. If its connection is
+ * failing, it stays open until another node has confirmed that it can serve.
  */
 export class WatchStream {
   readonly #pool: EndpointPool;
@@ -69,7 +71,8 @@ export class WatchStream {
    * works.
    */
   readonly #search: NodeSearch;
-  #connecting = false;
+  /** Set while a search is running. Aborting it ends the current round of dials. */
+  #dials: AbortController | undefined;
   /** Where the session was connected when this stream last tried to move to the leader. */
   #followed: SessionPlace;
   readonly #retryPause = new InterruptiblePause();
@@ -104,11 +107,14 @@ export class WatchStream {
     const message: WatchRequest = { $typeName: "quorate.v1.WatchRequest", request };
     watchMethod.requestSerialize(message);
     this.#present?.call.write(message);
+    this.#present?.health.wait();
+    // The stream may have started to fail while it had no watches.
+    if (this.#present?.health.isFailing) void this.#connect();
   }
 
   /** Opens the stream, unless it is already being opened. */
   open(): void {
-    if (this.#present === undefined && !this.#connecting) void this.#connect();
+    if (this.#present === undefined) void this.#connect();
   }
 
   /** Moves the stream to the leader if its watches prefer that, at most once for each change of leader. */
@@ -119,7 +125,11 @@ export class WatchStream {
     if (leader === undefined) return;
     this.#followed = session;
     if (leader === this.endpoint) return;
-    this.#user.lost(new Unavailable(`the watch is moving to the leader at ${leader}`));
+    this.#move(`the leader at ${leader}`);
+  }
+
+  #move(destination: string): void {
+    this.#user.lost(new Unavailable(`the watch is moving to ${destination}`));
     this.open();
   }
 
@@ -131,81 +141,97 @@ export class WatchStream {
     return pacing.prefersLeader && this.#user.prefersLeader ? session.endpoint : undefined;
   }
 
-  /** Interrupts the reconnect backoff, to check immediately whether a stream is still needed. */
+  /** Interrupts the reconnect backoff and the dials, if no stream is needed any more. */
   wake(): void {
+    if (this.#needsNode) return;
     this.#retryPause.wake();
+    this.#dials?.abort();
   }
 
-  /** Connects after an initial delay of `pauseMs`. */
+  get #needsNode(): boolean {
+    return this.#user.wantsStream && (this.#present?.health.isFailing ?? true);
+  }
+
+  /** Connects after an initial delay of `pauseMs`, unless a search is already running. */
   async #connect(pauseMs = 0): Promise<void> {
-    this.#connecting = true;
-    const pause = (ms: number): Promise<void> => this.#retryPause.wait(ms);
+    if (this.#dials !== undefined) return;
+    const dials = new AbortController();
+    this.#dials = dials;
+    const { pacing } = this.#pool;
     try {
-      if (pauseMs > 0) await pause(pauseMs);
+      if (pauseMs > 0) await this.#retryPause.wait(pauseMs);
       await this.#search.find({
-        ended: () => (this.#user.wantsStream ? undefined : "unwanted"),
-        order: () => ({ preferred: this.#leader, isAvoided: (endpoint) => this.#avoided.has(endpoint) }),
-        tryEndpoint: async (endpoint) => ((await this.#openAt(endpoint)) ? "opened" : undefined),
-        pause,
+        ended: () => (this.#needsNode && !dials.signal.aborted ? undefined : "unwanted"),
+        order: () => ({
+          preferred: this.#leader,
+          isAvoided: (endpoint) => endpoint === this.endpoint || this.#avoided.has(endpoint),
+        }),
+        tryRound: async (endpoints) =>
+          (await this.#openAtAny(endpoints, dials.signal)) ? "opened" : undefined,
+        pause: (ms) => this.#retryPause.wait(ms + (this.isOpen ? pacing.suspicionMs : 0)),
       });
     } finally {
-      this.#connecting = false;
+      this.#dials = undefined;
     }
     // A watch may have been added, or the new stream lost, while the attempt was ending.
-    if (this.#present === undefined && this.#user.wantsStream) void this.#connect();
+    if (this.#needsNode) void this.#connect();
   }
 
-  /** Lets the session reconnect first, since only the session has a deadline. */
+  /** Lets the session of a large fleet reconnect first, since only the session has a deadline. */
   async #yieldToSession(): Promise<void> {
     const { pacing } = this.#pool;
-    const forget = this.#pool.onSession(() => this.wake());
-    await this.#retryPause.wait(pacing.scaled(0, pacing.ttlMs));
+    const forget = this.#pool.onSession(() => this.#retryPause.wake());
+    await this.#retryPause.wait(pacing.prefersLeader ? 0 : pacing.ttlMs);
     forget();
   }
 
-  async #openAt(endpoint: string): Promise<boolean> {
+  async #openAtAny(endpoints: readonly string[], signal: AbortSignal): Promise<boolean> {
     if (this.#pool.session === "reconnecting") await this.#yieldToSession();
-    if (!this.#user.wantsStream) return true;
-    const channel = openChannel(endpoint, this.#pool.security);
-    try {
-      await channelReady(channel, endpoint, this.#pool.pacing.dialTimeoutMs());
-    } catch (error) {
-      channel.close();
-      this.#pool.failed(endpoint, performance.now());
-      if (error instanceof QuorateError) this.#user.unserved(error);
-      return false;
+    if (!this.#needsNode) return true;
+    const onError = (error: QuorateError): void => {
+      if (!this.isOpen) this.#user.unserved(error);
+    };
+    const connection = await dialForWatches(this.#pool, endpoints, { confirm: this.isOpen, signal, onError });
+    if (connection === undefined) return false;
+    if (!this.#needsNode) connection.channel.close();
+    else {
+      if (this.isOpen) this.#user.lost(new Unavailable(`${this.endpoint}: the node is not responding`));
+      this.#attach(connection);
     }
-    if (!this.#user.wantsStream) {
-      channel.close();
-      return true;
-    }
-    const call = channel.makeBidiStreamRequest(
+    return true;
+  }
+
+  #attach(connection: Connection): void {
+    const call = connection.channel.makeBidiStreamRequest(
       watchMethod.path,
       watchMethod.requestSerialize,
       watchMethod.responseDeserialize,
       new Metadata(),
       {},
     );
-    // React to hangs that the session detects. Silence is normal for a watch, so this connection would need
-    // about twelve seconds to notice.
-    const forgetHangs = this.#pool.onHang((hanging) => {
-      const isSilent = performance.now() - present.heardAtMs >= bounds.silenceTimeoutMs;
-      if (hanging !== endpoint || present !== this.#present || !isSilent) return;
-      this.replace(new Unavailable(`${endpoint}: the node is not responding`));
+    const health = new ConnectionHealth(connection, this.#pool, {
+      awaitsEvents: true,
+      isWaiting: () => this.#user.isAwaited,
+      onVerdict: (verdict) => {
+        if (verdict === "failing") void this.#connect();
+        else if (verdict === "serving") this.wake();
+      },
+    });
+    const { proximity } = this.#pool;
+    const forgetSurveys = proximity.onSurvey(() => {
+      if (proximity.isFar(connection.endpoint)) this.#move("a nearer node");
     });
     const forgetSession = this.#pool.onSession(() => this.followLeader());
     const forget = (): void => {
-      forgetHangs();
+      forgetSurveys();
       forgetSession();
     };
-    const heardAtMs = performance.now();
-    const present: Present = { endpoint, channel, call, letIn: false, heardAtMs, forget };
+    const present: Present = { ...connection, call, health, letIn: false, forget };
     call.on("data", (reply: WatchReply) => this.#receive(present, reply));
     call.on("error", () => undefined);
     call.on("status", (status: StatusObject) => immediately(() => this.#broken(present, status)));
     this.#present = present;
     this.#user.opened();
-    return true;
   }
 
   /**
@@ -213,7 +239,6 @@ export class WatchStream {
    * them.
    */
   #receive(present: Present, shared: WatchReply): void {
-    present.heardAtMs = performance.now();
     for (const watchId of shared.alsoFor) {
       if (present !== this.#present) return;
       this.#user.receive({ ...shared, watchId, reply: copyOf(shared.reply) });
@@ -222,17 +247,19 @@ export class WatchStream {
   }
 
   /** Records that the stream has served a watch, which an open connection alone does not prove. */
-  serves(): void {
+  serves(isCurrent: boolean): void {
     const present = this.#present;
     if (present === undefined) return;
     present.letIn = true;
+    if (isCurrent) present.health.served();
+    if (present.health.isFailing) return;
     this.#pool.succeeded(present.endpoint);
     this.#served(present.endpoint);
     this.#avoided.clear();
     this.#search.served();
   }
 
-  /** Records that the current node has a different history ID. Returns whether all nodes do. */
+  /** Records a rejection that may come from another cluster. Returns whether it is final. */
   recordForeignNode(error: QuorateError): boolean {
     return this.#search.isRefusedEverywhere(this.endpoint, error);
   }
@@ -243,12 +270,13 @@ export class WatchStream {
     // If the token expired after the stream was authenticated, reconnect: the client may have a new token by
     // now.
     const isOutdated = error.code === "UNAUTHENTICATED" && present.letIn;
-    if (error.code === "INVALID_ARGUMENT" || (error.code === "UNAUTHENTICATED" && !isOutdated)) {
+    const isRejected = error.code === "UNAUTHENTICATED" && !isOutdated && this.recordForeignNode(error);
+    if (error.code === "INVALID_ARGUMENT" || isRejected) {
       // The request is invalid, or every node rejects this client.
       this.#user.refused(error);
       return;
     }
-    if (!isOutdated) this.#pool.failed(present.endpoint, performance.now());
+    if (error.code !== "UNAUTHENTICATED") this.#pool.failed(present.endpoint, performance.now());
     this.replace(error);
   }
 
@@ -258,8 +286,10 @@ export class WatchStream {
     this.#avoided.add(this.#present.endpoint);
     this.end();
     this.#user.lost(reason);
-    if (!this.#connecting && this.#user.wantsStream)
-      void this.#connect(this.#search.nextBackoffMs() + this.#pool.pacing.watchReconnectMs);
+    if (this.#dials !== undefined || !this.#user.wantsStream) return;
+    void this.#connect(
+      this.#search.nextBackoffMs() + this.#pool.pacing.watchReconnectMs(this.#user.isAwaited),
+    );
   }
 
   /** Ends the stream. Whatever still arrives on it is ignored. */
@@ -268,6 +298,7 @@ export class WatchStream {
     this.#present = undefined;
     if (present === undefined) return;
     present.forget();
+    present.health.stop();
     present.call.cancel();
     present.channel.close();
   }

@@ -39,6 +39,7 @@ import type {
   Outcome,
 } from "./operation-request.js";
 import type { Client, Origin } from "./origin.js";
+import { QuorumCheck } from "./quorum-check.js";
 import { type HistoryPage, historyPage } from "./reads/history-page.js";
 import { type Freshness, KeyReads } from "./reads/key-reads.js";
 import { ReadPace } from "./reads/read-pace.js";
@@ -86,6 +87,7 @@ export class Operations {
   readonly state: StateReader;
   readonly cluster: ClusterOperations;
   readonly times = new RevisionTimes();
+  readonly quorum: QuorumCheck;
   readonly scheduler = new RequestScheduler();
   readonly #node: OperatedNode;
   readonly #turns: LockTurns;
@@ -102,6 +104,7 @@ export class Operations {
     this.state = new StateReader(node);
     this.cluster = new ClusterOperations(node);
     this.#node = node;
+    this.quorum = new QuorumCheck(node);
     this.#mutations = new Mutations(node, this.pace, this.scheduler);
     this.#turns = new LockTurns(node);
     this.#reads = new KeyReads({ node, pace: this.pace, requestLog, minRevisionWaitMs });

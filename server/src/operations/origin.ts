@@ -8,7 +8,8 @@ import type { PresentedSecret } from "./session-secret.js";
 export interface WriteBacklog {
   /** `isNodeBusy`: the node's queues are so long that the stream should add no more. */
   added(bytes: number, isNodeBusy: boolean): void;
-  removed(bytes: number): void;
+  /** `waitedMs`: how long the write was queued. */
+  removed(bytes: number, waitedMs: number): void;
 }
 
 /** The client of a unary call or a stream, which waits for the results of operations. */

@@ -27,7 +27,7 @@ const lease = new SharedLease(data);
 const security = channelSecurity(data.tls, { token: () => token ?? "" });
 const history = new HistoryBinding(data.history);
 const pool = new EndpointPool(data.endpoints, breakerOptions, Math.random, true, history, security);
-const keepAlives = new KeepAlives(pool, resolveOptions({}).backoff, () => undefined, { secret });
+const keepAlives = new KeepAlives(pool, resolveOptions({}).backoff, undefined, { secret });
 let renewing = false;
 /**
  * The first keepalive must dial and compile code, so it is much slower than later ones. Send it early rather

@@ -58,6 +58,7 @@ const space: Calls<typeof SpaceService> = {
 const cluster: Calls<typeof ClusterService> = {
   // Leader discovery and monitoring need no credentials.
   status: reads("open"),
+  ping: reads("open"),
   members: reads("user"),
   addMember: changes("administrator"),
   promoteMember: changes("administrator"),

@@ -11,9 +11,9 @@ it("pauses a stream at its backlog limit, and resumes it at half of that", () =>
   intake.added(half, false);
   expect(stream.isPaused()).toBe(false);
   intake.added(half, false);
-  intake.removed(half - 1);
+  intake.removed(half - 1, 0);
   expect(stream.isPaused()).toBe(true);
-  intake.removed(1);
+  intake.removed(1, 0);
   expect(stream.isPaused()).toBe(false);
 });
 
@@ -24,6 +24,15 @@ it("keeps a stream paused until both its backlog and its unsent responses have d
   intake.added(10, true);
   intake.resume();
   expect(stream.isPaused()).toBe(true);
-  intake.removed(10);
+  intake.removed(10, 0);
   expect(stream.isPaused()).toBe(false);
+});
+
+it("reports how long the latest write was queued, until the backlog is gone", () => {
+  const intake = new SessionIntake({ pause: () => undefined, resume: () => undefined });
+  intake.added(2, false);
+  intake.removed(1, 700.5);
+  expect([intake.reportQueuedMs(), intake.reportQueuedMs()]).toEqual([700, 700]);
+  intake.removed(1, 900);
+  expect([intake.reportQueuedMs(), intake.reportQueuedMs()]).toEqual([900, 0]);
 });

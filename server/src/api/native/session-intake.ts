@@ -17,6 +17,7 @@ export class SessionIntake implements WriteBacklog, Pausable {
   /** Reading resumes when the backlog has shrunk to this; undefined if the backlog has not paused it. */
   #resumeBytes: number | undefined;
   #pauses = 0;
+  #waitedMs = 0;
 
   constructor(stream: Pausable) {
     this.#stream = stream;
@@ -30,11 +31,19 @@ export class SessionIntake implements WriteBacklog, Pausable {
     this.pause();
   }
 
-  removed(bytes: number): void {
+  removed(bytes: number, waitedMs: number): void {
+    this.#waitedMs = waitedMs;
     this.#queuedBytes -= bytes;
     if (this.#resumeBytes === undefined || this.#queuedBytes > this.#resumeBytes) return;
     this.#resumeBytes = undefined;
     this.resume();
+  }
+
+  /** Returns how long the latest write was queued, in milliseconds. A past backlog is reported only once. */
+  reportQueuedMs(): number {
+    const waitedMs = Math.floor(this.#waitedMs);
+    if (this.#queuedBytes === 0) this.#waitedMs = 0;
+    return waitedMs;
   }
 
   pause(): void {

@@ -19,6 +19,7 @@ export class SessionReplies {
   readonly #outflow: Outflow<Reply>;
   /** Called after the responses of a turn were sent. */
   readonly #sent: () => void;
+  readonly #queuedMs: () => number;
   #results: Written<OperationResult>[] = [];
   /** Size of each result, in bytes. */
   #resultBytes: number[] = [];
@@ -30,7 +31,9 @@ export class SessionReplies {
   /** The history id that was last sent to the client. */
   #historyId = "";
 
-  constructor(stream: ReplyStream<Reply>, state: History, sent: () => void) {
+  /** `queuedMs` returns how long the stream's writes wait before they start. */
+  constructor(stream: ReplyStream<Reply>, state: History, sent: () => void, queuedMs = (): number => 0) {
+    this.#queuedMs = queuedMs;
     this.#state = state;
     this.#sent = sent;
     this.#outflow = new Outflow(stream, () => this.#readOn());
@@ -63,11 +66,13 @@ export class SessionReplies {
     const resultBytes = this.#resultBytes;
     this.#results = [];
     this.#resultBytes = [];
+    const queuedMs = this.#queuedMs();
     let start = 0;
     for (let end = 0, bytes = 0; end < results.length; end++) {
       bytes += resultBytes[end] ?? 0;
       if (bytes < bounds.sessionReplyBytesMax && end < results.length - 1) continue;
-      this.#outflow.write(this.#replyOf(results.slice(start, end + 1)), bytes);
+      const reply = this.#replyOf(results.slice(start, end + 1));
+      this.#outflow.write(queuedMs > 0 ? { ...reply, queuedMs } : reply, bytes);
       start = end + 1;
       bytes = 0;
     }

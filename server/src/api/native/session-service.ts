@@ -104,9 +104,10 @@ class SessionCall implements Client {
       pause: () => this.backlog.pause(),
       resume: () => this.backlog.resume(),
     };
-    this.#replies = new SessionReplies(stream, operations.state, () => {
+    const sent = (): void => {
       if (this.#state === "draining" && this.#inFlight === 0) this.#end();
-    });
+    };
+    this.#replies = new SessionReplies(stream, operations.state, sent, () => this.backlog.reportQueuedMs());
     const forgetLeadership = node.onLeadershipChange(() => this.#sendEndpoints());
     const forgetStop = node.onStop(() => this.#fail(stopping));
     const forgetCaller = callers.whileOpen(() => {

@@ -145,7 +145,7 @@ beforeEach(async () => {
   limits = { userRequestsPerSecondMax: 0, userRequestsInFlightMax: 150 };
   callers = new Callers(node, limits);
   const operations = new Operations(partialNode(node));
-  streamWatches = addWatchService(server, operations, new Guard(callers, node), STALLED_MS);
+  streamWatches = addWatchService(server, operations, new Guard(callers, node), STALLED_MS).watchesMax;
   sessions = addSessionService(
     server,
     node,

@@ -31,16 +31,23 @@ import { toSpec } from "./watch-request.js";
 type Reply = Written<WatchReply>;
 type Call = ServerDuplexStream<WatchRequest, Reply>;
 
+/** The open watch streams of a node. */
+export interface WatchStreams {
+  readonly count: () => number;
+  /** Returns the largest number of watches on any one stream. */
+  readonly watchesMax: () => number;
+}
+
 /**
  * Registers the Watch service on a gRPC server. A blocked stream is closed if its client reads nothing for
- * `stalledMs`. Returns a function that reports the largest number of watches on any one stream.
+ * `stalledMs`.
  */
 export function addWatchService(
   server: ServiceServer,
   operations: Pick<Operations, "state" | "watches">,
   guard: Guard,
   stalledMs: number = bounds.watchStalledMs,
-): () => number {
+): WatchStreams {
   const { watch: method } = grpcServiceDefinition(WatchService);
   const open = new Set<WatchConnection>();
   const watch: handleBidiStreamingCall<WatchRequest, Reply> = (call) => {
@@ -55,7 +62,7 @@ export function addWatchService(
     call.once("close", () => open.delete(connection));
   };
   server.addService({ watch: { ...method } }, { watch });
-  return () => Math.max(0, ...[...open].map(({ count }) => count));
+  return { count: () => open.size, watchesMax: () => Math.max(0, ...[...open].map(({ count }) => count)) };
 }
 
 /**

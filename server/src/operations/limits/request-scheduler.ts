@@ -206,7 +206,7 @@ export class RequestScheduler {
     const request = queue.take();
     this.#queuedBytes -= request?.bytes ?? 0;
     request?.start(failure);
-    request?.backlog?.removed(request.bytes);
+    request?.backlog?.removed(request.bytes, this.#clock.queueMs - request.sinceMs);
   }
 }
 

@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file quorate/v1/cluster.proto.
  */
 export const file_quorate_v1_cluster: GenFile = /*@__PURE__*/
-  fileDesc("ChhxdW9yYXRlL3YxL2NsdXN0ZXIucHJvdG8SCnF1b3JhdGUudjEiFQoTU2F2ZVNuYXBzaG90UmVxdWVzdCJcChRTYXZlU25hcHNob3RSZXNwb25zZRIRCgRkYXRhGAEgASgMSACIAQESGAoLdG90YWxfYnl0ZXMYAiABKARIAYgBAUIHCgVfZGF0YUIOCgxfdG90YWxfYnl0ZXMiEQoPVGltZWxpbmVSZXF1ZXN0IjsKEFRpbWVsaW5lUmVzcG9uc2USJwoFbWFya3MYASADKAsyGC5xdW9yYXRlLnYxLlRpbWVsaW5lTWFyayJECgxUaW1lbGluZU1hcmsSEAoIcmV2aXNpb24YASABKAMSDwoHdGltZV9tcxgCIAEoAxIRCglhZnRlcl9nYXAYAyABKAgiDwoNU3RhdHVzUmVxdWVzdCKIBAoOU3RhdHVzUmVzcG9uc2USDAoEbmFtZRgBIAEoCRIRCgltZW1iZXJfaWQYAiABKAQSEgoKY2x1c3Rlcl9pZBgDIAEoBBIQCghlbmRwb2ludBgEIAEoCRIeCgRyb2xlGAUgASgOMhAucXVvcmF0ZS52MS5Sb2xlEgwKBHRlcm0YBiABKAQSEQoJbGVhZGVyX2lkGAcgASgEEhAKCHJldmlzaW9uGAggASgDEhoKEmNvbXBhY3RlZF9yZXZpc2lvbhgJIAEoAxIVCg1hcHBsaWVkX2luZGV4GAogASgEEhQKDGNvbW1pdF9pbmRleBgLIAEoBBISCgpzdGF0ZV9oYXNoGAwgASgJEg8KB3ZlcnNpb24YDSABKAkSEQoJa2V5X2NvdW50GA4gASgDEhMKC2xlYXNlX2NvdW50GA8gASgDEhcKD2xvZ19maXJzdF9pbmRleBgQIAEoBBITCgt3YXRjaF9jb3VudBgRIAEoAxIPCgd1bmhlYXJkGBIgASgIEhIKCmhpc3RvcnlfaWQYEyABKAkSEAoIZGlza19sb3cYFCABKAgSEgoKbWVtb3J5X2xvdxgVIAEoCBIPCgd0aW1lX21zGBYgASgDEg8KB3N0YWxsZWQYFyABKAgSFgoOdW5yZWFkeV9yZWFzb24YGCABKAkSEwoLY29uZmxpY3RpbmcYGSABKAgiEAoOTWVtYmVyc1JlcXVlc3QiVAoPTWVtYmVyc1Jlc3BvbnNlEiMKB21lbWJlcnMYASADKAsyEi5xdW9yYXRlLnYxLk1lbWJlchISCgVzdGFsZRgCIAEoCEgAiAEBQggKBl9zdGFsZSLJAQoGTWVtYmVyEhEKCW1lbWJlcl9pZBgBIAEoBBIMCgRuYW1lGAIgASgJEhQKDHBlZXJfYWRkcmVzcxgDIAEoCRIXCg9jbGllbnRfZW5kcG9pbnQYBCABKAkSDwoHbGVhcm5lchgFIAEoCBIOCgZsZWFkZXIYBiABKAgSDgoGZm9ybWF0GAcgASgNEgwKBHpvbmUYCCABKAkSHAoPbGVhZGVyX3ByaW9yaXR5GAkgASgNSACIAQFCEgoQX2xlYWRlcl9wcmlvcml0eSI2ChBBZGRNZW1iZXJSZXF1ZXN0EgwKBG5hbWUYASABKAkSFAoMcGVlcl9hZGRyZXNzGAIgASgJIjcKEUFkZE1lbWJlclJlc3BvbnNlEiIKBm1lbWJlchgBIAEoCzISLnF1b3JhdGUudjEuTWVtYmVyIiYKFFByb21vdGVNZW1iZXJSZXF1ZXN0Eg4KBm1lbWJlchgBIAEoCSI7ChVQcm9tb3RlTWVtYmVyUmVzcG9uc2USIgoGbWVtYmVyGAEgASgLMhIucXVvcmF0ZS52MS5NZW1iZXIiOwoTVXBkYXRlTWVtYmVyUmVxdWVzdBIOCgZtZW1iZXIYASABKAkSFAoMcGVlcl9hZGRyZXNzGAIgASgJIjoKFFVwZGF0ZU1lbWJlclJlc3BvbnNlEiIKBm1lbWJlchgBIAEoCzISLnF1b3JhdGUudjEuTWVtYmVyIiUKE1JlbW92ZU1lbWJlclJlcXVlc3QSDgoGbWVtYmVyGAEgASgJIikKFFJlbW92ZU1lbWJlclJlc3BvbnNlEhEKCW1lbWJlcl9pZBgBIAEoBCImChRSZXBsYWNlTWVtYmVyUmVxdWVzdBIOCgZtZW1iZXIYASABKAkiOwoVUmVwbGFjZU1lbWJlclJlc3BvbnNlEiIKBm1lbWJlchgBIAEoCzISLnF1b3JhdGUudjEuTWVtYmVyIisKGVRyYW5zZmVyTGVhZGVyc2hpcFJlcXVlc3QSDgoGbWVtYmVyGAEgASgJIk4KGlRyYW5zZmVyTGVhZGVyc2hpcFJlc3BvbnNlEiIKBmxlYWRlchgBIAEoCzISLnF1b3JhdGUudjEuTWVtYmVyEgwKBHRlcm0YAiABKAQiKAoUUmFpc2VSZXZpc2lvblJlcXVlc3QSEAoIcmV2aXNpb24YASABKAMiKQoVUmFpc2VSZXZpc2lvblJlc3BvbnNlEhAKCHJldmlzaW9uGAEgASgDIg8KDVJlcG9ydFJlcXVlc3QiuAgKDlJlcG9ydFJlc3BvbnNlEg8KB3RpbWVfbXMYASABKAMSEQoJdXB0aW1lX21zGAIgASgDEg4KBmNwdV9tcxgDIAEoAxIUCgxtZW1vcnlfYnl0ZXMYBCABKAMSFwoKaGVhcF9zaGFyZRgFIAEoDUgAiAEBEhcKD2Rpc2tfZnJlZV9ieXRlcxgGIAEoAxIWCg5kaXNrX21pbl9ieXRlcxgHIAEoAxITCgtzcGFjZV9ieXRlcxgIIAEoAxIXCg9zcGFjZV9ieXRlc19tYXgYCSABKAMSEgoKbGVhc2VzX21heBgKIAEoAxIXCg9zZXNzaW9uX3N0cmVhbXMYCyABKAMSMwoMY2VydGlmaWNhdGVzGAwgAygLMh0ucXVvcmF0ZS52MS5DZXJ0aWZpY2F0ZVJlcG9ydBIqCgdiYWNrdXBzGA0gASgLMhkucXVvcmF0ZS52MS5CYWNrdXBzUmVwb3J0Ei8KCm9wZXJhdGlvbnMYDiADKAsyGy5xdW9yYXRlLnYxLk9wZXJhdGlvblJlcG9ydBIrCghmYWlsdXJlcxgPIAMoCzIZLnF1b3JhdGUudjEuRmFpbHVyZVJlcG9ydBIvCgpsb2dfd3JpdGVzGBAgASgLMhsucXVvcmF0ZS52MS5EdXJhdGlvbnNSZXBvcnQSKwoIc3VidHJlZXMYESADKAsyGS5xdW9yYXRlLnYxLlN1YnRyZWVSZXBvcnQSFgoOcmVjZW50X2NoYW5nZXMYEiABKAMSMQoLbGVhZGVyc2hpcHMYEyADKAsyHC5xdW9yYXRlLnYxLkxlYWRlcnNoaXBSZXBvcnQSFgoOY2xpZW50X3dhdGNoZXMYFCABKAMSGgoSY2xpZW50X3dhdGNoZXNfbWF4GBUgASgDEiUKBXR1cm5zGBYgAygLMhYucXVvcmF0ZS52MS5UdXJuUmVwb3J0EhQKDGhlYXJ0YmVhdF9tcxgXIAEoDRIbChNlbGVjdGlvbl90aW1lb3V0X21zGBggASgNEh8KEmF1ZGl0X3JlY29yZHNfbG9zdBgZIAEoA0gBiAEBEhwKD2NvbnNvbGVfZXhwb3NlZBgaIAEoCEgCiAEBEhsKDmxvZ19wZW5kaW5nX21zGBsgASgDSAOIAQESHQoQYXBwbHlfcGVuZGluZ19tcxgcIAEoA0gEiAEBEiIKFWNoZWNrcG9pbnRfcGVuZGluZ19tcxgdIAEoA0gFiAEBEiYKBWxpbmtzGB4gASgLMhcucXVvcmF0ZS52MS5MaW5rc1JlcG9ydEINCgtfaGVhcF9zaGFyZUIVChNfYXVkaXRfcmVjb3Jkc19sb3N0QhIKEF9jb25zb2xlX2V4cG9zZWRCEQoPX2xvZ19wZW5kaW5nX21zQhMKEV9hcHBseV9wZW5kaW5nX21zQhgKFl9jaGVja3BvaW50X3BlbmRpbmdfbXMiOAoLTGlua3NSZXBvcnQSKQoIcHJvYmxlbXMYASADKAsyFy5xdW9yYXRlLnYxLkxpbmtQcm9ibGVtIj0KC0xpbmtQcm9ibGVtEgwKBHBlZXIYASABKAkSDwoHYWRkcmVzcxgCIAEoCRIPCgdwcm9ibGVtGAMgASgJIisKClR1cm5SZXBvcnQSDQoFY2F1c2UYASABKAkSDgoGY3B1X3VzGAIgASgDIskBChFDZXJ0aWZpY2F0ZVJlcG9ydBIMCgRwb3J0GAEgASgJEhIKCmV4cGlyZXNfbXMYAiABKAMSJQoYZm9yZWlnbl9yZXZvY2F0aW9uX2xpc3RzGAMgASgISACIAQESFAoHcmV2b2tlZBgEIAEoDUgBiAEBEhoKDWZpbGVzX3Byb2JsZW0YBSABKAlIAogBAUIbChlfZm9yZWlnbl9yZXZvY2F0aW9uX2xpc3RzQgoKCF9yZXZva2VkQhAKDl9maWxlc19wcm9ibGVtImQKDUJhY2t1cHNSZXBvcnQSEAoIZXZlcnlfbXMYASABKAMSEwoGYWdlX21zGAIgASgDSACIAQESEAoIZmFpbHVyZXMYAyABKAMSDwoHZmFpbGluZxgEIAEoCEIJCgdfYWdlX21zIl4KD09wZXJhdGlvblJlcG9ydBIMCgRuYW1lGAEgASgJEg0KBWNvdW50GAIgASgDEi4KCWR1cmF0aW9ucxgDIAEoCzIbLnF1b3JhdGUudjEuRHVyYXRpb25zUmVwb3J0IiwKDUZhaWx1cmVSZXBvcnQSDAoEY29kZRgBIAEoCRINCgVjb3VudBgCIAEoAyI0Cg9EdXJhdGlvbnNSZXBvcnQSEQoJYm91bmRzX3VzGAEgAygDEg4KBmNvdW50cxgCIAMoAyIuCg1TdWJ0cmVlUmVwb3J0EgwKBHBhdGgYASABKAkSDwoHY2hhbmdlcxgCIAEoAyJgChBMZWFkZXJzaGlwUmVwb3J0Eg8KB3RpbWVfbXMYASABKAMSDAoEdGVybRgCIAEoBBIOCgZsZWFkZXIYAyABKAkSDgoGcmVhc29uGAQgASgJEg0KBWNhdXNlGAUgASgJIiAKD0xvZ0xldmVsUmVxdWVzdBINCgVsZXZlbBgBIAEoCSIhChBMb2dMZXZlbFJlc3BvbnNlEg0KBWxldmVsGAEgASgJIlgKC0pvaW5SZXF1ZXN0EgwKBG5hbWUYASABKAkSEwoLaW5jYXJuYXRpb24YAiABKAkSFwoPY2xpZW50X2VuZHBvaW50GAMgASgJEg0KBWxldmVsGAQgASgNIkYKDEpvaW5SZXNwb25zZRISCgpjbHVzdGVyX2lkGAEgASgEEiIKBm1lbWJlchgCIAEoCzISLnF1b3JhdGUudjEuTWVtYmVyKmYKBFJvbGUSFAoQUk9MRV9VTlNQRUNJRklFRBAAEhEKDVJPTEVfRk9MTE9XRVIQARISCg5ST0xFX0NBTkRJREFURRACEg8KC1JPTEVfTEVBREVSEAMSEAoMUk9MRV9MRUFSTkVSEAQyjAkKDkNsdXN0ZXJTZXJ2aWNlEj8KBlN0YXR1cxIZLnF1b3JhdGUudjEuU3RhdHVzUmVxdWVzdBoaLnF1b3JhdGUudjEuU3RhdHVzUmVzcG9uc2USQgoHTWVtYmVycxIaLnF1b3JhdGUudjEuTWVtYmVyc1JlcXVlc3QaGy5xdW9yYXRlLnYxLk1lbWJlcnNSZXNwb25zZRJICglBZGRNZW1iZXISHC5xdW9yYXRlLnYxLkFkZE1lbWJlclJlcXVlc3QaHS5xdW9yYXRlLnYxLkFkZE1lbWJlclJlc3BvbnNlElQKDVByb21vdGVNZW1iZXISIC5xdW9yYXRlLnYxLlByb21vdGVNZW1iZXJSZXF1ZXN0GiEucXVvcmF0ZS52MS5Qcm9tb3RlTWVtYmVyUmVzcG9uc2USUQoMVXBkYXRlTWVtYmVyEh8ucXVvcmF0ZS52MS5VcGRhdGVNZW1iZXJSZXF1ZXN0GiAucXVvcmF0ZS52MS5VcGRhdGVNZW1iZXJSZXNwb25zZRJRCgxSZW1vdmVNZW1iZXISHy5xdW9yYXRlLnYxLlJlbW92ZU1lbWJlclJlcXVlc3QaIC5xdW9yYXRlLnYxLlJlbW92ZU1lbWJlclJlc3BvbnNlElQKDVJlcGxhY2VNZW1iZXISIC5xdW9yYXRlLnYxLlJlcGxhY2VNZW1iZXJSZXF1ZXN0GiEucXVvcmF0ZS52MS5SZXBsYWNlTWVtYmVyUmVzcG9uc2USYwoSVHJhbnNmZXJMZWFkZXJzaGlwEiUucXVvcmF0ZS52MS5UcmFuc2ZlckxlYWRlcnNoaXBSZXF1ZXN0GiYucXVvcmF0ZS52MS5UcmFuc2ZlckxlYWRlcnNoaXBSZXNwb25zZRJUCg1SYWlzZVJldmlzaW9uEiAucXVvcmF0ZS52MS5SYWlzZVJldmlzaW9uUmVxdWVzdBohLnF1b3JhdGUudjEuUmFpc2VSZXZpc2lvblJlc3BvbnNlEj8KBkltcG9ydBIZLnF1b3JhdGUudjEuSW1wb3J0UmVxdWVzdBoaLnF1b3JhdGUudjEuSW1wb3J0UmVzcG9uc2USPwoGUmVwb3J0EhkucXVvcmF0ZS52MS5SZXBvcnRSZXF1ZXN0GhoucXVvcmF0ZS52MS5SZXBvcnRSZXNwb25zZRJFCghMb2dMZXZlbBIbLnF1b3JhdGUudjEuTG9nTGV2ZWxSZXF1ZXN0GhwucXVvcmF0ZS52MS5Mb2dMZXZlbFJlc3BvbnNlEkUKCFRpbWVsaW5lEhsucXVvcmF0ZS52MS5UaW1lbGluZVJlcXVlc3QaHC5xdW9yYXRlLnYxLlRpbWVsaW5lUmVzcG9uc2USOQoESm9pbhIXLnF1b3JhdGUudjEuSm9pblJlcXVlc3QaGC5xdW9yYXRlLnYxLkpvaW5SZXNwb25zZRJTCgxTYXZlU25hcHNob3QSHy5xdW9yYXRlLnYxLlNhdmVTbmFwc2hvdFJlcXVlc3QaIC5xdW9yYXRlLnYxLlNhdmVTbmFwc2hvdFJlc3BvbnNlMAFiBnByb3RvMw", [file_quorate_v1_import]);
+  fileDesc("ChhxdW9yYXRlL3YxL2NsdXN0ZXIucHJvdG8SCnF1b3JhdGUudjEiFQoTU2F2ZVNuYXBzaG90UmVxdWVzdCJcChRTYXZlU25hcHNob3RSZXNwb25zZRIRCgRkYXRhGAEgASgMSACIAQESGAoLdG90YWxfYnl0ZXMYAiABKARIAYgBAUIHCgVfZGF0YUIOCgxfdG90YWxfYnl0ZXMiEQoPVGltZWxpbmVSZXF1ZXN0IjsKEFRpbWVsaW5lUmVzcG9uc2USJwoFbWFya3MYASADKAsyGC5xdW9yYXRlLnYxLlRpbWVsaW5lTWFyayJECgxUaW1lbGluZU1hcmsSEAoIcmV2aXNpb24YASABKAMSDwoHdGltZV9tcxgCIAEoAxIRCglhZnRlcl9nYXAYAyABKAgiHgoLUGluZ1JlcXVlc3QSDwoHY29uZmlybRgBIAEoCCIfCgxQaW5nUmVzcG9uc2USDwoHY2xpZW50cxgBIAEoBCIPCg1TdGF0dXNSZXF1ZXN0IogECg5TdGF0dXNSZXNwb25zZRIMCgRuYW1lGAEgASgJEhEKCW1lbWJlcl9pZBgCIAEoBBISCgpjbHVzdGVyX2lkGAMgASgEEhAKCGVuZHBvaW50GAQgASgJEh4KBHJvbGUYBSABKA4yEC5xdW9yYXRlLnYxLlJvbGUSDAoEdGVybRgGIAEoBBIRCglsZWFkZXJfaWQYByABKAQSEAoIcmV2aXNpb24YCCABKAMSGgoSY29tcGFjdGVkX3JldmlzaW9uGAkgASgDEhUKDWFwcGxpZWRfaW5kZXgYCiABKAQSFAoMY29tbWl0X2luZGV4GAsgASgEEhIKCnN0YXRlX2hhc2gYDCABKAkSDwoHdmVyc2lvbhgNIAEoCRIRCglrZXlfY291bnQYDiABKAMSEwoLbGVhc2VfY291bnQYDyABKAMSFwoPbG9nX2ZpcnN0X2luZGV4GBAgASgEEhMKC3dhdGNoX2NvdW50GBEgASgDEg8KB3VuaGVhcmQYEiABKAgSEgoKaGlzdG9yeV9pZBgTIAEoCRIQCghkaXNrX2xvdxgUIAEoCBISCgptZW1vcnlfbG93GBUgASgIEg8KB3RpbWVfbXMYFiABKAMSDwoHc3RhbGxlZBgXIAEoCBIWCg51bnJlYWR5X3JlYXNvbhgYIAEoCRITCgtjb25mbGljdGluZxgZIAEoCCIQCg5NZW1iZXJzUmVxdWVzdCJUCg9NZW1iZXJzUmVzcG9uc2USIwoHbWVtYmVycxgBIAMoCzISLnF1b3JhdGUudjEuTWVtYmVyEhIKBXN0YWxlGAIgASgISACIAQFCCAoGX3N0YWxlIskBCgZNZW1iZXISEQoJbWVtYmVyX2lkGAEgASgEEgwKBG5hbWUYAiABKAkSFAoMcGVlcl9hZGRyZXNzGAMgASgJEhcKD2NsaWVudF9lbmRwb2ludBgEIAEoCRIPCgdsZWFybmVyGAUgASgIEg4KBmxlYWRlchgGIAEoCBIOCgZmb3JtYXQYByABKA0SDAoEem9uZRgIIAEoCRIcCg9sZWFkZXJfcHJpb3JpdHkYCSABKA1IAIgBAUISChBfbGVhZGVyX3ByaW9yaXR5IjYKEEFkZE1lbWJlclJlcXVlc3QSDAoEbmFtZRgBIAEoCRIUCgxwZWVyX2FkZHJlc3MYAiABKAkiNwoRQWRkTWVtYmVyUmVzcG9uc2USIgoGbWVtYmVyGAEgASgLMhIucXVvcmF0ZS52MS5NZW1iZXIiJgoUUHJvbW90ZU1lbWJlclJlcXVlc3QSDgoGbWVtYmVyGAEgASgJIjsKFVByb21vdGVNZW1iZXJSZXNwb25zZRIiCgZtZW1iZXIYASABKAsyEi5xdW9yYXRlLnYxLk1lbWJlciI7ChNVcGRhdGVNZW1iZXJSZXF1ZXN0Eg4KBm1lbWJlchgBIAEoCRIUCgxwZWVyX2FkZHJlc3MYAiABKAkiOgoUVXBkYXRlTWVtYmVyUmVzcG9uc2USIgoGbWVtYmVyGAEgASgLMhIucXVvcmF0ZS52MS5NZW1iZXIiJQoTUmVtb3ZlTWVtYmVyUmVxdWVzdBIOCgZtZW1iZXIYASABKAkiKQoUUmVtb3ZlTWVtYmVyUmVzcG9uc2USEQoJbWVtYmVyX2lkGAEgASgEIiYKFFJlcGxhY2VNZW1iZXJSZXF1ZXN0Eg4KBm1lbWJlchgBIAEoCSI7ChVSZXBsYWNlTWVtYmVyUmVzcG9uc2USIgoGbWVtYmVyGAEgASgLMhIucXVvcmF0ZS52MS5NZW1iZXIiKwoZVHJhbnNmZXJMZWFkZXJzaGlwUmVxdWVzdBIOCgZtZW1iZXIYASABKAkiTgoaVHJhbnNmZXJMZWFkZXJzaGlwUmVzcG9uc2USIgoGbGVhZGVyGAEgASgLMhIucXVvcmF0ZS52MS5NZW1iZXISDAoEdGVybRgCIAEoBCIoChRSYWlzZVJldmlzaW9uUmVxdWVzdBIQCghyZXZpc2lvbhgBIAEoAyIpChVSYWlzZVJldmlzaW9uUmVzcG9uc2USEAoIcmV2aXNpb24YASABKAMiDwoNUmVwb3J0UmVxdWVzdCK4CAoOUmVwb3J0UmVzcG9uc2USDwoHdGltZV9tcxgBIAEoAxIRCgl1cHRpbWVfbXMYAiABKAMSDgoGY3B1X21zGAMgASgDEhQKDG1lbW9yeV9ieXRlcxgEIAEoAxIXCgpoZWFwX3NoYXJlGAUgASgNSACIAQESFwoPZGlza19mcmVlX2J5dGVzGAYgASgDEhYKDmRpc2tfbWluX2J5dGVzGAcgASgDEhMKC3NwYWNlX2J5dGVzGAggASgDEhcKD3NwYWNlX2J5dGVzX21heBgJIAEoAxISCgpsZWFzZXNfbWF4GAogASgDEhcKD3Nlc3Npb25fc3RyZWFtcxgLIAEoAxIzCgxjZXJ0aWZpY2F0ZXMYDCADKAsyHS5xdW9yYXRlLnYxLkNlcnRpZmljYXRlUmVwb3J0EioKB2JhY2t1cHMYDSABKAsyGS5xdW9yYXRlLnYxLkJhY2t1cHNSZXBvcnQSLwoKb3BlcmF0aW9ucxgOIAMoCzIbLnF1b3JhdGUudjEuT3BlcmF0aW9uUmVwb3J0EisKCGZhaWx1cmVzGA8gAygLMhkucXVvcmF0ZS52MS5GYWlsdXJlUmVwb3J0Ei8KCmxvZ193cml0ZXMYECABKAsyGy5xdW9yYXRlLnYxLkR1cmF0aW9uc1JlcG9ydBIrCghzdWJ0cmVlcxgRIAMoCzIZLnF1b3JhdGUudjEuU3VidHJlZVJlcG9ydBIWCg5yZWNlbnRfY2hhbmdlcxgSIAEoAxIxCgtsZWFkZXJzaGlwcxgTIAMoCzIcLnF1b3JhdGUudjEuTGVhZGVyc2hpcFJlcG9ydBIWCg5jbGllbnRfd2F0Y2hlcxgUIAEoAxIaChJjbGllbnRfd2F0Y2hlc19tYXgYFSABKAMSJQoFdHVybnMYFiADKAsyFi5xdW9yYXRlLnYxLlR1cm5SZXBvcnQSFAoMaGVhcnRiZWF0X21zGBcgASgNEhsKE2VsZWN0aW9uX3RpbWVvdXRfbXMYGCABKA0SHwoSYXVkaXRfcmVjb3Jkc19sb3N0GBkgASgDSAGIAQESHAoPY29uc29sZV9leHBvc2VkGBogASgISAKIAQESGwoObG9nX3BlbmRpbmdfbXMYGyABKANIA4gBARIdChBhcHBseV9wZW5kaW5nX21zGBwgASgDSASIAQESIgoVY2hlY2twb2ludF9wZW5kaW5nX21zGB0gASgDSAWIAQESJgoFbGlua3MYHiABKAsyFy5xdW9yYXRlLnYxLkxpbmtzUmVwb3J0Qg0KC19oZWFwX3NoYXJlQhUKE19hdWRpdF9yZWNvcmRzX2xvc3RCEgoQX2NvbnNvbGVfZXhwb3NlZEIRCg9fbG9nX3BlbmRpbmdfbXNCEwoRX2FwcGx5X3BlbmRpbmdfbXNCGAoWX2NoZWNrcG9pbnRfcGVuZGluZ19tcyI4CgtMaW5rc1JlcG9ydBIpCghwcm9ibGVtcxgBIAMoCzIXLnF1b3JhdGUudjEuTGlua1Byb2JsZW0iPQoLTGlua1Byb2JsZW0SDAoEcGVlchgBIAEoCRIPCgdhZGRyZXNzGAIgASgJEg8KB3Byb2JsZW0YAyABKAkiKwoKVHVyblJlcG9ydBINCgVjYXVzZRgBIAEoCRIOCgZjcHVfdXMYAiABKAMiyQEKEUNlcnRpZmljYXRlUmVwb3J0EgwKBHBvcnQYASABKAkSEgoKZXhwaXJlc19tcxgCIAEoAxIlChhmb3JlaWduX3Jldm9jYXRpb25fbGlzdHMYAyABKAhIAIgBARIUCgdyZXZva2VkGAQgASgNSAGIAQESGgoNZmlsZXNfcHJvYmxlbRgFIAEoCUgCiAEBQhsKGV9mb3JlaWduX3Jldm9jYXRpb25fbGlzdHNCCgoIX3Jldm9rZWRCEAoOX2ZpbGVzX3Byb2JsZW0iZAoNQmFja3Vwc1JlcG9ydBIQCghldmVyeV9tcxgBIAEoAxITCgZhZ2VfbXMYAiABKANIAIgBARIQCghmYWlsdXJlcxgDIAEoAxIPCgdmYWlsaW5nGAQgASgIQgkKB19hZ2VfbXMiXgoPT3BlcmF0aW9uUmVwb3J0EgwKBG5hbWUYASABKAkSDQoFY291bnQYAiABKAMSLgoJZHVyYXRpb25zGAMgASgLMhsucXVvcmF0ZS52MS5EdXJhdGlvbnNSZXBvcnQiLAoNRmFpbHVyZVJlcG9ydBIMCgRjb2RlGAEgASgJEg0KBWNvdW50GAIgASgDIjQKD0R1cmF0aW9uc1JlcG9ydBIRCglib3VuZHNfdXMYASADKAMSDgoGY291bnRzGAIgAygDIi4KDVN1YnRyZWVSZXBvcnQSDAoEcGF0aBgBIAEoCRIPCgdjaGFuZ2VzGAIgASgDImAKEExlYWRlcnNoaXBSZXBvcnQSDwoHdGltZV9tcxgBIAEoAxIMCgR0ZXJtGAIgASgEEg4KBmxlYWRlchgDIAEoCRIOCgZyZWFzb24YBCABKAkSDQoFY2F1c2UYBSABKAkiIAoPTG9nTGV2ZWxSZXF1ZXN0Eg0KBWxldmVsGAEgASgJIiEKEExvZ0xldmVsUmVzcG9uc2USDQoFbGV2ZWwYASABKAkiWAoLSm9pblJlcXVlc3QSDAoEbmFtZRgBIAEoCRITCgtpbmNhcm5hdGlvbhgCIAEoCRIXCg9jbGllbnRfZW5kcG9pbnQYAyABKAkSDQoFbGV2ZWwYBCABKA0iRgoMSm9pblJlc3BvbnNlEhIKCmNsdXN0ZXJfaWQYASABKAQSIgoGbWVtYmVyGAIgASgLMhIucXVvcmF0ZS52MS5NZW1iZXIqZgoEUm9sZRIUChBST0xFX1VOU1BFQ0lGSUVEEAASEQoNUk9MRV9GT0xMT1dFUhABEhIKDlJPTEVfQ0FORElEQVRFEAISDwoLUk9MRV9MRUFERVIQAxIQCgxST0xFX0xFQVJORVIQBDLHCQoOQ2x1c3RlclNlcnZpY2USPwoGU3RhdHVzEhkucXVvcmF0ZS52MS5TdGF0dXNSZXF1ZXN0GhoucXVvcmF0ZS52MS5TdGF0dXNSZXNwb25zZRI5CgRQaW5nEhcucXVvcmF0ZS52MS5QaW5nUmVxdWVzdBoYLnF1b3JhdGUudjEuUGluZ1Jlc3BvbnNlEkIKB01lbWJlcnMSGi5xdW9yYXRlLnYxLk1lbWJlcnNSZXF1ZXN0GhsucXVvcmF0ZS52MS5NZW1iZXJzUmVzcG9uc2USSAoJQWRkTWVtYmVyEhwucXVvcmF0ZS52MS5BZGRNZW1iZXJSZXF1ZXN0Gh0ucXVvcmF0ZS52MS5BZGRNZW1iZXJSZXNwb25zZRJUCg1Qcm9tb3RlTWVtYmVyEiAucXVvcmF0ZS52MS5Qcm9tb3RlTWVtYmVyUmVxdWVzdBohLnF1b3JhdGUudjEuUHJvbW90ZU1lbWJlclJlc3BvbnNlElEKDFVwZGF0ZU1lbWJlchIfLnF1b3JhdGUudjEuVXBkYXRlTWVtYmVyUmVxdWVzdBogLnF1b3JhdGUudjEuVXBkYXRlTWVtYmVyUmVzcG9uc2USUQoMUmVtb3ZlTWVtYmVyEh8ucXVvcmF0ZS52MS5SZW1vdmVNZW1iZXJSZXF1ZXN0GiAucXVvcmF0ZS52MS5SZW1vdmVNZW1iZXJSZXNwb25zZRJUCg1SZXBsYWNlTWVtYmVyEiAucXVvcmF0ZS52MS5SZXBsYWNlTWVtYmVyUmVxdWVzdBohLnF1b3JhdGUudjEuUmVwbGFjZU1lbWJlclJlc3BvbnNlEmMKElRyYW5zZmVyTGVhZGVyc2hpcBIlLnF1b3JhdGUudjEuVHJhbnNmZXJMZWFkZXJzaGlwUmVxdWVzdBomLnF1b3JhdGUudjEuVHJhbnNmZXJMZWFkZXJzaGlwUmVzcG9uc2USVAoNUmFpc2VSZXZpc2lvbhIgLnF1b3JhdGUudjEuUmFpc2VSZXZpc2lvblJlcXVlc3QaIS5xdW9yYXRlLnYxLlJhaXNlUmV2aXNpb25SZXNwb25zZRI/CgZJbXBvcnQSGS5xdW9yYXRlLnYxLkltcG9ydFJlcXVlc3QaGi5xdW9yYXRlLnYxLkltcG9ydFJlc3BvbnNlEj8KBlJlcG9ydBIZLnF1b3JhdGUudjEuUmVwb3J0UmVxdWVzdBoaLnF1b3JhdGUudjEuUmVwb3J0UmVzcG9uc2USRQoITG9nTGV2ZWwSGy5xdW9yYXRlLnYxLkxvZ0xldmVsUmVxdWVzdBocLnF1b3JhdGUudjEuTG9nTGV2ZWxSZXNwb25zZRJFCghUaW1lbGluZRIbLnF1b3JhdGUudjEuVGltZWxpbmVSZXF1ZXN0GhwucXVvcmF0ZS52MS5UaW1lbGluZVJlc3BvbnNlEjkKBEpvaW4SFy5xdW9yYXRlLnYxLkpvaW5SZXF1ZXN0GhgucXVvcmF0ZS52MS5Kb2luUmVzcG9uc2USUwoMU2F2ZVNuYXBzaG90Eh8ucXVvcmF0ZS52MS5TYXZlU25hcHNob3RSZXF1ZXN0GiAucXVvcmF0ZS52MS5TYXZlU25hcHNob3RSZXNwb25zZTABYgZwcm90bzM", [file_quorate_v1_import]);
 
 /**
  * @generated from message quorate.v1.SaveSnapshotRequest
@@ -123,6 +123,46 @@ export const TimelineMarkSchema: GenMessage<TimelineMark> = /*@__PURE__*/
   messageDesc(file_quorate_v1_cluster, 4);
 
 /**
+ * @generated from message quorate.v1.PingRequest
+ */
+export type PingRequest = Message<"quorate.v1.PingRequest"> & {
+  /**
+   * Respond only once the node has confirmed that it can serve linearizable reads, and fail with ERROR_CODE_NO_QUORUM if
+   * it cannot. Otherwise the node responds immediately.
+   *
+   * @generated from field: bool confirm = 1;
+   */
+  confirm: boolean;
+};
+
+/**
+ * Describes the message quorate.v1.PingRequest.
+ * Use `create(PingRequestSchema)` to create a new message.
+ */
+export const PingRequestSchema: GenMessage<PingRequest> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_cluster, 5);
+
+/**
+ * @generated from message quorate.v1.PingResponse
+ */
+export type PingResponse = Message<"quorate.v1.PingResponse"> & {
+  /**
+   * Number of session streams on this node, or of watch streams if that is higher. The higher it is, the less often a
+   * client should ping.
+   *
+   * @generated from field: uint64 clients = 1;
+   */
+  clients: bigint;
+};
+
+/**
+ * Describes the message quorate.v1.PingResponse.
+ * Use `create(PingResponseSchema)` to create a new message.
+ */
+export const PingResponseSchema: GenMessage<PingResponse> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_cluster, 6);
+
+/**
  * @generated from message quorate.v1.StatusRequest
  */
 export type StatusRequest = Message<"quorate.v1.StatusRequest"> & {
@@ -133,7 +173,7 @@ export type StatusRequest = Message<"quorate.v1.StatusRequest"> & {
  * Use `create(StatusRequestSchema)` to create a new message.
  */
 export const StatusRequestSchema: GenMessage<StatusRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 5);
+  messageDesc(file_quorate_v1_cluster, 7);
 
 /**
  * @generated from message quorate.v1.StatusResponse
@@ -324,7 +364,7 @@ export type StatusResponse = Message<"quorate.v1.StatusResponse"> & {
  * Use `create(StatusResponseSchema)` to create a new message.
  */
 export const StatusResponseSchema: GenMessage<StatusResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 6);
+  messageDesc(file_quorate_v1_cluster, 8);
 
 /**
  * @generated from message quorate.v1.MembersRequest
@@ -337,7 +377,7 @@ export type MembersRequest = Message<"quorate.v1.MembersRequest"> & {
  * Use `create(MembersRequestSchema)` to create a new message.
  */
 export const MembersRequestSchema: GenMessage<MembersRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 7);
+  messageDesc(file_quorate_v1_cluster, 9);
 
 /**
  * @generated from message quorate.v1.MembersResponse
@@ -363,7 +403,7 @@ export type MembersResponse = Message<"quorate.v1.MembersResponse"> & {
  * Use `create(MembersResponseSchema)` to create a new message.
  */
 export const MembersResponseSchema: GenMessage<MembersResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 8);
+  messageDesc(file_quorate_v1_cluster, 10);
 
 /**
  * @generated from message quorate.v1.Member
@@ -438,7 +478,7 @@ export type Member = Message<"quorate.v1.Member"> & {
  * Use `create(MemberSchema)` to create a new message.
  */
 export const MemberSchema: GenMessage<Member> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 9);
+  messageDesc(file_quorate_v1_cluster, 11);
 
 /**
  * @generated from message quorate.v1.AddMemberRequest
@@ -464,7 +504,7 @@ export type AddMemberRequest = Message<"quorate.v1.AddMemberRequest"> & {
  * Use `create(AddMemberRequestSchema)` to create a new message.
  */
 export const AddMemberRequestSchema: GenMessage<AddMemberRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 10);
+  messageDesc(file_quorate_v1_cluster, 12);
 
 /**
  * @generated from message quorate.v1.AddMemberResponse
@@ -483,7 +523,7 @@ export type AddMemberResponse = Message<"quorate.v1.AddMemberResponse"> & {
  * Use `create(AddMemberResponseSchema)` to create a new message.
  */
 export const AddMemberResponseSchema: GenMessage<AddMemberResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 11);
+  messageDesc(file_quorate_v1_cluster, 13);
 
 /**
  * @generated from message quorate.v1.PromoteMemberRequest
@@ -502,7 +542,7 @@ export type PromoteMemberRequest = Message<"quorate.v1.PromoteMemberRequest"> & 
  * Use `create(PromoteMemberRequestSchema)` to create a new message.
  */
 export const PromoteMemberRequestSchema: GenMessage<PromoteMemberRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 12);
+  messageDesc(file_quorate_v1_cluster, 14);
 
 /**
  * @generated from message quorate.v1.PromoteMemberResponse
@@ -521,7 +561,7 @@ export type PromoteMemberResponse = Message<"quorate.v1.PromoteMemberResponse"> 
  * Use `create(PromoteMemberResponseSchema)` to create a new message.
  */
 export const PromoteMemberResponseSchema: GenMessage<PromoteMemberResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 13);
+  messageDesc(file_quorate_v1_cluster, 15);
 
 /**
  * @generated from message quorate.v1.UpdateMemberRequest
@@ -547,7 +587,7 @@ export type UpdateMemberRequest = Message<"quorate.v1.UpdateMemberRequest"> & {
  * Use `create(UpdateMemberRequestSchema)` to create a new message.
  */
 export const UpdateMemberRequestSchema: GenMessage<UpdateMemberRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 14);
+  messageDesc(file_quorate_v1_cluster, 16);
 
 /**
  * @generated from message quorate.v1.UpdateMemberResponse
@@ -566,7 +606,7 @@ export type UpdateMemberResponse = Message<"quorate.v1.UpdateMemberResponse"> & 
  * Use `create(UpdateMemberResponseSchema)` to create a new message.
  */
 export const UpdateMemberResponseSchema: GenMessage<UpdateMemberResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 15);
+  messageDesc(file_quorate_v1_cluster, 17);
 
 /**
  * @generated from message quorate.v1.RemoveMemberRequest
@@ -585,7 +625,7 @@ export type RemoveMemberRequest = Message<"quorate.v1.RemoveMemberRequest"> & {
  * Use `create(RemoveMemberRequestSchema)` to create a new message.
  */
 export const RemoveMemberRequestSchema: GenMessage<RemoveMemberRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 16);
+  messageDesc(file_quorate_v1_cluster, 18);
 
 /**
  * @generated from message quorate.v1.RemoveMemberResponse
@@ -604,7 +644,7 @@ export type RemoveMemberResponse = Message<"quorate.v1.RemoveMemberResponse"> & 
  * Use `create(RemoveMemberResponseSchema)` to create a new message.
  */
 export const RemoveMemberResponseSchema: GenMessage<RemoveMemberResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 17);
+  messageDesc(file_quorate_v1_cluster, 19);
 
 /**
  * @generated from message quorate.v1.ReplaceMemberRequest
@@ -623,7 +663,7 @@ export type ReplaceMemberRequest = Message<"quorate.v1.ReplaceMemberRequest"> & 
  * Use `create(ReplaceMemberRequestSchema)` to create a new message.
  */
 export const ReplaceMemberRequestSchema: GenMessage<ReplaceMemberRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 18);
+  messageDesc(file_quorate_v1_cluster, 20);
 
 /**
  * @generated from message quorate.v1.ReplaceMemberResponse
@@ -642,7 +682,7 @@ export type ReplaceMemberResponse = Message<"quorate.v1.ReplaceMemberResponse"> 
  * Use `create(ReplaceMemberResponseSchema)` to create a new message.
  */
 export const ReplaceMemberResponseSchema: GenMessage<ReplaceMemberResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 19);
+  messageDesc(file_quorate_v1_cluster, 21);
 
 /**
  * @generated from message quorate.v1.TransferLeadershipRequest
@@ -661,7 +701,7 @@ export type TransferLeadershipRequest = Message<"quorate.v1.TransferLeadershipRe
  * Use `create(TransferLeadershipRequestSchema)` to create a new message.
  */
 export const TransferLeadershipRequestSchema: GenMessage<TransferLeadershipRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 20);
+  messageDesc(file_quorate_v1_cluster, 22);
 
 /**
  * @generated from message quorate.v1.TransferLeadershipResponse
@@ -687,7 +727,7 @@ export type TransferLeadershipResponse = Message<"quorate.v1.TransferLeadershipR
  * Use `create(TransferLeadershipResponseSchema)` to create a new message.
  */
 export const TransferLeadershipResponseSchema: GenMessage<TransferLeadershipResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 21);
+  messageDesc(file_quorate_v1_cluster, 23);
 
 /**
  * @generated from message quorate.v1.RaiseRevisionRequest
@@ -706,7 +746,7 @@ export type RaiseRevisionRequest = Message<"quorate.v1.RaiseRevisionRequest"> & 
  * Use `create(RaiseRevisionRequestSchema)` to create a new message.
  */
 export const RaiseRevisionRequestSchema: GenMessage<RaiseRevisionRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 22);
+  messageDesc(file_quorate_v1_cluster, 24);
 
 /**
  * @generated from message quorate.v1.RaiseRevisionResponse
@@ -725,7 +765,7 @@ export type RaiseRevisionResponse = Message<"quorate.v1.RaiseRevisionResponse"> 
  * Use `create(RaiseRevisionResponseSchema)` to create a new message.
  */
 export const RaiseRevisionResponseSchema: GenMessage<RaiseRevisionResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 23);
+  messageDesc(file_quorate_v1_cluster, 25);
 
 /**
  * @generated from message quorate.v1.ReportRequest
@@ -738,7 +778,7 @@ export type ReportRequest = Message<"quorate.v1.ReportRequest"> & {
  * Use `create(ReportRequestSchema)` to create a new message.
  */
 export const ReportRequestSchema: GenMessage<ReportRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 24);
+  messageDesc(file_quorate_v1_cluster, 26);
 
 /**
  * @generated from message quorate.v1.ReportResponse
@@ -961,7 +1001,7 @@ export type ReportResponse = Message<"quorate.v1.ReportResponse"> & {
  * Use `create(ReportResponseSchema)` to create a new message.
  */
 export const ReportResponseSchema: GenMessage<ReportResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 25);
+  messageDesc(file_quorate_v1_cluster, 27);
 
 /**
  * @generated from message quorate.v1.LinksReport
@@ -980,7 +1020,7 @@ export type LinksReport = Message<"quorate.v1.LinksReport"> & {
  * Use `create(LinksReportSchema)` to create a new message.
  */
 export const LinksReportSchema: GenMessage<LinksReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 26);
+  messageDesc(file_quorate_v1_cluster, 28);
 
 /**
  * @generated from message quorate.v1.LinkProblem
@@ -1013,7 +1053,7 @@ export type LinkProblem = Message<"quorate.v1.LinkProblem"> & {
  * Use `create(LinkProblemSchema)` to create a new message.
  */
 export const LinkProblemSchema: GenMessage<LinkProblem> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 27);
+  messageDesc(file_quorate_v1_cluster, 29);
 
 /**
  * @generated from message quorate.v1.TurnReport
@@ -1039,7 +1079,7 @@ export type TurnReport = Message<"quorate.v1.TurnReport"> & {
  * Use `create(TurnReportSchema)` to create a new message.
  */
 export const TurnReportSchema: GenMessage<TurnReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 28);
+  messageDesc(file_quorate_v1_cluster, 30);
 
 /**
  * @generated from message quorate.v1.CertificateReport
@@ -1086,7 +1126,7 @@ export type CertificateReport = Message<"quorate.v1.CertificateReport"> & {
  * Use `create(CertificateReportSchema)` to create a new message.
  */
 export const CertificateReportSchema: GenMessage<CertificateReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 29);
+  messageDesc(file_quorate_v1_cluster, 31);
 
 /**
  * @generated from message quorate.v1.BackupsReport
@@ -1127,7 +1167,7 @@ export type BackupsReport = Message<"quorate.v1.BackupsReport"> & {
  * Use `create(BackupsReportSchema)` to create a new message.
  */
 export const BackupsReportSchema: GenMessage<BackupsReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 30);
+  messageDesc(file_quorate_v1_cluster, 32);
 
 /**
  * @generated from message quorate.v1.OperationReport
@@ -1160,7 +1200,7 @@ export type OperationReport = Message<"quorate.v1.OperationReport"> & {
  * Use `create(OperationReportSchema)` to create a new message.
  */
 export const OperationReportSchema: GenMessage<OperationReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 31);
+  messageDesc(file_quorate_v1_cluster, 33);
 
 /**
  * @generated from message quorate.v1.FailureReport
@@ -1186,7 +1226,7 @@ export type FailureReport = Message<"quorate.v1.FailureReport"> & {
  * Use `create(FailureReportSchema)` to create a new message.
  */
 export const FailureReportSchema: GenMessage<FailureReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 32);
+  messageDesc(file_quorate_v1_cluster, 34);
 
 /**
  * A latency histogram.
@@ -1214,7 +1254,7 @@ export type DurationsReport = Message<"quorate.v1.DurationsReport"> & {
  * Use `create(DurationsReportSchema)` to create a new message.
  */
 export const DurationsReportSchema: GenMessage<DurationsReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 33);
+  messageDesc(file_quorate_v1_cluster, 35);
 
 /**
  * @generated from message quorate.v1.SubtreeReport
@@ -1240,7 +1280,7 @@ export type SubtreeReport = Message<"quorate.v1.SubtreeReport"> & {
  * Use `create(SubtreeReportSchema)` to create a new message.
  */
 export const SubtreeReportSchema: GenMessage<SubtreeReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 34);
+  messageDesc(file_quorate_v1_cluster, 36);
 
 /**
  * @generated from message quorate.v1.LeadershipReport
@@ -1287,7 +1327,7 @@ export type LeadershipReport = Message<"quorate.v1.LeadershipReport"> & {
  * Use `create(LeadershipReportSchema)` to create a new message.
  */
 export const LeadershipReportSchema: GenMessage<LeadershipReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 35);
+  messageDesc(file_quorate_v1_cluster, 37);
 
 /**
  * @generated from message quorate.v1.LogLevelRequest
@@ -1306,7 +1346,7 @@ export type LogLevelRequest = Message<"quorate.v1.LogLevelRequest"> & {
  * Use `create(LogLevelRequestSchema)` to create a new message.
  */
 export const LogLevelRequestSchema: GenMessage<LogLevelRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 36);
+  messageDesc(file_quorate_v1_cluster, 38);
 
 /**
  * @generated from message quorate.v1.LogLevelResponse
@@ -1325,7 +1365,7 @@ export type LogLevelResponse = Message<"quorate.v1.LogLevelResponse"> & {
  * Use `create(LogLevelResponseSchema)` to create a new message.
  */
 export const LogLevelResponseSchema: GenMessage<LogLevelResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 37);
+  messageDesc(file_quorate_v1_cluster, 39);
 
 /**
  * @generated from message quorate.v1.JoinRequest
@@ -1365,7 +1405,7 @@ export type JoinRequest = Message<"quorate.v1.JoinRequest"> & {
  * Use `create(JoinRequestSchema)` to create a new message.
  */
 export const JoinRequestSchema: GenMessage<JoinRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 38);
+  messageDesc(file_quorate_v1_cluster, 40);
 
 /**
  * @generated from message quorate.v1.JoinResponse
@@ -1391,7 +1431,7 @@ export type JoinResponse = Message<"quorate.v1.JoinResponse"> & {
  * Use `create(JoinResponseSchema)` to create a new message.
  */
 export const JoinResponseSchema: GenMessage<JoinResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 39);
+  messageDesc(file_quorate_v1_cluster, 41);
 
 /**
  * Roles of a node.
@@ -1456,6 +1496,16 @@ export const ClusterService: GenService<{
     methodKind: "unary";
     input: typeof StatusRequestSchema;
     output: typeof StatusResponseSchema;
+  },
+  /**
+   * Checks a connection to the node. Needs no credentials, and is exempt from limits.
+   *
+   * @generated from rpc quorate.v1.ClusterService.Ping
+   */
+  ping: {
+    methodKind: "unary";
+    input: typeof PingRequestSchema;
+    output: typeof PingResponseSchema;
   },
   /**
    * Lists the members, linearizably. If no quorum responds promptly, returns the list that the node knows, marked `stale`.

@@ -4,7 +4,7 @@
 
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
-import type { AddMemberRequest, AddMemberResponse, BackupsReport, CertificateReport, DurationsReport, FailureReport, JoinRequest, JoinResponse, LeadershipReport, LinkProblem, LinksReport, LogLevelRequest, LogLevelResponse, Member, MembersRequest, MembersResponse, OperationReport, PromoteMemberRequest, PromoteMemberResponse, RaiseRevisionRequest, RaiseRevisionResponse, RemoveMemberRequest, RemoveMemberResponse, ReplaceMemberRequest, ReplaceMemberResponse, ReportRequest, ReportResponse, SaveSnapshotRequest, SaveSnapshotResponse, StatusRequest, StatusResponse, SubtreeReport, TimelineMark, TimelineRequest, TimelineResponse, TransferLeadershipRequest, TransferLeadershipResponse, TurnReport, UpdateMemberRequest, UpdateMemberResponse } from "./cluster_pb.js";
+import type { AddMemberRequest, AddMemberResponse, BackupsReport, CertificateReport, DurationsReport, FailureReport, JoinRequest, JoinResponse, LeadershipReport, LinkProblem, LinksReport, LogLevelRequest, LogLevelResponse, Member, MembersRequest, MembersResponse, OperationReport, PingRequest, PingResponse, PromoteMemberRequest, PromoteMemberResponse, RaiseRevisionRequest, RaiseRevisionResponse, RemoveMemberRequest, RemoveMemberResponse, ReplaceMemberRequest, ReplaceMemberResponse, ReportRequest, ReportResponse, SaveSnapshotRequest, SaveSnapshotResponse, StatusRequest, StatusResponse, SubtreeReport, TimelineMark, TimelineRequest, TimelineResponse, TransferLeadershipRequest, TransferLeadershipResponse, TurnReport, UpdateMemberRequest, UpdateMemberResponse } from "./cluster_pb.js";
 import type { WireReader } from "../../../wire/reader.js";
 
 export function writeSaveSnapshotRequest(w: WireWriter, m: Written<SaveSnapshotRequest>): void {
@@ -130,6 +130,56 @@ export function readTimelineMark(r: WireReader, end: number): TimelineMark {
         break;
       case 24:
         m.afterGap = r.bool();
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writePingRequest(w: WireWriter, m: Written<PingRequest>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.confirm !== false) {
+    w.bool(m.confirm, 8);
+  }
+}
+
+export function readPingRequest(r: WireReader, end: number): PingRequest {
+  const m: PingRequest = {
+    $typeName: "quorate.v1.PingRequest",
+    confirm: false,
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 8:
+        m.confirm = r.bool();
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writePingResponse(w: WireWriter, m: Written<PingResponse>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.clients != 0) {
+    w.uint64(m.clients, 8);
+  }
+}
+
+export function readPingResponse(r: WireReader, end: number): PingResponse {
+  const m: PingResponse = {
+    $typeName: "quorate.v1.PingResponse",
+    clients: 0n,
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 8:
+        m.clients = r.uint64();
         break;
       default:
         r.leave();

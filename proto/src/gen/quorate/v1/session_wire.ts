@@ -314,6 +314,9 @@ export function readOperation(r: WireReader, end: number): Operation {
 
 export function writeSessionReply(w: WireWriter, m: Written<SessionReply>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.queuedMs !== undefined) {
+    w.uint32(m.queuedMs, 72);
+  }
   if (m.clusterSessions !== undefined) {
     w.uint64(m.clusterSessions, 64);
   }
@@ -378,6 +381,9 @@ export function readSessionReply(r: WireReader, end: number): SessionReply {
         break;
       case 64:
         m.clusterSessions = r.uint64();
+        break;
+      case 72:
+        m.queuedMs = r.uint32();
         break;
       default:
         r.leave();

@@ -5,6 +5,7 @@ import {
   ImportResponseSchema,
   JoinResponseSchema,
   MembersResponseSchema,
+  PingResponseSchema,
   RaiseRevisionResponseSchema,
   Role,
   type StatusResponse,
@@ -45,10 +46,11 @@ const MEMBERS_QUORUM_WAIT_MS = 500;
 export function addClusterService(
   server: ServiceServer,
   node: NodeInfo,
-  { state, cluster, times }: Pick<Operations, "state" | "cluster" | "times">,
+  { state, cluster, times, quorum }: Pick<Operations, "state" | "cluster" | "times" | "quorum">,
   identity: ClusterIdentity,
   callers: Callers,
   backups: Pick<PhysicalBackups, "send">,
+  clientCount: () => number,
 ): MethodList {
   /**
    * With authentication on, only administrators may see the state hash: a caller who knows all other data
@@ -62,6 +64,11 @@ export function addClusterService(
   const status: Method<typeof ClusterService.method.status> = async (call) => {
     const mayHave = await mayHaveHash(call);
     return await state.afterApply((view) => statusOf(node, identity, view, mayHave ? view.hash : ""));
+  };
+
+  const ping: Method<typeof ClusterService.method.ping> = async ({ request }) => {
+    if (request.confirm) await quorum.confirm();
+    return create(PingResponseSchema, { clients: BigInt(clientCount()) });
   };
 
   const members: Method<typeof ClusterService.method.members> = async () => {
@@ -107,6 +114,7 @@ export function addClusterService(
     join,
   };
   const bound = {
+    ping,
     members,
     timeline,
     ...administrationCalls(node, cluster),

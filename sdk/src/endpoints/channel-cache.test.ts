@@ -2,8 +2,12 @@ import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { ChannelCache } from "./channel.js";
-import { channelSecurity } from "./channel-security.js";
+import { steadyClock } from "../../test-support/steady-clock.js";
+import { ChannelCache } from "./channel-cache.js";
+import { breakerOptions } from "./circuit-breaker.js";
+import { EndpointPool } from "./endpoint-pool.js";
+
+steadyClock();
 
 /** A gRPC server behind a proxy that holds back all data on the first connections. */
 class Behind {
@@ -55,6 +59,7 @@ class Behind {
 }
 
 describe("a channel for unary calls", () => {
+  const pool = new EndpointPool(["a:1"], breakerOptions, Math.random);
   let behind: Behind;
   let cache: ChannelCache;
   beforeEach(() => {
@@ -67,7 +72,7 @@ describe("a channel for unary calls", () => {
 
   it("redials a channel whose connection attempt has hung for too long", async () => {
     const endpoint = await behind.start(1);
-    cache = new ChannelCache(channelSecurity(undefined), 100);
+    cache = new ChannelCache(pool, 100);
     await expect(cache.connected(endpoint, 200)).rejects.toMatchObject({ code: "UNAVAILABLE" });
     // The first connection would never be answered.
     const channel = await cache.connected(endpoint, 10_000);
@@ -80,7 +85,7 @@ describe("a channel for unary calls", () => {
       const url = `http://${await proxy.start(1)}`;
       for (const name of ["grpc_proxy", "https_proxy", "http_proxy"]) vi.stubEnv(name, url);
       for (const name of ["no_grpc_proxy", "no_proxy"]) vi.stubEnv(name, "");
-      cache = new ChannelCache(channelSecurity(undefined), 1_000);
+      cache = new ChannelCache(pool, 1_000);
       await cache.connected(await behind.start(0), 10_000);
       expect(proxy.swallowed).toBe(1);
     } finally {
@@ -91,7 +96,7 @@ describe("a channel for unary calls", () => {
 
   it("an abandoned dial fails all calls that wait for it", async () => {
     const endpoint = await behind.start(1);
-    cache = new ChannelCache(channelSecurity(undefined), 100);
+    cache = new ChannelCache(pool, 100);
     const patient = cache.connected(endpoint, 60_000);
     await expect(cache.connected(endpoint, 200)).rejects.toMatchObject({ code: "UNAVAILABLE" });
     await expect(patient).rejects.toMatchObject({ code: "UNAVAILABLE" });
@@ -100,7 +105,7 @@ describe("a channel for unary calls", () => {
 
   it("a shared dial continues for other calls after one call times out", async () => {
     const endpoint = await behind.start(1);
-    cache = new ChannelCache(channelSecurity(undefined), 60_000);
+    cache = new ChannelCache(pool, 60_000);
     const patient = cache.connected(endpoint, 10_000);
     await expect(cache.connected(endpoint, 50)).rejects.toMatchObject({ code: "UNAVAILABLE" });
     behind.release();

@@ -1,0 +1,205 @@
+import { bounds } from "../bounds.js";
+import { receivedBytes } from "./channel.js";
+import type { EndpointPool } from "./endpoint-pool.js";
+import { type Connection, type PingResult, ping } from "./ping.js";
+
+/**
+ * The state of a connection. `failing`: its node is silent or cannot reach a majority. `slow`: the node
+ * confirms pings, but has served nothing else since the previous one.
+ */
+export type Verdict = "serving" | "slow" | "failing";
+
+/** The user of a connection. */
+export interface HealthUser {
+  /** Whether the client expects anything on the connection. */
+  isWaiting(): boolean;
+  /**
+   * Set if the user waits for events. Its pings then repeat, and their phases spread a node's clients over
+   * time. Users that send requests start to wait together, so each adds a random delay instead.
+   */
+  readonly awaitsEvents?: boolean;
+  /** Returns the bytes of requests that a ping may have to queue behind. */
+  uploadBytes?(): number;
+  /** Called instead of `check` when another connection of the client is failing. */
+  onSuspicion?(): void;
+  /** Called when the connection starts or stops failing, and each time that it is found to be slow. */
+  onVerdict(verdict: Verdict): void;
+}
+
+/** A ping's timeout is counted in this many steps, so that a blocked event loop only delays the count. */
+const STEPS = 5;
+/**
+ * Bytes received in one step that indicate a large response ahead of the ping's. Control frames are fewer.
+ */
+const DOWNLOAD_BYTES_MIN = 1_024;
+
+/**
+ * Decides whether a node serves a connection. Sessions, watches and unary calls have no other detector.
+ *
+ * Invariant: while the user waits, a connection whose node stops serving is reported as failing within twice
+ * `silenceTimeoutMs`, plus two round trips and the fleet's pacing. A connection that is being served, or on
+ * which nobody waits, sends no pings.
+ *
+ * A verdict closes nothing. The user leaves only once another connection works, so a wrong verdict costs a
+ * dial, and a node that recovers first keeps its clients.
+ */
+export class ConnectionHealth {
+  readonly #connection: Connection;
+  readonly #pool: EndpointPool;
+  readonly #user: HealthUser;
+  readonly #unsubscribe: () => void;
+  /** When the node last served the connection, or the wait began. */
+  #sinceMs = 0;
+  /** Schedules the next ping. */
+  #timer: NodeJS.Timeout | undefined;
+  /** Counts the steps of the timeout, from the first ping until the verdict. */
+  #countdown: NodeJS.Timeout | undefined;
+  #cancelPing: (() => void) | undefined;
+  #survey: AbortController | undefined;
+  /** The number of confirmed pings since the node served anything else. */
+  #confirmations = 0;
+  #nodeClients = 0;
+  #isResting = false;
+  #isFailing = false;
+  #isStopped = false;
+
+  constructor(connection: Connection, pool: EndpointPool, user: HealthUser) {
+    this.#connection = connection;
+    this.#pool = pool;
+    this.#user = user;
+    // A dark zone or a NAT takes several connections at once. Finding them in turn would take too long.
+    this.#unsubscribe = pool.onSuspicion(() =>
+      user.onSuspicion === undefined ? this.check() : user.onSuspicion(),
+    );
+  }
+
+  get isFailing(): boolean {
+    return this.#isFailing;
+  }
+
+  get #isChecking(): boolean {
+    return this.#countdown !== undefined || this.#isFailing;
+  }
+
+  /** Called when the user starts to wait for something. */
+  wait(): void {
+    if (this.#isResting || this.#timer === undefined) this.#sinceMs = performance.now();
+    this.#isResting = false;
+    if (this.#timer !== undefined || this.#isChecking || this.#isStopped) return;
+    this.#schedule(this.#intervalMs, () => this.#poll());
+  }
+
+  /** Called when the user has stopped waiting, so that the time until its next request does not count. */
+  rest(): void {
+    this.#isResting = true;
+  }
+
+  /** Called when the node has served a request or delivered an event. */
+  served(): void {
+    this.#confirmations = 0;
+    this.#confirmed();
+  }
+
+  /** Must be called before the channel is closed. */
+  stop(): void {
+    this.#isStopped = true;
+    this.#endCheck();
+    this.#survey?.abort();
+    this.#unsubscribe();
+  }
+
+  get #intervalMs(): number {
+    const { pacing } = this.#pool;
+    const pacedMs = this.#user.awaitsEvents ? pacing.spreadMs(this.#nodeClients) : pacing.suspicionMs;
+    return bounds.silenceTimeoutMs + pacedMs;
+  }
+
+  #schedule(delayMs: number, run: () => void): void {
+    this.#timer = setTimeout(() => {
+      this.#timer = undefined;
+      run();
+    }, delayMs);
+    this.#timer.unref();
+  }
+
+  #poll(): void {
+    if (!this.#user.isWaiting()) return;
+    const leftMs = this.#sinceMs + this.#intervalMs - performance.now();
+    if (leftMs >= 1) this.#schedule(leftMs, () => this.#poll());
+    else this.check();
+  }
+
+  /** Pings the node now, unless a check is already running. */
+  check(): void {
+    if (this.#isChecking || this.#isStopped) return;
+    this.#endCheck();
+    const { endpoint, channel } = this.#connection;
+    const stepMs = bounds.silenceTimeoutMs / STEPS;
+    const uploadMs = (1_000 * (this.#user.uploadBytes?.() ?? 0)) / bounds.uploadBytesPerSecondMin;
+    const timeoutMs = bounds.silenceTimeoutMs + 2 * this.#pool.proximity.roundTripMs(endpoint) + uploadMs;
+    let waitedMs = 0;
+    let bytes = receivedBytes(channel);
+    this.#countdown = setInterval(() => {
+      const before = bytes;
+      bytes = receivedBytes(channel);
+      const isDownloading = this.#cancelPing !== undefined && bytes - before >= DOWNLOAD_BYTES_MIN;
+      waitedMs = isDownloading ? 0 : waitedMs + stepMs;
+      if (waitedMs + stepMs / 2 >= timeoutMs) this.#fail();
+    }, stepMs);
+    this.#countdown.unref();
+    this.#ping();
+  }
+
+  #ping(): void {
+    const options = { confirm: true, history: this.#pool.history.id };
+    this.#cancelPing = ping(this.#connection, options, (result) => this.#pinged(result));
+  }
+
+  #pinged(result: PingResult): void {
+    this.#cancelPing = undefined;
+    if (typeof result !== "number") {
+      // An election after a crash ends sooner than the countdown.
+      this.#schedule(this.#isFailing ? this.#intervalMs : bounds.silenceTimeoutMs / 2, () => this.#ping());
+      return;
+    }
+    this.#nodeClients = result;
+    this.#pool.succeeded(this.#connection.endpoint);
+    this.#confirmations += 1;
+    this.#confirmed();
+    if (this.#confirmations > 1 && !this.#isStopped) this.#user.onVerdict("slow");
+  }
+
+  #confirmed(): void {
+    if (this.#isStopped) return;
+    this.#sinceMs = performance.now();
+    const { proximity } = this.#pool;
+    if (proximity.isDue(this.#connection.endpoint, this.#sinceMs)) {
+      this.#survey ??= new AbortController();
+      void proximity.survey(this.#connection, this.#survey.signal);
+    }
+    if (!this.#isChecking) return;
+    const wasFailing = this.#isFailing;
+    this.#isFailing = false;
+    this.#endCheck();
+    this.wait();
+    if (wasFailing) this.#user.onVerdict("serving");
+  }
+
+  #fail(): void {
+    clearInterval(this.#countdown);
+    this.#countdown = undefined;
+    this.#isFailing = true;
+    this.#confirmations = 0;
+    this.#pool.suspect(this.#connection.endpoint, performance.now());
+    this.#user.onVerdict("failing");
+  }
+
+  #endCheck(): void {
+    clearTimeout(this.#timer);
+    clearInterval(this.#countdown);
+    this.#cancelPing?.();
+    this.#timer = undefined;
+    this.#countdown = undefined;
+    this.#cancelPing = undefined;
+  }
+}

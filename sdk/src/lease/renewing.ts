@@ -1,0 +1,162 @@
+import type { EndpointPool } from "../endpoints/endpoint-pool.js";
+import { InterruptiblePause } from "../endpoints/interruptible-pause.js";
+import { NodeSearch } from "../endpoints/node-search.js";
+import { mayBeForeign } from "../endpoints/rejections.js";
+import { duration } from "../errors/duration.js";
+import { gaveUp } from "../errors/give-up.js";
+import { mostInformativeError } from "../errors/most-informative-error.js";
+import { Cancelled, HistoryChanged, type QuorateError } from "../errors/quorate-error.js";
+import { onceAborted } from "../process/abort-listeners.js";
+import { type BackoffOptions, backoffMs } from "../process/backoff.js";
+import { Deadline } from "../process/deadline.js";
+import type { Renewal, RenewOptions } from "./renewer.js";
+
+/** Errors that every node of the lease's cluster would return. */
+const final: ReadonlySet<string> = new Set(["INVALID_ARGUMENT", "TOO_LARGE", "PERMISSION_DENIED"]);
+
+/** The inputs of one renewal. */
+interface RenewingOptions {
+  readonly pool: EndpointPool;
+  readonly backoff: BackoffOptions;
+  /** Returns the endpoint of the session, if it is connected. Undefined for a client without a session. */
+  readonly home: (() => string | undefined) | undefined;
+  /** The first endpoint of the search. */
+  readonly preferred: string | undefined;
+  readonly tryEndpoint: (endpoint: string, timeoutMs: number) => Promise<Renewal | QuorateError>;
+  /** Called once, when the renewal succeeds or fails. */
+  readonly settled: (settle: () => void) => void;
+}
+
+/**
+ * One renewal, from its first attempt to the first successful response.
+ *
+ * The session's node has the first hedge delay to itself, through an election or a reconnect. Otherwise each
+ * of those would make every client dial twice.
+ */
+export class Renewing {
+  readonly #options: RenewingOptions;
+  readonly #limits: RenewOptions;
+  readonly #resolve: (renewal: Renewal) => void;
+  readonly #reject: (error: QuorateError) => void;
+  readonly #deadline: Deadline;
+  readonly #search: NodeSearch;
+  /** The wait before one more node is tried. */
+  readonly #hedge = new InterruptiblePause();
+  /** The next attempt at the session's node. */
+  #retry: NodeJS.Timeout | undefined;
+  #retries = 0;
+  /** The endpoint of the latest attempt, until it responds. */
+  #awaited: string | undefined;
+  #lastError: QuorateError | undefined;
+  /** Stops listening to the caller's signal. */
+  #forget: (() => void) | undefined;
+  #over = false;
+
+  constructor(
+    options: RenewingOptions,
+    limits: RenewOptions,
+    resolve: (renewal: Renewal) => void,
+    reject: (error: QuorateError) => void,
+  ) {
+    this.#options = options;
+    this.#limits = limits;
+    this.#resolve = resolve;
+    this.#reject = reject;
+    this.#search = new NodeSearch(options.pool, options.backoff);
+    this.#deadline = new Deadline(limits.timeoutMs, () => {
+      this.fail(gaveUp(`keepLeaseAlive: gave up after ${duration(limits.timeoutMs)}`, this.#lastError));
+    });
+  }
+
+  begin(): void {
+    const { signal } = this.#limits;
+    this.#forget =
+      signal &&
+      onceAborted(signal, () =>
+        this.fail(new Cancelled("keepLeaseAlive: aborted", { cause: signal.reason })),
+      );
+    if (!this.#over) void this.#run();
+  }
+
+  /** Sends the keepalive to the session's node, if the session is connected. */
+  resume(): void {
+    clearTimeout(this.#retry);
+    const endpoint = this.#options.home?.();
+    if (endpoint !== undefined) void this.#tryHome(endpoint);
+  }
+
+  fail(error: QuorateError): void {
+    this.#settle(() => this.#reject(error));
+  }
+
+  async #run(): Promise<void> {
+    const { pool, home, preferred } = this.#options;
+    const { hedgeDelayMs, timeoutMs } = this.#limits;
+    if (home !== undefined) {
+      this.resume();
+      await this.#hedge.wait(hedgeDelayMs + Math.min(pool.pacing.reconnectWindowMs, timeoutMs / 4));
+    }
+    await this.#search.find({
+      ended: () => (this.#over ? "over" : undefined),
+      order: () => ({ preferred, isAvoided: (endpoint) => endpoint === home?.(), every: true }),
+      tryRound: async (endpoints) => {
+        for (const endpoint of endpoints) if (!this.#over) await this.#tryOther(endpoint);
+        return undefined;
+      },
+      pause: (ms) => this.#hedge.wait(Math.min(hedgeDelayMs, ms)),
+    });
+  }
+
+  async #tryHome(endpoint: string): Promise<void> {
+    const error = await this.#send(endpoint);
+    if (error === undefined) return;
+    if (mayBeForeign(error)) {
+      // During the search, the other nodes already have their turns.
+      if (this.#awaited === undefined) this.#hedge.wake();
+      return;
+    }
+    const delayMs = backoffMs(++this.#retries, this.#options.backoff, Math.random);
+    clearTimeout(this.#retry);
+    this.#retry = setTimeout(() => this.resume(), Math.min(delayMs, this.#limits.hedgeDelayMs / 2));
+  }
+
+  /** Resolves when the next endpoint should be tried. The attempt may still succeed afterwards. */
+  async #tryOther(endpoint: string): Promise<void> {
+    this.#awaited = endpoint;
+    void this.#send(endpoint).then(() => {
+      if (this.#awaited !== endpoint) return;
+      this.#awaited = undefined;
+      this.#hedge.wake();
+    });
+    await this.#hedge.wait(this.#limits.hedgeDelayMs);
+    if (!this.#over && this.#awaited !== undefined) this.#options.pool.suspect(endpoint, performance.now());
+    this.#awaited = undefined;
+  }
+
+  /** Makes one attempt. Resolves with its error if the renewal continues. */
+  async #send(endpoint: string): Promise<QuorateError | undefined> {
+    const sentAtMs = performance.now();
+    const answer = await this.#options.tryEndpoint(endpoint, this.#deadline.leftMs);
+    if (this.#over) return undefined;
+    if (!(answer instanceof Error)) return this.#settle(() => this.#resolve(answer));
+    if (final.has(answer.code)) return this.#settle(() => this.#reject(answer));
+    this.#lastError = mostInformativeError(this.#lastError, answer);
+    this.#limits.onAttemptError?.(answer);
+    if (!mayBeForeign(answer) || !this.#search.isRefusedEverywhere(endpoint, answer)) return answer;
+    return this.#settle(() =>
+      answer instanceof HistoryChanged
+        ? this.#resolve({ ttlMs: 0, sentAtMs, changed: answer })
+        : this.#reject(answer),
+    );
+  }
+
+  #settle(settle: () => void): undefined {
+    if (this.#over) return;
+    this.#over = true;
+    this.#hedge.wake();
+    clearTimeout(this.#retry);
+    this.#deadline.cancel();
+    this.#forget?.();
+    this.#options.settled(settle);
+  }
+}

@@ -1,0 +1,199 @@
+import { ErrorCode } from "@quorate/proto";
+import { beforeEach, describe, expect, it, vi } from "vitest";
+import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import { FakeLink } from "../../test-support/fake-link.js";
+import type { FakeNode } from "../../test-support/fake-node.js";
+import { FakeStore } from "../../test-support/fake-store.js";
+import { steadyClock } from "../../test-support/steady-clock.js";
+import type { Quorate } from "../client/quorate.js";
+import { putRequest } from "../kv/request.js";
+import type { ConnectOptions } from "../options/options.js";
+import { pause } from "../process/retry.js";
+
+steadyClock();
+const { startNode, open } = fakeCluster();
+
+/** The recovery time that docs/guarantees.md promises. */
+const PROMISED_MS = 2_000;
+const historyId = "a".repeat(16);
+
+// Clients then start with the first endpoint.
+beforeEach(() => void vi.spyOn(Math, "random").mockReturnValue(0));
+
+interface Site {
+  readonly node: FakeNode;
+  readonly link: FakeLink;
+}
+
+/** Starts two nodes of one cluster, and a client with a long TTL that uses the first. */
+async function twoSites(options: ConnectOptions = {}, delaysMs = [0, 0]) {
+  const store = new FakeStore();
+  const site = async (delayMs = 0): Promise<Site> => {
+    const node = await startNode(store, { historyId });
+    return { node, link: await FakeLink.to(node, delayMs) };
+  };
+  const [first, second] = [await site(delaysMs[0]), await site(delaysMs[1])];
+  const client = await open([first.link.endpoint, second.link.endpoint], {
+    sessionTtlMs: 600_000,
+    ...options,
+  });
+  await client.get("/a");
+  return { first, second, client, store };
+}
+
+async function elapsedMs(work: Promise<unknown>): Promise<number> {
+  const startedAtMs = performance.now();
+  await work;
+  return performance.now() - startedAtMs;
+}
+
+function cutFromMajority({ node }: Site): void {
+  node.onPing = "ignore";
+  node.onOperation = () => ({ kind: "ignore" });
+  node.welcomeAfter = new Promise(() => undefined);
+}
+
+const faults: [string, (site: Site) => void][] = [
+  ["goes dark", ({ link }) => link.darken()],
+  ["loses its connections in a NAT", ({ link }) => link.forget()],
+  ["is cut off from the majority", cutFromMajority],
+];
+
+describe.each(faults)("when a client's node %s", (_, fail) => {
+  it("its session completes a write in time, although the node is still the leader", async () => {
+    const { first, second, client } = await twoSites();
+    second.node.leaderEndpoint = first.link.endpoint;
+    first.node.announceLeader(first.link.endpoint);
+    fail(first);
+    expect(await elapsedMs(client.put("/a", "1"))).toBeLessThan(PROMISED_MS);
+    await pause(1_500);
+    expect(second.node.sessionStreams).toBe(1);
+  });
+
+  it("a client without a session completes a read in time", async () => {
+    const { first, client } = await twoSites({ session: false, requestTimeoutMs: 60_000 });
+    fail(first);
+    expect(await elapsedMs(client.get("/a"))).toBeLessThan(PROMISED_MS);
+  });
+
+  it("an idle watch receives the next event in time", async () => {
+    const { first, second, client, store } = await twoSites({ session: false });
+    const next = client.watch("/a").next();
+    await until(() => first.node.watches.count + second.node.watches.count === 1);
+    await pause(50);
+    const site = first.node.watches.count === 1 ? first : second;
+    fail(site);
+    site.node.watches.stop();
+    store.apply({ case: "put", value: putRequest("/a", "1", {}, undefined, 0) });
+    expect(await elapsedMs(next)).toBeLessThan(PROMISED_MS);
+  });
+
+  it("close() still ends the session", async () => {
+    const { first, client, store } = await twoSites();
+    fail(first);
+    first.node.pauseSessions();
+    await client.close();
+    expect(store.sessions.size).toBe(0);
+  });
+});
+
+describe("a session stays on its node", () => {
+  it("through a short pause, without dialling another", async () => {
+    const { first, second, client } = await twoSites();
+    first.link.darken();
+    const put = client.put("/a", "1");
+    await pause(800);
+    first.link.heal();
+    await put;
+    expect(second.link.connections).toBe(0);
+  });
+
+  it("through a longer pause if the node has many sessions and its own turn has not come", async () => {
+    vi.spyOn(Math, "random").mockReturnValue(0.49);
+    const { first, second, client } = await twoSites();
+    first.node.announceSessions(2_000n);
+    await pause(50);
+    first.link.darken();
+    const put = client.put("/a", "1");
+    await pause(2_500);
+    first.link.heal();
+    await put;
+    expect(second.link.connections).toBe(0);
+  });
+
+  it("if that is the leader and is merely slow", async () => {
+    const { first, second, client } = await twoSites();
+    first.node.announceLeader(first.link.endpoint);
+    first.node.answersAfter = pause(2_500);
+    await client.put("/a", "1");
+    expect(second.link.connections).toBe(0);
+  });
+});
+
+it.each(["serve", "unsupported"] as const)(
+  "a session leaves a follower that loses its writes (pings: %s)",
+  async (onPing) => {
+    const { first, client } = await twoSites();
+    first.node.onPing = onPing;
+    first.node.onOperation = () => ({ kind: "ignore" });
+    expect(await elapsedMs(client.put("/a", "1"))).toBeLessThan(PROMISED_MS);
+  },
+);
+
+it("an idle session and a held lock send no pings", async () => {
+  const { first, second, client } = await twoSites({ sessionTtlMs: 1_500 });
+  await client.lock("/lock");
+  await pause(2_000);
+  expect([...first.node.pings, ...second.node.pings].filter(({ confirm }) => confirm)).toEqual([]);
+});
+
+it.each<[string, boolean, (client: Quorate) => Promise<unknown>]>([
+  ["session", true, (client) => client.put("/a", "1")],
+  ["call", false, (client) => client.put("/a", "1")],
+  ["watch", false, (client) => client.watch("/", { initial: true, progress: true }).next()],
+])("a dark endpoint delays the first %s by about 200 ms", async (_, session, use) => {
+  const node = await startNode();
+  const dark = await FakeLink.to(node);
+  dark.darken();
+  expect(await elapsedMs(open([dark.endpoint, node.endpoint], { session }).then(use))).toBeLessThan(400);
+  expect([dark.connections, node.store.sessions.size]).toEqual([1, Number(session)]);
+});
+
+describe("among nodes at different distances", () => {
+  it.each([true, false])("a client moves to the near one (session: %s)", async (session) => {
+    const { client } = await twoSites({ session }, [100, 0]);
+    for (const untilMs = performance.now() + 4_000; performance.now() < untilMs; await pause(100))
+      await client.get("/a");
+    expect(await elapsedMs(client.get("/a"))).toBeLessThan(100);
+  });
+
+  it("a watch moves to the near one", async () => {
+    const [far, near] = [await startNode(), await startNode()];
+    const client = await open([(await FakeLink.to(far, 100)).endpoint, near.endpoint], { session: false });
+    await using _watch = client.watch("/a");
+    await until(() => far.watches.count === 1);
+    await until(() => near.watches.count === 1);
+  });
+
+  it.each([
+    ["does not follow a far leader", [0, 100], 0],
+    ["follows a leader that is as far as its own node", [100, 100], 1],
+  ])("a session %s", async (_, delaysMs, hellos) => {
+    const { first, second } = await twoSites({}, delaysMs);
+    first.node.announceLeader(second.link.endpoint);
+    await pause(3_000);
+    expect([second.link.connections, second.node.requests.length]).toEqual([1, hellos]);
+  });
+});
+
+it("an endpoint of another secured cluster fails no call and takes no lock away", async () => {
+  const { first, second, client } = await twoSites();
+  const foreign = first.node.sessionStreams === 1 ? second.node : first.node;
+  foreign.onOperation = () => ({ kind: "answer", code: ErrorCode.UNAUTHENTICATED });
+  foreign.watches.rejection = ErrorCode.UNAUTHENTICATED;
+  const endpoints = [foreign.endpoint, first.node.endpoint];
+  await (await open(endpoints, { session: false, history: historyId })).get("/a");
+  const lock = await client.lock("/lock");
+  await until(() => foreign.watches.opened > 0 && first.node.watches.count === 1);
+  expect(lock.signal.aborted).toBe(false);
+});

@@ -1,0 +1,69 @@
+import { once } from "node:events";
+import { connect, createServer, type Socket } from "node:net";
+import { onTestFinished } from "vitest";
+import type { FakeNode } from "./fake-node.js";
+
+/** A network path to a fake node, which lasts until the end of the test. */
+export class FakeLink {
+  endpoint = "";
+  /** The one-way delay. */
+  delayMs = 0;
+  /** The number of connections accepted so far. */
+  connections = 0;
+  readonly #flows = new Set<{ isForgotten: boolean }>();
+  /** While the link is dark, the deliveries that it holds back. */
+  #held: (() => void)[] | undefined;
+
+  static async to(node: FakeNode, delayMs = 0): Promise<FakeLink> {
+    const link = Object.assign(new FakeLink(), { delayMs });
+    const sockets: Socket[] = [];
+    const server = createServer({ noDelay: true }, (client) => {
+      const upstream = connect({ port: node.port, host: "127.0.0.1", noDelay: true });
+      sockets.push(client, upstream);
+      link.#join(client, upstream);
+    }).listen(0, "127.0.0.1");
+    await once(server, "listening");
+    const address = server.address();
+    link.endpoint = `127.0.0.1:${typeof address === "object" ? address?.port : 0}`;
+    onTestFinished(() => {
+      for (const socket of sockets) socket.destroy();
+      server.close();
+    });
+    return link;
+  }
+
+  /** Holds back all data without closing a connection, like a partition or a frozen node. */
+  darken(): void {
+    this.#held ??= [];
+  }
+
+  heal(): void {
+    for (const deliver of this.#held?.splice(0) ?? []) deliver();
+    this.#held = undefined;
+  }
+
+  /** Drops the data of the open connections, like a NAT that has lost its table. New connections work. */
+  forget(): void {
+    for (const flow of this.#flows) flow.isForgotten = true;
+  }
+
+  #join(client: Socket, upstream: Socket): void {
+    this.connections += 1;
+    const flow = { isForgotten: false };
+    this.#flows.add(flow);
+    const pass = (deliver: () => void): void => {
+      if (flow.isForgotten) return;
+      if (this.#held !== undefined) this.#held.push(deliver);
+      else if (this.delayMs === 0) deliver();
+      else setTimeout(deliver, this.delayMs);
+    };
+    for (const [from, to] of [
+      [client, upstream],
+      [upstream, client],
+    ] as const) {
+      from.on("error", () => undefined);
+      from.on("data", (bytes) => pass(() => to.write(bytes)));
+      from.on("close", () => pass(() => to.destroy()));
+    }
+  }
+}
