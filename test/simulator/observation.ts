@@ -344,6 +344,14 @@ export type ClientEvent =
       readonly documents: Readonly<Record<string, unknown>>;
     })
   | (OfCopy & { readonly kind: "copyEnded" })
+  /** The cluster now owes a probe `what`, for which the probe has been waiting since `sinceMs`. */
+  | (AtClient & {
+      readonly kind: "waitBegan";
+      readonly wait: number;
+      readonly what: string;
+      readonly sinceMs: number;
+    })
+  | (AtClient & { readonly kind: "waitEnded"; readonly wait: number })
   /** A watch with progress marks was opened. It ends when no node has served it for `unservedMs`. */
   | (OfSentinel & { readonly kind: "sentinelOpened"; readonly unservedMs: number })
   | (OfSentinel & { readonly kind: "sentinelHeard" })

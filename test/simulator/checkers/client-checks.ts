@@ -247,6 +247,8 @@ export class ClientChecks {
       case "sentinelOpened":
       case "sentinelHeard":
       case "sentinelEnded":
+      case "waitBegan":
+      case "waitEnded":
       case "paused":
         return;
     }

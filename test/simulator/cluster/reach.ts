@@ -8,6 +8,9 @@ import type { SimulatedNode } from "./simulated-node.js";
 /** Maximum cluster size for the exhaustive search for connected majorities. */
 const NODES_MAX = 10;
 
+/** Milliseconds within which a working majority commits an entry. */
+const COMMIT_MS = 250;
+
 interface Since {
   readonly key: string;
   readonly sinceMs: number;
@@ -27,6 +30,13 @@ export class Reach {
   readonly #majorities = new Map<string, Since>();
   /** For each host, its process if it could not reach a majority at the last check, and since when. */
   readonly #cutOff = new Map<string, Since>();
+  /** For each host, the leader and followers that it could reach at the last check, and since when. */
+  readonly #led = new Map<string, Since>();
+  /** For each host, the end of the leader's log at an earlier check. */
+  readonly #appended = new Map<
+    string,
+    { readonly term: number; readonly index: number; readonly atMs: number }
+  >();
 
   constructor(
     world: World,
@@ -49,6 +59,33 @@ export class Reach {
     const seen = this.#options.lossRate > 0 || !this.#listens(client) ? [] : this.#wellSeenBy(client);
     const choice = this.#choices(seen).find((each) => keyOf(each) === before?.key) ?? this.#choices(seen)[0];
     return this.#since(this.#majorities, client.host, choice === undefined ? undefined : keyOf(choice));
+  }
+
+  /**
+   * The time since which the client could reach the same nodes, including a majority whose leader commits
+   * without delay; undefined if it cannot. Call it once in each check.
+   */
+  ledSince(client: Process): number | undefined {
+    const { leader } = this.#cluster;
+    const view = leader?.view;
+    const appended = this.#appended.get(client.host);
+    const { nowMs } = this.#world;
+    const isCommitted = view !== undefined && view.commitIndex >= (appended?.index ?? 0);
+    if (isCommitted || appended?.term !== view?.term) {
+      this.#appended.set(client.host, { term: view?.term ?? 0, index: view?.lastIndex ?? 0, atMs: nowMs });
+    }
+    const commits = isCommitted || nowMs - (appended?.atMs ?? nowMs) < COMMIT_MS;
+    const seen = this.#options.lossRate > 0 || !this.#listens(client) ? [] : this.#wellSeenBy(client);
+    const followers = seen.filter(
+      (node) =>
+        leader !== undefined &&
+        node.view?.leader === view?.id &&
+        this.#network.isIntact(node.name, leader.name) &&
+        this.#network.isUnfiltered(client.host, node.name),
+    );
+    const isLed =
+      commits && leader !== undefined && followers.includes(leader) && this.#isMajority(followers);
+    return this.#since(this.#led, client.host, isLed ? `${keyOf(followers)} ${view?.term}` : undefined);
   }
 
   /**

@@ -16,6 +16,7 @@ import { rotLog } from "./log-rot.js";
 import { cutOffMinority } from "./minority.js";
 import { narrowLinks } from "./narrow-links.js";
 import { forgetConnections, oneConnection, resetConnections } from "./one-connection.js";
+import { outage } from "./outages.js";
 import {
   changeClockRate,
   hangOne,
@@ -71,6 +72,7 @@ const injections: Readonly<Record<FaultKind, Inject>> = {
   upgrade: upgradeSome,
   hang: hangOne,
   minority: cutOffMinority,
+  outage,
   lowSpace: fillDisks,
   narrow: narrowLinks,
   reusedAddress: reuseAddresses,
@@ -82,9 +84,13 @@ const injections: Readonly<Record<FaultKind, Inject>> = {
   rollback: rollBack,
 };
 
+const harmless: ReadonlySet<FaultKind> = new Set(["wallJump", "clockRate", "clientKill"]);
+
 /** Injects faults, each kind on its own schedule, several at the same time. */
 export class Nemesis {
   readonly counts = new Map<FaultKind, number>();
+  /** When the latest fault began that can delay a client. */
+  lastFaultMs = 0;
   readonly #scene: Scene;
   /** Incremented on each start, to invalidate faults that were scheduled before the last stop. */
   #starts = 0;
@@ -99,7 +105,10 @@ export class Nemesis {
           if (!this.#stopped && preparedIn === this.#starts) run();
         });
       },
-      happened: (kind) => this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1),
+      happened: (kind) => {
+        this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1);
+        if (!harmless.has(kind)) this.lastFaultMs = victims.world.nowMs;
+      },
     };
   }
 

@@ -43,7 +43,8 @@ export function stopSome(scene: Scene): boolean {
 /** Number of overlapping pauses per process. A process resumes when its last pause ends. */
 const pauses = new WeakMap<Process, number>();
 
-function pauseFor({ world, network, later }: Scene, process: Process, ms: number): void {
+/** Pauses a process for `ms`. */
+export function pauseFor({ world, network, later }: Scene, process: Process, ms: number): void {
   // Nothing to resume if all faults were healed in the meantime.
   if (process.blockedUntilMs !== Number.POSITIVE_INFINITY) pauses.delete(process);
   pauses.set(process, (pauses.get(process) ?? 0) + 1);

@@ -2,9 +2,16 @@ import { describe, expect, it } from "vitest";
 import { violationOf } from "./hand-made-run.test-support.js";
 import { Progress, progressBounds } from "./progress.js";
 
-const clocks = { electionTimeoutMs: 500, clockDriftMax: 0 };
+const clocks = { electionTimeoutMs: 500, clockDriftMax: 0, latencyMs: 1, jitterMs: 1 };
 const bounds = progressBounds(clocks);
-const idle = { host: "c1", busy: true, majoritySinceMs: undefined, lostSinceMs: undefined };
+const idle = {
+  host: "c1",
+  busy: true,
+  majoritySinceMs: undefined,
+  lostSinceMs: undefined,
+  ledSinceMs: undefined,
+  sessions: 0,
+};
 
 describe("PROGRESS during faults", () => {
   it("requires a client that can reach a majority to be served in time", () => {
@@ -24,6 +31,18 @@ describe("PROGRESS during faults", () => {
     progress.event({ ...served, kind: "failed", code: "FENCED", trueMs: 6_000 });
     expect(poll(5_001 + bounds.progressMs)).toBeUndefined();
     expect(progress.demands).toBeGreaterThan(0);
+  });
+
+  it("requires a probe to be served within 2 s of the fault, and 2 ms more for each session", () => {
+    const progress = new Progress(clocks);
+    const poll = (nowMs: number, sessions = 0) =>
+      violationOf(() => progress.poll([{ ...idle, ledSinceMs: 1_000, sessions }], [], nowMs));
+    const wait = { client: "c1.probes", wait: 1 };
+    progress.event({ ...wait, kind: "waitBegan", what: "a free lock", sinceMs: 500, trueMs: 2_000 });
+    expect([poll(3_000), poll(3_001)]).toEqual([undefined, "PROGRESS"]);
+    expect([poll(3_600, 300), poll(3_601, 300)]).toEqual([undefined, "PROGRESS"]);
+    progress.event({ ...wait, kind: "waitEnded", trueMs: 3_700 });
+    expect(poll(9_000)).toBeUndefined();
   });
 
   it("requires no progress of a client that cannot reach a majority", () => {

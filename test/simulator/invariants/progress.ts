@@ -9,13 +9,20 @@ const unserved: ReadonlySet<string> = new Set([
   "OUTCOME_UNKNOWN",
 ]);
 
+/** The promise in docs/guarantees.md, in milliseconds. These four do not come from the code under test. */
+const PROMISED_MS = 2_000;
+const PROMISED_PER_SESSION_MS = 2;
+/** On links with longer round trips than this, the promise grows by a number of round trips. */
+const PROMISED_ROUND_TRIP_MS = 10;
+const PROMISED_ROUND_TRIPS = 20;
+/** Time for a client that has found a working node to receive something that has only just become due. */
+const DELIVERY_MS = 250;
+
 /** Milliseconds for a partitioned server to reconnect to its peers: one dial timeout plus the retry delay. */
 const PEER_REDIAL_MS = 4_000;
-/** Time for a client to detect a hung connection: the ping interval plus the ping timeout. */
-const PING_MS = 8_000;
-/** Time for a client to try every other server and connect to one. */
-const CLIENT_MOVE_MS = 5_000;
-/** Milliseconds for an operation to time out, and for querying its outcome. */
+/** Time for a client to give up a connection when no other node responds: HTTP/2's ping and its timeout. */
+const HANG_MS = 13_000;
+/** Milliseconds that a workload spends on a write with an unknown outcome: its timeout, and the query's. */
 const GIVE_UP_MS = 8_000;
 /** Interval between progress notifications on an idle watch, including the server's polling interval. */
 const MARK_MS = 6_000;
@@ -32,30 +39,37 @@ const SPLITS = 3;
 export interface Clocks {
   readonly electionTimeoutMs: number;
   readonly clockDriftMax: number;
+  /** One-way latency of a link, and mean of the random delay added to it. */
+  readonly latencyMs: number;
+  readonly jitterMs: number;
 }
 
 /**
  * Upper bounds on recovery times after the cause of a delay is removed, in milliseconds of simulation time.
- * Each is derived by adding up the timeouts in the code, not by measurement.
  */
-export function progressBounds({ electionTimeoutMs, clockDriftMax }: Clocks) {
+export function progressBounds({ electionTimeoutMs, clockDriftMax, latencyMs, jitterMs }: Clocks) {
   const slowest = 1 / (1 - clockDriftMax);
   // An old leader steps down within two timeouts, and the others elect the next.
   const electedMs = (2 + SPLITS * LONGEST_TIMEOUT) * electionTimeoutMs * slowest + PEER_REDIAL_MS;
   // The isolated leader steps down, its follower times out, and the follower cancels its watches two election
   // timeouts later.
   const noticedMs = (2 + LONGEST_TIMEOUT + 2) * electionTimeoutMs * slowest + 500;
-  const movedMs = (PING_MS + CLIENT_MOVE_MS) * slowest;
+  // Links are up to half as slow again as the run's latency.
+  const roundTripMs = 2 * (1.5 * latencyMs + jitterMs);
+  const linksMs = roundTripMs > PROMISED_ROUND_TRIP_MS ? PROMISED_ROUND_TRIPS * roundTripMs : 0;
   return {
-    /** Time until a client that can reach a majority gets a response. */
-    progressMs: Math.max(electedMs, movedMs) + GIVE_UP_MS * slowest,
+    /** Time until a client is served by a working majority, if the failed nodes had this many sessions. */
+    servedMs: (sessions: number): number =>
+      PROMISED_MS * slowest + PROMISED_PER_SESSION_MS * sessions + linksMs,
+    deliveryMs: DELIVERY_MS + linksMs,
+    /** Time until a workload that can reach a majority gets a response, including an election. */
+    progressMs: electedMs + GIVE_UP_MS * slowest,
     /** Time until a node that cannot reach a majority cancels its watches. */
     watchesEndMs: noticedMs,
     /** Time until a watch receives an event or progress mark, if its client can reach a majority. */
-    heardMs: Math.max(electedMs, noticedMs + movedMs) + MARK_MS * slowest,
+    heardMs: electedMs + (PROMISED_MS + MARK_MS) * slowest,
     /** Time until a watch fails if no node can serve it, given its configured timeout `unservedMs`. */
-    endedMs: (unservedMs: number): number =>
-      Math.max(noticedMs, PING_MS * slowest) + (unservedMs + CLIENT_MOVE_MS) * slowest,
+    endedMs: (unservedMs: number): number => Math.max(noticedMs, HANG_MS * slowest) + unservedMs * slowest,
   };
 }
 
@@ -67,6 +81,13 @@ export interface ClientStatus {
   readonly busy: boolean;
   /** Since when the client has been able to reach a healthy majority; undefined while it cannot. */
   readonly majoritySinceMs: number | undefined;
+  /**
+   * The later of the last fault and the time since which that majority has had a leader that commits;
+   * undefined while it has none.
+   */
+  readonly ledSinceMs: number | undefined;
+  /** The number of sessions in the run's fleet, if it has one. */
+  readonly sessions: number;
   /** Since when no node reachable by the client has had a path to a majority; undefined while one has. */
   readonly lostSinceMs: number | undefined;
 }
@@ -86,16 +107,20 @@ interface Sentinel {
   heardMs: number;
 }
 
+type Wait = Extract<ClientEvent, { kind: "waitBegan" }>;
+
 /**
- * The PROGRESS invariant, which holds during faults. A client that can reach a healthy majority gets
- * responses and watch notifications within a time limit. A node that cannot reach a majority cancels its
- * watches. A watch that no node can serve fails within its configured timeout.
+ * The PROGRESS invariant, which holds during faults. A probe that can reach a working majority gets its
+ * responses, free locks and watch events within the promised time. Other workloads, whose own pauses and
+ * timeouts are not observed, and elections have looser limits. A node that cannot reach a majority cancels
+ * its watches. A watch that no node can serve fails within its configured timeout.
  */
 export class Progress {
   readonly #bounds: ReturnType<typeof progressBounds>;
   /** When each client host was last served. */
   readonly #servedMs = new Map<string, number>();
   readonly #sentinels = new Map<number, Sentinel>();
+  readonly #waits = new Map<number, Wait>();
   /** How often a condition lasted long enough for a time limit to apply. Used to measure coverage. */
   demands = 0;
 
@@ -111,6 +136,12 @@ export class Progress {
         return;
       case "returned":
         this.#servedMs.set(hostOf(client), trueMs);
+        return;
+      case "waitBegan":
+        this.#waits.set(event.wait, event);
+        return;
+      case "waitEnded":
+        this.#waits.delete(event.wait);
         return;
       case "sentinelOpened":
         this.#sentinels.set(event.sentinel, {
@@ -129,6 +160,7 @@ export class Progress {
         this.#sentinels.delete(event.sentinel);
         return;
       case "killed":
+        for (const [id, wait] of this.#waits) if (wait.client === client) this.#waits.delete(id);
         for (const [id, sentinel] of this.#sentinels)
           if (sentinel.client === client) this.#sentinels.delete(id);
         return;
@@ -138,8 +170,26 @@ export class Progress {
   }
 
   poll(clients: readonly ClientStatus[], servers: readonly ServerStatus[], trueMs: number): void {
-    for (const client of clients) this.#checkClient(client, trueMs);
+    for (const client of clients) {
+      this.#checkWaits(client, trueMs);
+      this.#checkClient(client, trueMs);
+    }
     for (const server of servers) this.#checkServer(server, trueMs);
+  }
+
+  #checkWaits({ host, ledSinceMs, sessions }: ClientStatus, nowMs: number): void {
+    if (ledSinceMs === undefined) return;
+    const atMostMs = this.#bounds.servedMs(sessions);
+    for (const { client, what, sinceMs, trueMs: dueMs } of this.#waits.values()) {
+      if (hostOf(client) !== host || nowMs - dueMs <= this.#bounds.deliveryMs) continue;
+      if (!this.#isOver(ledSinceMs, sinceMs, atMostMs, nowMs)) continue;
+      violated("PROGRESS", `${host} sees a majority with a leader, and waits too long for ${what}`, {
+        ledSinceMs,
+        sinceMs,
+        dueMs,
+        atMostMs,
+      });
+    }
   }
 
   #checkClient({ host, busy, majoritySinceMs, lostSinceMs }: ClientStatus, nowMs: number): void {

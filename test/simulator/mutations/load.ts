@@ -87,8 +87,8 @@ export const loadMutations: readonly Mutation[] = [
     replace: "",
   }),
   tested("keepalives-dial-in-large-fleet", "each rejected keepalive of a large fleet dials", FLEET_TESTS, {
-    file: "sdk/src/session/session-renewals.ts",
-    find: "hedgeDelayMs, preferredOnlyMs }",
-    replace: "hedgeDelayMs, preferredOnlyMs: 0 }",
+    file: "sdk/src/lease/renewing.ts",
+    find: "    if (mayBeForeign(error)) {",
+    replace: "    if (error !== undefined) {",
   }),
 ];

@@ -1,5 +1,6 @@
 import { accessMutations } from "./access.js";
 import { autopilotMutations } from "./autopilot.js";
+import { availabilityMutations } from "./availability.js";
 import { clientCallMutations } from "./client-calls.js";
 import { cloneMutations } from "./clones.js";
 import { containerMutations } from "./containers.js";
@@ -68,6 +69,7 @@ export const mutations: readonly Mutation[] = [
   ...frameMutations,
   ...clientCallMutations,
   ...serviceMutations,
+  ...availabilityMutations,
   ...historyMutations,
   ...storageMutations,
   ...diskSpaceMutations,

@@ -182,6 +182,16 @@ export const serviceMutations: readonly Mutation[] = [
         find: 'if (nowMs - this.#rejectedSinceMs >= timeoutMs) this.set("noQuorum", nowMs);',
         replace: "",
       },
+      {
+        file: "sdk/src/connection/connection-machine.ts",
+        find: 'else link.triggers.set("failing", nowMs);',
+        replace: "",
+      },
+      {
+        file: "sdk/src/connection/connection-machine.ts",
+        find: "link?.triggers.renewed(this.#renewedAtMs, nowMs);",
+        replace: "",
+      },
     ],
   },
 ];

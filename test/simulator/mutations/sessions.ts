@@ -1,6 +1,6 @@
 import type { Mutation } from "./mutation.js";
 
-const keepAlives = "sdk/src/lease/keep-alives.ts";
+const renewing = "sdk/src/lease/renewing.ts";
 
 /** Bugs that expire sessions and leases although their client is running and can reach a majority. */
 export const sessionMutations: readonly Mutation[] = [
@@ -26,29 +26,24 @@ export const sessionMutations: readonly Mutation[] = [
     tests: ["sdk/src/lease/keep-alives.test.ts"],
     edits: [
       {
-        file: keepAlives,
-        find: "if (final.has(answer.code)) {",
-        replace: "if (this.#limits.timeoutMs > 0) {",
+        file: renewing,
+        find: "if (final.has(answer.code))",
+        replace: "if (this.#limits.timeoutMs > 0)",
       },
     ],
   },
   {
     name: "keepalive-waits-for-a-silent-node",
-    wrong: "a keepalive goes by a second node only when the first has refused it, and so does the next one",
+    wrong: "a keepalive goes by a second node only when the first has refused it",
     violates: ["LEASE"],
     caughtBy: "simulator",
     theme: "sessions",
     options: { nodes: 3, sessionTtlMs: 1_000, thinkMs: 600, faults: { hang: 500 }, workloads: ["leases"] },
     edits: [
       {
-        file: keepAlives,
-        find: "await this.#turn.wait(hedgeDelayMs);",
-        replace: "await this.#turn.wait(this.#deadline.leftMs);",
-      },
-      {
-        file: keepAlives,
-        find: "this.#connections.silentMs(endpoint, nowMs) >= hedgeDelayMs / 2;",
-        replace: "this.#connections.silentMs(endpoint, nowMs) === -1;",
+        file: renewing,
+        find: "await this.#hedge.wait(hedgeDelayMs + Math.min(pool.pacing.reconnectWindowMs, timeoutMs / 4));",
+        replace: "await this.#hedge.wait(timeoutMs);",
       },
     ],
   },

@@ -96,6 +96,11 @@ export class Connection {
     return !this.#client.open || !this.#server.open;
   }
 
+  /** Whether the client still uses the connection, although no bytes get through. */
+  get isDeceptive(): boolean {
+    return this.#forgotten && this.#client.open;
+  }
+
   isOpen(process: Process): boolean {
     return this.#sideOf(process).open;
   }

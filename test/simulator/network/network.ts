@@ -56,6 +56,9 @@ export type Lane = readonly [dialer: string, acceptor: string, direction: Direct
 /** Timeout for dialing an unresponsive host. Matches gRPC's. */
 const CONNECT_TIMEOUT_MS = 20_000;
 
+/** When the kernel first retransmits a connection request. */
+const SYN_RETRANSMIT_MS = 1_000;
+
 /** Hosts, the directed links between them, and the connections over them. */
 export class Network {
   readonly world: World;
@@ -64,6 +67,7 @@ export class Network {
   readonly #lanes = new Map<string, Link>();
   #narrow: readonly Link[] = [];
   readonly #acceptors = new Map<string, Acceptor>();
+  readonly #servers = new Set<string>();
   /** Hosts without power. They do not respond at all, not even to refuse a connection. */
   readonly #dark = new Set<string>(["unassigned"]);
   readonly #baseMs: number;
@@ -194,6 +198,21 @@ export class Network {
     return link === undefined || (!link.blocked && link.extraMs === 0 && !this.isNarrow(from, to));
   }
 
+  /** Whether new connections from `dialer` to `acceptor` work without extra delay. */
+  isUnfiltered(dialer: string, acceptor: string): boolean {
+    const lanes = [this.lane(dialer, acceptor, "there"), this.lane(dialer, acceptor, "back")];
+    return lanes.every(({ blocked, extraMs }) => !blocked && extraMs === 0);
+  }
+
+  /** Whether two hosts reach each other, and neither relies on a connection that drops its bytes. */
+  isIntact(a: string, b: string): boolean {
+    const works = (from: string, to: string): boolean =>
+      this.isClear(from, to) &&
+      this.isUnfiltered(from, to) &&
+      ![...this.lane(from, to, "there").connections].some(({ isDeceptive }) => isDeceptive);
+    return a === b || (works(a, b) && works(b, a));
+  }
+
   /** Whether large writes are lost on the way from one host to the other. */
   isNarrow(from: string, to: string): boolean {
     return this.#narrow.some((link) => link === this.#links.get(from)?.get(to));
@@ -322,6 +341,7 @@ export class Network {
   listen(address: string, acceptor: Acceptor): boolean {
     if (this.#acceptors.get(address)?.process.alive) return false;
     this.#acceptors.set(address, acceptor);
+    this.#servers.add(acceptor.process.host);
     this.#dark.delete(acceptor.process.host);
     return true;
   }
@@ -365,10 +385,10 @@ export class Network {
     );
     const lanes = [this.lane(client.host, host, "there"), this.lane(client.host, host, "back")] as const;
     const isBlocked = (): boolean => there.blocked || back.blocked || lanes.some(({ blocked }) => blocked);
-    if (there.blocked || lanes[0].blocked) return;
-    const extraMs = lanes[0].extraMs;
-    world.after(this.latencyMs(there) + extraMs, undefined, "connect", () => {
-      if (this.#dark.has(host) || isBlocked() || !client.alive) return;
+    let hasArrived = false;
+    const arrive = (): void => {
+      if (hasArrived || this.#dark.has(host) || isBlocked() || !client.alive) return;
+      hasArrived = true;
       const acceptor = this.#acceptors.get(address);
       if (acceptor === undefined || !acceptor.process.alive) {
         world.after(this.latencyMs(back), client, "connection refused", () =>
@@ -387,6 +407,16 @@ export class Network {
       };
       const atMs = world.nowMs + this.latencyMs(back) + lanes[1].extraMs;
       world.at(atMs, client, "connected", connected, undefined, connection);
+    };
+    const send = (): void => {
+      if (there.blocked || lanes[0].blocked) return;
+      world.after(this.latencyMs(there) + lanes[0].extraMs, undefined, "connect", arrive);
+    };
+    send();
+    // Servers get no retransmission, so that their own dial timeouts are tested.
+    if (this.#servers.has(client.host)) return;
+    world.after(SYN_RETRANSMIT_MS, undefined, "connect again", () => {
+      if (!hasArrived) send();
     });
   }
 }

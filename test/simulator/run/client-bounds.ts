@@ -16,6 +16,12 @@ export interface DrawnClientBounds {
   readonly largeFleetSessions: number;
 }
 
+/** The production values of the bounds that a run can draw. */
+export const productionClientBounds: DrawnClientBounds = {
+  watchBufferEventsMax: productionBounds.watchBufferEventsMax,
+  largeFleetSessions: productionBounds.largeFleetSessions,
+};
+
 /** Draws each bound as either a small value or its production value. */
 export function drawClientBounds(random: Random): DrawnClientBounds {
   return {

@@ -68,7 +68,7 @@ export class Clients {
     const client = new WorkloadClient();
     this.#clients.set(process, client);
     this.#startedWith.set(process, endpoints);
-    const { workloads, sessionTtlMs, thinkMs, vandalMs } = options;
+    const { workloads, sessionTtlMs, fleetSessions, thinkMs, vandalMs } = options;
     world.after(afterMs, process, "client starts", () => {
       client
         .run({
@@ -76,6 +76,7 @@ export class Clients {
           endpoints,
           workloads,
           sessionTtlMs,
+          fleetSessions,
           thinkMs,
           vandalMs,
           ids: this.ids,

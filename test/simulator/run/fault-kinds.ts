@@ -32,8 +32,8 @@ export const swarmFaultKinds = [
 
 /**
  * All fault kinds. Upgrades occur only in runs that start with an older version, node hangs only in runs
- * without other faults, and long minority partitions only in runs with few other faults. Low disk space,
- * connection resets and links that drop large writes are selected separately. The kinds from
+ * without other faults, and lasting outages and minority partitions only in runs with few other faults. Low
+ * disk space, connection resets and links that drop large writes are selected separately. The kinds from
  * `reusedAddress` on occur only in runs that simulate containers.
  */
 export const faultKinds = [
@@ -41,6 +41,7 @@ export const faultKinds = [
   "upgrade",
   "hang",
   "minority",
+  "outage",
   "lowSpace",
   "reset",
   "narrow",

@@ -109,6 +109,8 @@ export interface SimulationOptions {
   /** Mean milliseconds between changes of users, roles and tokens; 0 turns authentication off. */
   readonly rightsMs: number;
   readonly sessionTtlMs: number;
+  /** The number of further sessions that each client's `probes` workload opens. */
+  readonly fleetSessions: number;
   /** Multiplier for fault durations. */
   readonly tempo: number;
   /** Mean milliseconds between two faults of each kind; missing kinds do not occur. */
@@ -149,6 +151,7 @@ const ETCD_SALT = 20;
 const FRAMES_SALT = 21;
 const NARROW_SALT = 22;
 const CONTAINERS_SALT = 30;
+const OUTAGES_SALT = 40;
 const COPY_SALT = 13;
 
 /** Share of runs that focus on users and permissions, replacing the drawn theme. */
@@ -159,6 +162,8 @@ const LARGE_SHARE = 0.03;
 const ETCD_SHARE = 0.1;
 /** Share of runs that focus on links that lose large writes. */
 const NARROW_THEME_SHARE = 0.03;
+/** Share of runs that focus on the recovery time after lasting faults. */
+const OUTAGES_SHARE = 0.08;
 /** Share of runs that focus on containers. */
 const CONTAINERS_SHARE = 0.1;
 /** Share of runs that focus on copied and rolled-back disks. */
@@ -239,6 +244,7 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Simulation
     losesDiskEarly: false,
     thinkMs: random.pick([100, 250, 600]),
     rightsMs: 0,
+    fleetSessions: 0,
     vandalMs: random.fork(VANDAL_SALT).pick([0, 0, 0, 500, 2_000]),
     sessionTtlMs: random.pick([1_500, 3_000, 6_000]),
     faults,
@@ -252,7 +258,8 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Simulation
   const ofEtcd = random.fork(ETCD_SALT).chance(ETCD_SHARE);
   const containers = random.fork(CONTAINERS_SALT);
   const ofContainers = containers.chance(CONTAINERS_SHARE);
-  const base = ofContainers ? "containers" : containers.chance(CLONES_SHARE) ? "clones" : drawn.theme;
+  const mostly = random.fork(OUTAGES_SALT).chance(OUTAGES_SHARE) ? "outages" : drawn.theme;
+  const base = ofContainers ? "containers" : containers.chance(CLONES_SHARE) ? "clones" : mostly;
   const common = narrow.chance(NARROW_THEME_SHARE) ? "narrowLinks" : base;
   const usual = ofLargeValues ? "largeValues" : ofEtcd ? "etcd" : common;
   const theme = overrides.theme ?? (ofRights ? "rights" : usual);

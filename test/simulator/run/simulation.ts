@@ -16,6 +16,7 @@ import { setCurrentNetwork } from "../network/ambient.js";
 import { EXCHANGE } from "../network/frames/frame-stream.js";
 import { Network } from "../network/network.js";
 import { WatchDeliveries } from "../network/wire-taps.js";
+import type { Process } from "../world/process.js";
 import { Random } from "../world/random.js";
 import { currentProcess, setCurrentWorld, World } from "../world/world.js";
 import { abbreviate } from "./abbreviate.js";
@@ -42,7 +43,7 @@ const LEASE_LATE_MAX_MS = 30_000;
 /** Maximum number of candidates that the linearizability search examines for one path. */
 const LINEARIZABILITY_STEPS_MAX = 2_000_000;
 /** Milliseconds between two progress checks. */
-const POLL_INTERVAL_MS = 250;
+const POLL_INTERVAL_MS = 100;
 
 /** One run: a cluster, its clients and its faults, all derived from one seed. */
 export class Simulation {
@@ -220,10 +221,17 @@ export class Simulation {
     // Without a valid token, a client is not served.
     const busy = rightsMs === 0 && workloads.some((kind) => kind === "registers" || kind === "strings");
     const stranded = this.#clients.strandedFrom(this.#cluster.liveMembers);
+    const ledSinceMs = (process: Process): number | undefined => {
+      const sinceMs = this.#reach.ledSince(process);
+      const isLed = sinceMs !== undefined && !stranded.includes(process);
+      return isLed ? Math.max(sinceMs, this.#nemesis.lastFaultMs) : undefined;
+    };
     const clients = this.#clients.processes.map((process) => ({
       host: process.host,
       busy,
       majoritySinceMs: stranded.includes(process) ? undefined : this.#reach.majoritySince(process),
+      ledSinceMs: ledSinceMs(process),
+      sessions: this.#options.clients * this.#options.fleetSessions,
       lostSinceMs: this.#reach.lostSince(process),
     }));
     const servers = this.#cluster.live.map((node) => ({

@@ -18,6 +18,7 @@ export const allThemes = [
   "load",
   "pipelines",
   "minorities",
+  "outages",
   "largeValues",
   "narrowLinks",
   "identities",

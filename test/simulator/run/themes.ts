@@ -2,6 +2,7 @@ import type { Random } from "../world/random.js";
 import { clones } from "./clones-theme.js";
 import { etcdClients } from "./etcd-theme.js";
 import type { SimulationOptions, WorkloadKind } from "./options.js";
+import { outages } from "./outage-theme.js";
 import { brokenQueues, contended, sharedWork, usersAndRights } from "./recipe-themes.js";
 import { drawBounds, drawReaderBounds, productionBounds } from "./server-bounds.js";
 import type { Theme } from "./theme-kinds.js";
@@ -275,9 +276,10 @@ const settings: Readonly<Record<Theme, (random: Random) => Partial<SimulationOpt
     clockDriftMax: random.pick([0, 0.01]),
     thinkMs: 250,
     faults: { minority: 2_000 },
-    workloads: ["registers", "sentinels"],
+    workloads: ["registers", "sentinels", "probes"],
     calms: [],
   }),
+  outages,
   /** Entries that occupy a connection for longer than an election timeout, with few other faults. */
   largeValues: (random) => ({
     clients: 2,

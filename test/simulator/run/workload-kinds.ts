@@ -2,10 +2,10 @@
 export const workloadKinds = ["registers", "strings", "watches", "locks", "leases", "elections"] as const;
 
 /** Workloads that are selected independently, each with the fraction of runs that include it. */
-export const rareWorkloads = { sentinels: 0.2, sharedLocks: 0.2, copies: 0.3 } as const;
+export const rareWorkloads = { sentinels: 0.2, sharedLocks: 0.2, copies: 0.3, probes: 0.2 } as const;
 
 /** Workloads that continue across session expiries. */
-const lastingKinds = ["services", "partitions", "messages", "jobs"] as const;
+const lastingKinds = ["services", "partitions", "messages", "jobs", "probes"] as const;
 
 export type LastingKind = (typeof lastingKinds)[number];
 
@@ -37,8 +37,5 @@ export type WorkloadKind =
   | LastingKind;
 
 export const allWorkloads: readonly string[] = [
-  ...workloadKinds,
-  ...Object.keys(rareWorkloads),
-  ...themedWorkloads,
-  ...lastingKinds,
+  ...new Set([...workloadKinds, ...Object.keys(rareWorkloads), ...themedWorkloads, ...lastingKinds]),
 ];

@@ -24,6 +24,7 @@ import { runMessages } from "./messages.js";
 import type { Credentials } from "./operator.js";
 import { runPartitions } from "./partitions.js";
 import { runPipelines } from "./pipelines.js";
+import { runProbes } from "./probes.js";
 import { Recorder, type RunIds } from "./recorder.js";
 import { runRegisters } from "./registers.js";
 import { runRounds } from "./rounds.js";
@@ -60,6 +61,7 @@ const lasting: Readonly<Record<LastingKind, (surroundings: LastingSurroundings) 
   partitions: runPartitions,
   messages: runMessages,
   jobs: runJobs,
+  probes: runProbes,
 };
 
 const isLasting = (kind: WorkloadKind): kind is LastingKind => Object.hasOwn(lasting, kind);
@@ -95,6 +97,7 @@ export interface ClientOptions {
   readonly endpoints: readonly string[];
   readonly workloads: readonly WorkloadKind[];
   readonly sessionTtlMs: number;
+  readonly fleetSessions: number;
   readonly thinkMs: number;
   /** Mean milliseconds between attempts to tamper with lock queues; 0 for none. */
   readonly vandalMs: number;
@@ -169,10 +172,10 @@ export class WorkloadClient {
 
   /** Runs a workload that manages its own sessions until the process ends. */
   #serve(kind: LastingKind, options: ClientOptions): Promise<void> {
-    const { name, ids, tell, endpoints, sessionTtlMs, stopping } = options;
+    const { name, ids, tell, endpoints, sessionTtlMs, fleetSessions, stopping } = options;
     const recorder = new Recorder(`${name}.${kind}`, ids, tell);
     this.names.push(recorder.client);
-    return lasting[kind]({ endpoints, recorder, sessionTtlMs, ending: stopping });
+    return lasting[kind]({ endpoints, recorder, sessionTtlMs, fleetSessions, ending: stopping });
   }
 
   async #connect(recorder: Recorder, options: ClientOptions): Promise<Quorate | undefined> {

@@ -7,6 +7,8 @@ export interface LastingSurroundings {
   readonly endpoints: readonly string[];
   readonly recorder: Recorder;
   readonly sessionTtlMs: number;
+  /** The number of further sessions that the `probes` workload opens. */
+  readonly fleetSessions: number;
   readonly ending: () => boolean;
 }
 

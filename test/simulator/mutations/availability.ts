@@ -1,0 +1,156 @@
+import type { Overrides } from "../run/options.js";
+import type { Edit, Mutation } from "./mutation.js";
+
+const PIPELINE_TESTS = "sdk/src/session/write-pipeline.test.ts";
+const AVAILABILITY_TESTS = "sdk/src/session/availability.test.ts";
+const LEADERSHIP = "server/src/node/members/leadership";
+
+/** A bug that makes clients wait for longer than the promised recovery time. */
+function late(name: string, wrong: string, edit: Edit, options: Overrides = { fleetSessions: 0 }): Mutation {
+  return {
+    name,
+    wrong,
+    violates: ["PROGRESS"],
+    caughtBy: "simulator",
+    theme: "outages",
+    options,
+    edits: [edit],
+  };
+}
+
+function tested(name: string, wrong: string, tests: string, edit: Edit): Mutation {
+  return { name, wrong, violates: ["PROGRESS"], caughtBy: "unit tests", tests: [tests], edits: [edit] };
+}
+
+/** Bugs that leave clients unserved although a majority works. */
+export const availabilityMutations: readonly Mutation[] = [
+  late(
+    "fleet-suspects-slowly",
+    "each session of a node delays the suspicion of the others by 50 ms",
+    {
+      file: "sdk/src/endpoints/fleet-pacing.ts",
+      find: "this.#place * this.spreadMs();",
+      replace: "this.#place * 25 * this.spreadMs();",
+    },
+    { fleetSessions: 100 },
+  ),
+  late("session-stays-with-unreachable-leader", "a session leaves a silent node only if another node leads", {
+    file: "sdk/src/connection/connection-machine.ts",
+    find: "      if (isStopping) {",
+    replace: "      if (isStopping || leader === link.endpoint) {",
+  }),
+  late("lock-waiter-sends-no-pings", "a lock waiter does not notice that its node is silent", {
+    file: "sdk/src/watch/watch-connection.ts",
+    find: "if (!watcher.isOfLock || watcher.awaitsTurn) return true;",
+    replace: "if (!watcher.isOfLock) return true;",
+  }),
+  late("idle-watch-sends-no-pings", "a watch does not notice that its node is silent", {
+    file: "sdk/src/watch/watch-stream.ts",
+    find: "isWaiting: () => this.#user.isAwaited,",
+    replace: "isWaiting: () => false,",
+  }),
+  late("ping-needs-no-quorum", "a node that is cut off from the majority confirms pings", {
+    file: "server/src/api/native/cluster/cluster-service.ts",
+    find: "if (request.confirm) await quorum.confirm();",
+    replace: "",
+  }),
+  late(
+    "read-waits-for-silent-node",
+    "a read without a session waits out its share of the timeout at each node",
+    {
+      file: "sdk/src/calls/call-attempts.ts",
+      find: "        if (mutation) return;\n",
+      replace: "        if (timeoutMs > 0) return;\n",
+    },
+  ),
+  tested("dials-one-at-a-time", "a dark endpoint delays a new client by a second", AVAILABILITY_TESTS, {
+    file: "sdk/src/endpoints/fleet-pacing.ts",
+    find: "return bounds.dialHeadStartMs +",
+    replace: "return bounds.dialTimeoutMs +",
+  }),
+  tested(
+    "far-node-kept",
+    "a client uses a far node although it has measured a near one",
+    AVAILABILITY_TESTS,
+    {
+      file: "sdk/src/endpoints/proximity.ts",
+      find: "if (ownMs <= bounds.nearMs) return false;",
+      replace: "return false;",
+    },
+  ),
+  tested(
+    "foreign-rejection-is-final",
+    "one authentication error from another cluster ends a lock",
+    AVAILABILITY_TESTS,
+    {
+      file: "sdk/src/endpoints/rejections.ts",
+      find: ' && this.#known.history.id === ""',
+      replace: "",
+    },
+  ),
+  tested(
+    "download-counts-as-silence",
+    "a client leaves a node whose large response is still arriving",
+    "sdk/src/endpoints/connection-health.test.ts",
+    {
+      file: "sdk/src/endpoints/connection-health.ts",
+      find: "isDownloading ? 0 : waitedMs + stepMs",
+      replace: "waitedMs + stepMs",
+    },
+  ),
+  tested(
+    "slow-responses-shrink-window",
+    "the write window shrinks whatever delays the responses",
+    PIPELINE_TESTS,
+    {
+      file: "sdk/src/session/operation-queue.ts",
+      find: "succeeded(queuedMs)",
+      replace: "succeeded(nowMs - operation.sentAtMs)",
+    },
+  ),
+  tested("invalid-write-shrinks-window", "a malformed write counts as an overload", PIPELINE_TESTS, {
+    file: "sdk/src/session/write-pipeline.ts",
+    find: "later.isOrphaned = true;",
+    replace: "later.isOrphaned = false;",
+  }),
+  tested(
+    "abandoned-lock-is-sent",
+    "a lock that timed out in an outage is sent after it",
+    "sdk/src/session/abandoned-work.test.ts",
+    {
+      file: "sdk/src/session/operation-queue.ts",
+      find: "operation.withdrawal = reason;",
+      replace: "",
+    },
+  ),
+  tested(
+    "backlog-prevents-close",
+    "a session with pending writes is left to expire",
+    "sdk/src/session/session.test.ts",
+    {
+      file: "sdk/src/session/session-closer.ts",
+      find: "&& dropBacklog()",
+      replace: "&& !dropBacklog()",
+    },
+  ),
+  tested(
+    "leader-yields-to-equally-bad-links",
+    "equal loss on all links causes elections",
+    `${LEADERSHIP}/bad-link-hand-over.test.ts`,
+    {
+      file: `${LEADERSHIP}/bad-link-hand-over.ts`,
+      find: "<= GOOD_SCORE_MAX",
+      replace: "<= 100",
+    },
+  ),
+  tested(
+    "preferred-despite-bad-links",
+    "a preferred node with bad links gets the leadership",
+    `${LEADERSHIP}/leader-preference.test.ts`,
+    {
+      file: `${LEADERSHIP}/leader-preference.ts`,
+      find: "!this.#hasWorseLinks(id)",
+      replace: "id > 0",
+    },
+  ),
+];

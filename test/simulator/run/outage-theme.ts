@@ -1,0 +1,32 @@
+import type { Random } from "../world/random.js";
+import { productionClientBounds } from "./client-bounds.js";
+import type { SimulationOptions } from "./options.js";
+import { productionBounds } from "./server-bounds.js";
+import { allNewest } from "./versions.js";
+
+/**
+ * One lasting fault at a time, under the conditions of the promised recovery time: default options, and round
+ * trips of up to 10 ms. A quarter of the runs have a fleet of a few hundred sessions.
+ */
+export function outages(random: Random): Partial<SimulationOptions> {
+  const fleetSessions = random.chance(0.25) ? random.pick([200, 320]) : 0;
+  return {
+    nodes: random.chance(0.5) ? 3 : 5,
+    clients: 1,
+    fleetSessions,
+    safetyMs: fleetSessions > 0 ? 20_000 : 30_000,
+    electionTimeoutMs: 1_000,
+    latencyMs: random.pick([0.3, 1, 3]),
+    jitterMs: random.pick([0.1, 0.5]),
+    turnDelayMs: random.pick([0, 0.2]),
+    clockDriftMax: random.pick([0, 0.01]),
+    ...{ lossRate: 0, duplicationRate: 0, reorderingRate: 0, replayRate: 0 },
+    ...{ bounds: productionBounds, clientBounds: productionClientBounds, versions: allNewest },
+    ...{ logEntriesKept: [1_000], logBytesKept: 100_000_000, appendBytesMax: 1_048_576, spaceBytesMax: 0 },
+    ...{ historyRevisionsKept: 1_000, historyKeptMs: 0, removeDeadAfterMs: 0, leadershipMs: 0 },
+    thinkMs: 600,
+    faults: { outage: 500 },
+    workloads: ["registers", "probes"],
+    calms: [],
+  };
+}
