@@ -7,6 +7,7 @@ import type { Credentials } from "../cluster/security.js";
 import { NEMESES } from "../nemeses/nemeses.js";
 import type { RunResults } from "../runs/results.js";
 import type { RunOptions } from "../runs/run.js";
+import { describeWaits } from "../runs/wait-meter.js";
 import type { Workload } from "../workloads/workload.js";
 import { WORKLOADS } from "../workloads/workloads.js";
 import { endpointsOf } from "./endpoint-arguments.js";
@@ -240,6 +241,7 @@ function summary(results: RunResults): string {
     `${results.workloads.join(", ")} on ${results.nodes} nodes, ${results.timeLimitS} s, seed ${results.seed}${results.api === "native" ? "" : `, API ${results.api}`}`,
     ...operations,
     `  faults: ${faults.join(", ") || "none"}`,
+    `  longest wait of each client: ${describeWaits(results.waits)}`,
     `  recovery: ${results.recoveryMs === null ? "none" : `${results.recoveryMs} ms`}, states: ${results.convergence.kind}`,
     `  check: ${results.checkMs} ms`,
     ...results.workloads.map((workload) => `  report: ${results.directory}/${workload}.html`),

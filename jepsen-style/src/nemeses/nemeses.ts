@@ -1,5 +1,6 @@
 import type { ContainerCluster } from "../cluster/container-cluster.js";
 import { bitRot } from "./bit-rot.js";
+import { blackout } from "./blackout.js";
 import { certificates } from "./certificates.js";
 import { clientFaults } from "./clients.js";
 import { clock } from "./clock.js";
@@ -23,6 +24,7 @@ export const NEMESES: readonly Nemesis[] = [
   kill,
   pause,
   ...partitions,
+  blackout,
   connection,
   drop,
   slowNetwork,

@@ -8,6 +8,7 @@ import { pauseFor } from "../processes/pause-for.js";
 import { type Random, seededRandom } from "../random/seeded-random.js";
 import { OVERTIME_MAX, PROGRESS_INTERVAL_MS, RETRY_PAUSE_MS } from "./bounds.js";
 import type { Recording } from "./recording.js";
+import type { ClientWait } from "./wait-meter.js";
 import { Worker } from "./worker.js";
 
 /** How much load a run puts on a cluster, and for how long. */
@@ -69,7 +70,7 @@ function apiOf(worker: number, workloads: number, choice: ApiChoice): Api {
 
 /**
  * Runs the clients and nemeses until the time limit. If there was too little activity by then, the run is
- * extended for a limited time.
+ * extended for a limited time. Resolves with each client's longest wait.
  */
 export async function runLoadAndFaults(
   {
@@ -82,7 +83,7 @@ export async function runLoadAndFaults(
   }: LoadOptions,
   subject: Subject,
   { random, recordings, faults, keys, nemesisLog, injectFaults, isEnough, report, signal }: Experiment,
-): Promise<void> {
+): Promise<ClientWait[]> {
   // Not AbortSignal.timeout: Node.js 20 may garbage-collect such a signal if only AbortSignal.any refers to
   // it.
   const ending = new AbortController();
@@ -157,4 +158,5 @@ export async function runLoadAndFaults(
       await subject.clientProcesses.end();
     }
   }
+  return workers.map(({ wait }) => wait);
 }

@@ -2,6 +2,7 @@ import type { ApiChoice } from "../apis/api.js";
 import type { OutcomeCounts } from "../reports/tally.js";
 import type { Convergence } from "./convergence.js";
 import type { Judgement } from "./judgement.js";
+import type { ClientWait } from "./wait-meter.js";
 
 /** The results of a run, as in results.json. */
 export interface RunResults extends Judgement {
@@ -18,6 +19,8 @@ export interface RunResults extends Judgement {
   /** Outcome counts by workload and function. */
   readonly operations: Readonly<Record<string, Readonly<Record<string, OutcomeCounts>>>>;
   readonly faults: Readonly<Record<string, number>>;
+  /** The longest wait of each client during the load. */
+  readonly waits: readonly ClientWait[];
   /** How long the healed cluster took until every node was ready; null if that never happened. */
   readonly recoveryMs: number | null;
   readonly convergence: Convergence;

@@ -28,6 +28,7 @@ import { type Experiment, type LoadOptions, runLoadAndFaults } from "./load.js";
 import { Recording } from "./recording.js";
 import type { RunResults } from "./results.js";
 import { writeReport } from "./run-report.js";
+import type { ClientWait } from "./wait-meter.js";
 
 /** A cluster that a run starts. */
 export interface OwnCluster {
@@ -102,6 +103,7 @@ export async function run(
     asked: options.rate * options.timeLimitS,
   };
   const problems: string[] = [];
+  let waits: readonly ClientWait[] = [];
   let recoveryMs: number | null = null;
   let convergence: Convergence = { kind: "unsettled", reason: "the cluster did not recover" };
   try {
@@ -114,7 +116,7 @@ export async function run(
     const nemesisLog = join(directory, "nemesis.jsonl");
     const random = seededRandom(seed);
     const clientProcesses = nemeses.some(({ targetsClients }) => targetsClients);
-    await runLoadAndFaults({ ...options, clientProcesses }, subject, {
+    waits = await runLoadAndFaults({ ...options, clientProcesses }, subject, {
       random,
       recordings,
       faults,
@@ -183,6 +185,7 @@ export async function run(
     seed,
     unsafeTest: options.unsafeTest ?? null,
     faults,
+    waits,
     recoveryMs,
     convergence,
     operations: Object.fromEntries(evidence.map(({ name, tally }) => [name, tally.byFunction()])),

@@ -8,6 +8,7 @@ import { type Random, seededRandom } from "../random/seeded-random.js";
 import type { Completion, Generator, Invoke, Workload } from "../workloads/workload.js";
 import { OPERATION_TIMEOUT_MS, RETRY_PAUSE_MS, SESSION_TTL_MS } from "./bounds.js";
 import type { Recording } from "./recording.js";
+import { type ClientWait, WaitMeter } from "./wait-meter.js";
 
 /** Options of a worker. */
 export interface WorkerOptions {
@@ -62,6 +63,7 @@ export async function recordOperation(
 export class Worker {
   readonly #options: WorkerOptions;
   readonly #generator: Generator;
+  readonly #waits = new WaitMeter();
   #process: number;
   #client: Client | undefined;
 
@@ -83,9 +85,17 @@ export class Worker {
       dueAt = Math.max(dueAt, performance.now() - 1_000 / rate) + random.next() * 2 * (1_000 / rate);
       await pauseFor(Math.max(0, dueAt - performance.now()), signal);
       if (signal.aborted) break;
+      this.#waits.began(performance.now());
       const client = await this.#connected(signal);
-      if (client !== undefined) await this.#operate(client);
+      const completion = client === undefined ? undefined : await this.#operate(client);
+      this.#waits.ended(completion, performance.now());
     }
+  }
+
+  get wait(): ClientWait {
+    const { worker: client, recording, api, endpoints } = this.#options;
+    const { longestMs: longestWaitMs } = this.#waits;
+    return { client, workload: recording.workload.name, api, pinned: endpoints.length === 1, longestWaitMs };
   }
 
   /** Ends the client's session. */
@@ -93,7 +103,7 @@ export class Worker {
     await this.#client?.close();
   }
 
-  async #operate(client: Client): Promise<void> {
+  async #operate(client: Client): Promise<Completion> {
     const { recording, concurrency, api } = this.#options;
     const { history, tally, byApi } = recording;
     const invoke = this.#generator.next();
@@ -106,6 +116,7 @@ export class Worker {
     // The operation may still take effect, so its process must not call again: the worker continues as a new
     // process.
     if (completion.type === "info") this.#process += concurrency;
+    return completion;
   }
 
   async #connected(signal: AbortSignal): Promise<Client | undefined> {
