@@ -101,6 +101,7 @@ export const targets: readonly Target[] = [
   found("failover-stop", "gapMs", 50),
   found("failover-freeze", "gapMs", 1_500),
   found("failover-partition", "gapMs", 1_500),
+  found("client-wait", "cutMs", 2_000),
   found("sessions", "bytesEach", 50_000),
   found("sessions", "servedMs", 7_000),
   found("sessions", "lost", 0),

@@ -5,21 +5,27 @@ import { root } from "../../cli/cli-run.js";
 import { goEnvironment, hasGoClient } from "../../etcd/ecosystem/clients/clients.js";
 import type { Way } from "./driver.js";
 
-const SOURCE = join(root, "test/bench/load/etcd-load.go");
-
 /** Generates load with etcd's Go client, against the leader's etcd port. */
 export function goClient(scenario: string): Way {
   return {
     client: "etcd's Go client",
-    command: ({ leader, byEtcd, size, dir }) => [compiled(dir), byEtcd ?? leader, scenario, String(size)],
+    command: ({ leader, byEtcd, size, dir }) => [
+      compiledGo("etcd-load", dir),
+      byEtcd ?? leader,
+      scenario,
+      String(size),
+    ],
   };
 }
 
-function compiled(dir: string): string {
-  const program = join(dir, "etcd-load");
+/** Compiles a Go program of `test/bench/load` into `dir`, and returns its path. */
+export function compiledGo(name: string, dir: string): string {
+  const program = join(dir, name);
   if (existsSync(program)) return program;
   if (!hasGoClient())
     throw new Error("etcd's Go client is missing: apt-get install golang-go golang-etcd-server-dev");
-  execFileSync("go", ["build", "-o", program, SOURCE], { env: goEnvironment() });
+  execFileSync("go", ["build", "-o", program, join(root, `test/bench/load/${name}.go`)], {
+    env: goEnvironment(),
+  });
   return program;
 }

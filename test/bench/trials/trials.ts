@@ -1,3 +1,4 @@
+import { clientWait } from "./client-wait.js";
 import { connections } from "./connections.js";
 import { failover, partitioned } from "./failover.js";
 import { fleet } from "./fleet.js";
@@ -13,6 +14,7 @@ export const trials = {
   "failover-stop": failover("stop"),
   "failover-freeze": failover("freeze"),
   "failover-partition": partitioned,
+  "client-wait": clientWait,
   connections,
   "fleet-kill": fleet("SIGKILL"),
   "fleet-freeze": fleet("SIGSTOP"),

@@ -109,7 +109,7 @@ export const writers: Readonly<Record<SystemName, Writer>> = {
  * Repeats an action. Returns a function that stops this and waits for the last repetition; it rejects if any
  * failed.
  */
-function repeat(act: (i: number) => Promise<void>): () => Promise<void> {
+export function repeat(act: (i: number) => Promise<void>): () => Promise<void> {
   let stopped = false;
   const loop = async (): Promise<void> => {
     for (let i = 0; !stopped; i++) await act(i);
