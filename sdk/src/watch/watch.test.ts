@@ -404,6 +404,7 @@ describe("a watch", () => {
   });
 
   it("pauses a watch on the server when its consumer lags, and loses no events", async () => {
+    vi.spyOn(bounds, "watchBufferEventsMax", "get").mockReturnValue(1_000);
     const { client, store, members } = await cluster(1);
     await using lagging = client.watch("/a", { recursive: true, fromRevision: 1 });
     const count = bounds.watchBufferEventsMax + 500;
