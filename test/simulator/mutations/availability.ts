@@ -139,8 +139,8 @@ export const availabilityMutations: readonly Mutation[] = [
     `${LEADERSHIP}/bad-link-hand-over.test.ts`,
     {
       file: `${LEADERSHIP}/bad-link-hand-over.ts`,
-      find: "<= GOOD_SCORE_MAX",
-      replace: "<= 100",
+      find: "Math.min(GOOD_SCORE_MAX, latePercent / SCORE_RATIO_MIN)",
+      replace: "100",
     },
   ),
   tested(

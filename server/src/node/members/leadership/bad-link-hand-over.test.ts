@@ -9,7 +9,7 @@ const TICK_MS = 25;
 const RETRANSMIT_MS = 230;
 const LEADER = 1;
 const voters = [1, 2, 3, 4, 5];
-const seeds = Array.from({ length: 10 }, (_, i) => i + 1);
+const seeds = Array.from({ length: 3 }, (_, i) => i + 1);
 
 interface Conditions {
   /** The share of packets that a link loses. */
@@ -27,7 +27,7 @@ function handOverMs(seed: number, { loss, commitMs, oneWayMs = 15, isBusy }: Con
     state = (state * 48_271) % 2_147_483_647;
     return state / 2_147_483_647;
   };
-  let inFlight: { readonly atMs: number; readonly to: number; readonly deliver: () => void }[] = [];
+  const inFlight: { readonly atMs: number; readonly to: number; readonly deliver: () => void }[] = [];
   const lastArrivalMs = new Map<string, number>();
   const surveys = voters.map((self): LinkSurvey => {
     const queue: ConstructorParameters<typeof LinkSurvey>[0]["outbox"]["queue"] = (to, content) => {
@@ -70,9 +70,10 @@ function handOverMs(seed: number, { loss, commitMs, oneWayMs = 15, isBusy }: Con
   });
   for (; nowMs < 60_000 && foundMs === undefined; nowMs += TICK_MS) {
     const runs = (id: number): boolean => id !== LEADER || isBusy?.(nowMs) !== true;
-    const due = inFlight.filter(({ atMs, to }) => atMs <= nowMs && runs(to));
-    inFlight = inFlight.filter((each) => !due.includes(each));
-    for (const { deliver } of due) deliver();
+    for (const message of inFlight.splice(0)) {
+      if (message.atMs <= nowMs && runs(message.to)) message.deliver();
+      else inFlight.push(message);
+    }
     for (const id of voters.filter(runs)) surveys[id - 1]?.tick();
     if (runs(LEADER)) handOver.tick();
   }

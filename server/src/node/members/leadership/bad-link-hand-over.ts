@@ -16,6 +16,11 @@ const MEMORY_TIMEOUTS = 10;
  */
 const RETRY_TIMEOUTS = 3;
 
+/**
+ * The successor's score must be this many times better. With equal loss, scores differ threefold by chance.
+ */
+const SCORE_RATIO_MIN = 8;
+
 /** Dependencies of {@link BadLinkHandOver}. */
 export interface BadLinkHandOverParts {
   readonly self: number;
@@ -80,7 +85,7 @@ export class BadLinkHandOver implements Part {
       raft,
       (id) => memberList.priorityOf(id),
       ({ id, matchIndex }) =>
-        (survey.scoreOf(id) ?? 100) <= GOOD_SCORE_MAX &&
+        (survey.scoreOf(id) ?? 100) <= Math.min(GOOD_SCORE_MAX, latePercent / SCORE_RATIO_MIN) &&
         hasSpace(id) &&
         matchIndex >= raft.status().commitIndex,
     );

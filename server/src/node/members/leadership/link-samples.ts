@@ -3,7 +3,7 @@
  */
 const LATE_MS = 150;
 /** The number of recent probes that count, and the number needed for a result. */
-const SAMPLES_MAX = 50;
+const SAMPLES_MAX = 100;
 const SAMPLES_MIN = 30;
 
 interface Sample {
