@@ -259,25 +259,19 @@ describe("a watch", () => {
     const end = endOf(watch).finally(() => {
       ended = true;
     });
-    // The fake clock advances in real time, and the test can also skip ahead.
-    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"], shouldAdvanceTime: true });
-    try {
-      for (const node of nodes) node.stop();
-      for (let i = 0; i < 120; i += 1) await vi.advanceTimersByTimeAsync(1_000);
-      expect(ended).toBe(false);
+    for (const node of nodes) node.stop();
+    for (let i = 0; i < 120; i += 1) await vi.advanceTimersByTimeAsync(1_000);
+    expect(ended).toBe(false);
 
-      const stranger = new FakeNode(new FakeStore());
-      stranger.port = only().port;
-      stranger.historyId = b;
-      nodes = [await stranger.start()];
-      const strangeAtMs = performance.now();
-      await until(() => stranger.watches.creates.length > 0);
-      while (!ended) await vi.advanceTimersByTimeAsync(1_000);
-      expect(performance.now() - strangeAtMs).toBeGreaterThanOrEqual(30_000);
-      expect(await end).toBeInstanceOf(HistoryChanged);
-    } finally {
-      vi.useRealTimers();
-    }
+    const stranger = new FakeNode(new FakeStore());
+    stranger.port = only().port;
+    stranger.historyId = b;
+    nodes = [await stranger.start()];
+    const strangeAtMs = performance.now();
+    await until(() => stranger.watches.creates.length > 0);
+    while (!ended) await vi.advanceTimersByTimeAsync(1_000);
+    expect(performance.now() - strangeAtMs).toBeGreaterThanOrEqual(30_000);
+    expect(await end).toBeInstanceOf(HistoryChanged);
   });
 
   it("a watch never starts from a bookmark with another history ID", async () => {
