@@ -1,4 +1,5 @@
 import type { World } from "../world/world.js";
+import { CLONE_PREFIX } from "./names.js";
 import type { Network } from "./network.js";
 
 /** Delay before a message is replayed, so that it arrives in the same term or a few terms later. */
@@ -34,7 +35,8 @@ export class Replays {
   sent(from: string, to: string, message: unknown, carry: Carry): void {
     const { random } = this.#network;
     const { replayRate } = this.#network.messageFaults;
-    if (replayRate === 0) return;
+    // Successive copies of a cluster reuse host names and terms, but no stream leads from one to the next.
+    if (replayRate === 0 || to.startsWith(CLONE_PREFIX)) return;
     const pair = this.#pairOf(`${from} ${to}`, carry);
     if (pair.waiting >= WAITING_MAX || !random.chance(replayRate)) return;
     pair.waiting++;
