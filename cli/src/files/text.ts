@@ -82,7 +82,11 @@ async function* inUtf8(input: AsyncIterable<Uint8Array>, what: string): AsyncGen
  * Yields the lines of a text stream. @throws CommandFailure (usage) if a line is invalid or the input cannot
  * be read.
  */
-export async function* linesIn(input: AsyncIterable<Uint8Array>, what: string): AsyncGenerator<string> {
+export async function* linesIn(
+  input: AsyncIterable<Uint8Array>,
+  what: string,
+  adviceOnLongLine?: string,
+): AsyncGenerator<string> {
   let number = 0;
   const line = (bytes: Uint8Array): string => {
     number += 1;
@@ -101,7 +105,7 @@ export async function* linesIn(input: AsyncIterable<Uint8Array>, what: string): 
       }
       if (from < chunk.length) rest.push(chunk.subarray(from));
       restBytes += chunk.length - from;
-      if (restBytes > INPUT_BYTES_MAX) throw tooLong(`${what}: line ${number + 1}`);
+      if (restBytes > INPUT_BYTES_MAX) throw tooLong(`${what}: line ${number + 1}`, adviceOnLongLine);
     }
   } catch (cause) {
     if (cause instanceof CommandFailure || !(cause instanceof Error && "syscall" in cause)) throw cause;

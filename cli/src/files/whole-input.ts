@@ -39,9 +39,9 @@ export async function wholeFile(path: string, what: string): Promise<Uint8Array>
 }
 
 /** Builds the error for input that exceeds the cluster's size limits. */
-export function tooLong(what: string): CommandFailure {
-  return new CommandFailure(
-    exitCode.usage,
-    `${what} exceeds ${INPUT_BYTES_MAX} bytes; values are limited to ${VALUE_BYTES_MAX} bytes`,
-  );
+export function tooLong(
+  what: string,
+  advice = `values are limited to ${VALUE_BYTES_MAX} bytes`,
+): CommandFailure {
+  return new CommandFailure(exitCode.usage, `${what} exceeds ${INPUT_BYTES_MAX} bytes; ${advice}`);
 }

@@ -65,7 +65,7 @@ export function parseExportRecord(record: unknown): ImportRecord | { readonly pr
   if (typeof key === "string" && (typeof value === "number" || typeof value === "boolean"))
     return { problem: `has the value ${value}, which is not a string: write it in quotes` };
   if (typeof key !== "string" || typeof value !== "string") return { problem: "has no key and value" };
-  const parsed = { key, value, leased: lease !== 0 };
+  const parsed = { key, value, leased: lease !== 0 && lease !== "0" };
   if (encoding === undefined) return parsed;
   if (encoding !== "base64") return { problem: "has an unknown encoding" };
   try {

@@ -14,6 +14,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { entryJson } from "../../output/entry.js";
 import type { Terminal } from "../../terminal.js";
+import { isResumedEntry } from "../etcd/resumed-entries.js";
 import { type ExportedKey, exportedRecord, parsedLine } from "../keys/exported-key.js";
 
 /**
@@ -170,8 +171,10 @@ function keyOf(line: string, number: number, broken: (why: string) => CommandFai
   try {
     const record = parsedLine(line, number);
     const defaults = { lease: 0, createRevision: 1, modRevision: 1, version: 1, queued: false };
-    const { lease, createRevision, modRevision, version, queued } = Object.assign(defaults, record);
-    return { ...exportedRecord(record, number), line, lease, createRevision, modRevision, version, queued };
+    const { lease, createRevision, modRevision, version, queued: isMarked } = Object.assign(defaults, record);
+    const exported = exportedRecord(record, number);
+    const queued = isMarked || (exported.leased && isResumedEntry(exported.key, BigInt(lease), version));
+    return { ...exported, line, lease, createRevision, modRevision, version, queued };
   } catch {
     throw broken(`its line ${number} is damaged`);
   }

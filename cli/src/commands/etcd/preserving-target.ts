@@ -8,6 +8,7 @@ import { type EtcdClient, leaseIdOf } from "./etcd-client.js";
 import type { CopyTarget } from "./etcd-copy.js";
 import type { EtcdChange } from "./etcd-watch.js";
 import { ImportedLeases } from "./imported-leases.js";
+import { isResumedEntry } from "./resumed-entries.js";
 import { withRetry } from "./retry.js";
 
 /** Copies keys with their revisions, versions and lease ids, into a cluster that no client uses yet. */
@@ -25,7 +26,7 @@ export class PreservingTarget implements CopyTarget {
   async write(changes: readonly EtcdChange[]): Promise<void> {
     await this.leases.renewIfDue();
     const marksQueued =
-      changes.some(isResumedEntry) && (await withRetry(() => hasFeature(this.#client, "stableLockQueue")));
+      changes.some(isResumed) && (await withRetry(() => hasFeature(this.#client, "stableLockQueue")));
     for (const batch of changeBatches(changes)) {
       await this.leases.hold(batch.flatMap(({ lease }) => (lease === 0n ? [] : [lease])));
       await writeBatch(batch, (part) =>
@@ -39,21 +40,15 @@ export class PreservingTarget implements CopyTarget {
   }
 }
 
-/**
- * Guesses whether a key is an election entry that was resumed with a new lease. etcd does not record a key's
- * original lease, so this checks whether the name ends in a different generated lease ID (15 or 16 hex
- * digits).
- */
-function isResumedEntry({ key, lease, version }: EtcdChange): boolean {
-  const name = /\/([1-7]?[0-9a-f]{15})$/.exec(Buffer.from(key).toString("latin1"))?.[1];
-  return name !== undefined && lease !== 0n && version > 1 && name !== lease.toString(16);
+function isResumed({ key, lease, version }: EtcdChange): boolean {
+  return isResumedEntry(Buffer.from(key).toString("latin1"), lease, version);
 }
 
 function imported(original: EtcdChange, marksQueued: boolean): ImportedChange {
   const { key, value, lease, revision, createRevision, version } = original;
   const change = { path: nameOfBytes(Buffer.from(key)), modRevision: revision };
   if (value === undefined) return change;
-  const queued = marksQueued && isResumedEntry(original);
+  const queued = marksQueued && isResumed(original);
   return {
     ...change,
     put: { value, createRevision, version, queued, ...(lease !== 0n && { lease: leaseIdOf(lease) }) },

@@ -95,3 +95,13 @@ it("reports comments and CR-only line endings in an export", async () => {
   await expect(keysIn(`// exported\n${line}`)).rejects.toThrow("a comment with a slash");
   await expect(keysIn(`${line}\r${line}`)).rejects.toThrow("CR-only line endings");
 });
+
+it("a lease of 0 means no lease, also in quotes", async () => {
+  const lines = [0, "0", "7"].map((lease) => JSON.stringify({ key: "/a", value: "v", lease }));
+  expect(await keysIn(lines.join("\n"))).toEqual(["/a=v", "/a=v", "/a=v*"]);
+});
+
+it("names the way to split a document that is too large", async () => {
+  const text = `{\n"kvs": [\n${`"${"x".repeat(1_000_000)}",\n`.repeat(20)}`;
+  await expect(keysIn(text)).rejects.toThrow("jq -c '.kvs[]'");
+});

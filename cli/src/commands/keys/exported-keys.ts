@@ -53,6 +53,10 @@ function* keysIn(said: unknown, line: number): Generator<PlacedKey> {
   }
 }
 
+/** The advice for an input that has too many keys in one line or document. */
+export const SPLIT_ADVICE =
+  "give each key a line of its own, with `jq -c '.kvs[]'` for etcdctl's output or `jq -c '.[]'` for an array, or use `quorate import etcd`";
+
 /** The lines of one document. */
 class Document {
   readonly #firstLine: number;
@@ -71,7 +75,8 @@ class Document {
   /** @throws CommandFailure (usage) when the document is too large to hold in memory. */
   add(line: string): void {
     this.#length += line.length + 1;
-    if (this.#length > INPUT_BYTES_MAX) throw tooLong(`import: the document at line ${this.#firstLine}`);
+    if (this.#length > INPUT_BYTES_MAX)
+      throw tooLong(`import: the document at line ${this.#firstLine}`, SPLIT_ADVICE);
     this.#lines.push(line);
   }
 

@@ -11,7 +11,7 @@ import { count } from "../../output/quantity.js";
 import { batches } from "./batches.js";
 import { differenceLine, differences } from "./differences.js";
 import type { ExportedKey } from "./exported-key.js";
-import { exportedKeys, type PlacedKey } from "./exported-keys.js";
+import { exportedKeys, type PlacedKey, SPLIT_ADVICE } from "./exported-keys.js";
 import { pathWithSlash } from "./foreign-names.js";
 import { withSlashes } from "./slashes.js";
 
@@ -51,7 +51,7 @@ export const importCommand = defineCommand({
     const input = file === "-" ? context.terminal.input() : await opened(file);
     const { op } = await import("@quorate/sdk");
     const check = ({ key, value }: ExportedKey): unknown => op.put(key, value);
-    const found = exportedKeys(linesIn(rejectGzip(input), "import"));
+    const found = exportedKeys(linesIn(rejectGzip(input), "import", SPLIT_ADVICE));
     const keys = wanted(slash ? withSlashes(found) : found, leased, read, check);
     let different = { created: 0, overwritten: 0 };
     // Checking a file needs no cluster.
