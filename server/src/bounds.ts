@@ -39,8 +39,8 @@ const values = {
    */
   responseBytesMax: 4_194_304,
   /**
-   * Maximum bytes of a transaction response in the etcd API, which has no paging. A range read initially
-   * reserves this much memory.
+   * Maximum bytes of a transaction response in the etcd API, which has no paging, and of a revision for a
+   * watch without fragments. Such a revision, and a range read, initially reserve this much memory.
    */
   unpagedResponseBytesMax: 67_108_864,
   /**
@@ -169,6 +169,9 @@ const values = {
    * requests.
    */
   streamUnsentBytesMax: 4_194_304,
+  /** Total bytes of unsent replies at which the limit of each of a node's streams falls to the minimum. */
+  streamsUnsentBytesMax: 33_554_432,
+  streamUnsentBytesMin: 65_536,
   /**
    * Maximum total bytes of unary responses that a node's clients have not read yet. This allows dozens of the
    * largest responses, which an active client reads quickly. A response of at most `unreadSmallBytes` is
@@ -544,6 +547,10 @@ const values = {
   spaceFullRatio: 0.9375,
   /** Maximum bytes of results that a session retains for retries: four of the largest responses. */
   sessionResultBytesMax: 16_777_216,
+  /** Bytes of returned values up to which a write is not rejected for the results that others retain. */
+  smallResultBytesMax: 65_536,
+  /** Bytes of results that an idle session may keep. More are released by a log entry of their own. */
+  idleResultBytesMax: 4_096,
 
   /**
    * Maximum number of revisions removed per automatic compaction, unless space is low. At two compactions per
@@ -604,9 +611,11 @@ const values = {
    * Milliseconds after which the JSON gateway closes an idle connection: far longer than any pool keeps one.
    */
   gatewayIdleMs: 3_600_000,
-  /** Maximum number of changes, and their bytes, examined for a lagging watch per event-loop iteration. */
+  /** Maximum number of changes, and their bytes, per event-loop iteration of a scan for lagging watches. */
   watchCatchUpChangesMax: 1_024,
   watchCatchUpBytesMax: 1_048_576,
+  /** A watch that lags by fewer revisions, about 10 ms of scanning, never waits for a longer scan. */
+  watchRecentRevisions: 4_096,
   /**
    * Maximum number of changes per fetch while a watch catches up. Low enough to fit in memory even if all are
    * large.
@@ -621,8 +630,8 @@ const values = {
   /** Maximum number of entries per page of a watch's initial snapshot. */
   watchInitialPageEntriesMax: 1_000,
   /**
-   * Milliseconds that a blocked client may go without reading before its watches are cancelled. This exceeds
-   * any pause of a live program, but soon frees the events buffered for a dead one.
+   * Milliseconds that a blocked client may go without reading before its watches, or its streamed response,
+   * are cancelled. This exceeds any pause of a live program, but soon frees the memory held for a dead one.
    */
   watchStalledMs: 60_000,
   /** Milliseconds between two checks of memory use: memory fills faster than a disk. */

@@ -49,9 +49,14 @@ export interface StateStorage extends HistoryReader {
   /**
    * Returns up to `limit` changes in order, starting at `revision` and not before `seq`, without `previous`.
    * The last revision may be incomplete even below the limit, if it is still being written. Values may be
-   * empty for keys for which `needsValue` returns false.
+   * empty for changes for which `needsValue` returns false.
    */
-  changesFrom(revision: number, limit: number, seq?: number, needsValue?: (key: Key) => boolean): Change[];
+  changesFrom(
+    revision: number,
+    limit: number,
+    seq?: number,
+    needsValue?: (key: Key, revision: number) => boolean,
+  ): Change[];
 
   /**
    * Copies the state into a new file in the background, and resolves with the copy's metadata. The copy

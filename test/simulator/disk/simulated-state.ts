@@ -135,12 +135,17 @@ export class SimulatedState implements StateStorage {
     return change && this.#summaryOf(change);
   }
 
-  changesFrom(revision: number, limit: number, seq = 0, needsValue = (_key: string) => true): Change[] {
+  changesFrom(
+    revision: number,
+    limit: number,
+    seq = 0,
+    needsValue = (_key: string, _revision: number) => true,
+  ): Change[] {
     this.#enter();
     const changes: Change[] = [];
     for (const row of this.#database.changes.from(revision)) {
       if (changes.length >= limit) break;
-      if (row.seq >= seq) changes.push(needsValue(row.key) ? row : this.#summaryOf(row));
+      if (row.seq >= seq) changes.push(needsValue(row.key, row.revision) ? row : this.#summaryOf(row));
     }
     return changes;
   }

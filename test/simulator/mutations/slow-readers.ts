@@ -2,6 +2,7 @@ import type { Mutation } from "./mutation.js";
 
 const watch = "server/src/node/watches/watch.ts";
 const watchHub = "server/src/node/watches/watch-hub.ts";
+const historyScan = "server/src/node/watches/history-scan.ts";
 
 /** Bugs in serving watches to slow readers. */
 export const slowReaderMutations: readonly Mutation[] = [
@@ -15,7 +16,7 @@ export const slowReaderMutations: readonly Mutation[] = [
       {
         file: watchHub,
         find: "for (const watch of this.#live.all()) watch.progress(",
-        replace: "for (const watch of [...this.#live.all(), ...this.#lagging]) watch.progress(",
+        replace: "for (const watch of [...this.#live.all(), ...this.#lagging.all()]) watch.progress(",
       },
       {
         file: watch,
@@ -74,9 +75,9 @@ export const slowReaderMutations: readonly Mutation[] = [
     theme: "readers",
     edits: [
       {
-        file: watchHub,
-        find: "watch.seenTo(last.revision);\n          return false;",
-        replace: "watch.seenTo(last.revision);\n          return true;",
+        file: historyScan,
+        find: "this.#moveTo(last.revision + 1);",
+        replace: "this.#moveTo(this.#history.revision + 1);",
       },
     ],
   },
@@ -86,7 +87,23 @@ export const slowReaderMutations: readonly Mutation[] = [
     violates: ["WATCH"],
     caughtBy: "unit tests",
     tests: ["server/src/node/watches/catching-up.test.ts"],
-    edits: [{ file: watchHub, find: "        watch.within = last;\n", replace: "" }],
+    edits: [{ file: historyScan, find: "this.#within = last;", replace: "this.#next += 1;" }],
+  },
+  {
+    name: "watch-joins-behind-scan",
+    wrong: "a watch joins a scan of the history that has already passed its position",
+    violates: ["WATCH"],
+    caughtBy: "unit tests",
+    tests: ["server/src/node/watches/history-scan.test.ts"],
+    edits: [{ file: historyScan, find: "watch.nextRevision < first", replace: "first < 0" }],
+  },
+  {
+    name: "watch-joins-within-revision",
+    wrong: "a watch joins a scan that has read a part of its first revision",
+    violates: ["WATCH"],
+    caughtBy: "unit tests",
+    tests: ["server/src/node/watches/history-scan.test.ts"],
+    edits: [{ file: historyScan, find: "this.#within.revision + 1;", replace: "this.#within.revision;" }],
   },
   {
     name: "drained-client-not-heard",
@@ -97,7 +114,7 @@ export const slowReaderMutations: readonly Mutation[] = [
     edits: [
       {
         file: watchHub,
-        find: "if (this.#lagging.size > 0) this.#scheduleCatchUp();",
+        find: "this.#lagging.resume();",
         replace: "",
       },
     ],

@@ -2,6 +2,7 @@ import type { Mutation } from "./mutation.js";
 
 const watch = "server/src/node/watches/watch.ts";
 const watchHub = "server/src/node/watches/watch-hub.ts";
+const historyScan = "server/src/node/watches/history-scan.ts";
 const watcher = "sdk/src/watch/watcher.ts";
 const relistingWatch = "sdk/src/watch/relisting-watch.ts";
 
@@ -119,9 +120,14 @@ export const watchMutations: readonly Mutation[] = [
         replace: "if (start < 0 && start < compacted) {",
       },
       {
-        file: watchHub,
+        file: "server/src/node/watches/catch-up.ts",
         find: "if (watch.nextRevision < history.compactedRevision) {",
         replace: "if (watch.nextRevision < 0) {",
+      },
+      {
+        file: historyScan,
+        find: "if (watch.nextRevision < compactedRevision) this.#exits.interrupted(watch);",
+        replace: "watch.seenTo(0);",
       },
     ],
   },
@@ -177,9 +183,9 @@ export const watchMutations: readonly Mutation[] = [
     theme: "watchers",
     edits: [
       {
-        file: watchHub,
-        find: "    const caughtUp = this.#offerHistory(watch);",
-        replace: "    watch.seenTo(history.revision);\n    const caughtUp = true;",
+        file: historyScan,
+        find: "        this.#offerSlice();",
+        replace: "        this.#moveTo(this.#history.revision + 1);",
       },
     ],
   },

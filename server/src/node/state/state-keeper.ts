@@ -173,7 +173,7 @@ export class StateKeeper implements HistoryReader {
     revision: number,
     limit: number,
     seq: number,
-    needsValue?: (key: Key) => boolean,
+    needsValue?: (key: Key, revision: number) => boolean,
   ): readonly Change[] {
     const { changeLog, lastSeq } = this.#current;
     if (revision >= changeLog.firstRevision) return changeLog.from(revision, limit, seq);

@@ -1,8 +1,9 @@
 import { describe, expect, it, vi } from "vitest";
 import { bounds } from "../../bounds.js";
 import { type Change, finish } from "../../state-machine/index.js";
+import type { WatchHistory } from "./history-scan.js";
 import type { WatchSink, WatchSpec } from "./watch.js";
-import { type WatchHistory, WatchHub } from "./watch-hub.js";
+import { WatchHub } from "./watch-hub.js";
 
 const KIB = 1_024;
 const value = new Uint8Array(100 * KIB);

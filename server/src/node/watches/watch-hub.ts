@@ -1,40 +1,14 @@
 import { bounds } from "../../bounds.js";
-import { type Change, type Key, StepBudget, type Steps } from "../../state-machine/index.js";
+import { type Change, StepBudget, type Steps } from "../../state-machine/index.js";
 import type { Part } from "../part.js";
-import { during } from "../turn-shares.js";
+import { CatchUp } from "./catch-up.js";
+import type { WatchHistory } from "./history-scan.js";
 import { Sweeps } from "./sweeps.js";
 import { type PreviousOf, Watch, type WatchSink, type WatchSpec } from "./watch.js";
 import { WatchIndex } from "./watch-index.js";
 
-/**
- * Size of the first fetch of a watch that is catching up. Later fetches grow as long as the changes are
- * small.
- */
-const CATCH_UP_FETCH_FIRST = 16;
-
 /** Interval between checks for idle watches, in milliseconds. */
 const PROGRESS_INTERVAL_MS = 500;
-
-/** Where the hub reads the changes that lagging watches missed. */
-export interface WatchHistory {
-  /** False while an entry is partly applied, when history cannot be read. */
-  readonly isWhole: boolean;
-  readonly revision: number;
-  readonly compactedRevision: number;
-  /**
-   * Returns up to `limit` changes, starting at `revision` and skipping those with a sequence number below
-   * `seq`. The result is empty only if no such change exists, and may end partway through a revision. Values
-   * may be omitted for keys for which `needsValue` returns false.
-   */
-  changesFrom(
-    revision: number,
-    limit: number,
-    seq: number,
-    needsValue: (key: Key) => boolean,
-  ): readonly Change[];
-  /** Returns the entry of `key` before its change at `revision`, unless it has been compacted. */
-  previousOf(key: Key, revision: number): Change["previous"];
-}
 
 /**
  * Manages all watches on this node. Live watches receive changes as they are applied, and are looked up by
@@ -46,14 +20,12 @@ export class WatchHub implements Part {
   readonly #history: WatchHistory;
   readonly sweeps = new Sweeps();
   #live = new WatchIndex();
-  readonly #lagging = new Set<Watch>();
+  readonly #lagging: CatchUp;
   readonly #touched = new Set<Watch>();
   /** Live watches were offered every change up to this revision. */
   #offeredRevision: number;
   #watchCount = 0;
   #outlivingCount = 0;
-  #catchUpScheduled = false;
-  #closed = false;
   #isEnding = false;
   #nextProgressMs = 0;
 
@@ -63,6 +35,10 @@ export class WatchHub implements Part {
   constructor(history: WatchHistory) {
     this.#history = history;
     this.#offeredRevision = history.revision;
+    this.#lagging = new CatchUp(history, {
+      caughtUp: (watch) => this.#goLive(watch),
+      compacted: (watch) => this.#endCompacted(watch),
+    });
   }
 
   get count(): number {
@@ -126,15 +102,13 @@ export class WatchHub implements Part {
   }
 
   #lag(watch: Watch): void {
-    if (watch.removed) return;
     this.#live.delete(watch);
     this.#lagging.add(watch);
-    this.#scheduleCatchUp();
   }
 
   /** Called when a blocked client can receive again. */
   drained(): void {
-    if (this.#lagging.size > 0) this.#scheduleCatchUp();
+    this.#lagging.resume();
   }
 
   /** Makes every watch catch up from history. Called after a snapshot is installed or keys are imported. */
@@ -149,96 +123,11 @@ export class WatchHub implements Part {
     this.#offeredRevision = this.#history.revision;
   }
 
-  #scheduleCatchUp(): void {
-    if (this.#catchUpScheduled || this.#closed) return;
-    this.#catchUpScheduled = true;
-    setImmediate(() => {
-      this.#catchUpScheduled = false;
-      if (this.#closed) return;
-      if (this.#history.isWhole) during("watches", () => this.#catchUp());
-      else this.#scheduleCatchUp();
-    });
-  }
-
-  /**
-   * Runs one catch-up slice for one lagging watch that is not blocked. The others are served in later slices.
-   */
-  #catchUp(): void {
-    for (const watch of this.#lagging) {
-      if (watch.blocked) continue;
-      // Move the watch to the back of the queue, so that lagging watches are served round-robin.
-      this.#lagging.delete(watch);
-      this.#lagging.add(watch);
-      this.#advance(watch);
-      break;
-    }
-    for (const watch of this.#lagging) {
-      if (!watch.blocked) {
-        this.#scheduleCatchUp();
-        return;
-      }
-    }
-  }
-
-  #advance(watch: Watch): void {
-    const history = this.#history;
-    if (watch.pending && (!watch.flush() || watch.pending)) return;
-    // The changes of the compacted revision itself are still there: only earlier ones may be gone.
-    if (watch.nextRevision < history.compactedRevision) {
-      watch.end(
-        "COMPACTED",
-        `revision ${watch.nextRevision} was compacted; the oldest that can be watched is ${history.compactedRevision}`,
-        history.compactedRevision,
-      );
-      this.remove(watch);
-      return;
-    }
-    const caughtUp = this.#offerHistory(watch);
-    if (watch.within === undefined && watch.flush() && caughtUp) this.#goLive(watch);
-  }
-
-  /**
-   * Feeds changes from history to a watch, up to the limits of one event-loop iteration. Returns whether the
-   * watch has caught up. A revision is complete only when a later revision or the end of history follows;
-   * otherwise the next iteration resumes within it.
-   */
-  #offerHistory(watch: Watch): boolean {
-    const history = this.#history;
-    const { within } = watch;
-    let last = within;
-    watch.within = undefined;
-    let count = 0;
-    let bytes = 0;
-    const needsValue = (key: Key): boolean => watch.needsValue(key);
-    const isEnough = (): boolean =>
-      count >= bounds.watchCatchUpChangesMax || bytes >= bounds.watchCatchUpBytesMax;
-    for (let limit = CATCH_UP_FETCH_FIRST; ; limit = Math.min(limit * 4, bounds.watchCatchUpFetchMax)) {
-      const changes = history.changesFrom(
-        last?.revision ?? watch.nextRevision,
-        limit,
-        (last?.seq ?? 0) + 1,
-        needsValue,
-      );
-      if (changes.length === 0) {
-        watch.seenTo(history.revision);
-        return true;
-      }
-      for (const change of changes) {
-        // Changes collected in an earlier iteration are delivered as soon as their revision is complete.
-        if (last !== undefined && change.revision > last.revision && (isEnough() || within !== undefined)) {
-          watch.seenTo(last.revision);
-          return false;
-        }
-        count += 1;
-        bytes += change.key.length + (change.entry?.value.length ?? 0);
-        watch.take(change);
-        last = change;
-      }
-      if (isEnough()) {
-        watch.within = last;
-        return false;
-      }
-    }
+  #endCompacted(watch: Watch): void {
+    const { compactedRevision } = this.#history;
+    const message = `revision ${watch.nextRevision} was compacted; the oldest that can be watched is ${compactedRevision}`;
+    watch.end("COMPACTED", message, compactedRevision);
+    this.remove(watch);
   }
 
   /** Periodically sends a progress notification to each idle live watch that requested them. */
@@ -268,13 +157,13 @@ export class WatchHub implements Part {
       this.remove(watch);
     };
     this.#isEnding = true;
-    this.sweeps.run([...this.#lagging, ...this.#live.all()], end, () => {
+    this.sweeps.run([...this.#lagging.all(), ...this.#live.all()], end, () => {
       this.#isEnding = false;
     });
   }
 
   stop(): void {
-    this.#closed = true;
+    this.#lagging.stop();
     this.endAll("UNAVAILABLE", "this node is stopping: resume the watch on another node");
   }
 }

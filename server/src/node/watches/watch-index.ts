@@ -3,7 +3,7 @@ import { RangeWatches } from "./range-watches.js";
 import type { Watch } from "./watch.js";
 
 /**
- * Finds the live watches for a changed key: those of the key itself, of each of its ancestors, and of the
+ * Finds the watches for a changed key: those of the key itself, of each of its ancestors, and of the
  * ranges that hold it.
  */
 export class WatchIndex {
@@ -14,6 +14,10 @@ export class WatchIndex {
 
   get isEmpty(): boolean {
     return this.#all.size === 0;
+  }
+
+  get size(): number {
+    return this.#all.size;
   }
 
   add(watch: Watch): void {
@@ -43,28 +47,41 @@ export class WatchIndex {
   }
 
   /**
-   * Offers a change to all key, subtree and range watches that cover its key. Adds the watches that accept it
-   * to `touched`.
+   * Offers a change to all watches that cover its key, and returns their number. Adds the watches that accept
+   * it to `touched`.
    */
-  offer(change: Change, touched: Set<Watch>): void {
-    const { key } = change;
-    offerTo(this.#exact.get(key), change, touched);
-    if (this.#subtrees.size > 0) {
-      // The changed key itself, each ancestor, and the root, whose key is empty.
-      for (let end = key.length; end >= 0; end = end === 0 ? -1 : key.lastIndexOf("/", end - 1)) {
-        offerTo(this.#subtrees.get(key.slice(0, end)), change, touched);
-      }
+  offer(change: Change, touched: Set<Watch>): number {
+    let count = 0;
+    for (const watches of this.#covering(change.key)) {
+      count += watches.size;
+      for (const watch of watches) if (watch.take(change)) touched.add(watch);
     }
-    if (this.#ranges.isEmpty) return;
-    for (const watches of this.#ranges.holding(key)) offerTo(watches, change, touched);
+    return count;
+  }
+
+  /** Whether any watch needs the value that was written to `key` at `revision`. */
+  needsValue(key: Key, revision: number): boolean {
+    for (const watches of this.#covering(key)) {
+      for (const watch of watches) if (watch.needsValue(key, revision)) return true;
+    }
+    return false;
   }
 
   all(): Iterable<Watch> {
     return this.#all;
   }
-}
 
-function offerTo(watches: ReadonlySet<Watch> | undefined, change: Change, touched: Set<Watch>): void {
-  if (watches === undefined) return;
-  for (const watch of watches) if (watch.take(change)) touched.add(watch);
+  #covering(key: Key): ReadonlySet<Watch>[] {
+    const found: ReadonlySet<Watch>[] = [];
+    const exact = this.#exact.get(key);
+    if (exact !== undefined) found.push(exact);
+    if (this.#subtrees.size > 0) {
+      // The key itself, each ancestor, and the root, whose key is empty.
+      for (let end = key.length; end >= 0; end = end === 0 ? -1 : key.lastIndexOf("/", end - 1)) {
+        const watches = this.#subtrees.get(key.slice(0, end));
+        if (watches !== undefined) found.push(watches);
+      }
+    }
+    return this.#ranges.isEmpty ? found : found.concat(this.#ranges.holding(key));
+  }
 }

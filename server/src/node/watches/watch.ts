@@ -69,11 +69,6 @@ export class Watch {
   #seenRevision = 0;
   #lastSentMs = 0;
   removed = false;
-  /**
-   * The last change read during catch-up, if its revision may not have been read completely. Nothing may be
-   * delivered while this is set.
-   */
-  within: Pick<Change, "revision" | "seq"> | undefined;
 
   constructor(spec: WatchSpec, nextRevision: number, sink: WatchSink, previousOf: PreviousOf) {
     this.spec = spec;
@@ -113,9 +108,9 @@ export class Watch {
     return true;
   }
 
-  /** Whether the watch delivers puts of this key, and so needs their values. */
-  needsValue(key: Key): boolean {
-    return this.spec.puts && this.#matches(key);
+  /** Whether the watch would deliver a put of this key at `revision`, and so needs its value. */
+  needsValue(key: Key, revision: number): boolean {
+    return this.spec.puts && revision >= this.#next && this.#matches(key);
   }
 
   #matches(key: Key): boolean {

@@ -120,7 +120,7 @@ export class ChangeTable {
   /**
    * Returns up to `limit` changes in order, without `previous`, starting at `revision` and limited to the
    * sequence numbers from `seq` to `lastSeq`. Returns fewer if their values are large. A large value is left
-   * empty unless `needsValue` returns true for its key.
+   * empty unless `needsValue` returns true for it.
    * @throws CorruptData if a change is corrupt.
    */
   from(
@@ -128,7 +128,7 @@ export class ChangeTable {
     limit: number,
     seq: number,
     lastSeq: number,
-    needsValue: (key: Key) => boolean,
+    needsValue: (key: Key, revision: number) => boolean,
   ): Change[] {
     const first = this.#firstSeqOf(revision, lastSeq);
     // The binary search does not verify checksums. Verifying this row proves that it ended in the right
@@ -139,7 +139,8 @@ export class ChangeTable {
     let bytes = 0;
     for (const found of this.#pages.from(Math.max(first, seq), limit)) {
       if (found.seq > lastSeq) break;
-      const change = found.summary !== undefined && needsValue(found.key) ? this.#whole(found.seq) : found;
+      const change =
+        found.summary !== undefined && needsValue(found.key, found.revision) ? this.#whole(found.seq) : found;
       bytes += change.key.length + (change.entry?.value.length ?? 0);
       if (changes.push(change) >= limit || bytes >= bounds.watchCatchUpBytesMax) break;
     }

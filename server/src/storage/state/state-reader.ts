@@ -98,7 +98,7 @@ export class StateReader implements HistoryReader {
     revision: number,
     limit: number,
     seq = 0,
-    needsValue: (key: Key) => boolean = () => true,
+    needsValue: (key: Key, revision: number) => boolean = () => true,
   ): Change[] {
     return this.reading(() => this.#changes.from(revision, limit, seq, this.#lastSeq, needsValue));
   }

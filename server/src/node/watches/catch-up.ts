@@ -1,0 +1,140 @@
+import { bounds } from "../../bounds.js";
+import { StepBudget, type Steps } from "../../state-machine/index.js";
+import { during } from "../turn-shares.js";
+import { HistoryScan, type ScanExits, type WatchHistory } from "./history-scan.js";
+import type { Watch } from "./watch.js";
+
+/** A running scan, and the scan that follows it for the watches that arrived behind it. */
+interface ScanQueue {
+  running: HistoryScan;
+  next: HistoryScan;
+}
+
+/** Receives the watches that no longer lag. Both methods must delete the watch from the {@link CatchUp}. */
+export interface CatchUpExits {
+  caughtUp(watch: Watch): void;
+  compacted(watch: Watch): void;
+}
+
+/**
+ * Serves the lagging watches of a node from history. They share scans, so the cost grows with the history
+ * plus the watches, not with their product. A watch waits for at most one scan besides its own. Watches that
+ * are only slightly behind have separate scans, and do not wait for a scan of the whole history.
+ */
+export class CatchUp {
+  readonly #history: WatchHistory;
+  readonly #exits: CatchUpExits;
+  /** Each lagging watch, with its scan if it has one. */
+  readonly #lagging = new Map<Watch, HistoryScan | undefined>();
+  /** The watches without a scan: new ones, blocked ones, and those that have received part of a revision. */
+  readonly #waiting = new Set<Watch>();
+  readonly #recent: ScanQueue;
+  readonly #old: ScanQueue;
+  /** The current pass over the waiting watches, and whether another is needed. */
+  #pass: Steps<void> | undefined;
+  #isPassDue = false;
+  #isScheduled = false;
+  #isStopped = false;
+
+  readonly #scanExits: ScanExits = {
+    caughtUp: (watch) => this.#exits.caughtUp(watch),
+    interrupted: (watch) => this.add(watch),
+  };
+
+  constructor(history: WatchHistory, exits: CatchUpExits) {
+    this.#history = history;
+    this.#exits = exits;
+    this.#recent = { running: this.#newScan(), next: this.#newScan() };
+    this.#old = { running: this.#newScan(), next: this.#newScan() };
+  }
+
+  has(watch: Watch): boolean {
+    return this.#lagging.has(watch);
+  }
+
+  all(): Iterable<Watch> {
+    return this.#lagging.keys();
+  }
+
+  add(watch: Watch): void {
+    this.delete(watch);
+    if (watch.removed) return;
+    this.#lagging.set(watch, undefined);
+    this.#waiting.add(watch);
+    this.resume();
+  }
+
+  delete(watch: Watch): void {
+    this.#lagging.get(watch)?.delete(watch);
+    this.#lagging.delete(watch);
+    this.#waiting.delete(watch);
+  }
+
+  /** Continues with the watches that are no longer blocked. */
+  resume(): void {
+    if (this.#waiting.size === 0) return;
+    this.#isPassDue = true;
+    this.#schedule();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  #newScan(): HistoryScan {
+    return new HistoryScan(this.#history, this.#scanExits);
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    setImmediate(() => {
+      this.#isScheduled = false;
+      if (this.#isStopped) return;
+      if (this.#history.isWhole) during("watches", () => this.#step());
+      const isScanning = this.#lagging.size > this.#waiting.size;
+      if (isScanning || this.#isPassDue || this.#pass !== undefined) this.#schedule();
+    });
+  }
+
+  #step(): void {
+    if (this.#pass === undefined && this.#isPassDue) {
+      this.#isPassDue = false;
+      this.#pass = this.#passing();
+    }
+    if (this.#pass?.next().done === true) this.#pass = undefined;
+    for (const queue of [this.#recent, this.#old]) {
+      if (queue.running.isEmpty && !queue.next.isEmpty) {
+        queue.running = queue.next;
+        queue.next = this.#newScan();
+      }
+      if (!queue.running.isEmpty) queue.running.step();
+    }
+  }
+
+  *#passing(): Steps<void> {
+    const budget = new StepBudget(bounds.watchCatchUpChangesMax);
+    for (const watch of this.#waiting) {
+      const sendsPart = watch.pending && !watch.blocked;
+      if (sendsPart) {
+        watch.flush();
+        this.#isPassDue = true;
+      } else if (!watch.blocked) this.#assign(watch);
+      if (sendsPart || budget.ends(1)) yield;
+    }
+  }
+
+  #assign(watch: Watch): void {
+    const history = this.#history;
+    if (watch.nextRevision < history.compactedRevision) {
+      this.#exits.compacted(watch);
+      return;
+    }
+    const isRecent = watch.nextRevision > history.revision - bounds.watchRecentRevisions;
+    const { running, next } = isRecent ? this.#recent : this.#old;
+    const hasJoined = !running.isEmpty && running.add(watch);
+    if (!hasJoined) next.add(watch);
+    this.#waiting.delete(watch);
+    this.#lagging.set(watch, hasJoined ? running : next);
+  }
+}
