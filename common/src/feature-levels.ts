@@ -41,6 +41,7 @@ const features = {
     enables: "the writes of a session keep their order through rejections, reconnects and leader changes",
   },
   valueReadLimits: { level: 14, enables: "limits on the stored values that a transaction compares or keeps" },
+  acknowledgements: { level: 15, enables: "releasing the results that idle sessions retain" },
 } as const;
 
 /** A feature that requires a feature level. */

@@ -11,6 +11,7 @@ import {
   QUOTA_COUNTED_KEYS_MAX,
   QUOTAS_MAX,
   RESULT_BYTES_MAX,
+  SESSION_RESERVED_BYTES,
   SESSION_RESULTS_MAX,
   TXN_COMPARED_BYTES_MAX,
   TXN_DEPTH_MAX,
@@ -165,7 +166,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     ],
     [
       "Unread responses on one stream",
-      bytes(server.streamUnsentBytesMax),
+      `${bytes(server.streamUnsentBytesMax)}; ${bytes(server.streamUnsentBytesMin)} while a node's streams have ${bytes(server.streamsUnsentBytesMax)} in all. The last response may exceed it`,
       "the node stops reading the stream's requests",
     ],
     [
@@ -207,17 +208,17 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     [
       "Results that one session retains for retries",
       `${count(SESSION_RESULTS_MAX)} and ${bytes(server.sessionResultBytesMax)}, plus a last result of up to ${bytes(RESULT_BYTES_MAX)}; each is truncated like a response`,
-      "`SESSION_FULL`; the SDK acknowledges results in time",
+      "`SESSION_FULL`, which the SDK retries. From feature level 15, an idle session releases its results at its next keepalive",
     ],
     [
       "Results that all sessions retain",
       `${bytes(leaseBounds.resultBytesMax)}, plus a last result`,
-      "`SESSION_FULL` until some are acknowledged or their sessions expire",
+      `\`SESSION_FULL\`, except for a write that returns at most ${bytes(server.smallResultBytesMax)} in a session that retains less than ${bytes(SESSION_RESERVED_BYTES)}`,
     ],
     [
       "The same, for a write that returns values over 1 KiB",
       "a quarter of the node's free memory",
-      "`SPACE_EXCEEDED`",
+      "the same; see `quorate_session_result_bytes`",
     ],
     [
       "Later operations during which an unknown outcome can be queried",

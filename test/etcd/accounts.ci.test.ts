@@ -153,3 +153,11 @@ it("preserves etcd account names, range permissions and shared leases across a b
     etcd.close();
   }
 });
+
+it("reports the status without a token, and accepts a token with the Bearer scheme", async () => {
+  expect((await anybody.call("authStatus", {})).enabled).toBe(true);
+  await anybody.withToken(`Bearer ${tokens.anna}`).call("range", range("/app"));
+  await expect(anybody.withToken("Bearer wrong").call("range", range("/app"))).rejects.toMatchObject({
+    code: status.UNAUTHENTICATED,
+  });
+});

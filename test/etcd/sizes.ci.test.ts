@@ -62,6 +62,34 @@ describe("a node with large ranges", () => {
     expect(await json.json()).toMatchObject({ more: true, count: "70", kvs: { length: 10 } });
   });
 
+  it("a watch receives a large revision in one response, between its other events", async () => {
+    const keys = numbered("/watched", 12);
+    for (const key of keys) await etcd.call("put", { key: bytes(key), value });
+    const watches = [etcd.watch(), etcd.watch()];
+    for (const watch of watches) {
+      watch.send({ case: "createRequest", value: { ...prefix("/watched"), prevKv: true } });
+      await watch.until(({ length }) => length === 1);
+    }
+    await etcd.call("put", { key: bytes("/watched/00000"), value });
+    await etcd.call("deleteRange", prefix("/watched"));
+    await etcd.call("put", { key: bytes("/watched/after") });
+    for (const watch of watches) {
+      const responses = await watch.until(({ length }) => length === 4);
+      watch.end();
+      expect(responses.map(({ events }) => events.length)).toEqual([0, 1, keys.length, 1]);
+      expect(responses[2]?.events.every(({ prevKv }) => prevKv && value.equals(prevKv.value))).toBe(true);
+    }
+  });
+
+  it("a watch from a negative revision is cancelled with a reason", async () => {
+    const watch = etcd.watch();
+    watch.send({ case: "createRequest", value: { key: bytes("/a"), startRevision: -1n } });
+    expect(await watch.until(({ length }) => length === 1)).toMatchObject([
+      { created: true, canceled: true, cancelReason: expect.stringContaining("has been compacted") },
+    ]);
+    watch.end();
+  });
+
   it.each([
     [{ sortOrder: Order.ASCEND }, many.slice(0, 3)],
     [{ sortOrder: Order.DESCEND }, many.slice(-3).reverse()],

@@ -205,6 +205,11 @@ describe("the health checks", () => {
       ["wrong disk n2", "note rights"],
     ],
     ["nothing without limits", [{ report: { leasesMax: 0, clientWatchesMax: 0 } }, {}, {}], []],
+    [
+      "many retained results",
+      [{}, { report: { retainedResultBytes: 90, retainedResultBytesMax: 100 } }, {}],
+      ["risky results n2"],
+    ],
     ["one that fills", [{}, { report: { diskFreeBytes: 1_900 } }, {}], ["risky disk n2"]],
     ["little memory", [{}, { status: { memoryLow: true } }, {}], ["wrong memory n2"]],
     ["less and less memory", [{}, { report: { heapShare: 0.75 } }, {}], ["risky memory n2"]],

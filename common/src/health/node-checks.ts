@@ -65,6 +65,7 @@ export function nodeFindings({ nodes }: ClusterSurvey): Finding[] {
         ...stalledState(report),
         ...blockedEventLoop(report.turns),
         ...watches(report),
+        ...retainedResults(report),
         ...(isLeader(node) ? [...space(report), ...leases(report, status.leaseCount)] : []),
       );
     return problems.map((problem) => ({ ...problem, node: nameOf(node) }));
@@ -214,6 +215,20 @@ function leases({ leasesMax }: ReportInfo, leaseCount: number): NodeFinding[] {
       problem: `${leaseCount} leases and sessions are in use (limit ${leasesMax})`,
       advice:
         "At the limit, no client can open a session. Use `quorate lease ls` to look for a client that opens a new session for each request.",
+    },
+  ];
+}
+
+function retainedResults({ retainedResultBytes = 0, retainedResultBytesMax }: ReportInfo): NodeFinding[] {
+  if (retainedResultBytesMax === undefined || retainedResultBytes < NEARLY_FULL * retainedResultBytesMax)
+    return [];
+  return [
+    {
+      severity: "risky",
+      check: "results",
+      problem: `sessions retain ${bytes(retainedResultBytes)} of results for retries; above ${bytes(retainedResultBytesMax)}, writes that return large values are rejected`,
+      advice:
+        "Finish any upgrade that `quorate cluster level` shows, and update old SDKs: idle sessions then release their results. Read large values outside of writes, or give the node more memory.",
     },
   ];
 }

@@ -40,6 +40,8 @@ export interface ReportInfo {
   readonly spaceBytes: number;
   readonly spaceBytesMax: number;
   readonly leasesMax: number;
+  readonly retainedResultBytes?: number | undefined;
+  readonly retainedResultBytesMax?: number | undefined;
   readonly clientWatches: number;
   readonly clientWatchesMax: number;
   readonly auditRecordsLost?: number | undefined;

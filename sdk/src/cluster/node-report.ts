@@ -69,6 +69,10 @@ export interface NodeReport {
   /** The highest number of watches on one connection, and the limit per connection. */
   readonly clientWatches: number;
   readonly clientWatchesMax: number;
+  /** Bytes of results that sessions retain for retries. Absent from older nodes. */
+  readonly retainedResultBytes?: number;
+  /** The bytes of retained results above which the node rejects writes that return large values. */
+  readonly retainedResultBytesMax?: number;
   /** The number of audit records lost since the node last wrote one successfully; absent if none. */
   readonly auditRecordsLost?: number;
   /** True if its console serves keys to other machines without authentication; otherwise absent. */
@@ -149,6 +153,10 @@ export function nodeReport(response: ReportResponse): NodeReport {
     sessionStreams: Number(response.sessionStreams),
     clientWatches: Number(response.clientWatches),
     clientWatchesMax: Number(response.clientWatchesMax),
+    ...(response.retainedResultBytesMax !== undefined && {
+      retainedResultBytes: Number(response.retainedResultBytes),
+      retainedResultBytesMax: Number(response.retainedResultBytesMax),
+    }),
     ...(response.consoleExposed === true ? { consoleExposed: true } : {}),
     ...(response.auditRecordsLost === undefined
       ? {}

@@ -111,6 +111,8 @@ function reportInfo(report: Report): ReportInfo {
     clientWatches: numberOf(report.clientWatches),
     clientWatchesMax: numberOf(report.clientWatchesMax),
     auditRecordsLost: report.auditRecordsLost === undefined ? undefined : numberOf(report.auditRecordsLost),
+    retainedResultBytes: Number(report.retainedResultBytes ?? 0),
+    retainedResultBytesMax: Number(report.retainedResultBytesMax ?? Number.POSITIVE_INFINITY),
     applyPendingMs: Number(report.applyPendingMs ?? 0),
     checkpointPendingMs: Number(report.checkpointPendingMs ?? 0),
     logPendingMs: Number(report.logPendingMs ?? 0),

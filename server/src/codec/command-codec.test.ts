@@ -77,6 +77,7 @@ describe("command codec", () => {
     { kind: "quota", key: "/caf\xc3\xa9", keysMax: 2 ** 52, bytesMax: 7 },
     { kind: "limits", spaceBytesMax: 2 ** 52, sessionResultBytesMax: 5 },
     { kind: "historyId", id: "0123456789abcdef" },
+    { kind: "acknowledge" },
     { kind: "raise", revision: 2 ** 52 },
     {
       kind: "import",

@@ -174,6 +174,8 @@ function bodyToCase(body: CommandBody): CommandMessage["command"] {
       };
     case "historyId":
       return { case: "historyId", value: { $typeName: "quorate.v1.HistoryIdCommand", id: body.id } };
+    case "acknowledge":
+      return { case: "acknowledge", value: { $typeName: "quorate.v1.AcknowledgeCommand" } };
     case "import":
       return { case: "import", value: importToMessage(body) };
     case "raise":
@@ -254,6 +256,8 @@ function bodyFromCase(command: CommandMessage["command"]): CommandBody {
       return { kind: "historyId", id: command.value.id };
     case "import":
       return importFromMessage(command.value);
+    case "acknowledge":
+      return { kind: "acknowledge" };
     case "raise":
       return { kind: "raise", revision: Number(command.value.revision) };
     case undefined:

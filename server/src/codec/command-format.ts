@@ -3,6 +3,7 @@ import { hasPartialRange } from "../state-machine/auth/needs.js";
 import type { Command, CommandBody } from "../state-machine/command.js";
 import type { LeaseId, TxnOperation } from "../state-machine/index.js";
 import { LEASE_ID_MAX, UNCOUNTED_VALUE_READS_MAX } from "../state-machine/limits.js";
+import { withdrawal } from "../state-machine/mutation-withdrawal.js";
 import { readsPast, valueReadsOf } from "../state-machine/txn/txn-kind.js";
 import { checksEtcdQueue, withoutEtcdQueueChecks } from "./etcd-queue-checks.js";
 
@@ -42,6 +43,8 @@ export function formatOf(body: CommandBody): number {
       return levelOf("historyId");
     case "import":
       return levelOf(body.changes.some(({ entry }) => entry?.queued) ? "stableLockQueue" : "imports");
+    case "acknowledge":
+      return levelOf("acknowledgements");
     case "raise":
       return levelOf("raisedRevisions");
     case "member":
@@ -93,6 +96,10 @@ export function asUnderstood(
   understands: (format: number) => boolean,
 ): Command | undefined {
   const { user, fence, body } = command;
+  // For older members, a withdrawal that names itself as its predecessor fails without using its number.
+  if (body.kind === "acknowledge" && !understands(levelOf("acknowledgements"))) {
+    return asUnderstood({ ...command, after: command.sequence, body: withdrawal }, understands);
+  }
   // Older members do not support `after`, which keeps a session's writes in call order. They apply writes in
   // log order.
   if (command.after !== undefined && !understands(levelOf("writeOrder"))) {

@@ -191,6 +191,11 @@ export const metricDefinitions = {
     help: "Number of leases, including sessions",
     read: ({ node }) => node.machine.leaseCount,
   },
+  session_result_bytes: {
+    type: "gauge",
+    help: "Bytes of results that sessions retain for retries",
+    read: ({ node }) => node.machine.roughResultBytes,
+  },
   session_streams: {
     type: "gauge",
     help: "Sessions connected to this node",

@@ -3,6 +3,7 @@ import type { Failure } from "../node/failure.js";
 import type { Node } from "../node/node.js";
 import { cost, type WeighedCommand, weight } from "../node/requests/command-weight.js";
 import {
+  acknowledgement,
   type Fence,
   isReadOnly,
   isWithdrawn,
@@ -27,6 +28,7 @@ import { readTxn } from "./reads/read-only-txns.js";
 import type { ReadPace } from "./reads/read-pace.js";
 import { checkSession, refusalOfSecret } from "./session-secret.js";
 import { SessionWrites } from "./session-writes.js";
+import { acknowledgeResults, type ReceivedResults } from "./sessions/acknowledgements.js";
 
 /** The parts of a node that mutations need. */
 type ChangingNode = Pick<Node, "machine" | "submit" | "read" | "memory" | "memberList">;
@@ -87,6 +89,11 @@ export class Mutations {
     });
   }
 
+  /** See {@link acknowledgeResults}. */
+  acknowledge(received: ReceivedResults): void {
+    acknowledgeResults(this.#node, this.#sessionWrites, received);
+  }
+
   #begin(operation: InFlightOperation<Result>, mutation: CheckedMutation): void {
     const { body } = mutation;
     if (body.kind === "txn") this.#txn(operation, body, mutation);
@@ -140,8 +147,8 @@ export class Mutations {
    */
   #submit(operation: InFlightOperation<Result>, mutation: CheckedMutation, keys: number): void {
     const { body, fence } = mutation;
-    const stored = this.#node.machine.storedCostOf(body);
-    const bytes = mutation.bytes + stored.usedBytes + stored.returnedBytes;
+    const { usedBytes, returnedBytes } = this.#node.machine.storedCostOf(body);
+    const bytes = mutation.bytes + usedBytes + returnedBytes;
     const { client, sessionId = 0, sequence = 0, lowestPending: sent = 0, after } = operation.origin;
     // The client may have acknowledged more results while this mutation was queued.
     const lowestPending = Math.max(sent, Math.min(sequence, client.lowestPending ?? 0));
@@ -149,10 +156,10 @@ export class Mutations {
     const isNumbered = sessionId !== 0;
     const { auth, limits } = this.#node.machine;
     const tooMuch =
-      auth.refusalOfMore(user, body, isNumbered) ??
+      auth.refusalOfMore(user, body) ??
       refusalOfLease(body, limits) ??
       checkQueuesLocally(this.#node, body, fence) ??
-      (isNumbered ? refusalOfRetaining(this.#node, stored) : undefined);
+      (isNumbered ? refusalOfRetaining(this.#node, { user, sessionId, body, returnedBytes }) : undefined);
     if (isNumbered) this.#sessionWrites.begin(sessionId);
     const work = cost(body, bytes);
     const isMostlyStored = bytes > 2 * (mutation.bytes + bounds.costUnitBytes);
@@ -173,23 +180,14 @@ export class Mutations {
       done(tooMuch);
       return;
     }
-    // A rejected mutation may be a retry of one that was already applied, so submit a no-op (a withdrawal)
-    // under its sequence number. That returns the earlier result or, if there is none, cancels the mutation.
-    // If the client should retry with the same number, the no-op names itself as its predecessor, so that it
-    // fails with OVERLOADED, a result that the session does not store.
-    const predecessor = isRetryable ? sequence : undefined;
+    // A rejected mutation may be a retry of one that was already applied, so submit a no-op under its
+    // sequence number, which returns the earlier result. If there is none, a withdrawal cancels the mutation,
+    // and an acknowledgement leaves the number for the client's retry.
+    const noOp = isRetryable ? acknowledgement : withdrawal;
     const command: WeighedCommand =
       tooMuch === undefined
         ? { user, sessionId, sequence, lowestPending, after, fence, body, bytes }
-        : {
-            user,
-            sessionId,
-            sequence,
-            lowestPending,
-            after: predecessor,
-            fence: undefined,
-            body: withdrawal,
-          };
+        : { user, sessionId, sequence, lowestPending, fence: undefined, body: noOp };
     this.#node.submit(command, done, operation.trace);
   }
 }

@@ -41,11 +41,12 @@ import type {
 import type { Client, Origin } from "./origin.js";
 import { QuorumCheck } from "./quorum-check.js";
 import { type HistoryPage, historyPage } from "./reads/history-page.js";
+import type { WholeList } from "./reads/key-reads.js";
 import { type Freshness, KeyReads } from "./reads/key-reads.js";
 import { ReadPace } from "./reads/read-pace.js";
 import { type SubtreeStat, statSubtree } from "./reads/subtree-walk.js";
-import type { Selection } from "./reads/whole-read.js";
 import { RevisionTimes } from "./revision-times.js";
+import type { ReceivedResults } from "./sessions/acknowledgements.js";
 import { type OutcomeQuery, queryOutcome } from "./sessions/outcome-query.js";
 import { SessionOpening, type SessionOpeningParts } from "./sessions/session-opening.js";
 import { StateReader } from "./state-reader.js";
@@ -152,14 +153,14 @@ export class Operations {
     range: Range,
     done: Done<RangeResult>,
     freshness: Freshness = "linearizable",
-    selection?: Selection,
+    options: WholeList = {},
   ): void {
     const operation = this.#begin(operationCalls.list, range, origin, done);
     if (operation === undefined) return;
     this.#schedule(
       "read",
       operation,
-      () => this.#reads.list(operation, range, freshness, { selection }),
+      () => this.#reads.list(operation, range, freshness, options),
       weight(range),
     );
   }
@@ -273,6 +274,11 @@ export class Operations {
     const close = (): void => this.#node.submit(sessionless({ kind: "revoke", lease: id }), done);
     if (this.scheduler.admits("write")) close();
     else this.scheduler.append("write", client, 0, close);
+  }
+
+  /** Releases the results that a session's client has received, unless one of its writes will. */
+  acknowledge(received: ReceivedResults): void {
+    this.#mutations.acknowledge(received);
   }
 
   /** See {@link queryOutcome}. */

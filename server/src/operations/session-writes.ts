@@ -12,6 +12,10 @@ interface Writes {
 export class SessionWrites {
   readonly #sessions = new Map<number, Writes>();
 
+  has(sessionId: number): boolean {
+    return this.#sessions.has(sessionId);
+  }
+
   begin(sessionId: number): void {
     const writes = this.#sessions.get(sessionId);
     if (writes === undefined) this.#sessions.set(sessionId, { begun: 1, ended: 0, waiting: [] });

@@ -32,6 +32,7 @@ export type StateView = Pick<
   | "read"
   | "retainsAuthRecords"
   | "revision"
+  | "roughResultBytes"
   | "spaceBytes"
 >;
 

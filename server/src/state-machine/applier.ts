@@ -25,7 +25,13 @@ import { endingLease } from "./leases/lease-end.js";
 import type { LeaseId } from "./leases/lease-id.js";
 import type { Session } from "./leases/session.js";
 import { isOvertaken, refusalOfGap } from "./leases/write-order.js";
-import { type LeaseBounds, QUOTA_COUNTED_KEYS_MAX, RAISED_REVISION_MAX } from "./limits.js";
+import {
+  type LeaseBounds,
+  QUOTA_COUNTED_KEYS_MAX,
+  RAISED_REVISION_MAX,
+  SESSION_RESERVE_LEVEL,
+  SESSION_RESERVED_BYTES,
+} from "./limits.js";
 import type { MemberTable } from "./members.js";
 import { withdrawnResult } from "./mutation-withdrawal.js";
 import { measuringSubtree } from "./reads/subtree-measure.js";
@@ -146,6 +152,7 @@ export class Applier {
     this.#leases.acknowledge(lease, session, Math.min(command.lowestPending, sequence));
     const kept = session.results.get(sequence);
     if (kept !== undefined) return kept;
+    if (command.body.kind === "acknowledge") return unapplied();
     const full = session.fullness(this.#limits.current.sessionResultBytesMax);
     if (full !== undefined) {
       return refuse(
@@ -153,7 +160,7 @@ export class Applier {
         `the session has reached its limit of ${full} retained for retries: acknowledge results by raising its lowest pending sequence`,
       );
     }
-    if (this.#leases.isFull && !endsItsSession(command)) {
+    if (this.#leases.isFull && !endsItsSession(command) && !this.#isWithinReserve(session)) {
       return refuse(
         "SESSION_FULL",
         `the cluster has reached its limit of ${this.#leaseBounds.resultBytesMax} bytes of results retained for retries: acknowledge results, or close sessions that retain many`,
@@ -168,6 +175,11 @@ export class Applier {
     return "kind" in outcome && storedBytes(outcome) === 0
       ? this.#keep(lease, session, sequence, boundedResult(outcome))
       : this.#keeping(lease, session, sequence, outcome);
+  }
+
+  /** Whether a session retains so little that it may write, whatever the others retain. */
+  #isWithinReserve({ resultBytes }: Session): boolean {
+    return this.#members.clusterLevel >= SESSION_RESERVE_LEVEL && resultBytes < SESSION_RESERVED_BYTES;
   }
 
   #loadBounded(outcome: Outcome): Outcome {
@@ -242,6 +254,8 @@ export class Applier {
         return this.#importing(body);
       case "raise":
         return this.#raising(body);
+      case "acknowledge":
+        return unapplied();
     }
   }
 
@@ -399,4 +413,9 @@ export class Applier {
 /** Whether the command ends its own session. Such a command retains no result, and frees space. */
 function endsItsSession({ sessionId, fence, body }: Command): boolean {
   return fence === undefined && body.kind === "revoke" && body.lease === sessionId;
+}
+
+/** The result of an acknowledgement whose sequence number has no result. */
+function unapplied(): Result {
+  return refuse("OVERLOADED", "the write has not been applied: retry it");
 }

@@ -72,6 +72,7 @@ export type CommandBody =
   | SetLimits
   | SetAlarm
   | SetHistoryId
+  | Acknowledge
   | Import
   | Raise;
 
@@ -352,3 +353,13 @@ export interface ClientInfo {
   readonly pid: number;
   readonly application: string;
 }
+
+/**
+ * Releases a session's results below the command's `lowestPending`. Returns the retained result of its
+ * sequence number, or else OVERLOADED, and leaves that number unused.
+ */
+export interface Acknowledge {
+  readonly kind: "acknowledge";
+}
+
+export const acknowledgement: Acknowledge = { kind: "acknowledge" };

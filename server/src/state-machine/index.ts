@@ -5,6 +5,7 @@ export type { Scope } from "./auth/rule-index.js";
 export { type SavedRecord, savedLine } from "./auth/saved-auth.js";
 export type { UserPermissions } from "./auth/user-permissions.js";
 export type * from "./command.js";
+export { acknowledgement } from "./command.js";
 export { asWrite } from "./import.js";
 export { ChangeLog } from "./keys/change-log.js";
 export type { Change, Entry, HistoryReader } from "./keys/entry.js";

@@ -4,6 +4,11 @@
  */
 export const SESSION_RESULTS_MAX = 65_536;
 
+/** Bytes of results that a session may retain whatever other sessions retain: thousands of small results. */
+export const SESSION_RESERVED_BYTES = 1_048_576;
+/** The recorded feature level from which sessions have that reserve. */
+export const SESSION_RESERVE_LEVEL = 15;
+
 /**
  * Maximum bytes of one result that a session keeps: as many as fit in one response. Larger results are cut as
  * the response is, so a session exceeds its byte limit by at most this much.

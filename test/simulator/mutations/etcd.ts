@@ -17,7 +17,7 @@ export const etcdMutations: readonly Mutation[] = [
     ["server/src/api/etcd/watch/fragments.test.ts"],
     {
       file: "server/src/api/etcd/watch/watch-stream.ts",
-      find: "return this.#stream.isHeldBack(this.#id);",
+      find: "return this.#stream.isWaiting(this.#id);",
       replace: "return false;",
     },
   ),
@@ -93,8 +93,8 @@ export const etcdMutations: readonly Mutation[] = [
   }),
   responseBug("revision-in-parts", "a watch that did not ask for parts gets half of a transaction", watches, {
     file: "server/src/api/etcd/watch/watch-stream.ts",
-    find: "if (this.#takesParts) this.#tell(",
-    replace: "if (!this.#takesParts) this.#tell(",
+    find: "if (this.#takesParts) this.#stream.tell(",
+    replace: "if (!this.#takesParts) this.#stream.tell(",
   }),
   responseBug("filters-swapped", "who wants no puts gets no deletes", watches, {
     file: "server/src/api/etcd/watch/watch-specs.ts",

@@ -26,6 +26,7 @@ import { ownershipMutations } from "./ownership.js";
 import { partitionMutations } from "./partitions.js";
 import { readMutations } from "./reads.js";
 import { replicationMutations } from "./replication.js";
+import { retainedResultMutations } from "./retained-results.js";
 import { rightMutations } from "./rights.js";
 import { roundMutations } from "./rounds.js";
 import { serviceMutations } from "./service.js";
@@ -55,6 +56,7 @@ export const mutations: readonly Mutation[] = [
   ...roundMutations,
   ...watchMutations,
   ...slowReaderMutations,
+  ...retainedResultMutations,
   ...sessionMutations,
   ...discoveryMutations,
   ...copyMutations,

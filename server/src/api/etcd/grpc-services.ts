@@ -14,7 +14,7 @@ import { etcdServiceDefinition } from "@quorate/proto/etcd";
 import { bearerToken, type Credentials } from "../../operations/auth/credentials.js";
 import type { Guard } from "../../operations/auth/guard.js";
 import type { Problem } from "../../operations/errors.js";
-import { RequestClient } from "../../operations/origin.js";
+import { type Client, RequestClient } from "../../operations/origin.js";
 import { type CallWithCredentials, certificateNameOf } from "../grpc/credentials.js";
 import { callerOf, clientOf, type GuardedProtocol, guardedServer } from "../grpc/guarded-server.js";
 import { statusDetails } from "../grpc/status-details.js";
@@ -75,8 +75,7 @@ function unaryCall({ serve }: UnaryMethod, serving: Serving): handleUnaryCall<Me
       .begin(needsLeader(call), async () => {
         const answer = await serve(call.request, client);
         if (answer instanceof StreamedResponse) {
-          const output = beginMessage(call, await serving.measured(answer, inProtobuf, client));
-          await serving.send(answer, inProtobuf, client, output);
+          await sendStreamed(call, answer, serving, client);
           return undefined;
         }
         return answer instanceof LongResponse ? await serving.written(answer, inProtobuf, client) : answer;
@@ -87,6 +86,16 @@ function unaryCall({ serve }: UnaryMethod, serving: Serving): handleUnaryCall<Me
         (thrown: unknown) => callback(toStatus(toEtcdError(thrown))),
       );
   };
+}
+
+async function sendStreamed(
+  call: Pick<Duplex, "sendMetadata">,
+  answer: StreamedResponse,
+  serving: Serving,
+  client: Client,
+): Promise<void> {
+  const output = beginMessage(call, await serving.measured(answer, inProtobuf, client));
+  await serving.send(answer, inProtobuf, client, output);
 }
 
 function streamingCall(
@@ -121,7 +130,17 @@ function open(call: Duplex, { open: begin, desc }: StreamMethod, serving: Servin
     client,
     caller,
     needsLeader: needsLeader(call),
-    write: (answer, sent) => answers.add(answer, (ready) => batches.write(ready, sent)),
+    write: (answer, sent) => {
+      if (!(answer instanceof StreamedResponse)) {
+        answers.add(answer, (ready) => batches.write(ready, sent));
+        return;
+      }
+      answers.addStreamed(async () => {
+        await batches.flushed();
+        await sendStreamed(call, answer, serving, client);
+        sent();
+      });
+    },
     pause: () => void (isTwoWay && call.pause()),
     resume: () => void (isTwoWay && call.resume()),
     end: (error) =>
@@ -147,8 +166,12 @@ function needsLeader({ metadata }: Pick<Duplex, "metadata">): boolean {
 
 /** etcd clients send their token in `token`, or in `authorization` like gateway clients. */
 function credentialsOf(call: CallWithCredentials): Credentials {
+  const token = firstIn(call.metadata, "token");
   return {
-    token: firstIn(call.metadata, "token") ?? bearerToken(firstIn(call.metadata, "authorization")),
+    token:
+      token === undefined
+        ? bearerToken(firstIn(call.metadata, "authorization"))
+        : bearerToken(token) || token,
     certificateName: () => certificateNameOf(call),
   };
 }

@@ -48,6 +48,8 @@ export interface EtcdStream<Answer> {
   readonly caller: Caller;
   /** Whether the client sent `hasleader`: it wants the stream to end when the node has lost its leader. */
   readonly needsLeader?: boolean;
+  /** Whether even a `StreamedResponse` is encoded as a whole before it is sent. */
+  readonly buffersResponses?: boolean;
   /** Calls `sent` once the response is sent. */
   write(answer: Answer | LongResponse, sent: () => void): void;
   /** Stops reading requests until `resume` is called. */

@@ -1,4 +1,5 @@
 import type { Writable } from "node:stream";
+import { bounds } from "../../bounds.js";
 import { cancelled, errorOf, problemOf } from "../../operations/errors.js";
 import type { NodeInfo } from "../../operations/node-info.js";
 import type { Client } from "../../operations/origin.js";
@@ -55,25 +56,37 @@ export class Serving {
    */
   async send(answer: LongResponse, form: Form, client: Client, output: Writable): Promise<void> {
     const steps = form(answer, (piece) => output.write(piece));
-    while (steps.next().done !== true) {
+    // Each step runs as a read, because it may load values.
+    const step = (): Promise<boolean> =>
+      new Promise((resolve, reject) => {
+        const next = (): void => {
+          try {
+            resolve(steps.next().done === true);
+          } catch (thrown) {
+            reject(thrown);
+          }
+        };
+        this.#pace.makeLater(next, (failure) => reject(errorOf(failure)), client);
+      });
+    while (!(await step())) {
       await drained(output);
-      if (client.isGone) throw cancelled();
-      await new Promise<void>((next, reject) =>
-        this.#pace.makeLater(next, (failure) => reject(errorOf(failure)), client),
-      );
+      if (client.isGone || output.destroyed) throw cancelled();
     }
   }
 }
 
-/** Resolves when the stream has drained or closed. */
+/** Resolves when the stream has drained or closed. Closes it if its client has stopped reading. */
 function drained(output: Writable): Promise<void> {
+  if (!output.writableNeedDrain || output.destroyed) return Promise.resolve();
   return new Promise((resolve) => {
+    const abort = (): void => void output.destroy(new Error("the client stopped reading its response"));
+    const stalled = setTimeout(abort, bounds.watchStalledMs).unref();
     const proceed = (): void => {
+      clearTimeout(stalled);
       output.off("drain", proceed).off("close", proceed);
       resolve();
     };
-    if (output.writableNeedDrain && !output.destroyed) output.on("drain", proceed).on("close", proceed);
-    else resolve();
+    output.on("drain", proceed).on("close", proceed);
   });
 }
 

@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { bounds } from "../../bounds.js";
+import { UnsentBytes } from "../../operations/limits/unsent-bytes.js";
 import { Outflow, type ReplyStream } from "./outflow.js";
 
 class Stream implements ReplyStream<string> {
@@ -37,7 +38,7 @@ describe("stream flow control", () => {
     const stream = new Stream();
     let stalls = 0;
     const stallTimeout = { stalledMs: 1_000, stalled: () => stalls++ };
-    const outflow = new Outflow(stream, () => undefined, stallTimeout);
+    const outflow = new Outflow(stream, new UnsentBytes(), () => undefined, stallTimeout);
     const eighth = bounds.streamUnsentBytesMax / 8;
     for (let i = 0; i < 8; i++) {
       outflow.reserve(eighth);
@@ -60,7 +61,10 @@ describe("stream flow control", () => {
     vi.useFakeTimers();
     const stream = new Stream();
     let stalls = 0;
-    const outflow = new Outflow(stream, () => undefined, { stalledMs: 1_000, stalled: () => stalls++ });
+    const outflow = new Outflow(stream, new UnsentBytes(), () => undefined, {
+      stalledMs: 1_000,
+      stalled: () => stalls++,
+    });
     const fill = (): void => {
       outflow.reserve(bounds.streamUnsentBytesMax);
       outflow.write("reply", bounds.streamUnsentBytesMax);
@@ -77,7 +81,7 @@ describe("stream flow control", () => {
   it("pauses reading requests at the limit of unsent bytes, and resumes at half of it", () => {
     const stream = new Stream();
     let drains = 0;
-    const outflow = new Outflow(stream, () => drains++);
+    const outflow = new Outflow(stream, new UnsentBytes(), () => drains++);
     const quarter = bounds.streamUnsentBytesMax / 4;
     const write = (): void => {
       outflow.reserve(quarter);
@@ -95,7 +99,7 @@ describe("stream flow control", () => {
 
   it("reserved bytes count towards flow control before they are written", () => {
     const stream = new Stream();
-    const outflow = new Outflow(stream, () => undefined);
+    const outflow = new Outflow(stream, new UnsentBytes(), () => undefined);
     outflow.reserve(bounds.streamUnsentBytesMax);
     expect([outflow.blocked, stream.paused, stream.written]).toEqual([true, true, []]);
   });

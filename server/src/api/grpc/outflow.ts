@@ -1,4 +1,4 @@
-import { bounds } from "../../bounds.js";
+import type { UnsentBytes } from "../../operations/limits/unsent-bytes.js";
 
 /** The part of a stream that replies are written to. */
 export interface ReplyStream<Reply> {
@@ -23,6 +23,8 @@ export interface StallTimeout {
 export class Outflow<Reply> {
   readonly #stream: ReplyStream<Reply>;
   readonly #drained: () => void;
+  /** Undefined once the stream has ended. */
+  #node: UnsentBytes | undefined;
   readonly #stallTimeout: StallTimeout | undefined;
   #unsentBytes = 0;
   #isBlocked = false;
@@ -34,8 +36,14 @@ export class Outflow<Reply> {
    * `drained` is called when the stream is no longer blocked. Without `stallTimeout`, a client may stay
    * blocked forever.
    */
-  constructor(stream: ReplyStream<Reply>, drained: () => void, stallTimeout?: StallTimeout) {
+  constructor(
+    stream: ReplyStream<Reply>,
+    node: UnsentBytes,
+    drained: () => void,
+    stallTimeout?: StallTimeout,
+  ) {
     this.#stream = stream;
+    this.#node = node;
     this.#drained = drained;
     this.#stallTimeout = stallTimeout;
   }
@@ -48,7 +56,9 @@ export class Outflow<Reply> {
   /** Counts the bytes of a reply before it is written: it takes memory as soon as it exists. */
   reserve(bytes: number): void {
     this.#unsentBytes += bytes;
-    if (this.#isBlocked || this.#unsentBytes < bounds.streamUnsentBytesMax) return;
+    if (this.#node === undefined) return;
+    this.#node.add(bytes);
+    if (this.#isBlocked || this.#unsentBytes < this.#node.streamMax) return;
     this.#isBlocked = true;
     this.#stream.pause();
     this.#progressMs = performance.now();
@@ -56,24 +66,30 @@ export class Outflow<Reply> {
   }
 
   /** Writes a reply whose bytes were reserved. */
-  write(reply: Reply, bytes: number): void {
-    this.#stream.write(reply, () => this.#sent(bytes));
+  write(reply: Reply, bytes: number, sent?: () => void): void {
+    this.#stream.write(reply, () => {
+      sent?.();
+      this.#sent(bytes);
+    });
   }
 
-  /** Cancels the stall timeout. Called when the stream has ended. */
+  /** Cancels the stall timeout, and stops counting the stream's replies. Called when it has ended. */
   close(): void {
     clearTimeout(this.#stallTimer);
-    this.#stallTimer = undefined;
+    this.#node?.add(-this.#unsentBytes);
+    this.#node = undefined;
   }
 
   #sent(bytes: number): void {
     this.#unsentBytes -= bytes;
+    if (this.#node === undefined) return;
+    this.#node.add(-bytes);
     if (!this.#isBlocked) return;
     this.#progressMs = performance.now();
     // Resume at half the limit, so that a client as fast as the server is not paused at every reply.
-    if (this.#unsentBytes > bounds.streamUnsentBytesMax / 2) return;
+    if (this.#unsentBytes > this.#node.streamMax / 2) return;
     this.#isBlocked = false;
-    this.close();
+    clearTimeout(this.#stallTimer);
     this.#stream.resume();
     this.#drained();
   }

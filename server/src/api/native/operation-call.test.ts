@@ -51,6 +51,7 @@ function standing(t = new TestMachine()) {
   const operations = new Operations(
     partialNode({
       machine: t.machine,
+      memory: { freeBytes: Number.POSITIVE_INFINITY } as never,
       submit: (command, done) => done(t.command(command)),
       read: (fresh) => fresh(),
       afterApply: (read) => read(),
@@ -109,12 +110,12 @@ it("with space exhausted, new lease grants are rejected, but retried grants and 
 });
 
 describe("a user who has used half of a cluster-wide limit", () => {
-  const ofAll = { countMax: 6, resultBytesMax: 4_000 };
+  const ofAll = { countMax: 6, resultBytesMax: 140_000 };
   const rule = { deny: false, rights: ["read", "write"], key: "", recursive: true } as const;
 
   /** The responses to operations of users without the administrator's role. */
   function asked() {
-    const t = new TestMachine(ofAll).turnOn("root");
+    const t = new TestMachine(ofAll, { inlineValueBytesMax: bounds.inlineValueBytesMax }).turnOn("root");
     t.by("root", put(authKey("role", "some"), authValue<"role">({ administrator: false, rules: [rule] })));
     for (const id of ["anna", "bert"]) {
       t.by("root", put(authKey("user", id), authValue<"user">({ id, roles: ["some"] })));
@@ -147,16 +148,16 @@ describe("a user who has used half of a cluster-wide limit", () => {
     expect(ask("bert", {}, grant)).toBe("grant");
     t.flush();
     t.restart();
-    expect(t.machine.auth.refusalOfMore("anna", more, false)).toMatchObject({
+    expect(t.machine.auth.refusalOfMore("anna", more)).toMatchObject({
       code: "LEASES_EXCEEDED",
     });
     expect(t.by("anna", { kind: "revoke", lease: sessionId })).toMatchObject({ kind: "done" });
-    expect(t.machine.auth.refusalOfMore("anna", more, false)).toBeUndefined();
+    expect(t.machine.auth.refusalOfMore("anna", more)).toBeUndefined();
   });
 
   it("a user at the retained-result limit cannot write on a session until results are acknowledged", () => {
     const { t, ask, sessionOf } = asked();
-    const value = { path: "/a", value: Buffer.alloc(3_000), returnPrevious: true };
+    const value = { path: "/a", value: Buffer.alloc(100_000), returnPrevious: true };
     const large = { case: "put", value: create(PutRequestSchema, value) } as const;
     const sessionId = sessionOf("anna");
     expect(ask("anna", { sessionId, sequence: 1 }, large)).toBe("put");
@@ -165,6 +166,8 @@ describe("a user who has used half of a cluster-wide limit", () => {
     expect(ask("anna", { sessionId, sequence: 3 }, large)).toBe("SESSION_FULL");
     expect(ask("anna", { sessionId, sequence: 2 }, large)).toBe("put");
     expect(t.machine.revision).toBe(revision);
+    const small = { case: "put", value: create(PutRequestSchema, { path: "/small" }) } as const;
+    expect(ask("anna", { sessionId: sessionOf("anna"), sequence: 1 }, small)).toBe("put");
     expect(ask("bert", { sessionId: sessionOf("bert"), sequence: 1 }, large)).toBe("put");
     expect(ask("anna", { sessionId, sequence: 4, lowestPending: 4 }, large)).toBe("SESSION_FULL");
     expect(ask("anna", { sessionId, sequence: 5, lowestPending: 5 }, large)).toBe("put");
@@ -172,7 +175,11 @@ describe("a user who has used half of a cluster-wide limit", () => {
 
   it("pipelined writes rejected at the retained-result limit succeed when retried with the same sequence numbers", () => {
     const { ask, sessionOf } = asked();
-    const value = create(PutRequestSchema, { path: "/a", value: Buffer.alloc(3_000), returnPrevious: true });
+    const value = create(PutRequestSchema, {
+      path: "/a",
+      value: Buffer.alloc(100_000),
+      returnPrevious: true,
+    });
     const sessionId = sessionOf("anna");
     const write = (sequence: number, lowestPending: number) =>
       ask("anna", { sessionId, sequence, lowestPending, after: sequence - 1 }, { case: "put", value });

@@ -1,6 +1,7 @@
 import { expect, it, vi } from "vitest";
 import { bounds } from "../../bounds.js";
 import { RequestError } from "../../operations/errors.js";
+import { UnsentBytes } from "../../operations/limits/unsent-bytes.js";
 import { SessionReplies } from "./session-replies.js";
 
 it("reads queued behind a slow client run over several event-loop iterations, even if their responses are short", async () => {
@@ -10,7 +11,7 @@ it("reads queued behind a slow client run over several event-loop iterations, ev
     pause: () => undefined,
     resume: () => undefined,
   };
-  const replies = new SessionReplies(stream, { historyId: "h" }, () => undefined);
+  const replies = new SessionReplies(stream, { historyId: "h" }, new UnsentBytes(), () => undefined);
   const long = new RequestError("INTERNAL", "x".repeat(1_024));
   for (let sequence = 1n; sequence <= bounds.streamUnsentBytesMax / 1_024; sequence += 1n) {
     replies.answer(sequence, long);

@@ -1,6 +1,7 @@
 import type { OperationResult, SessionReply, Written } from "@quorate/proto";
 import { bounds } from "../../bounds.js";
 import type { Problem } from "../../operations/errors.js";
+import type { UnsentBytes } from "../../operations/limits/unsent-bytes.js";
 import { Outflow, type ReplyStream } from "../grpc/outflow.js";
 import { toWireError } from "./errors.js";
 import type { History } from "./history-binding.js";
@@ -32,11 +33,17 @@ export class SessionReplies {
   #historyId = "";
 
   /** `queuedMs` returns how long the stream's writes wait before they start. */
-  constructor(stream: ReplyStream<Reply>, state: History, sent: () => void, queuedMs = (): number => 0) {
+  constructor(
+    stream: ReplyStream<Reply>,
+    state: History,
+    unsent: UnsentBytes,
+    sent: () => void,
+    queuedMs = (): number => 0,
+  ) {
     this.#queuedMs = queuedMs;
     this.#state = state;
     this.#sent = sent;
-    this.#outflow = new Outflow(stream, () => this.#readOn());
+    this.#outflow = new Outflow(stream, unsent, () => this.#readOn());
   }
 
   /** Runs `read` now or, if the client has too many unread responses, once the stream drains. */
@@ -91,6 +98,7 @@ export class SessionReplies {
   /** Called when the stream ends. Queued reads then see that their client is gone. */
   close(): void {
     this.#isClosed = true;
+    this.#outflow.close();
     this.#results = [];
     this.#resultBytes = [];
     for (const read of this.#waitingReads.splice(0)) read();

@@ -107,7 +107,9 @@ class SessionCall implements Client {
     const sent = (): void => {
       if (this.#state === "draining" && this.#inFlight === 0) this.#end();
     };
-    this.#replies = new SessionReplies(stream, operations.state, sent, () => this.backlog.reportQueuedMs());
+    this.#replies = new SessionReplies(stream, operations.state, this.limiter.unsentBytes, sent, () =>
+      this.backlog.reportQueuedMs(),
+    );
     const forgetLeadership = node.onLeadershipChange(() => this.#sendEndpoints());
     const forgetStop = node.onStop(() => this.#fail(stopping));
     const forgetCaller = callers.whileOpen(() => {
@@ -200,8 +202,12 @@ class SessionCall implements Client {
         },
       );
     }
-    if (request.close) this.#close();
-    else this.#updateCounts();
+    if (request.close) {
+      this.#close();
+      return;
+    }
+    this.#operations.acknowledge({ user: this.user, sessionId: this.#sessionId, lowestPending });
+    this.#updateCounts();
   }
 
   /**

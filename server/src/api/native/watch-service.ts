@@ -20,6 +20,7 @@ import type {
 import { WatchAccess } from "../../operations/watches/watch-access.js";
 import type { Change, Entry } from "../../state-machine/index.js";
 import { callerOf, type ServiceServer } from "../grpc/guarded-server.js";
+import { Outflow } from "../grpc/outflow.js";
 import { toGrpcError, toWireError } from "./errors.js";
 import { type History, problemOfHistory } from "./history-binding.js";
 import { revision } from "./requests.js";
@@ -86,10 +87,9 @@ class WatchConnection implements WatchStream {
     this.#call = call;
     this.#state = operations.state;
     const stalled = (): void => this.fail(stalledFor(stalledMs));
-    this.outflow = new WatchOutflow(call, operations.state, () => this.#watches.drained(), {
-      stalledMs,
-      stalled,
-    });
+    const drained = (): void => this.#watches.drained();
+    const outflow = new Outflow<Reply>(call, access.unsentBytes, drained, { stalledMs, stalled });
+    this.outflow = new WatchOutflow(outflow, operations.state);
     this.#watches = operations.watches(access, this);
     call.on("data", (request: WatchRequest) => this.#receive(request));
     call.on("end", () => {

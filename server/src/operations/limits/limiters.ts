@@ -3,6 +3,7 @@ import type { Failure } from "../../node/failure.js";
 import type { Node } from "../../node/node.js";
 import { networkOf } from "../../options/addresses.js";
 import { type Reservation, ResponseMemory } from "./response-memory.js";
+import { UnsentBytes } from "./unsent-bytes.js";
 
 /** The limits of each user at a node; 0 for none. Callers without a user are limited by address. */
 export interface LimiterBounds {
@@ -19,6 +20,12 @@ interface UnreadResponses {
   bytes: number;
   /** Separate accounting for large responses. */
   readonly large: ResponseMemory;
+  /** Separate accounting for the replies of streams. */
+  readonly streams: UnsentBytes;
+}
+
+function noResponses(): UnreadResponses {
+  return { bytes: 0, large: new ResponseMemory(), streams: new UnsentBytes() };
 }
 
 /** Once there are this many limiters, those that were idle for a second are forgotten. */
@@ -40,7 +47,7 @@ export class Limiters {
   readonly #limits: LimiterBounds;
   readonly #node: Pick<Node, "machine">;
   readonly #limiters = new Map<string, Limiter>();
-  readonly #unread: UnreadResponses = { bytes: 0, large: new ResponseMemory() };
+  readonly #unread: UnreadResponses = noResponses();
 
   constructor(limits: LimiterBounds, node: Pick<Node, "machine">) {
     this.#limits = limits;
@@ -168,6 +175,11 @@ export class Limiter {
     return this.#unread.large.reserve(this, bytes, granted);
   }
 
+  /** The unsent replies of all streams of the node. */
+  get unsentBytes(): UnsentBytes {
+    return this.#unread.streams;
+  }
+
   /** Records an unread response of `bytes` bytes. It counts as in flight until `taken` is called. */
   hold(bytes: number): void {
     this.#inFlight += 1;
@@ -232,4 +244,4 @@ export class Limiter {
 }
 
 /** The limiter for clients that are exempt from limits. */
-export const unlimited = new Limiter("", () => 0, 0, new Map(), { bytes: 0, large: new ResponseMemory() });
+export const unlimited = new Limiter("", () => 0, 0, new Map(), noResponses());

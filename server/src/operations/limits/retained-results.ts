@@ -1,5 +1,12 @@
 import { bounds } from "../../bounds.js";
-import type { ErrorResult, StateMachine, StoredCost } from "../../state-machine/index.js";
+import {
+  type CommandBody,
+  type ErrorResult,
+  leaseBounds,
+  SESSION_RESERVED_BYTES,
+  type StateMachine,
+  type StoredCost,
+} from "../../state-machine/index.js";
 
 /**
  * The fraction of free memory that retained results may use. Each result is also copied for its response and
@@ -8,30 +15,44 @@ import type { ErrorResult, StateMachine, StoredCost } from "../../state-machine/
 const FREE_MEMORY_SHARE = 1 / 4;
 
 interface RetainingNode {
-  readonly machine: Pick<StateMachine, "roughResultBytes">;
+  readonly machine: Pick<StateMachine, "roughResultBytes" | "leaseWithoutKeys" | "auth">;
   readonly memory: { readonly freeBytes: number };
 }
 
+/** A write whose result a session will retain. */
+export interface RetainedWrite extends Pick<StoredCost, "returnedBytes"> {
+  readonly user: string;
+  readonly sessionId: number;
+  readonly body: CommandBody;
+}
+
 /**
- * Rejects a session's write that returns stored values if the results kept for retries already use too much
- * of this node's free memory. The cluster-wide limit on those results is fixed, and may exceed a small node's
- * memory.
+ * The bytes of retained results above which this node rejects writes with large results. The cluster's limit
+ * is fixed, and may exceed a small node's memory.
  */
-export function refusalOfRetaining(
-  node: RetainingNode,
-  { returnedBytes }: StoredCost,
-): ErrorResult | undefined {
-  const bytes = node.machine.roughResultBytes;
-  if (
-    returnedBytes === 0 ||
-    bytes <= bounds.sessionResultBytesMax ||
-    bytes < FREE_MEMORY_SHARE * node.memory.freeBytes
-  )
-    return undefined;
+export function retainedBytesMax({ memory }: Pick<RetainingNode, "memory">): number {
+  const affordable = Math.max(bounds.sessionResultBytesMax, FREE_MEMORY_SHARE * memory.freeBytes);
+  return Math.min(leaseBounds.resultBytesMax, affordable);
+}
+
+/**
+ * Rejects a session's write while the results that are kept for retries, by its user or by all, are at their
+ * limit. The client can retry, since sessions release their results as soon as they have received them.
+ *
+ * Invariant: a write with a small result, in a session that retains little, is never rejected.
+ */
+export function refusalOfRetaining(node: RetainingNode, write: RetainedWrite): ErrorResult | undefined {
+  const { machine } = node;
+  const { user, sessionId, body, returnedBytes } = write;
+  const ownBytes = machine.leaseWithoutKeys(sessionId)?.session?.resultBytes ?? 0;
+  const isSmall = returnedBytes <= bounds.smallResultBytesMax && ownBytes < SESSION_RESERVED_BYTES;
+  if (isSmall || body.kind === "revoke") return undefined;
+  const bytes = machine.roughResultBytes;
+  if (returnedBytes === 0 || bytes <= retainedBytesMax(node)) return machine.auth.refusalOfResults(user);
   return {
     kind: "error",
-    code: "SPACE_EXCEEDED",
+    code: "SESSION_FULL",
     revision: 0,
-    message: `sessions retain ${bytes} bytes of results for retries, and this node has no memory for more: acknowledge results, or read large values outside of writes`,
+    message: `sessions retain ${bytes} bytes of results for retries, and this node has no memory for more: try again, or read large values outside of writes`,
   };
 }

@@ -8,6 +8,7 @@ import {
   type RangeResult,
   type StateMachine,
   type Steps,
+  valueLength,
 } from "../../state-machine/index.js";
 import type { Problem } from "../errors.js";
 import { ReadStep, STEP_ENTRIES } from "./read-step.js";
@@ -113,5 +114,5 @@ function* countingChildren(machine: () => Read, key: Key, revision: number, step
 
 /** Returns the size of an entry or child in a response, in bytes. */
 export function bytesOf({ key, entry }: RangeEntry): number {
-  return 2 * key.length + (entry?.value.length ?? 0) + ENTRY_OVERHEAD_BYTES;
+  return 2 * key.length + valueLength(entry) + ENTRY_OVERHEAD_BYTES;
 }

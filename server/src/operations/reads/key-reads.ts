@@ -6,6 +6,7 @@ import type { Problem } from "../errors.js";
 import type { InFlightOperation } from "../in-flight-operation.js";
 import type { RequestLog } from "../observers/request-log.js";
 import { readingBounded } from "./bounded-read.js";
+import { deferringValues } from "./deferred-values.js";
 import { ListCache } from "./list-cache.js";
 import type { ReadPace } from "./read-pace.js";
 import { readInSteps } from "./reserved-steps.js";
@@ -27,14 +28,20 @@ export interface KeyReadsParts {
 }
 
 /** The options of a list that is read completely, whatever its size. */
-export interface WholeRead {
-  readonly selection: Selection | undefined;
+export interface WholeList {
+  readonly selection?: Selection | undefined;
+  /** Whether the caller uses each value only while it encodes it, as a step of a paced read. */
+  readonly streamsValues?: boolean;
 }
 
 /** Reads keys for clients. */
 export class KeyReads {
   readonly #parts: KeyReadsParts;
   readonly #kept = new ListCache();
+  readonly #defer = deferringValues(
+    () => this.#parts.node.machine,
+    (revision) => this.#parts.node.heldHistory.readOn(revision, performance.now()),
+  );
 
   constructor(parts: KeyReadsParts) {
     this.#parts = parts;
@@ -67,10 +74,11 @@ export class KeyReads {
     operation: InFlightOperation<RangeResult>,
     range: Range,
     freshness: Freshness,
-    whole?: WholeRead,
+    whole?: WholeList,
   ): void {
     const bytesMax = whole === undefined ? bounds.responseBytesMax : bounds.unpagedResponseBytesMax;
     const isCached = whole?.selection === undefined;
+    const defer = whole?.streamsValues === true ? this.#defer : undefined;
     const { node, pace } = this.#parts;
     const { client } = operation.origin;
     const refuse = (failure: Failure): void => operation.end(failure);
@@ -96,7 +104,7 @@ export class KeyReads {
       const begin = (bytes: number): Steps<RangeResult | Problem> =>
         whole === undefined
           ? readingBounded(() => node.machine, range, bytes)
-          : readingWhole(() => node.machine, range, bytes, whole.selection);
+          : readingWhole(() => node.machine, range, bytes, { selection: whole.selection, defer });
       readInSteps<RangeResult>(pace, { client, bytesMax, canGrow: true, begin, done });
     };
     this.#whenFresh(operation, freshness, () =>

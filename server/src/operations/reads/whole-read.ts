@@ -7,11 +7,13 @@ import {
   type RangeResult,
   type StateMachine,
   type Steps,
+  StoredEntry,
   valueLength,
 } from "../../state-machine/index.js";
 import { type Problem, RequestError } from "../errors.js";
 import { keyRange } from "../ranges.js";
 import { bytesOf, readingWithRestart } from "./bounded-read.js";
+import type { DeferValue } from "./deferred-values.js";
 import { ReadStep, STEP_ENTRIES } from "./read-step.js";
 
 /** Keys counted in one step. */
@@ -34,6 +36,13 @@ export interface Selection {
   readonly best: (entries: RangeEntry[]) => Steps<RangeEntry[]>;
 }
 
+/** The options of a list that is read completely, whatever its size. */
+export interface WholeRead {
+  readonly selection?: Selection | undefined;
+  /** If present, large values that do not fit in memory are deferred instead of failing the read. */
+  readonly defer?: DeferValue | undefined;
+}
+
 type Read = Pick<StateMachine, "read" | "revision">;
 type Reading<Result> = Steps<Result | Problem>;
 
@@ -52,16 +61,16 @@ export function* readingWhole(
   machine: () => Read,
   range: Range,
   bytesMax: number,
-  selection?: Selection,
+  options: WholeRead = {},
 ): Reading<RangeResult> {
-  return yield* readingWithRestart(range, () => readingAt(machine, range, bytesMax, selection));
+  return yield* readingWithRestart(range, () => readingAt(machine, range, bytesMax, options));
 }
 
 function* readingAt(
   machine: () => Read,
   range: Range,
   bytesMax: number,
-  selection: Selection | undefined,
+  { selection, defer }: WholeRead,
 ): Reading<RangeResult> {
   let entries: RangeEntry[] = [];
   const copies = new WeakSet<RangeEntry>();
@@ -85,6 +94,7 @@ function* readingAt(
   // A selection with a limit keeps only some entries, so the size of the range does not predict its memory
   // use.
   let mustMeasure = (selection?.limit ?? 0) === 0;
+  let deferRest: DeferValue | undefined;
   while (more && readCount < limit) {
     const wanted = Math.min(STEP_ENTRIES, limit - readCount);
     const page = machine().read({
@@ -93,12 +103,19 @@ function* readingAt(
       revision,
       limit: wanted,
       uncounted: true,
-      bytesMax: bounds.unreservedBytesMax,
+      bytesMax: deferRest === undefined ? bounds.unreservedBytesMax : bytesMax,
+      ...(deferRest && { defersValues: true }),
     });
     if (page.kind === "error") return page;
     readCount += page.entries.length;
     let readBytes = 0;
     for (const found of page.entries) {
+      if (found.entry instanceof StoredEntry && deferRest !== undefined) {
+        if (selection?.matches(found.entry) === false) continue;
+        entries.push({ ...found, entry: deferRest(found.entry, revision) });
+        bytes += ENTRY_BYTES;
+        continue;
+      }
       readBytes += bytesOf(found);
       if (found.entry !== undefined && selection?.matches(found.entry) === false) continue;
       if (isCopy(machine(), found, revision !== page.revision)) copies.add(found);
@@ -116,7 +133,10 @@ function* readingAt(
     if (mustMeasure && more && bytes - entries.length * ENTRY_BYTES > bounds.responseBytesMax) {
       mustMeasure = false;
       const rest = { ...range, key, revision, limit: limit - readCount };
-      if (yield* exceeding(machine, rest, bytesMax - bytes, selection)) return new ResponseTooLarge(bytesMax);
+      if (yield* exceeding(machine, rest, bytesMax - bytes, selection)) {
+        if (defer === undefined) return new ResponseTooLarge(bytesMax);
+        deferRest = defer;
+      }
     }
     // Only a small result is complete after the first step.
     yield* step.spending(page.entries.length, readBytes);

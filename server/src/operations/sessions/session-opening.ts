@@ -66,7 +66,7 @@ export class SessionOpening {
       ...(secretHash !== "" && { secretHash }),
       ...(clientInfo !== undefined && { client: bounded(clientInfo) }),
     };
-    const refusal = node.machine.auth.refusalOfMore(user, grant, false) ?? limiter.begin();
+    const refusal = node.machine.auth.refusalOfMore(user, grant) ?? limiter.begin();
     if (refusal !== undefined) {
       failed(refusal);
       return;

@@ -33,6 +33,10 @@ export class WatchAccess {
     this.#limiter = guard.callers.limiters.of(client.caller.user, client.address);
   }
 
+  get unsentBytes(): Limiter["unsentBytes"] {
+    return this.#limiter.unsentBytes;
+  }
+
   /**
    * Calls `recheck` when permissions or the caller's credentials may have changed, until the returned
    * function is called.

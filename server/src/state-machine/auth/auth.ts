@@ -178,25 +178,29 @@ export class Auth {
   }
 
   /**
-   * Rejects a request from a non-administrator who already uses half of the cluster's leases or of its space
-   * for session results. Otherwise one user could exhaust them and block all other sessions. Checked on
-   * arrival rather than at apply time, because older versions would apply the command.
+   * Rejects a grant for a non-administrator who already has half of the cluster's leases. Otherwise one user
+   * could exhaust them. Checked on arrival rather than at apply time, because older versions would apply the
+   * command.
    */
-  refusalOfMore(user: string, { kind }: CommandBody, isKept: boolean): ErrorResult | undefined {
-    if (!this.isOn || kind === "revoke") return undefined;
-    const half = this.#leases.halfOf(user);
-    if (half === undefined || this.person(user)?.isAdministrator === true) return undefined;
-    if (half === "leases" && kind === "grant") {
-      return refuse(
-        "LEASES_EXCEEDED",
-        `${user} has reached the per-user limit of leases and sessions, half of the cluster's: revoke unused ones, or wait until some expire`,
-      );
-    }
-    if (half === "leases" || !isKept) return undefined;
+  refusalOfMore(user: string, { kind }: CommandBody): ErrorResult | undefined {
+    if (kind !== "grant" || !this.#hasHalf(user, "leases")) return undefined;
+    return refuse(
+      "LEASES_EXCEEDED",
+      `${user} has reached the per-user limit of leases and sessions, half of the cluster's: revoke unused ones, or wait until some expire`,
+    );
+  }
+
+  /** Like {@link refusalOfMore}, for the results that the user's sessions retain. */
+  refusalOfResults(user: string): ErrorResult | undefined {
+    if (!this.#hasHalf(user, "results")) return undefined;
     return refuse(
       "SESSION_FULL",
-      `the sessions of ${user} have reached the per-user limit of retained results, half of the cluster's: acknowledge results, or close sessions that retain many`,
+      `the sessions of ${user} have reached the per-user limit of retained results, half of the cluster's: try again, or close sessions that retain many`,
     );
+  }
+
+  #hasHalf(user: string, limit: "leases" | "results"): boolean {
+    return this.isOn && this.#leases.hasHalf(user, limit) && this.person(user)?.isAdministrator !== true;
   }
 
   /** Returns an error if the user lacks `right` on the scope. */

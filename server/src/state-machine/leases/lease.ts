@@ -38,8 +38,8 @@ export interface LeaseInfo {
   readonly isShared: true | undefined;
   /** For a session: the process that opened it, if it sent a description. */
   readonly client: ClientInfo | undefined;
-  /** For a session: the lowest sequence whose result it keeps. */
-  readonly session: { readonly lowestPending: number } | undefined;
+  /** For a session: what it retains for retries. */
+  readonly session: Pick<Session, "lowestPending" | "highestExecuted" | "resultBytes"> | undefined;
   readonly keyCount: number;
   /**
    * Iterates over the attached keys in order, starting at `from`. Attaching or detaching a key invalidates
@@ -186,14 +186,11 @@ export class LeaseTable {
     return this.#resultBytes >= this.#bounds.resultBytesMax;
   }
 
-  /**
-   * Returns the cluster-wide limit (lease count or session result bytes) of which this user has used at least
-   * half, or undefined. The other half is reserved for other users.
-   */
-  halfOf(owner: string): "leases" | "results" | undefined {
+  /** Whether this user has half of a cluster-wide limit or more. The other half is reserved for others. */
+  hasHalf(owner: string, limit: "leases" | "results"): boolean {
     const { leases, resultBytes } = this.#shares.of(owner);
-    if (leases >= this.#bounds.countMax / 2) return "leases";
-    return resultBytes >= this.#bounds.resultBytesMax / 2 ? "results" : undefined;
+    const { countMax, resultBytesMax } = this.#bounds;
+    return limit === "leases" ? leases >= countMax / 2 : resultBytes >= resultBytesMax / 2;
   }
 
   /**

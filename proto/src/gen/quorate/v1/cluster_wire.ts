@@ -932,6 +932,12 @@ export function readReportRequest(r: WireReader, end: number): ReportRequest {
 
 export function writeReportResponse(w: WireWriter, m: Written<ReportResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.retainedResultBytesMax !== undefined) {
+    w.int64(m.retainedResultBytesMax, 256);
+  }
+  if (m.retainedResultBytes !== undefined) {
+    w.int64(m.retainedResultBytes, 248);
+  }
   if (m.links !== undefined) {
     const end = w.length;
     writeLinksReport(w, m.links);
@@ -1161,6 +1167,12 @@ export function readReportResponse(r: WireReader, end: number): ReportResponse {
       case 242:
         if (m.links !== undefined) r.leave();
         m.links = readLinksReport(r, r.end(end));
+        break;
+      case 248:
+        m.retainedResultBytes = r.int64();
+        break;
+      case 256:
+        m.retainedResultBytesMax = r.int64();
         break;
       default:
         r.leave();

@@ -6,7 +6,7 @@
 
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
-import type { AlarmCommand, CheckpointCommand, Command, CommandBatch, CommandError, CommandResult, CompactCommand, CompareCommand, DeleteRangeCommand, DeleteRangeResult, DoneResult, ExpireCommand, FenceCommand, GrantCommand, GrantResult, HistoryIdCommand, ImportCommand, ImportCommandChange, LeaseRecord, LimitsCommand, MemberCommand, Placement, PutCommand, PutResult, QuotaCommand, RaiseCommand, RangeCommand, RangeResult, RestoredState, RevokeCommand, SessionResultRecord, StoredEntry, TxnCommand, TxnOperationCommand, TxnResult } from "./command_pb.js";
+import type { AcknowledgeCommand, AlarmCommand, CheckpointCommand, Command, CommandBatch, CommandError, CommandResult, CompactCommand, CompareCommand, DeleteRangeCommand, DeleteRangeResult, DoneResult, ExpireCommand, FenceCommand, GrantCommand, GrantResult, HistoryIdCommand, ImportCommand, ImportCommandChange, LeaseRecord, LimitsCommand, MemberCommand, Placement, PutCommand, PutResult, QuotaCommand, RaiseCommand, RangeCommand, RangeResult, RestoredState, RevokeCommand, SessionResultRecord, StoredEntry, TxnCommand, TxnOperationCommand, TxnResult } from "./command_pb.js";
 import type { WireReader } from "../../../wire/reader.js";
 import { readClientInfo, writeClientInfo } from "./types_wire.js";
 import { readImportedLease, readImportedPut, writeImportedLease, writeImportedPut } from "./import_wire.js";
@@ -61,6 +61,11 @@ export function readCommandBatch(r: WireReader, end: number): CommandBatch {
 
 export function writeCommand(w: WireWriter, m: Written<Command>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.command.case === "acknowledge") {
+    const end = w.length;
+    writeAcknowledgeCommand(w, m.command.value);
+    w.lengthFrom(end, 250);
+  }
   if (m.after !== undefined) {
     w.uint64(m.after, 240);
   }
@@ -261,6 +266,10 @@ export function readCommand(r: WireReader, end: number): Command {
         break;
       case 240:
         m.after = r.uint64();
+        break;
+      case 250:
+        if (m.command.case !== undefined) r.leave();
+        m.command = { case: "acknowledge", value: readAcknowledgeCommand(r, r.end(end)) };
         break;
       default:
         r.leave();
@@ -1884,6 +1893,24 @@ export function readDoneResult(r: WireReader, end: number): DoneResult {
       case 8:
         m.revision = r.int64();
         break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeAcknowledgeCommand(w: WireWriter, m: Written<AcknowledgeCommand>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+}
+
+export function readAcknowledgeCommand(r: WireReader, end: number): AcknowledgeCommand {
+  const m: AcknowledgeCommand = {
+    $typeName: "quorate.v1.AcknowledgeCommand",
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
       default:
         r.leave();
     }

@@ -90,6 +90,7 @@ export type SessionRequest = Message<"quorate.v1.SessionRequest"> & {
 
   /**
    * The lowest sequence number whose result the client still needs. The server may discard results below it.
+   * A message without operations may report it, so that an idle session releases large results.
    *
    * @generated from field: uint64 lowest_pending = 2;
    */

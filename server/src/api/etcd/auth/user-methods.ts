@@ -68,7 +68,7 @@ export function userMethods(
         return { $typeName: "etcdserverpb.AuthDisableResponse", header: headers.now() };
       },
     ),
-    unary(method.authStatus, reads("user"), async (): Promise<Written<AuthStatusResponse>> => {
+    unary(method.authStatus, reads("open"), async (): Promise<Written<AuthStatusResponse>> => {
       await store.fresh();
       const { isOn, version } = state.auth;
       return {

@@ -159,6 +159,7 @@ function serveStream(
       client,
       caller,
       needsLeader: needsLeader(request),
+      buffersResponses: true,
       write: (message, sent) =>
         answers.add(message, (ready) => {
           if (isOver) return;

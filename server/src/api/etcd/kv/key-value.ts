@@ -1,6 +1,6 @@
 import type { Written } from "@quorate/proto";
 import type { KeyValue } from "@quorate/proto/etcd";
-import { type Entry, leaseIdField } from "../../../state-machine/index.js";
+import { type Entry, leaseIdField, valueLength } from "../../../state-machine/index.js";
 import { keyToEtcd } from "../keys.js";
 import type { ListOf } from "../responses/long-response.js";
 
@@ -21,8 +21,8 @@ export function toKeyValue(entry: Entry, keysOnly = false): Written<KeyValue> {
 const ENTRY_BYTES = 32;
 
 /** About how many bytes an entry takes in a response. */
-export function bytesOfEntry({ key, value }: Entry): number {
-  return key.length + value.length + ENTRY_BYTES;
+export function bytesOfEntry(entry: Entry): number {
+  return entry.key.length + valueLength(entry) + ENTRY_BYTES;
 }
 
 /** Entries as a list in a response. */

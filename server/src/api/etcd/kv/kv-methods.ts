@@ -22,10 +22,11 @@ import type { Headers } from "../header.js";
 import { originOf } from "../limits.js";
 import { type UnaryMethod, unary } from "../method.js";
 import { numberOf } from "../numbers.js";
-import { LongResponse, StreamedResponse } from "../responses/long-response.js";
+import { streamedIfLarge } from "../responses/long-response.js";
 import { reserved, reservedFor } from "../responses/reserving.js";
+import { checkMessageLength } from "../responses/streamed-message.js";
 import { translated } from "../translated.js";
-import { buildingRangeResponse, selectionOf, toRange } from "./ranges.js";
+import { buildingRangeResponse, readOptionsOf, toRange } from "./ranges.js";
 import { buildingTxnResponse, toTxn } from "./transactions.js";
 import { toDelete, toDeleteResponse, toPut, toPutResponse } from "./writes.js";
 
@@ -37,9 +38,10 @@ export function kvMethods(operations: Operations, headers: Headers): UnaryMethod
       const freshness = request.serializable ? 0 : "linearizable";
       const result = await outcomeOf<RangeResult>((done) => {
         if (range.end === undefined) operations.read({ client }, range, done, freshness);
-        else operations.readWhole({ client }, range, done, freshness, selectionOf(request));
+        else operations.readWhole({ client }, range, done, freshness, readOptionsOf(request));
       }).catch(explained);
       const bytes = range.end === undefined ? 0 : resultBytes(result);
+      checkMessageLength(bytes);
       // No memory has been reserved yet for a result that came from the list cache.
       if (bytes > bounds.unreservedBytesMax && client.memory?.isReserved === false)
         await reserved(client, bytes);
@@ -97,12 +99,6 @@ export function kvMethods(operations: Operations, headers: Headers): UnaryMethod
       }),
     ),
   ];
-}
-
-/** A large response is encoded while it is sent, so that its values are in memory only once. */
-function streamedIfLarge<Response>(response: Response, bytes: number): Response | StreamedResponse {
-  const isLarge = response instanceof LongResponse && bytes >= bounds.streamedResponseBytesMin;
-  return isLarge ? new StreamedResponse(response) : response;
 }
 
 /** Rewords TOO_LARGE, because etcd's message for it says that the request is too large, not the response. */

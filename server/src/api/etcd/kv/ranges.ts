@@ -7,6 +7,7 @@ import {
   type ResponseHeader,
   RangeRequest_SortTarget as Target,
 } from "@quorate/proto/etcd";
+import type { WholeList } from "../../../operations/reads/key-reads.js";
 import type { Selection } from "../../../operations/reads/whole-read.js";
 import {
   compareValues,
@@ -76,8 +77,13 @@ export function toRange(request: RangeRequest): Range {
   };
 }
 
+/** How the range of a request is read. Sorting by value needs all values in memory. */
+export function readOptionsOf(request: RangeRequest): WholeList {
+  return { selection: selectionOf(request), streamsValues: request.sortTarget !== Target.VALUE };
+}
+
 /** The selection that discards unneeded entries while the range is read; undefined if all are needed. */
-export function selectionOf(request: RangeRequest): Selection | undefined {
+function selectionOf(request: RangeRequest): Selection | undefined {
   if (!needsAll(request)) return undefined;
   // Keep one entry beyond the limit, to determine `more`.
   const limit = limitOf(request) && limitOf(request) + 1;

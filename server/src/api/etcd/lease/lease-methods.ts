@@ -209,7 +209,7 @@ class KeepAlives implements StreamHandler<LeaseKeepAliveRequest> {
   ) {
     this.#stream = stream;
     this.#leaderLoss = leaderLoss;
-    this.#outflow = new Outflow(stream, () => this.#renew());
+    this.#outflow = new Outflow(stream, stream.client.limiter.unsentBytes, () => this.#renew());
     this.#operations = operations;
     this.#headers = headers;
   }
@@ -228,6 +228,7 @@ class KeepAlives implements StreamHandler<LeaseKeepAliveRequest> {
 
   closed(): void {
     this.#isOver = true;
+    this.#outflow.close();
   }
 
   /** Renews all pending leases in one call: a busy client has hundreds on one stream. */

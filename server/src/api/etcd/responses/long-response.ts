@@ -1,5 +1,6 @@
 import type { DescMessage, Message } from "@bufbuild/protobuf";
 import type { Written } from "@quorate/proto";
+import { bounds } from "../../../bounds.js";
 
 // etcd's responses have no size limit: a range may have a million keys. A response that would block the event
 // loop is built and encoded in slices, one per iteration.
@@ -30,6 +31,12 @@ export class StreamedResponse extends LongResponse {
   constructor({ desc, head, list, slices }: LongResponse) {
     super(desc, head, list, slices);
   }
+}
+
+/** A large response is encoded while it is sent, so that its values are in memory only once. */
+export function streamedIfLarge<Response>(response: Response, bytes: number): Response | StreamedResponse {
+  const isLarge = response instanceof LongResponse && bytes >= bounds.streamedResponseBytesMin;
+  return isLarge ? new StreamedResponse(response) : response;
 }
 
 /** A slice of a list's items, or a single item that contains a nested long response. */

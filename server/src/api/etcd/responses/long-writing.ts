@@ -37,6 +37,8 @@ function* collecting(response: LongResponse, form: Form): Steps<Buffer[]> {
 /** Computes a response's encoded length in bytes, discarding the encoded data. */
 export function* measuring(response: LongResponse, form: Form): Steps<number> {
   let length = 0;
+  // Encoding may load values, which only a scheduled step is allowed to do.
+  yield;
   yield* form(response, (piece) => {
     length += piece.length;
   });

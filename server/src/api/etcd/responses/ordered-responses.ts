@@ -8,7 +8,8 @@ export type Ready = Written<Message> | Buffer;
 /** What a stream sends, in order: a response, or its end. */
 interface Sending {
   readonly response: Written<Message> | LongResponse | undefined;
-  readonly send: (ready: Ready | undefined) => void;
+  /** The next response waits until a returned promise resolves. */
+  readonly send: (ready: Ready | undefined) => unknown;
 }
 
 /** Keeps a stream's responses in order, although a long one takes several event-loop iterations to encode. */
@@ -27,6 +28,11 @@ export class OrderedResponses {
   /** Calls `send` after all earlier responses are sent. */
   add(response: Written<Message> | LongResponse, send: (ready: Ready) => void): void {
     this.#add({ response, send: (ready) => ready !== undefined && send(ready) });
+  }
+
+  /** Calls `send` after all earlier responses, and holds back later ones until it has finished. */
+  addStreamed(send: () => Promise<void>): void {
+    if (this.#waiting.push({ response: undefined, send }) === 1) void this.#sendAll();
   }
 
   /** Calls `end` when all responses were sent. */
@@ -52,7 +58,8 @@ export class OrderedResponses {
       try {
         const ready = response instanceof LongResponse ? await this.#written(response) : response;
         if (waiting !== this.#waiting) return;
-        send(ready);
+        const sending = send(ready);
+        if (sending instanceof Promise) await sending;
         waiting.shift();
       } catch (thrown) {
         if (waiting !== this.#waiting) return;

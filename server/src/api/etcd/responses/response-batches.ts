@@ -42,6 +42,12 @@ export class ResponseBatches<Answer> {
       for (const each of batch.sent.splice(0)) each();
     });
   }
+
+  /** Resolves once all responses so far are sent. It never does if the stream closes first. */
+  flushed(): Promise<void> {
+    const unsent = this.#last?.sent ?? [];
+    return new Promise((resolve) => (unsent.length === 0 ? resolve() : unsent.push(resolve)));
+  }
 }
 
 class BatchSendingCall extends ServerInterceptingCall {

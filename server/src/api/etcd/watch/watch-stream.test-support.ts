@@ -2,6 +2,7 @@ import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import type { Written } from "@quorate/proto";
 import { WatchRequestSchema, type WatchResponse } from "@quorate/proto/etcd";
 import { WatchHub } from "../../../node/watches/watch-hub.js";
+import { type Limiter, Limiters } from "../../../operations/limits/limiters.js";
 import { partialNode } from "../../../operations/node.test-support.js";
 import { Operations } from "../../../operations/operations.js";
 import { type Change, type CommandBody, finish } from "../../../state-machine/index.js";
@@ -46,10 +47,12 @@ export function watchedStore() {
     changes.push(...t.applied.changes);
     finish(hub.changed(t.applied.changes));
   };
-  return { hub, run, open: () => openStream(operations, headers) };
+  const limits = { userRequestsPerSecondMax: 0, userRequestsInFlightMax: 0 };
+  const limiter = new Limiters(limits, { machine }).of("", "127.0.0.1:1");
+  return { hub, run, limiter, open: () => openStream(operations, headers, limiter) };
 }
 
-function openStream(operations: Operations, headers: Headers) {
+function openStream(operations: Operations, headers: Headers, limiter: Limiter) {
   const sent: Sent[] = [];
   const ignore = (): void => undefined;
   let isDenied = (_key: string): boolean => false;
@@ -76,7 +79,7 @@ function openStream(operations: Operations, headers: Headers) {
     sent.push({ watchId, fragment, canceled, created, count });
     flushed();
   };
-  const call = { write, pause: ignore, resume: ignore, end: ignore };
+  const call = { client: { limiter }, write, pause: ignore, resume: ignore, end: ignore };
   const stream = new EtcdWatchStream(call as never, access as never, { operations, headers });
   const request = (
     requestUnion: NonNullable<MessageInitShape<typeof WatchRequestSchema>["requestUnion"]>,

@@ -4,6 +4,7 @@ import { WatchCreateRequestSchema, type WatchRequest, type WatchResponse } from 
 import { expect, it, vi } from "vitest";
 import { Sweeps } from "../../../node/watches/sweeps.js";
 import type { WatchSink, WatchSpec } from "../../../node/watches/watch.js";
+import { unlimited } from "../../../operations/limits/limiters.js";
 import { type OperatedNode, Operations } from "../../../operations/operations.js";
 import type { WatchAccess } from "../../../operations/watches/watch-access.js";
 import type { Change } from "../../../state-machine/index.js";
@@ -51,7 +52,7 @@ async function watching(request: object = {}) {
         sent.push(answer);
         read();
       },
-      client: {} as never,
+      client: { limiter: unlimited } as never,
       caller: {} as never,
       pause: () => undefined,
       resume: () => undefined,

@@ -18,7 +18,8 @@ import { type EtcdError, etcdError, etcdErrorOf } from "../errors.js";
 import type { Headers } from "../header.js";
 import type { EtcdStream, StreamHandler } from "../method.js";
 import { numberOf } from "../numbers.js";
-import type { LongResponse } from "../responses/long-response.js";
+import { type LongResponse, streamedIfLarge } from "../responses/long-response.js";
+import { CollectedRevision } from "./collected-revision.js";
 import {
   bytesOfChange,
   NO_WATCH,
@@ -32,8 +33,6 @@ import { toSpec } from "./watch-specs.js";
 const RESPONSE_BYTES = 64;
 /** Milliseconds between checks of whether all watches have caught up, while a progress request waits. */
 const PROGRESS_POLL_MS = 50;
-/** Maximum size of one revision for a watch that did not request fragments. */
-const REVISION_BYTES_MAX = 64 * 1024 * 1024;
 
 /** Maximum number of requests queued on a stream while a watch is being created. */
 const REQUESTS_MAX = 1_024;
@@ -76,12 +75,16 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
    * most two.
    */
   readonly #deferred: Reply[] = [];
+  /** The watch whose revision is being collected. The others wait, so that a stream holds only one. */
+  #collecting: { readonly id: bigint; readonly revision: CollectedRevision } | undefined;
+  /** The collected revisions that are being sent. */
+  readonly #sending = new Set<CollectedRevision>();
 
   constructor(stream: EtcdStream<Written<WatchResponse>>, access: WatchAccess, parts: WatchStreamParts) {
     this.#stream = stream;
     this.#parts = parts;
     const stalled = (): void => this.fail(unread);
-    this.#outflow = new Outflow(stream, () => this.#watches.drained(), {
+    this.#outflow = new Outflow(stream, stream.client.limiter.unsentBytes, () => this.#watches.drained(), {
       stalledMs: bounds.watchStalledMs,
       stalled,
     });
@@ -92,8 +95,14 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
     return this.#outflow.blocked;
   }
 
-  /** Whether a watch must wait for the last fragment of another. */
-  isHeldBack(id: bigint): boolean {
+  /** Whether a watch must wait for memory, or for the rest of another watch's revision. */
+  isWaiting(id: bigint): boolean {
+    const collecting = this.#collecting;
+    if (collecting === undefined) return this.#isHeldBack(id);
+    return collecting.id !== id || !collecting.revision.isReserved;
+  }
+
+  #isHeldBack(id: bigint): boolean {
     return this.#fragmented !== undefined && this.#fragmented !== id;
   }
 
@@ -108,7 +117,14 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
   finished(): void {}
 
   closed(): void {
+    this.#stop();
+    for (const revision of this.#sending) revision.release();
+  }
+
+  #stop(): void {
     this.#isOver = true;
+    this.#collecting?.revision.release();
+    this.#collecting = undefined;
     clearTimeout(this.#progressTimer);
     this.#outflow.close();
     this.#watches.close();
@@ -120,7 +136,7 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
     this.#isFailing = true;
     const end = (): void => {
       if (this.#isOver) return;
-      this.closed();
+      this.#stop();
       this.#stream.end(etcdErrorOf(problem));
     };
     // Cancel each watch first: clients log in again when UNAUTHENTICATED cancels a watch, but not when it
@@ -154,6 +170,10 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
   #create(request: WatchCreateRequest): void {
     const spec = toSpec(request);
     const start = numberOf(request.startRevision);
+    if (start < 0) {
+      this.say(NO_WATCH, { created: true, canceled: true, cancelReason: etcdError("compacted").message });
+      return;
+    }
     // A rejected watch does not consume an ID.
     const id = spec === undefined ? undefined : this.#idFor(request.watchId);
     if (spec === undefined || id === undefined) {
@@ -165,7 +185,10 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
     this.#isCreating = true;
     let isCreating = true;
     const watch = new EtcdWatch(this, id, spec, request.fragment, (isOver) => {
-      if (isOver) this.#byId.delete(id);
+      if (isOver) {
+        this.#byId.delete(id);
+        this.#endCollection(id)?.release();
+      }
       // Report completion only once. This callback runs again when the watch ends, when another watch may be
       // being created.
       if (isCreating) this.#created();
@@ -214,7 +237,7 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
     const { headers } = this.#parts;
     const header = revision === undefined ? headers.now() : headers.at(revision);
     const response = toWatchResponse(id, header, said);
-    if (this.isHeldBack(id)) this.#deferred.push(response);
+    if (this.#isHeldBack(id)) this.#deferred.push(response);
     else {
       this.#write(response, 0);
       if (said.canceled) this.#endFragments();
@@ -228,6 +251,44 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
     else this.#endFragments();
   }
 
+  /**
+   * Sends a watch a batch of changes, or keeps it until its revision is complete. Returns false if that
+   * revision is too large for one response.
+   */
+  tellWhole(id: bigint, batch: EventBatch, withPrevious: boolean): boolean {
+    if (!batch.more && this.#collecting === undefined) {
+      this.tell(id, batch, withPrevious);
+      return true;
+    }
+    const { client, buffersResponses = false } = this.#stream;
+    this.#collecting ??= {
+      id,
+      revision: new CollectedRevision(client.limiter, buffersResponses, () => this.#watches.drained()),
+    };
+    const { revision } = this.#collecting;
+    revision.add(batch.changes, batch.bytes);
+    if (revision.bytes > bounds.unpagedResponseBytesMax) return false;
+    if (batch.more) return true;
+    this.#endCollection(id);
+    revision.complete();
+    this.#sending.add(revision);
+    const reply = toEvents(id, this.#parts.headers.at(batch.revision), false, revision.changes, withPrevious);
+    this.#write(streamedIfLarge(reply, revision.bytes), revision.bytes, () => {
+      this.#sending.delete(revision);
+      revision.release();
+    });
+    return true;
+  }
+
+  /** Lets the other watches continue if this one was collecting a revision, and returns that revision. */
+  #endCollection(id: bigint): CollectedRevision | undefined {
+    if (this.#collecting?.id !== id) return undefined;
+    const { revision } = this.#collecting;
+    this.#collecting = undefined;
+    this.#watches.drained();
+    return revision;
+  }
+
   #endFragments(): void {
     if (this.#fragmented === undefined) return;
     this.#fragmented = undefined;
@@ -236,10 +297,10 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
     process.nextTick(() => this.#serve());
   }
 
-  #write(reply: Reply, bytes: number): void {
+  #write(reply: Reply, bytes: number, sent?: () => void): void {
     if (this.#isOver) return;
     this.#outflow.reserve(bytes + RESPONSE_BYTES);
-    this.#outflow.write(reply, bytes + RESPONSE_BYTES);
+    this.#outflow.write(reply, bytes + RESPONSE_BYTES, sent);
   }
 }
 
@@ -269,9 +330,6 @@ class EtcdWatch implements ClientWatchSink {
   /** Called when the watch is created, and when it ends. */
   readonly #told: (isOver: boolean) => void;
   #isCreated = false;
-  /** The buffered parts of a revision, for a client that does not accept fragments. */
-  #begun: Change[] = [];
-  #begunBytes = 0;
 
   constructor(
     stream: EtcdWatchStream,
@@ -288,7 +346,7 @@ class EtcdWatch implements ClientWatchSink {
   }
 
   get blocked(): boolean {
-    return this.#stream.isHeldBack(this.#id);
+    return this.#stream.isWaiting(this.#id);
   }
 
   created(revision: number): void {
@@ -303,27 +361,10 @@ class EtcdWatch implements ClientWatchSink {
   events(changes: readonly Change[], revision: number, more: boolean): void {
     const bytes = changes.reduce((sum, change) => sum + bytesOfChange(change, this.#withPrevious), 0);
     // For a fragment, `revision` is the previous, complete revision.
-    if (this.#takesParts) this.#tell({ changes, revision: more ? revision + 1 : revision, more, bytes });
-    else if (!more && this.#begun.length === 0) this.#tell({ changes, revision, more, bytes });
-    else this.#collect({ changes, revision, more, bytes });
-  }
-
-  #collect({ changes, revision, more, bytes }: EventBatch): void {
-    for (const change of changes) this.#begun.push(change);
-    this.#begunBytes += bytes;
-    if (this.#begunBytes > REVISION_BYTES_MAX) {
-      this.#begun = [];
-      this.watch?.end("TOO_LARGE", tooMuch(more ? revision + 1 : revision), revision);
-    } else if (!more) {
-      const whole = { changes: this.#begun, revision, more, bytes: this.#begunBytes };
-      this.#begun = [];
-      this.#begunBytes = 0;
-      this.#tell(whole);
-    }
-  }
-
-  #tell(told: EventBatch): void {
-    this.#stream.tell(this.#id, told, this.#withPrevious);
+    const batch = { changes, revision: more ? revision + 1 : revision, more, bytes };
+    if (this.#takesParts) this.#stream.tell(this.#id, batch, this.#withPrevious);
+    else if (!this.#stream.tellWhole(this.#id, batch, this.#withPrevious))
+      this.watch?.end("TOO_LARGE", tooMuch(batch.revision), revision);
   }
 
   progress(revision: number): void {
@@ -345,7 +386,7 @@ class EtcdWatch implements ClientWatchSink {
 }
 
 function tooMuch(revision: number): string {
-  return `revision ${revision} has more than ${REVISION_BYTES_MAX} bytes of changes: watch from it with fragments`;
+  return `revision ${revision} has more than ${bounds.unpagedResponseBytesMax} bytes of changes: watch from it with fragments`;
 }
 
 /**

@@ -4,6 +4,7 @@ import { type DurationsReportSchema, ReportResponseSchema } from "@quorate/proto
 import { bounds } from "../../../bounds.js";
 import type { BackupReport } from "../../../node/backup-report.js";
 import { type Durations, durationBoundsMs } from "../../../node/durations.js";
+import { retainedBytesMax } from "../../../operations/limits/retained-results.js";
 import type { NodeInfo } from "../../../operations/node-info.js";
 import { pathOf } from "../../../operations/path.js";
 import type { StateReader, StateView } from "../../../operations/state-reader.js";
@@ -82,6 +83,8 @@ export function reportOf(reported: Reported, view: StateView): MessageInitShape<
     spaceBytes: whole(view.spaceBytes),
     spaceBytesMax: whole(view.limits.spaceBytesMax),
     leasesMax: whole(leaseBounds.countMax),
+    retainedResultBytes: whole(view.roughResultBytes),
+    retainedResultBytesMax: whole(retainedBytesMax(node)),
     sessionStreams: whole(sessions()),
     clientWatches: whole(streamWatches()),
     clientWatchesMax: whole(bounds.watchesPerStreamMax),

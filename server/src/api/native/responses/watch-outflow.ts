@@ -1,5 +1,5 @@
 import type { WatchReply, Written } from "@quorate/proto";
-import { Outflow, type ReplyStream, type StallTimeout } from "../../grpc/outflow.js";
+import type { Outflow } from "../../grpc/outflow.js";
 import type { History } from "../history-binding.js";
 import { areSame, replyBytes, type SeenChanges, toEventsReply } from "./watch-replies.js";
 
@@ -22,10 +22,9 @@ export class WatchOutflow {
   #shared: SharedReply | undefined;
   #isClosed = false;
 
-  /** `drained` is called when the stream is no longer blocked. */
-  constructor(stream: ReplyStream<Reply>, state: History, drained: () => void, stallTimeout: StallTimeout) {
+  constructor(outflow: Outflow<Reply>, state: History) {
     this.#state = state;
-    this.#outflow = new Outflow(stream, drained, stallTimeout);
+    this.#outflow = outflow;
   }
 
   /** Whether too many bytes are unsent for the client to be sent more. */

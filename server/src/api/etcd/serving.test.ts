@@ -1,0 +1,49 @@
+import { PassThrough } from "node:stream";
+import { WatchResponseSchema } from "@quorate/proto/etcd";
+import { afterEach, expect, it, vi } from "vitest";
+import { bounds } from "../../bounds.js";
+import { unlimited } from "../../operations/limits/limiters.js";
+import { RequestClient } from "../../operations/origin.js";
+import { LongResponse } from "./responses/long-response.js";
+import type { Form } from "./responses/long-writing.js";
+import { Serving } from "./serving.js";
+
+const SLICES = 5;
+
+const slices: Form = function* (_, emit) {
+  for (let slice = 0; slice < SLICES; slice++) {
+    emit(Buffer.alloc(1_000_000));
+    yield;
+  }
+};
+
+function sending() {
+  vi.useFakeTimers();
+  const output = new PassThrough().on("error", () => undefined);
+  const serving = new Serving({ leader: 1 }, {} as never, { makeLater: (step) => step() });
+  const response = new LongResponse(WatchResponseSchema, {} as never, "events", []);
+  const outcome = serving.send(response, slices, new RequestClient("", "", unlimited), output).then(
+    () => "sent",
+    () => "cancelled",
+  );
+  return { output, outcome };
+}
+
+afterEach(() => {
+  vi.useRealTimers();
+});
+
+it("a streamed response is cancelled if its client stops reading", async () => {
+  const { output, outcome } = sending();
+  await vi.advanceTimersByTimeAsync(bounds.watchStalledMs);
+  expect([await outcome, output.destroyed]).toEqual(["cancelled", true]);
+});
+
+it("a streamed response is completed however long a slow client takes", async () => {
+  const { output, outcome } = sending();
+  for (let slice = 0; slice <= SLICES; slice++) {
+    await vi.advanceTimersByTimeAsync(bounds.watchStalledMs * 0.9);
+    output.read();
+  }
+  expect(await outcome).toBe("sent");
+});

@@ -1,0 +1,56 @@
+import { expect, it } from "vitest";
+import { bounds } from "../../../bounds.js";
+import { nextTurn } from "../../../node/next-turn.js";
+import { del, put } from "../../../state-machine/machine.test-support.js";
+import { watchedStore } from "./watch-stream.test-support.js";
+
+/** More changes than one part of a revision has. */
+const KEYS = bounds.watchReplyChangesMax + 10;
+
+async function turns(): Promise<void> {
+  for (let turn = 0; turn < 50; turn++) await nextTurn();
+}
+
+/** Two streams with two watches each of a large revision, while the node's response memory is in use. */
+async function waiting() {
+  const { run, open, limiter } = watchedStore();
+  for (let at = 0; at < KEYS; at++) run(put(`/a/${at}`));
+  const streams = [open(), open()] as const;
+  for (const stream of [...streams, ...streams]) {
+    stream.watch("/a");
+    await turns();
+  }
+  const other = limiter.reserve(bounds.largeResponsesBytesMax, () => undefined);
+  await turns();
+  run(del("/a", { subtree: true }));
+  await turns();
+  const counts = () => streams.map(({ sent }) => sent.flatMap(({ count }) => (count === 0 ? [] : [count])));
+  const isAllFree = async (): Promise<boolean> => {
+    let isGranted = false;
+    limiter.reserve(bounds.largeResponsesBytesMax, () => {
+      isGranted = true;
+    });
+    await turns();
+    return isGranted;
+  };
+  return { streams, other, counts, isAllFree };
+}
+
+it("a large revision waits for response memory, is sent whole, and frees the memory", async () => {
+  const { other, counts, isAllFree } = await waiting();
+  expect(counts()).toEqual([[], []]);
+  other.release();
+  await turns();
+  expect(counts().flat()).toEqual([KEYS, KEYS, KEYS, KEYS]);
+  expect(await isAllFree()).toBe(true);
+});
+
+it("a watch that is cancelled or closed while it waits for memory keeps nobody waiting", async () => {
+  const { streams, other, counts, isAllFree } = await waiting();
+  streams[0].request({ case: "cancelRequest", value: { watchId: 0n } });
+  streams[1].stream.closed();
+  other.release();
+  await turns();
+  expect(counts()).toEqual([[KEYS], []]);
+  expect(await isAllFree()).toBe(true);
+});

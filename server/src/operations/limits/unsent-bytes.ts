@@ -1,0 +1,21 @@
+import { bounds } from "../../bounds.js";
+
+/**
+ * The replies that a node's streams have queued for their clients. While the total is too large, each stream
+ * may queue only one reply of any size, so that only the clients that do not read have to wait.
+ */
+export class UnsentBytes {
+  #total = 0;
+
+  /** The bytes of unsent replies at which a stream is blocked now. */
+  get streamMax(): number {
+    return this.#total < bounds.streamsUnsentBytesMax
+      ? bounds.streamUnsentBytesMax
+      : bounds.streamUnsentBytesMin;
+  }
+
+  /** Counts queued bytes. A negative number releases them. */
+  add(bytes: number): void {
+    this.#total += bytes;
+  }
+}

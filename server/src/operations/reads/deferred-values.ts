@@ -1,0 +1,32 @@
+import { type Entry, type StateMachine, StoredEntry } from "../../state-machine/index.js";
+import { errorOf } from "../errors.js";
+import { keyRange } from "../ranges.js";
+
+/** Turns an entry that was read at `revision` without its large value into one that loads it on each use. */
+export type DeferValue = (entry: StoredEntry, revision: number) => Entry;
+
+/**
+ * Defers values through reads of the current state machine, which stay valid across snapshots. `hold` must
+ * keep a revision from automatic compaction for a while. Using a value throws COMPACTED if it is gone
+ * nevertheless, and is not allowed while an entry is partly applied.
+ */
+export function deferringValues(
+  machine: () => Pick<StateMachine, "read" | "compactedRevision">,
+  hold: (revision: number) => void,
+): DeferValue {
+  return (entry, revision) => {
+    const range = keyRange(entry.key);
+    const value = (): Entry["value"] => {
+      hold(revision);
+      // A compaction keeps the version that is still current.
+      const isCompacted = revision < machine().compactedRevision;
+      const found = machine().read({ ...range, revision: isCompacted ? 0 : revision });
+      if (found.kind === "error") throw errorOf(found);
+      const version = found.entries[0]?.entry;
+      if (version?.modRevision === entry.modRevision) return version.value;
+      const message = `revision ${revision} was compacted while its values were being sent`;
+      throw errorOf({ kind: "error", code: "COMPACTED", message, revision: machine().compactedRevision });
+    };
+    return new StoredEntry(entry, entry.seq, entry.valueLength, { value });
+  };
+}

@@ -1,0 +1,36 @@
+import { levelOf } from "@quorate/common/feature-levels";
+import { bounds } from "../../bounds.js";
+import type { Node } from "../../node/node.js";
+import { acknowledgement } from "../../state-machine/index.js";
+import type { SessionWrites } from "../session-writes.js";
+
+/**
+ * Releases the results that a session's client has received, if they are large and no write of the session
+ * will do so. Every message of a session stream reports `lowestPending`, so a failure needs no retry.
+ *
+ * Invariant: no result at or above `lowestPending` is released, and no sequence number that the session has
+ * not used yet becomes unusable.
+ */
+export function acknowledgeResults(
+  node: Pick<Node, "machine" | "memberList" | "submit">,
+  writes: SessionWrites,
+  { user, sessionId, lowestPending }: ReceivedResults,
+): void {
+  if (writes.has(sessionId)) return;
+  const session = node.machine.leaseWithoutKeys(sessionId)?.session;
+  if (session === undefined || session.resultBytes <= bounds.idleResultBytesMax) return;
+  const sequence = Math.min(lowestPending, session.highestExecuted + 1);
+  if (sequence <= session.lowestPending || !node.memberList.understands(levelOf("acknowledgements"))) return;
+  writes.begin(sessionId);
+  node.submit(
+    { user, sessionId, sequence, lowestPending: sequence, fence: undefined, body: acknowledgement },
+    () => writes.end(sessionId),
+  );
+}
+
+/** A client's report that it has received the results of its session below `lowestPending`. */
+export interface ReceivedResults {
+  readonly user: string;
+  readonly sessionId: number;
+  readonly lowestPending: number;
+}
