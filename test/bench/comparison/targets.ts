@@ -75,6 +75,20 @@ function found(trial: TrialName, figure: string, limit: number, bound: Target["b
   };
 }
 
+const resumption: Target = {
+  by: "resumed-watches",
+  title: `${trials["resumed-watches"].title}: CPU time as a share of 3 × etcd's, or of 5 s if that is more`,
+  bound: "at most",
+  limit: 1,
+  says: "1",
+  measured: ({ trials: rows, systems }) => {
+    const outcomes = rows.find(({ trial }) => trial === "resumed-watches")?.outcomes;
+    const own = valuesOf(outcomes?.[0], "cpuSeconds");
+    const etcd = valuesOf(outcomes?.[systems.findIndex(({ name }) => name === "etcd")], "cpuSeconds");
+    return own.length === 0 ? undefined : median(own) / Math.max(5, etcd.length === 0 ? 0 : 3 * median(etcd));
+  },
+};
+
 /**
  * Quorate's performance targets. They assume that all systems are measured on the same machine in the same
  * run.
@@ -113,6 +127,7 @@ export const targets: readonly Target[] = [
   found("growth", "bytesPerKey", 500),
   found("growth", "restartMs", 3_000),
   found("large-values", "leaderMissed", 0),
+  resumption,
 ];
 
 /**

@@ -5,6 +5,7 @@ import { fleet } from "./fleet.js";
 import { growth } from "./growth.js";
 import { largeValues } from "./large-values.js";
 import { overload } from "./overload.js";
+import { resumedWatches } from "./resumed-watches.js";
 import { sessions } from "./sessions.js";
 import type { Trial } from "./trial.js";
 
@@ -22,6 +23,7 @@ export const trials = {
   overload,
   growth,
   "large-values": largeValues,
+  "resumed-watches": resumedWatches,
 } as const satisfies Readonly<Record<string, Trial>>;
 
 export type TrialName = keyof typeof trials;

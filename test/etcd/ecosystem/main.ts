@@ -8,6 +8,7 @@ import * as clients from "./clients/clients.js";
 import * as coredns from "./coredns.js";
 import { needed as neededByKubernetes } from "./kubernetes/control-plane.js";
 import { tryKubernetes } from "./kubernetes/kubernetes.js";
+import { tryManySecrets } from "./kubernetes/secrets.js";
 import { compareKubernetes } from "./kubernetes/speed.js";
 import * as move from "./move/move.js";
 import * as patroni from "./patroni/patroni.js";
@@ -28,6 +29,10 @@ const trials: Readonly<Record<string, Trial>> = {
   kubernetes: {
     needed: neededByKubernetes,
     run: onStore((store, checks) => tryKubernetes(store, checks, given.minutes)),
+  },
+  "kubernetes-secrets": {
+    needed: neededByKubernetes,
+    run: onStore((store, checks) => tryManySecrets(store, checks, given.megabytes)),
   },
   "kubernetes-speed": { needed: neededByKubernetes, run: () => compareKubernetes(given.rounds) },
   move: { needed: move.needed, run: (checks) => move.rehearseMove(checks, given) },
@@ -62,7 +67,11 @@ const given = await yargs(hideBin(process.argv))
   .option("failovers", { type: "number", default: 10, describe: "patroni: how many primaries to kill" })
   .option("rounds", { type: "number", default: 3, describe: "kubernetes-speed: how many on each store" })
   .option("minutes", { type: "number", default: 5, describe: "kubernetes: how long to kill leaders" })
-  .option("megabytes", { type: "number", default: 300, describe: "move: the size of the objects in etcd" })
+  .option("megabytes", {
+    type: "number",
+    default: 300,
+    describe: "move, kubernetes-secrets: the size of the objects",
+  })
   .option("check", {
     type: "string",
     describe: "move: a shell command that tests the cluster in $KUBECONFIG, instead of the built-in checks",
