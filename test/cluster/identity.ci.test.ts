@@ -233,7 +233,7 @@ describe("a copy of a data directory", () => {
     const first = await runServer(elsewhere(cluster, 1, copy));
     expect(first.code).toBe(2);
     expect(first.stderr).toMatch(
-      /copy is not the newest directory of member .*is already connected from another process.*quorate member replace n2/,
+      /copy is not the newest directory of member .*has already connected from another process.*quorate member replace n2/,
     );
     expect(identityOf(copy).standing).toBe("disowned");
     expect(await runServer(elsewhere(cluster, 1, copy))).toMatchObject({

@@ -81,6 +81,7 @@ it("a node whose peers are restored from older snapshots keeps running, and doct
   const explained = /n3: it holds committed entries that the leader lacks/;
   await eventually(async () => explained.test((await run(cluster, "doctor")).stdout), "doctor's finding");
   expect((await run(cluster, "member", "check", "n3", "--for", "delete")).code).toBe(1);
+  expect(await run(cluster, "member", "check", "n9")).toMatchObject({ code: 2, stdout: "" });
   expect((await run(cluster, "put", "/served", "yes")).code).toBe(0);
   expect((await cluster.answer(2)).keyCount).toBe(20);
 });

@@ -183,7 +183,7 @@ export function overtaken(clusterId: number, caller: Caller, newest: StartLineag
   return disownedRefusal(
     clusterId,
     caller,
-    `member ${idText(caller.id)} is already connected from another process (start ${newest.number} of its data directory; the caller is start ${number}): one of them runs on a copy of the directory, or on an old one that was restored`,
+    `member ${idText(caller.id)} has already connected from another process, which may have ended since (start ${newest.number} of its data directory; the caller is start ${number}): one of them was started on a copy of the directory, or on an old one that was restored`,
   );
 }
 

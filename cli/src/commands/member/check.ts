@@ -4,6 +4,7 @@ import { wholeNumber } from "../../arguments/whole-number.js";
 import { NODE_STATUS_TIMEOUT_MS } from "../../cluster/cluster-status.js";
 import { Surveyor } from "../../cluster/survey.js";
 import { defineCommand } from "../../command.js";
+import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { hasCode } from "../../errors/has-code.js";
 import { type Departure, obstaclesTo } from "./departure.js";
@@ -40,9 +41,20 @@ export const memberCheck = defineCommand({
     const deadlineMs = performance.now() + parseDurationMs("wait", argv.wait);
     await using surveyor = await Surveyor.open(options);
     // A survey hides why the member list is unavailable, and waiting would not supply a token.
-    await surveyor.client.members({ timeoutMs: NODE_STATUS_TIMEOUT_MS }).catch((error: unknown) => {
-      if (hasCode(error, "UNAUTHENTICATED")) throw error;
-    });
+    const members = await surveyor.client
+      .members({ timeoutMs: NODE_STATUS_TIMEOUT_MS })
+      .catch((error: unknown) => {
+        if (hasCode(error, "UNAUTHENTICATED")) throw error;
+        return [];
+      });
+    const isKnown = members.some(({ name, memberId }) => argv.member === name || argv.member === memberId);
+    if (argv.member !== undefined && members.length > 0 && !isKnown) {
+      const names = members.map(({ name }) => name).join(", ");
+      throw new CommandFailure(
+        exitCode.usage,
+        `there is no member "${argv.member}"; the members are ${names}`,
+      );
+    }
     let earlier = await surveyor.poll();
     let obstacles: string[] = [];
     for (;;) {

@@ -9,7 +9,8 @@ export function foundingObstacle(
   { initialClusterState }: Pick<ServerOptions, "initialClusterState">,
   directory: Pick<DataDirectory, "path">,
 ): string | undefined {
-  if (initialClusterState === "existing") return "--initial-cluster-state existing forbids a new cluster";
+  if (initialClusterState === "existing")
+    return "--initial-cluster-state existing forbids a new cluster (`new` allows one)";
   const retired = retiredDataIn(directory.path);
   return retired && `it forms no new cluster while ${retired} holds the data of a member`;
 }

@@ -144,7 +144,7 @@ export async function establishIdentity(
   const obstacle = foundingObstacle(options, directory);
   if (obstacle !== undefined) {
     throw new ConfigurationError(
-      `${directory.path} has no data, and ${obstacle}. If its volume is missing, mount it. If the data is lost, ${replaceAdvice(options.name)}`,
+      `${directory.path} has no data, and ${obstacle}. If its volume is missing, mount it. If its member was just added or replaced, start it with --join. If the data is lost, ${replaceAdvice(options.name)}`,
     );
   }
   const identity = founderIdentity(options);
