@@ -39,6 +39,8 @@ const values = {
   txnDepthMax: 32,
   /** Resolution of operation deadlines and retries: one coarse timer instead of one per operation. */
   tickMs: 20,
+  /** Bytes of results above which an idle session acknowledges them at once, not at its next keepalive. */
+  idleResultBytesMax: 65_536,
   /**
    * The longest time that a keepalive waits for one node before also trying another. With a short TTL it is a
    * sixth of the TTL, so that the fourth node is still tried in time if three hang.

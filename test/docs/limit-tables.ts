@@ -208,7 +208,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     [
       "Results that one session retains for retries",
       `${count(SESSION_RESULTS_MAX)} and ${bytes(server.sessionResultBytesMax)}, plus a last result of up to ${bytes(RESULT_BYTES_MAX)}; each is truncated like a response`,
-      "`SESSION_FULL`, which the SDK retries. From feature level 15, an idle session releases its results at its next keepalive",
+      "`SESSION_FULL`, which the SDK retries. From feature level 15, an idle session releases its results by its next keepalive",
     ],
     [
       "Results that all sessions retain",

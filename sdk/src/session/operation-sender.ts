@@ -21,6 +21,7 @@ import { DeadlineTicks } from "../process/deadline.js";
 import { immediately } from "../process/immediate.js";
 import { cancelOnAbort } from "./abort.js";
 import { OperationQueue } from "./operation-queue.js";
+import { retainedBytes } from "./retained-bytes.js";
 import type { SessionStream } from "./session-stream.js";
 
 /** What {@link OperationSender} needs from its session. */
@@ -42,6 +43,8 @@ export class OperationSender {
   readonly queue: OperationQueue;
   readonly #options: SenderOptions;
   #flushScheduled = false;
+  /** Bytes of values in the results of writes since the session was last idle. */
+  #retainedBytes = 0;
   #ticker: NodeJS.Timeout | undefined;
 
   constructor(options: SenderOptions) {
@@ -90,6 +93,7 @@ export class OperationSender {
           bytes,
           timeoutMs: options.timeoutMs ?? this.#options.requestTimeoutMs,
           succeed: (response) => {
+            this.#retainedBytes += retainedBytes(response);
             try {
               const mutation = this.#options.mutationId(operation.sequence);
               resolve(converted(request, response, convert, mutation));
@@ -177,6 +181,9 @@ export class OperationSender {
     queue.releaseRetries(nowMs);
     if (queue.hasReady) this.flush();
     if (queue.size > 0) return;
+    if (this.#retainedBytes > bounds.idleResultBytesMax)
+      this.#options.stream()?.acknowledge(queue.lowestPending);
+    this.#retainedBytes = 0;
     this.#options.onDrained();
     this.#stopTicking();
   }

@@ -253,6 +253,16 @@ export class SessionStream implements Connection {
     });
   }
 
+  /** Lets the cluster release the results below `lowestPending`. There is no response. */
+  acknowledge(lowestPending: number): void {
+    this.#write({
+      $typeName: "quorate.v1.SessionRequest",
+      lowestPending: BigInt(lowestPending),
+      operations: [],
+      close: false,
+    });
+  }
+
   /** Asks the server to end the session. */
   sendClose(lowestPending: number): void {
     this.health.wait();

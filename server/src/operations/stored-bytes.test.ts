@@ -5,7 +5,6 @@ import { asUnderstood } from "../codec/command-format.js";
 import { sessionless } from "../node/requests/proposals.js";
 import { finish, omitsValues, type Relation, type Result, type Txn } from "../state-machine/index.js";
 import { compareValue, del, put, range, TestMachine, txn } from "../state-machine/machine.test-support.js";
-import { refusalOfRetaining } from "./limits/retained-results.js";
 import { readingTxn } from "./reads/txn-read.js";
 import { readingWhole } from "./reads/whole-read.js";
 
@@ -85,19 +84,6 @@ it.each([
     usedBytes: used * MIB,
     returnedBytes: returned * MIB,
   });
-});
-
-it("a session's write that returns stored values is rejected once retained results exceed a quarter of the free memory", () => {
-  const codeAt = (freeBytes: number, returnedBytes: number) =>
-    refusalOfRetaining(
-      { machine: { roughResultBytes: 200 * MIB }, memory: { freeBytes } },
-      { usedBytes: 0, returnedBytes },
-    )?.code;
-  expect([codeAt(100 * MIB, MIB), codeAt(100 * MIB, 0), codeAt(900 * MIB, MIB)]).toEqual([
-    "SPACE_EXCEEDED",
-    undefined,
-    undefined,
-  ]);
 });
 
 it("a range that is too large is rejected after loading only its first values", () => {

@@ -21,4 +21,6 @@ it("a node without memory rejects only large results, and more results of the se
     "SESSION_FULL",
   ]);
   expect([0, 2_000].map((bytes) => codeOf(first, bytes))).toEqual([undefined, "SESSION_FULL"]);
+  node.memory.freeBytes = 100 * MIB;
+  expect(codeOf(first, MIB)).toBeUndefined();
 });
