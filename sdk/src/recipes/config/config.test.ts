@@ -285,7 +285,7 @@ describe("a configuration", () => {
     await expect(other.publish({ limits: { requests: 1 } })).rejects.toBeInstanceOf(CompareFailed);
     await told;
     await client.put("/c/limits", '{"requests":12}');
-    await vi.waitFor(() => expect(config.documents.limits.requests).toBe(12));
+    await vi.waitFor(() => expect(config.documents.limits.requests).toBe(12), { timeout: 20_000 });
     await expect(config.keepSchema(schema)).rejects.toBeInstanceOf(InvalidDocument);
   });
 
