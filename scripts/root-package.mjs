@@ -63,7 +63,7 @@ function linkImports(folder, select) {
     const path = join(file.parentPath, file.name);
     const text = readFileSync(path, "utf8");
     const linked = text.replace(
-      /(?<=\bfrom |\brequire\(|\bimport\.meta\.resolve\()"@quorate\/([\w-]+)(\/[^"]+)?"/g,
+      /(?<=\bfrom |\brequire\(|\bimport\(|\bimport\.meta\.resolve\()"@quorate\/([\w-]+)(\/[^"]+)?"/g,
       (_, name, entry = "") => {
         const selected = select(exportOf(name, `.${entry}`), file.name.endsWith(".d.ts"));
         const place = relative(file.parentPath, join(target, name, selected));
