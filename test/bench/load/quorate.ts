@@ -115,6 +115,15 @@ const handOver: Scenario = async (target, size) => {
 
 let count = 0;
 
+/** Acquires, holds and releases a new lock each time, with the calls that released SDKs have too. */
+function distinctLocks(holdMs: number): Scenario {
+  return shared(async (client) => {
+    const lock = await client.lock(`${LOCK}/${count++}`);
+    if (holdMs > 0) await sleep(holdMs);
+    await lock.release();
+  });
+}
+
 /** The scenarios that use Quorate's native API. */
 export const quorateScenarios: Readonly<Record<string, Scenario>> = {
   put: shared((client) => client.put(KEY, VALUE)),
@@ -125,8 +134,8 @@ export const quorateScenarios: Readonly<Record<string, Scenario>> = {
     client.txn({ then: Array.from({ length: 10 }, (_, i) => op.put(keyAt(i), VALUE)) }),
   ),
   "lock-free": shared(async (client) => (await client.lock(LOCK)).release()),
-  "lock-keys": shared((client) => client.withLock(`${LOCK}/${count++}`, () => undefined)),
-  "lock-keys-held": shared((client) => client.withLock(`${LOCK}/${count++}`, () => sleep(HOLD_MS))),
+  "lock-keys": distinctLocks(0),
+  "lock-keys-held": distinctLocks(HOLD_MS),
   lock: handOver,
   "fan-out": fanOut,
   list: bareCalls(kv.list, () => list(0), WHOLE_LIST),
