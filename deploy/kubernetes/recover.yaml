@@ -20,7 +20,20 @@ spec:
     - name: recover
       # As in the StatefulSet.
       image: quorate:0.2.0
-      args: [recover, --from, /data, --to, /data, --in-place, --name, $(MEMBER), --peer-address, "$(MEMBER).quorate-peers:7401", --yes]
+      args:
+        [
+          recover,
+          --from,
+          /data,
+          --to,
+          /data,
+          --in-place,
+          --name,
+          $(MEMBER),
+          --peer-address,
+          "$(MEMBER).quorate-peers:7401",
+          --yes,
+        ]
       env:
         - { name: MEMBER, value: quorate-0 }
       securityContext:
