@@ -161,7 +161,18 @@ describe("the command line", () => {
     }
   });
 
+  it("lists every command under a heading, and names pages that exist", async () => {
+    const { stdout } = await run(["--help"]);
+    expect(stdout).toMatch(/^Locks and coordination:\n {2}lock +Run a command/m);
+    for (const { name } of commands.filter((each) => !("hidden" in each)))
+      expect(stdout).toContain(`\n  ${name.split(" ")[0]} `);
+    const pages = [...stdout.matchAll(/quorate help ([a-z-]+) +(.*)/g)];
+    expect(pages).toHaveLength(4);
+    for (const [, page = "", title] of pages)
+      expect((await run(["help", page])).stdout).toContain(`${title}:`);
+  });
+
   it("lists the exit codes in the help", async () => {
-    expect((await run(["--help"])).stdout).toMatch(/4 +outcome unknown/);
+    expect((await run(["help", "exit-codes"])).stdout).toMatch(/4 +outcome unknown/);
   });
 });

@@ -1,5 +1,5 @@
 import { type GlobalOptions, readGlobalOptions } from "./arguments/global-options.js";
-import { commandsFor, loadCatalogue } from "./catalogue.js";
+import { commandsFor, headings, loadCatalogue } from "./catalogue.js";
 import type { ClientPool } from "./client/client-pool.js";
 import type { Command, CommandContext } from "./command.js";
 import { parseCommandLine, plainWords } from "./command-line/parse.js";
@@ -65,7 +65,7 @@ async function run(
       return exitCode.ok;
     case "help": {
       const { helpOf } = await import("./command-line/help.js");
-      terminal.out(await helpOf(request.topic, catalogue, terminal.columns));
+      terminal.out(helpOf(request.topic, catalogue, headings, terminal.columns));
       return exitCode.ok;
     }
     case "run": {

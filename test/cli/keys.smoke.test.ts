@@ -241,7 +241,7 @@ describe("wrong usage", () => {
       expect(help, command).toMatch(/Examples:/);
     }
     expect(await output(["server", "--help"])).toMatch(/--initial-cluster/);
-    expect(await output(["--help"])).toMatch(/Exit codes:/);
+    expect(await output(["help", "exit-codes"])).toMatch(/Exit codes:/);
     expect(await output(["--version"])).toMatch(/^\d+\.\d+\.\d+\n$/);
   });
 });

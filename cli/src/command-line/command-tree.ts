@@ -24,6 +24,11 @@ const synonyms: readonly (readonly string[])[] = [
   ["put", "set"],
 ];
 
+/** The other names of a command, given the last word of its name. */
+export function aliasesOf(word: string): string[] {
+  return synonyms.find((row) => row.includes(word))?.filter((each) => each !== word) ?? [];
+}
+
 /** The options that a command or group accepts. */
 export function optionsOf(topic: Topic): Options {
   const help = { type: "boolean", short: "h", describe: "Show this help" } as const;
@@ -51,17 +56,14 @@ export function parserOf(args: readonly string[], options: Options = {}): Argv {
     .help(false)
     .version(false)
     .wrap(null);
-  for (const [key, { type, short, value, describe, choices, ...option }] of Object.entries(options)) {
+  for (const [key, { type, short, choices, ...option }] of Object.entries(options)) {
     parser.option(flagOf(key), {
       type,
       alias: short,
-      describe: value === undefined ? describe : `${value}: ${describe}`,
       choices,
       // `nargs: 0` stops a boolean flag from consuming a following `true` as its value.
       nargs: type === "boolean" ? 0 : 1,
       ...(option.default === undefined ? {} : { default: option.default }),
-      defaultDescription: option.usual,
-      group: key in globalOptions ? "Global options:" : "Options:",
     });
   }
   return parser;
@@ -79,7 +81,7 @@ export function withCommands(
     if (!topic.name.startsWith(parent) || name.includes(" ")) continue;
     parser.command({
       command: [name, ...placeholdersOf(topic)].join(" "),
-      aliases: synonyms.find((row) => row.includes(name))?.filter((each) => each !== name) ?? [],
+      aliases: aliasesOf(name),
       describe: "hidden" in topic ? false : topic.summary,
       builder(inner) {
         onSelect(topic, inner);

@@ -16,7 +16,7 @@ describe("completion", () => {
     [["ge"], ["get"]],
     [
       ["--timeout", "5s", "sta"],
-      ["status", "stat"],
+      ["stat", "status"],
     ],
     [
       ["lease", "g"],

@@ -1,23 +1,18 @@
-import type { Argv } from "yargs";
 import { environmentVariable, globalOptions } from "../arguments/global-options.js";
-import type { Catalogue } from "../command.js";
+import { flagOf } from "../arguments/option.js";
+import type { Catalogue, Command, CommandGroup } from "../command.js";
 import { formatRules } from "../output/output.js";
-import {
-  declarePositionals,
-  optionsOf,
-  parserOf,
-  type Topic,
-  usageLine,
-  withCommands,
-} from "./command-tree.js";
+import { aliasesOf, optionsOf, type Topic, usageLine } from "./command-tree.js";
+import type { HelpPage } from "./parse.js";
+import { optionRows, positionalRows, type Row } from "./rows.js";
 import { wrapped } from "./wrap.js";
 
 /** Maximum and minimum width of the help text, in columns, chosen for readability. */
 const WIDTH_MAX = 100;
 const WIDTH_MIN = 40;
 
-/** A term and its description. */
-export type Row = readonly [term: string, description: string];
+/** The share of the width that terms may take. A longer term gets a line of its own. */
+const TERM_SHARE = 0.3;
 
 /** The exit codes of `quorate`. */
 export const exitCodes: readonly Row[] = [
@@ -53,38 +48,98 @@ export const environment: readonly Row[] = [
   ["QUORATE_DEBUG=1", "print stack traces"],
   [
     "XDG_CACHE_HOME",
-    "the cache directory (default: ~/.cache); on Node.js 22 and later, compiled code is cached in its quorate subdirectory, which is safe to delete",
+    "the cache directory (default: ~/.cache); compiled code is cached in its quorate subdirectory, which is safe to delete",
   ],
   ["NODE_DISABLE_COMPILE_CACHE=1", "do not cache compiled code"],
 ];
 
-/** Formats the help of a command or group for the given terminal width. */
-export async function helpOf(topic: Topic, catalogue: Catalogue, columns = WIDTH_MAX): Promise<string> {
+const pages: Readonly<Record<HelpPage, readonly [title: string, rows: readonly Row[]]>> = {
+  options: ["Global options", optionRows(globalOptions)],
+  output: ["Output formats", formatRules],
+  "exit-codes": ["Exit codes", exitCodes],
+  environment: ["Environment variables", environment],
+};
+
+/** The names of the commands under each heading of the overview. */
+export type Headings = readonly (readonly [title: string, names: readonly string[]])[];
+
+/** Formats the help of a command, a group or a page for the given terminal width. */
+export function helpOf(
+  topic: Topic | HelpPage,
+  catalogue: Catalogue,
+  headings: Headings,
+  columns = WIDTH_MAX,
+): string {
   // The last column stays free: some terminals wrap as soon as it is filled.
   const width = Math.max(WIDTH_MIN, Math.min(WIDTH_MAX, columns - 1));
-  const parser = parserOf(topic?.name.split(" ") ?? [], optionsOf(topic)).wrap(width);
-  if (topic === undefined) return `${await overview(parser, catalogue).getHelp()}\n`;
-  const details = "details" in topic ? (topic.details?.split("\n") ?? []) : [];
-  const paragraphs = [`Usage: ${usageLine(topic)}`, `${topic.summary}.`, ...details.filter(Boolean)];
-  const help = await withCommands(parser, catalogue, (selected, inner) => {
-    if (selected === topic) declarePositionals(inner.usage(paragraphs.join("\n\n")), topic);
-  }).getHelp();
-  // yargs would wrap the command lines of examples, which then could not be copied.
-  const examples = topic.examples.flatMap(([line, does]) => [
-    `  ${line}`,
-    ...wrapped(does, width - 6).map((text) => `      ${text}`),
-  ]);
-  return `${help}\n\nExamples:\n${examples.join("\n")}\n`;
+  if (typeof topic === "string") return `${list(...pages[topic], width).join("\n")}\n`;
+  const blocks =
+    topic === undefined ? overview(catalogue, headings, width) : topicHelp(topic, catalogue, width);
+  return `${blocks.flatMap((lines) => (lines.length === 0 ? [] : [lines.join("\n")])).join("\n\n")}\n`;
 }
 
-function overview(parser: Argv, catalogue: Catalogue): Argv {
-  for (const each of catalogue) if (!("hidden" in each)) parser.command(each.name, each.summary);
-  const section = (title: string, rows: readonly Row[]): string =>
-    `${title}:\n${rows.map(([term, description]) => `  ${term}  \t${description}\n`).join("")}`;
-  return parser
-    .usage(`Usage: ${usageLine(undefined)}\n\nKeys, watches, locks and elections on a Quorate cluster.`)
-    .epilogue(section("Output formats", formatRules))
-    .epilogue(section("Exit codes", exitCodes))
-    .epilogue(section("Environment", environment))
-    .epilogue("`quorate <command> --help` shows usage and examples. `quorate dev` starts a local cluster.");
+function overview(catalogue: Catalogue, headings: Headings, width: number): string[][] {
+  const listed = catalogue.filter((each) => !("hidden" in each));
+  const nameWidth = Math.max(...listed.map(({ name }) => name.length));
+  // What follows a semicolon, such as an exit code, is left to the command's own help.
+  const rowsOf = (names: readonly string[]): Row[] =>
+    listed.flatMap(({ name, summary }) =>
+      names.includes(name) ? [[name.padEnd(nameWidth), summary.replace(/;.*/, "")] as const] : [],
+    );
+  const more = Object.entries(pages).map(([name, [title]]): Row => [`quorate help ${name}`, title]);
+  return [
+    wrapped(`Usage: ${usageLine(undefined)}`, width),
+    wrapped("Keys, watches, locks and elections on a Quorate cluster.", width),
+    ...headings.map(([title, names]) => list(title, rowsOf(names), width)),
+    list(
+      "More help",
+      [["quorate help <command>", "Usage and examples"], ...more, ["quorate --version", "The version"]],
+      width,
+    ),
+  ];
+}
+
+function topicHelp(topic: Command | CommandGroup, catalogue: Catalogue, width: number): string[][] {
+  const isGroup = "commands" in topic;
+  const details = isGroup ? [] : (topic.details?.split("\n").filter(Boolean) ?? []);
+  // A command can have a subcommand too: `import etcd`.
+  const children = (isGroup ? topic.commands : catalogue).filter(
+    (each) => each.name.startsWith(`${topic.name} `) && !("hidden" in each),
+  );
+  const commands = children.map(({ name, summary }): Row => {
+    const word = name.slice(topic.name.length + 1);
+    const aliases = aliasesOf(word);
+    return [word, aliases.length === 0 ? summary : `${summary} [also ${aliases.join(", ")}]`];
+  });
+  const shared = Object.keys(optionsOf(topic)).filter((key) => key in globalOptions);
+  const flags = shared.map((key) => `--${flagOf(key)}`).join(", ");
+  // The command lines of examples are not wrapped, so that they can be copied.
+  const examples = topic.examples.flatMap(([line, does]) => [`  ${line}`, ...indented(does, 6, width)]);
+  return [
+    ...[`Usage: ${usageLine(topic)}`, `${topic.summary}.`, ...details].map((text) => wrapped(text, width)),
+    list("Commands", commands, width),
+    list("Arguments", isGroup ? [] : positionalRows(topic), width),
+    list("Options", isGroup ? [] : optionRows(topic.options ?? {}), width),
+    ["Global options (`quorate help options`):", ...indented(flags, 2, width)],
+    ["Examples:", ...examples],
+  ];
+}
+
+/** Formats rows in two columns under a title. Without rows, there is no title either. */
+function list(title: string, rows: readonly Row[], width: number): string[] {
+  if (rows.length === 0) return [];
+  const lengths = rows.map(([term]) => term.length).filter((length) => length <= TERM_SHARE * width);
+  const indent = 4 + Math.max(2, ...lengths);
+  const lines = rows.flatMap(([term, description]) => {
+    const [first = "", ...rest] = indented(description, indent, width);
+    const head = `  ${term}  `;
+    return head.length > indent
+      ? [head.trimEnd(), first, ...rest]
+      : [head + first.slice(head.length), ...rest];
+  });
+  return [`${title}:`, ...lines];
+}
+
+function indented(text: string, indent: number, width: number): string[] {
+  return wrapped(text, width - indent).map((line) => " ".repeat(indent) + line);
 }

@@ -18,9 +18,14 @@ import { rejectForeignCommand, unknownCommand, unknownOption, wrongUsage } from 
 /** The values of a command's arguments and options, by their keys in its definition. */
 export type Input = Readonly<Record<string, ArgumentValue>>;
 
+const helpPages = ["options", "output", "exit-codes", "environment"] as const;
+
+/** A page of the help that is not about one command. */
+export type HelpPage = (typeof helpPages)[number];
+
 /** The action requested by a command line. */
 export type Request =
-  | { readonly kind: "help"; readonly topic: Topic }
+  | { readonly kind: "help"; readonly topic: Topic | HelpPage }
   | { readonly kind: "version" }
   | {
       readonly kind: "run";
@@ -37,6 +42,8 @@ export type Request =
  */
 export function parseCommandLine(argv: readonly string[], catalogue: Catalogue): Request {
   const [first, ...rest] = argv;
+  const page = helpPages.find((name) => name === rest[0]);
+  if (first === "help" && page !== undefined) return { kind: "help", topic: page };
   if (first === "help" || first === "version") return parseCommandLine([...rest, `--${first}`], catalogue);
   const dashes = argv.indexOf("--");
   const args = dashes < 0 ? argv : argv.slice(0, dashes);

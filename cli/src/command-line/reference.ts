@@ -1,9 +1,9 @@
 import { globalOptions } from "../arguments/global-options.js";
-import { flagOf, type Option, type Options } from "../arguments/option.js";
 import type { Catalogue, Command, CommandGroup } from "../command.js";
 import { formatRules } from "../output/output.js";
 import { usageLine } from "./command-tree.js";
-import { environment, exitCodes, type Row } from "./help.js";
+import { environment, exitCodes } from "./help.js";
+import { optionRows, positionalRows, type Row } from "./rows.js";
 
 /** An option or argument that at least this many commands share is described only once. */
 const SHARING_MIN = 3;
@@ -104,39 +104,6 @@ function sectionOf(command: Command, shared: Rows, sharedArguments: Rows): strin
     ...command.examples.flatMap(([line, does]) => [`# ${does}`, line]),
     "```",
   ];
-}
-
-/** Returns the name and description of each positional argument. */
-function positionalRows({ positionals = {} }: Command): Row[] {
-  return Object.entries(positionals).map(([name, { describe, choices, default: usual }]) => [
-    flagOf(name),
-    withFacts(describe, choices, usual),
-  ]);
-}
-
-/** Returns the name and description of each option. */
-function optionRows(options: Options): Row[] {
-  return Object.entries(options).map(([key, option]) => [
-    optionTerm(key, option),
-    withFacts(option.describe, option.choices, option.default ?? option.usual),
-  ]);
-}
-
-function optionTerm(key: string, { type, short, value }: Option): string {
-  const name = `${short === undefined ? "" : `-${short}, `}--${flagOf(key)}`;
-  return type === "boolean" ? name : `${name} ${value ?? "VALUE"}`;
-}
-
-function withFacts(
-  describe: string,
-  choices: readonly string[] | undefined,
-  usual: string | undefined,
-): string {
-  const facts = [
-    ...(choices === undefined ? [] : [choices.join(", ")]),
-    ...(usual === undefined ? [] : [`default ${usual}`]),
-  ];
-  return facts.length === 0 ? describe : `${describe} [${facts.join("; ")}]`;
 }
 
 function definitions(rows: readonly Row[]): string[] {
