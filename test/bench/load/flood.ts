@@ -1,6 +1,6 @@
 // Overloads a cluster from a separate process: `node flood.js SECONDS ENDPOINT,…`. Measures and prints the
 // cluster's put throughput. Then sends puts at twice that rate for SECONDS, without waiting for responses,
-// and prints the offered and served rates. Stays connected until it is killed.
+// and prints the rates of sent and served puts. Stays connected until it is killed.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { create } from "@bufbuild/protobuf";
@@ -47,15 +47,16 @@ const capacity = Math.max(await measureCapacity(), await measureCapacity());
 process.stdout.write(`${capacity}\n`);
 
 served = 0;
-let offered = 0;
+let attempted = 0;
+let sent = 0;
 const beganMs = performance.now();
 while (performance.now() - beganMs < Number(seconds) * 1_000) {
   await sleep(BATCH_MS);
-  const due = (2 * capacity * (performance.now() - beganMs)) / 1_000 - offered;
+  const due = (2 * capacity * (performance.now() - beganMs)) / 1_000 - attempted;
   const batch = Math.min(BATCH_MAX, Math.ceil(due / SESSIONS));
   for (const session of sessions) {
-    for (let i = 0; i < batch && session.inFlight < BACKLOG_MAX; i++) void put(session);
+    for (let i = 0; i < batch && session.inFlight < BACKLOG_MAX; i++, sent++) void put(session);
   }
-  offered += batch * SESSIONS;
+  attempted += batch * SESSIONS;
 }
-process.stdout.write(`${offered / Number(seconds)} ${served / Number(seconds)}\n`);
+process.stdout.write(`${sent / Number(seconds)} ${served / Number(seconds)}\n`);

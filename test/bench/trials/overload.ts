@@ -21,7 +21,7 @@ export const overload = alone(
     title: "200 lock holders during an overload",
     figures: {
       capacity: "capacity puts/s",
-      offered: "offered puts/s",
+      sent: "sent puts/s",
       served: "served puts/s",
       lost: "locks lost",
       beforeMs: "median put before ms",
@@ -48,9 +48,9 @@ export const overload = alone(
       const [capacity = 0] = await flood.numbers();
       await sleep((seconds * 1_000) / 2);
       found({ capacity, duringMs: await medianPutMs(probe) });
-      const [offered = 0, served = 0] = await flood.numbers();
+      const [sent = 0, served = 0] = await flood.numbers();
       await sleep(RECOVERY_MS);
-      found({ offered, served, afterMs: await medianPutMs(probe) });
+      found({ sent, served, afterMs: await medianPutMs(probe) });
       found({ lost: locks.filter(({ aborted }) => aborted).length });
     } finally {
       await Promise.all(clients.map((client) => client.close()));
