@@ -108,7 +108,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     [
       "Keys deleted at once, by a delete or a lease expiry",
       "unlimited",
-      "reads wait about 3 ms per 1,000 keys, so delete large subtrees in parts",
+      "reads wait until all are deleted, so delete large subtrees in parts",
     ],
   ],
   Transactions: [
