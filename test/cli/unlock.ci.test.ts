@@ -98,6 +98,14 @@ describe("lock --detach", () => {
     expect(await client.releaseLock(lock)).toBe(false);
   });
 
+  it("rejects --ttl with --renew, which cannot change the TTL", async () => {
+    const { token } = await client.lockDetached("/fixed", 600_000);
+    expect(await quorate("lock", "/fixed", "--renew", String(token), "--ttl", "1h")).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining("omit --ttl"),
+    });
+  });
+
   it("expires without a renewal", async () => {
     expect((await quorate("lock", "/brief", "--detach", "--ttl", "1s")).stdout).toMatch(/^\d+\n$/);
     await client.lock("/brief");

@@ -8,6 +8,8 @@ import { holdOptions, readHeldCommand, readHoldTimes } from "./hold-options.js";
 import { lockKeyOf } from "./lock-name.js";
 import { ownerNote } from "./owner-note.js";
 
+const { default: ttlDefault, ...ttlOption } = holdOptions.ttl;
+
 /**
  * `quorate lock KEY -- command`: runs a command while holding a lock, or without a command holds it until
  * Ctrl-C.
@@ -22,6 +24,8 @@ export const lock = defineCommand({
   },
   options: {
     ...holdOptions,
+    // The default is applied after parsing, so that --renew can tell whether --ttl was given.
+    ttl: { ...ttlOption, usual: ttlDefault },
     detach: {
       type: "boolean",
       describe: "Print the token and exit; the lock stays held for --ttl, or until `quorate unlock`",
@@ -29,7 +33,7 @@ export const lock = defineCommand({
     renew: {
       type: "string",
       value: "TOKEN",
-      describe: "Restart the TTL of a detached lock; exits 5 if it was lost",
+      describe: "Restart the original TTL of a detached lock; exits 5 if it was lost",
     },
   },
   afterDashes: "command…",
@@ -43,13 +47,20 @@ export const lock = defineCommand({
     ],
   ],
   async run(argv, context) {
-    const [times, command] = [readHoldTimes(argv), readHeldCommand(context.afterDashes)];
+    const times = readHoldTimes({ ...argv, ttl: argv.ttl ?? ttlDefault });
+    const command = readHeldCommand(context.afterDashes);
     const renewed = wholeNumber("renew", argv.renew, 1);
     const modes = [argv.detach, renewed !== undefined, command !== undefined || argv.stopEarly];
     if (modes.filter(Boolean).length > 1) {
       throw new CommandFailure(
         exitCode.usage,
         "lock: --detach, --renew and running a command exclude each other",
+      );
+    }
+    if (renewed !== undefined && argv.ttl !== undefined) {
+      throw new CommandFailure(
+        exitCode.usage,
+        "lock: --renew restarts the TTL that was set with --detach, and cannot change it: omit --ttl",
       );
     }
     const path = await lockKeyOf(argv.key, context);
