@@ -93,6 +93,14 @@ export class FleetPacing {
     return (this.#place + (isAwaited ? 0 : 1)) * this.reconnectWindowMs;
   }
 
+  /**
+   * The delay in milliseconds before a stream that nobody waits for leaves a failing node. Its dial would
+   * otherwise compete with those of the sessions, which also have to wait for an election.
+   */
+  get idleMoveMs(): number {
+    return Math.min(this.#ttlMs, this.watchReconnectMs(false) / RECONNECT_SHARE);
+  }
+
   /** The delay in milliseconds before the session migrates away from a node that is shutting down. */
   get leaveMs(): number {
     return this.#place * Math.min(this.reconnectWindowMs, bounds.leaveMaxMs);

@@ -197,3 +197,15 @@ it("an endpoint of another secured cluster fails no call and takes no lock away"
   await until(() => foreign.watches.opened > 0 && first.node.watches.count === 1);
   expect(lock.signal.aborted).toBe(false);
 });
+
+it("a session that waits for an election keeps its connection to the next node", async () => {
+  const { first, second, client } = await twoSites();
+  const before = second.link.connections;
+  second.node.refuseHello = ErrorCode.NO_QUORUM;
+  first.link.darken();
+  const put = client.put("/a", "1", { timeoutMs: 60_000 });
+  await until(() => second.node.requests.filter(({ hello }) => hello !== undefined).length >= 3);
+  second.node.refuseHello = undefined;
+  await put;
+  expect(second.link.connections - before).toBe(1);
+});

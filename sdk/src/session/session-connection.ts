@@ -8,6 +8,7 @@ import { Cancelled, QuorateError, Unavailable } from "../errors/quorate-error.js
 import type { ClientOptions } from "../options/options.js";
 import { Deadline } from "../process/deadline.js";
 import { type Dialled, type Hello, SessionStream, type StreamHandlers } from "./session-stream.js";
+import { SpareChannels } from "./spare-channels.js";
 
 /** The session that owns a connection. */
 export interface ConnectionOwner {
@@ -34,6 +35,7 @@ export class SessionConnection {
   readonly #owner: ConnectionOwner;
   readonly #machine: ConnectionMachine;
   readonly #dials = new Map<number, Dial>();
+  readonly #spares = new SpareChannels();
   readonly #unsubscribe: () => void;
   #timer: Deadline | undefined;
   #timerAtMs = Number.POSITIVE_INFINITY;
@@ -50,6 +52,8 @@ export class SessionConnection {
     const actions = this.#machine.step(event, performance.now());
     this.#setTimer();
     if (event.kind === "end") this.#unsubscribe();
+    const { state } = this.#machine;
+    if (state === "ready" || state === "ended") this.#spares.close();
     for (const action of actions) this.#carryOut(action);
   }
 
@@ -125,6 +129,7 @@ export class SessionConnection {
       dial.dialled = await SessionStream.open(endpoint, owner.hello(), owner.handlers, this.#pool, {
         timeoutFactor,
         signal,
+        spares: this.#spares,
         onConnected: async (connection) => {
           this.step({ kind: "connected", dial: id });
           if (onlyIfNear) await this.#requireNear(connection, signal);

@@ -24,6 +24,7 @@ import { Deadline } from "../process/deadline.js";
 import { immediately } from "../process/immediate.js";
 import { encodeRequest } from "./request-encoder.js";
 import { sessionSecretHeader } from "./session-secret.js";
+import type { SpareChannels } from "./spare-channels.js";
 import { StreamKeepAlives } from "./stream-keep-alives.js";
 
 const abandoned = new Unavailable("the session is no longer needed");
@@ -56,6 +57,7 @@ export interface DialOptions {
   readonly signal: AbortSignal;
   /** Called before the hello is sent. A rejection ends the dial. */
   readonly onConnected: (connection: Connection) => Promise<void>;
+  readonly spares: SpareChannels;
 }
 
 /** Callbacks from a stream to its session. */
@@ -148,10 +150,11 @@ export class SessionStream implements Connection {
     hello: Hello,
     handlers: StreamHandlers,
     pool: EndpointPool,
-    { timeoutFactor, signal, onConnected }: DialOptions,
+    { timeoutFactor, signal, onConnected, spares }: DialOptions,
   ): Promise<Dialled> {
     const { security, pacing } = pool;
-    const channel = openChannel(endpoint, security);
+    const spare = spares.take(endpoint);
+    const channel = spare ?? openChannel(endpoint, security);
     let cancel = (): void => channel.close();
     onAbort(signal, () => cancel());
     try {
@@ -163,6 +166,8 @@ export class SessionStream implements Connection {
       throw error;
     }
     const sentAtMs = performance.now();
+    // The next connection to a load balancer may reach another node.
+    const isKept = hello.sessionId !== 0 && pool.endpoints.length > 1 && !pool.isBalancer(endpoint);
     return new Promise((resolve, reject) => {
       const stream = new SessionStream(
         { endpoint, channel },
@@ -175,6 +180,8 @@ export class SessionStream implements Connection {
         },
         (error) => {
           deadline.cancel();
+          if (error.code === "NO_QUORUM" && !signal.aborted && isKept) spares.keep(endpoint, channel);
+          else channel.close();
           reject(error);
         },
       );
@@ -183,7 +190,9 @@ export class SessionStream implements Connection {
         // the session can be closed rather than leaked.
         if (!stream.#isNew) stream.destroy(abandoned);
       };
-      const welcomeTimeoutMs = pacing.welcomeTimeoutMs(timeoutFactor);
+      // A spare connection may have died unnoticed, so it gets no more time than a dial.
+      const welcomeTimeoutMs =
+        spare === undefined ? pacing.welcomeTimeoutMs(timeoutFactor) : pacing.dialTimeoutMs();
       const deadline = new Deadline(welcomeTimeoutMs, () => {
         const error = new DeadlineExceeded(`${endpoint}: no session within ${duration(welcomeTimeoutMs)}`);
         stream.#finish({ error, fromServer: false });
@@ -337,9 +346,10 @@ export class SessionStream implements Connection {
     this.#ended = true;
     this.health.stop();
     this.#call.cancel();
-    this.channel.close();
-    this.#keepAlives.end(failure);
     const refused = this.#refused;
+    // Before the welcome, the channel belongs to `open`.
+    if (refused === undefined) this.channel.close();
+    this.#keepAlives.end(failure);
     this.#refused = undefined;
     this.#welcomed = undefined;
     if (refused === undefined) this.#handlers.onEnd(this, failure);

@@ -109,7 +109,9 @@ export class WatchStream {
     this.#present?.call.write(message);
     this.#present?.health.wait();
     // The stream may have started to fail while it had no watches.
-    if (this.#present?.health.isFailing) void this.#connect();
+    if (!this.#present?.health.isFailing) return;
+    if (this.#user.isAwaited) this.#retryPause.wake();
+    void this.#connect();
   }
 
   /** Opens the stream, unless it is already being opened. */
@@ -213,7 +215,8 @@ export class WatchStream {
       awaitsEvents: true,
       isWaiting: () => this.#user.isAwaited,
       onVerdict: (verdict) => {
-        if (verdict === "failing") void this.#connect();
+        if (verdict === "failing")
+          void this.#connect(this.#user.isAwaited ? 0 : this.#pool.pacing.idleMoveMs);
         else if (verdict === "serving") this.wake();
       },
     });
