@@ -6,7 +6,7 @@ import {
   type StatusObject,
 } from "@grpc/grpc-js";
 import { statusOf } from "../errors/wire-error.js";
-import { pingMethod } from "./ping.js";
+import { PING_PATH } from "./ping.js";
 
 /** Provides the current token. */
 export interface TokenSource {
@@ -23,7 +23,7 @@ export interface TokenSource {
 export function bearerInterceptor(source: TokenSource): Interceptor {
   return (options, nextCall) => {
     // A ping needs no token, and must not wait for one.
-    if (options.method_definition?.path === pingMethod.path) return new InterceptingCall(nextCall(options));
+    if (options.method_definition?.path === PING_PATH) return new InterceptingCall(nextCall(options));
     /** Cancels a call that is still waiting for its token, and so has not reached gRPC yet. */
     let end: ((status: StatusObject) => void) | undefined;
     return new InterceptingCall(nextCall(options), {

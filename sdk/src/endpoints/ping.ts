@@ -7,7 +7,10 @@ import { onceAborted } from "../process/abort-listeners.js";
 import { Deadline } from "../process/deadline.js";
 import { historyHeader } from "./history-binding.js";
 
-export const pingMethod = grpcServiceDefinition(ClusterService).ping;
+const pingMethod = grpcServiceDefinition(ClusterService).ping;
+
+/** The gRPC path of a ping. */
+export const PING_PATH: string = pingMethod.path;
 
 /** A connection to a node. */
 export interface Connection {
