@@ -15,9 +15,6 @@ export function unknownOption(given: string, known: readonly string[]): string {
     .replace(/([a-z])([A-Z])/g, "$1-$2")
     .replaceAll("_", "-")
     .toLowerCase();
-  if (spelled === "initial-cluster-state") {
-    return `there is no option "${given}": use "initial-cluster" for the first nodes and "join" for nodes added later`;
-  }
   const ours = known.find((name) => name === foreignOptions.get(spelled));
   const near = ours ?? closestMatch(spelled, known, { maxDistance: TYPO_EDITS_MAX });
   return `there is no option "${given}"${near === undefined ? "" : `; did you mean "${near}"?`}`;

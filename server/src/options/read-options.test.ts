@@ -220,8 +220,6 @@ it("an option of another system is rejected with its Quorate equivalent", async 
   for (const [theirs, ours] of foreignOptions) {
     await expect(readOptions([`--${theirs}=x`], {})).rejects.toThrow(`did you mean "${ours}"?`);
   }
-  const path = fileOf("initial-cluster-state: existing\n");
-  await expect(readOptions(["--config", path], {})).rejects.toThrow('"join" for nodes added later');
 });
 
 it.each([

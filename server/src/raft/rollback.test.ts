@@ -103,7 +103,8 @@ test.each([0, 10])(
     write(1, ...Array<string>(count).fill("other"));
     network.restart(3);
     network.tick(ALL, 10 * TIMEOUT);
-    expect(raft(3)).toMatchObject({ leader: 0, rollback: { kind: "conflict", leader: 1 } });
+    expect(raft(3).rollback).toMatchObject({ kind: "conflict", leader: 1 });
+    expect(raft(3).leader).toBe(0);
     expect(network.commands(3)).toEqual(["old", ...newer]);
     write(1, "served");
     expect(network.commands(2).at(-1)).toBe("served");

@@ -139,7 +139,7 @@ function* readingAt(
       }
     }
     // Only a small result is complete after the first step.
-    yield* step.spending(page.entries.length, readBytes);
+    yield* step.spending(page.entries.length, readBytes, !more || readCount >= limit);
   }
   if (count === undefined) {
     const rest = more ? yield* counting(machine, { ...range, key, revision }) : 0;
