@@ -16,7 +16,7 @@ import {
 import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { RawClient, Refusal } from "../bad-input/raw-client.js";
-import { sleep } from "./eventually.js";
+import { sleep, WAIT_TIMEOUT_MS } from "./eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 /** The callers: anonymous, with a forged or expired token, and users with and without permissions on "/a". */
@@ -165,7 +165,7 @@ beforeAll(async () => {
   await using anybody = await nodes.connect();
   const { token } = await anybody.auth.enable("administrator");
   tokens.set("administrator", token);
-  root = await nodes.connect({ token });
+  root = await nodes.connect({ token, requestTimeoutMs: WAIT_TIMEOUT_MS });
   await root.put(path, "x");
   const below = { path: "/a", recursive: true } as const;
   await root.auth.setRole("reader", { rules: [{ ...below, rights: ["read", "watch"] }] });

@@ -9,6 +9,8 @@ export const productionBounds = { ...bounds };
 /** Overrides for server limits that a run of a few seconds would otherwise never reach. */
 export interface DrawnBounds extends Partial<ReaderBounds> {
   readonly appendInFlightMax: number;
+  readonly idleResultBytesMax: number;
+  readonly watchRecentRevisions: number;
   readonly watchReplyBytesMax: number;
   readonly logCacheBytesMax: number;
   readonly applyBytesMax: number;
@@ -78,6 +80,8 @@ export function drawBounds(random: Random): DrawnBounds {
     logGroupBytes: steps.pick([2_000, productionBounds.logGroupBytes]),
     logQueueBytesMax: steps.pick([10_000, productionBounds.logQueueBytesMax]),
     sessionQueuedBytesMax: steps.pick([4_000, productionBounds.sessionQueuedBytesMax]),
+    idleResultBytesMax: steps.pick([0, productionBounds.idleResultBytesMax]),
+    watchRecentRevisions: steps.pick([3, productionBounds.watchRecentRevisions]),
     uncommittedBytesMax: random.pick([1_000, uncommittedBytesMax, uncommittedBytesMax]),
     snapshotCatchUpMs: random.pick([500, snapshotCatchUpMs]),
     snapshotVerifiedChangesMax: random.pick([1, snapshotVerifiedChangesMax]),

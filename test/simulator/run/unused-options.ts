@@ -11,11 +11,15 @@ const constant: ReadonlySet<string> = new Set(["heartbeatMs", "livenessMs"]);
  */
 export class UnusedOptions {
   readonly #values = new Map<string, Set<string>>();
+  /** How many runs have set each option, and how many there were. */
+  readonly #counts = new Map<string, number>();
+  #runs = 0;
   readonly #themes = new Set<string>();
   readonly #workloads = new Set<string>();
   readonly #faults = new Set<string>();
 
   add({ theme, workloads, faults, ...options }: SimulationOptions): void {
+    this.#runs += 1;
     this.#themes.add(theme);
     for (const kind of workloads) this.#workloads.add(kind);
     for (const kind of Object.keys(faults)) this.#faults.add(kind);
@@ -30,6 +34,7 @@ export class UnusedOptions {
         continue;
       }
       const values = this.#values.get(path) ?? new Set();
+      this.#counts.set(path, (this.#counts.get(path) ?? 0) + 1);
       this.#values.set(path, values.add(JSON.stringify(value)));
     }
   }
@@ -37,7 +42,7 @@ export class UnusedOptions {
   /** Returns one report line for each category of options that was not fully exercised. */
   text(): string[] {
     const fixed = [...this.#values].flatMap(([path, values]) =>
-      values.size > 1 || constant.has(path) ? [] : [path],
+      values.size > 1 || this.#counts.get(path) !== this.#runs || constant.has(path) ? [] : [path],
     );
     const found = {
       themes: allThemes.filter((kind) => !this.#themes.has(kind)),
