@@ -192,7 +192,8 @@ it("an endpoint of another secured cluster fails no call and takes no lock away"
   foreign.onOperation = () => ({ kind: "answer", code: ErrorCode.UNAUTHENTICATED });
   foreign.watches.rejection = ErrorCode.UNAUTHENTICATED;
   const endpoints = [foreign.endpoint, first.node.endpoint];
-  await (await open(endpoints, { session: false, history: historyId })).get("/a");
+  const reader = await open(endpoints, { session: false, history: historyId });
+  expect(await reader.get("/a").catch((error: unknown) => error)).toBeUndefined();
   const lock = await client.lock("/lock");
   await until(() => foreign.watches.opened > 0 && first.node.watches.count === 1);
   expect(lock.signal.aborted).toBe(false);
