@@ -78,7 +78,7 @@ export const optionalTools: readonly OptionalTool[] = [
     "postgresql",
     () => postgresPrograms() !== undefined,
     {
-      path: "test/gate/fence-gate.ci.test.ts",
+      path: "test/gate/",
       title: "PostgreSQL",
     },
     { path: "test/checkers/postgresql.ci.test.ts" },
