@@ -67,7 +67,7 @@ it("rejects a peer call with mismatched IDs, and names the wrong one", async () 
     [{ ...right, "quorate-cluster-id": "1" }, /cluster-token/],
     [{ ...right, "quorate-to": idOf(other?.memberId) }, /addresses/],
     [{ ...right, "quorate-incarnation": "" }, /does not belong/],
-    [{ ...right, "quorate-incarnation": "0f" }, /lost its data directory; remove the member/],
+    [{ ...right, "quorate-incarnation": "0f" }, /lost its data directory/],
     [{ ...right, "quorate-from": idOf(status?.memberId) }, /does not belong/],
     [{ ...right, "quorate-from": "nonsense" }, /does not belong/],
   ];

@@ -248,7 +248,7 @@ describe("unusable data directories", () => {
     const path = withIdentity("unreadable", undefined);
     expectRefusal(
       await runServer(withFlags(sound, { "data-dir": path })),
-      /identity\.json is damaged .*quorate member remove/,
+      /identity\.json is damaged .*quorate member replace/,
     );
   });
 });
