@@ -66,10 +66,10 @@ const sections: Readonly<Record<string, Loaders>> = {
     recover: async () => (await import("./commands/repair/recover.js")).recover,
   },
   Security: {
-    login: async () => (await import("./commands/auth/login.js")).login,
-    user: async () => (await import("./commands/auth/user.js")).user,
     role: async () => (await import("./commands/auth/role.js")).role,
+    user: async () => (await import("./commands/auth/user.js")).user,
     token: async () => (await import("./commands/auth/token.js")).token,
+    login: async () => (await import("./commands/auth/login.js")).login,
     auth: async () => (await import("./commands/auth/auth.js")).auth,
     cert: async () => (await import("./commands/cert/cert.js")).cert,
   },
