@@ -161,8 +161,9 @@ export class Mutations {
       checkQueuesLocally(this.#node, body, fence) ??
       (isNumbered ? refusalOfRetaining(this.#node, { user, sessionId, body, returnedBytes }) : undefined);
     if (isNumbered) this.#sessionWrites.begin(sessionId);
-    const work = cost(body, bytes);
-    const isMostlyStored = bytes > 2 * (mutation.bytes + bounds.costUnitBytes);
+    // A rejected mutation reaches the log only as a no-op.
+    const work = tooMuch === undefined ? cost(body, bytes) : 1;
+    const isMostlyStored = tooMuch === undefined && bytes > 2 * (mutation.bytes + bounds.costUnitBytes);
     this.#scheduler.proposed(work, isMostlyStored);
     const isRetryable = tooMuch?.code === "SESSION_FULL";
     const done = (outcome: Result | Failure): void => {

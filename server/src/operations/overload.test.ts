@@ -32,7 +32,7 @@ function overloaded() {
     operations.scheduler.settled(bounds.proposedCostMax);
     vi.advanceTimersByTime(1);
   };
-  return { operations, submitted, drain };
+  return { state, operations, submitted, drain };
 }
 
 it("a session is closed after its queued writes, however long its backlog is", () => {
@@ -58,6 +58,20 @@ it("a write is submitted with its estimated cost", () => {
   operations.change({ client }, put("/a"), vi.fn());
   drain();
   expect(submitted).toMatchObject([{ bytes: weight(put("/a")) }]);
+});
+
+it("rejected large writes do not delay the writes of other clients", () => {
+  const { state, operations, submitted, drain } = overloaded();
+  drain();
+  vi.spyOn(state.machine.auth, "refusalOfMore").mockImplementation((_, body) =>
+    weight(body) > 1_000 ? { kind: "error", code: "SESSION_FULL", revision: 0, message: "full" } : undefined,
+  );
+  const large = put("/large", "x".repeat(1_048_576));
+  for (let sequence = 1; sequence <= 10; sequence++)
+    operations.change({ client, sessionId: 7, sequence }, large, vi.fn());
+  operations.change({ client: new RequestClient("", "127.0.0.1:2", unlimited) }, put("/small"), vi.fn());
+  vi.advanceTimersByTime(1);
+  expect(submitted.filter(({ body }) => body.kind === "put")).toMatchObject([{ body: { key: "/small" } }]);
 });
 
 it("a read-only transaction waits for the log only if it belongs to a session", async () => {
