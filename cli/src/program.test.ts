@@ -172,6 +172,20 @@ describe("the command line", () => {
       expect((await run(["help", page])).stdout).toContain(`${title}:`);
   });
 
+  it("warns that the requested help topic does not exist", async () => {
+    expect(await run(["help", "stauts"])).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining("More help:"),
+      stderr: expect.stringContaining("did you mean status?"),
+    });
+    expect((await run(["member", "ad", "--help"])).stderr).toContain('there is no command "ad"');
+    for (const line of [["help"], ["help", "member"]]) expect((await run(line)).stderr).toBe("");
+  });
+
+  it("omits the global options from the help of a command that has none", async () => {
+    expect((await run(["dev", "--help"])).stdout).not.toContain("Global options");
+  });
+
   it("lists the exit codes in the help", async () => {
     expect((await run(["help", "exit-codes"])).stdout).toMatch(/4 +outcome unknown/);
   });

@@ -66,6 +66,7 @@ async function run(
     case "help": {
       const { helpOf } = await import("./command-line/help.js");
       terminal.out(helpOf(request.topic, catalogue, headings, terminal.columns));
+      if (request.warning !== undefined) terminal.error(`quorate: ${request.warning}`);
       return exitCode.ok;
     }
     case "run": {

@@ -37,7 +37,7 @@ it("restores all keys and values into a new cluster, including binary ones", asy
 
   const restored = await cli(["backup", "restore", file], to);
   expect(restored).toMatchObject({ code: 0, stderr: "" });
-  expect(restored.stdout).toMatch(/^restored 301 keys .*, without 1 key attached to a lease\n$/);
+  expect(restored.stdout).toMatch(/^restored 301 keys .*, without 1 key attached to a lease .* session\n$/);
   await using other = await to.connect();
   expect(bytes.equals((await other.get("/bytes"))?.value ?? Buffer.alloc(0))).toBe(true);
   expect((await other.stat("/a")).keys).toBe(300);

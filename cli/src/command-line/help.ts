@@ -120,7 +120,7 @@ function topicHelp(topic: Command | CommandGroup, catalogue: Catalogue, width: n
     list("Commands", commands, width),
     list("Arguments", isGroup ? [] : positionalRows(topic), width),
     list("Options", isGroup ? [] : optionRows(topic.options ?? {}), width),
-    ["Global options (`quorate help options`):", ...indented(flags, 2, width)],
+    flags === "" ? [] : ["Global options (`quorate help options`):", ...indented(flags, 2, width)],
     ["Examples:", ...examples],
   ];
 }

@@ -25,7 +25,12 @@ export type HelpPage = (typeof helpPages)[number];
 
 /** The action requested by a command line. */
 export type Request =
-  | { readonly kind: "help"; readonly topic: Topic | HelpPage }
+  | {
+      readonly kind: "help";
+      readonly topic: Topic | HelpPage;
+      /** Set if the requested command does not exist, and the help is that of its parent. */
+      readonly warning?: string;
+    }
   | { readonly kind: "version" }
   | {
       readonly kind: "run";
@@ -54,8 +59,14 @@ export function parseCommandLine(argv: readonly string[], catalogue: Catalogue):
   }
   if (unknown !== undefined) throw unknownOption(unknown, topic);
   if (topic === undefined && input.version === true) return { kind: "version" };
+  if (topic === undefined || "commands" in topic) {
+    const words = plainWords(args);
+    const failure = unknownCommand(words, topic, catalogue);
+    if (input.help !== true) throw failure;
+    const isMistyped = words.length > (topic?.name.split(" ").length ?? 0);
+    return { kind: "help", topic, ...(isMistyped && { warning: failure.message }) };
+  }
   if (input.help === true) return { kind: "help", topic };
-  if (topic === undefined || "commands" in topic) throw unknownCommand(plainWords(args), topic, catalogue);
   if (problem !== undefined) throw wrongUsage(problem, topic);
   if (dashes >= 0 && topic.afterDashes === undefined) throw wrongUsage("takes nothing after --", topic);
   return { kind: "run", command: topic, input, afterDashes: dashes < 0 ? undefined : argv.slice(dashes + 1) };

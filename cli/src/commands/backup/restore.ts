@@ -92,7 +92,10 @@ export const backupRestore = defineCommand({
     const { keys, leftOut, revision } = restored;
     const restoredUsers = users === undefined ? null : usersIn(backup.authRecords ?? []);
     context.output.document({ file, ...restored, users: restoredUsers }, () => {
-      const others = leftOut === 0 ? "" : `, without ${count(leftOut, "key")} attached to a lease`;
+      const others =
+        leftOut === 0
+          ? ""
+          : `, without ${count(leftOut, "key")} attached to a lease that is not restored, such as a session`;
       const on =
         users?.token === undefined
           ? ""
