@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { judgeSeeds, simulated } from "./run/judged-seeds.js";
 
-const SEEDS = 8;
+const SEEDS = 4;
 const SEEDS_TWICE = 2;
 
 it(`${SEEDS} seeds violate no invariant, and a repeated seed produces the same trace`, async () => {

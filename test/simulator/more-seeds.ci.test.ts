@@ -2,8 +2,8 @@ import { expect, it } from "vitest";
 import { judgeSeeds, simulated } from "./run/judged-seeds.js";
 
 /** Continues after the seeds of `first-seeds.smoke.test.ts`. */
-const FIRST = 9;
-const SEEDS = 32;
+const FIRST = 5;
+const SEEDS = 36;
 const TIMEOUT_MS = 900_000;
 
 it(`${SEEDS} more seeds violate no invariant`, { timeout: TIMEOUT_MS }, async () => {

@@ -136,7 +136,7 @@ export const availabilityMutations: readonly Mutation[] = [
   tested(
     "leader-yields-to-equally-bad-links",
     "equal loss on all links causes elections",
-    `${LEADERSHIP}/bad-link-hand-over.test.ts`,
+    `${LEADERSHIP}/bad-link-hand-over.ci.test.ts`,
     {
       file: `${LEADERSHIP}/bad-link-hand-over.ts`,
       find: "Math.min(GOOD_SCORE_MAX, latePercent / SCORE_RATIO_MIN)",
