@@ -55,6 +55,8 @@ const injected = {
   clearImmediate: [globals, "clearImmediate"],
   performance: [globals, "performance"],
   "process.pid": [globals, "pid"],
+  "process.env": [globals, "env"],
+  "process.argv": [globals, "argv"],
   "Date.now": [globals, "dateNow"],
   "Math.random": [globals, "mathRandom"],
 } as const;

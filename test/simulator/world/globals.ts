@@ -6,6 +6,10 @@ import { type Cancellable, currentProcess, currentWorld } from "./world.js";
 /** Replaces `process.pid`, which would make each run of a seed differ. */
 export const pid = 1;
 
+/** Replace `process.env` and `process.argv`. A client's name comes from them, and affects message sizes. */
+export const env = {};
+export const argv = ["node", "quorate"];
+
 /** A pending timer, with the part of Node's API that is used. */
 export class Timer {
   scheduled: Cancellable | undefined;
