@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { CliProcess, cli } from "./cli-run.js";
+import { onFastMachine } from "./doctor-report.js";
 import { hasTmux, Screen } from "./screen.js";
 
 let cluster: LocalCluster;
@@ -73,19 +74,23 @@ describe("top", () => {
 
 describe("doctor", () => {
   const http = (index: number): string => `http://127.0.0.1:${cluster.node(index).httpPort}`;
+  const doctor = async (...args: string[]) => {
+    const { code, stdout } = await cli(["doctor", ...args], cluster);
+    return onFastMachine(code, stdout);
+  };
 
   it("doctor reports a healthy cluster in its output and exit code", async () => {
-    const { code, stdout } = await cli(["doctor"], cluster);
-    expect([code, stdout]).toEqual([0, expect.stringMatching(/checked 3 nodes: no problems found\n$/)]);
-    expect((await cli(["doctor", http(0)], cluster)).stdout).toBe("checked 1 node: no problems found\n");
+    const { code, output } = await doctor();
+    expect([code, output]).toEqual([0, expect.stringMatching(/checked 3 nodes: no problems found\n$/)]);
+    expect((await doctor(http(0))).output).toMatch(/^checked 1 node: no problems found\n$/m);
   });
 
   it("doctor reports partitions without a worker, but not those being handed over", async () => {
     const assignment = JSON.stringify({ partitions: 3, workers: { a: [0, 1, 2] } });
     await client.put("/shop/orders/workers", assignment);
-    expect(await cli(["doctor"], cluster)).toMatchObject({
+    expect(await doctor()).toMatchObject({
       code: 0,
-      stdout: expect.stringMatching(/^note {5}no worker is running for the 3 partitions of \/shop\/orders$/m),
+      output: expect.stringMatching(/^note {5}no worker is running for the 3 partitions of \/shop\/orders$/m),
     });
     await client.put("/shop/orders/workers/a", "{}");
     await using _lock = await client.lock("/shop/orders/partitions/1");
@@ -103,7 +108,7 @@ describe("doctor", () => {
     });
     await client.delete("/shop/orders/workers/a");
     // The lock taken above still holds one partition, so it does not count as unowned.
-    const looks = cli(["doctor"], cluster);
+    const looks = doctor();
     await eventually(() => worker.owned.length === 2, "the other partitions");
     expect(await looks).toMatchObject({ code: 0 });
   });

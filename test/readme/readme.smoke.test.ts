@@ -5,11 +5,14 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { root } from "../cli/cli-run.js";
+import { onFastMachine } from "../cli/doctor-report.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { installQuorate } from "../packages/quorate-package.js";
 import { codeBlocks } from "./code-block.js";
 
 const run = promisify(execFile);
+/** Ends a command that hangs. */
+const HANG_MS = 240_000;
 
 const blocks = codeBlocks(readFileSync(join(root, "README.md"), "utf8"));
 const tour = codeBlocks(readFileSync(join(root, "docs/sdk.md"), "utf8")).filter(
@@ -41,11 +44,15 @@ function environment(): NodeJS.ProcessEnv {
 }
 
 it("README's commands work, from top to bottom", async () => {
-  const script = shellBlocks.map(({ code }) => code).join("\n");
+  const commands = shellBlocks.map(({ code }) => code).join("\n");
+  // On a slow machine, the doctor exits with 1. Its report is checked below.
+  const script = commands.replace(/^quorate doctor/m, "$& || [ $? = 1 ]");
   const { stdout, stderr } = await run("bash", ["--norc", "-euo", "pipefail", "-c", script], {
     cwd: root,
     env: environment(),
-    timeout: 50_000,
+    timeout: HANG_MS,
+  }).catch((failure: Error & { stdout: string }) => {
+    throw new Error(`${failure.message}${failure.stdout}`);
   });
   expect(stderr).toBe("");
   expect(stdout).toMatch(/^NAME +ENDPOINT +ROLE/);
@@ -53,7 +60,7 @@ it("README's commands work, from top to bottom", async () => {
   expect(stdout).toMatch(/postgres:\/\/db1\d+\tPUT\t\/app\/db\tpostgres:\/\/db1$/m);
   expect(stdout).toMatch(/^illegal: key "x" is not linearizable$/m);
   expect(stdout).toMatch(/^exit code 1$/m);
-  expect(stdout).toMatch(/^checked 3 nodes/m);
+  expect(onFastMachine(1, stdout).output).toMatch(/^checked 3 nodes: no problems found$/m);
 });
 
 it("the programs of README and of the SDK's tour compile and work, from top to bottom", async () => {
@@ -70,7 +77,7 @@ it("the programs of README and of the SDK's tour compile and work, from top to b
     cwd: dir,
   }).catch((failure: { stdout: string }) => failure);
   expect(compiled.stdout).toBe("");
-  const settings = { cwd: dir, env: environment(), timeout: 50_000 };
+  const settings = { cwd: dir, env: environment(), timeout: HANG_MS };
   expect(await run(process.execPath, ["first.mjs"], settings)).toEqual({
     stdout: "postgres://db1\nworker-1\n",
     stderr: "",

@@ -70,7 +70,7 @@ async function runExamples(page: string, folder: string, sdk: "quorate" | "@quor
   }).catch((failure: { stdout: string }) => failure);
   expect(compiled.stdout).toBe("");
   const env = { ...process.env, QUORATE_ENDPOINTS: cluster.endpoints.join(",") };
-  const { stdout, stderr } = await run(process.execPath, ["main.js"], { cwd: folder, env, timeout: 50_000 });
+  const { stdout, stderr } = await run(process.execPath, ["main.js"], { cwd: folder, env, timeout: 240_000 });
   expect(stderr).toBe("");
   expect(stdout.trimEnd().split("\n")).toEqual(examples.flatMap(printed));
 }

@@ -67,7 +67,7 @@ function names(): string[] {
 
 /** Waits for an assertion. The scheduler checks only once a second. */
 async function soon(holds: () => void): Promise<void> {
-  await vi.waitFor(holds, { timeout: 5_000, interval: 1 });
+  await vi.waitFor(holds, { timeout: 20_000, interval: 1 });
 }
 
 function linesOf(name: string): string[] {

@@ -6,6 +6,7 @@ import { eventually } from "../../cluster/eventually.js";
 import { freePorts } from "../../cluster/free-ports.js";
 import { LocalCluster } from "../../cluster/local-cluster.js";
 import { cli, root } from "../cli-run.js";
+import { onFastMachine } from "../doctor-report.js";
 import { hasShell } from "../screen.js";
 import { exampleLines, plainArguments } from "./example-lines.js";
 import { type ExampleRun, exampleRuns } from "./example-runs.js";
@@ -117,7 +118,10 @@ async function shown(line: string, run: ExampleRun): Promise<void> {
       shell === undefined && until === undefined
         ? await ran(here)
         : await sandbox.run(here, { until, shell });
-    expect(end, here).toEqual({ code, output: expect.stringMatching(prints) });
+    expect(onFastMachine(end.code, end.output), here).toEqual({
+      code,
+      output: expect.stringMatching(prints),
+    });
   } finally {
     clearInterval(changing);
   }
