@@ -168,6 +168,18 @@ describe("AUTH for watches", () => {
     server.pass(5_000);
   });
 
+  it("counts a permission that was granted and removed between two checks", () => {
+    server.watches("/a");
+    server.tells("created");
+    server.pass(5_000);
+    server.allow("read");
+    server.pass(800);
+    server.allow("watch");
+    server.allow("read");
+    server.pass(800);
+    expect(() => server.pass(1_000)).toThrow("goes on");
+  });
+
   it("lets a watch outlive its permission only while its server is blocked", () => {
     server.watches("/a");
     server.process.blockedUntilMs = server.nowMs + 5_000;

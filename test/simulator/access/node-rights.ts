@@ -27,7 +27,12 @@ export class NodeRights {
     if (revision === undefined) return undefined;
     const state = this.#book.at(revision);
     const known = this.#known.get(process) ?? [];
-    if (known.at(-1)?.state !== state) known.push({ state, sinceMs: nowMs });
+    const last = known.at(-1)?.state;
+    if (last !== state) {
+      // The server may have applied several versions since it was last observed.
+      const skipped = last === undefined ? [] : this.#book.between(last.revision, revision).slice(1, -1);
+      for (const each of [...skipped, state]) known.push({ state: each, sinceMs: nowMs });
+    }
     this.#known.set(process, known);
     return state;
   }
