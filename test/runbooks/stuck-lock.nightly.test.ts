@@ -6,6 +6,8 @@ import { Page } from "./page.js";
 it("the holder of a stuck lock is removed, and the first waiter acquires it", async () => {
   await using machines = await Machines.start();
   const page = new Page("stuck-lock");
+  // A node that has just started knows no times until its first sample.
+  await machines.expectSymptoms(page, "quorate lock /locks/probe -- quorate who /locks/probe");
   await using client = await machines.connect({ session: true });
   const stuck = await client.lock("/locks/invoices");
   const waiting = client.lock("/locks/invoices");
