@@ -105,9 +105,7 @@ export async function brokenData(
   const expected = JSON.parse(readFileSync(join(into, "expected.json"), "utf8"));
   const flags: string[] = expected.made.flags.split(" ");
   const hasEtcdData = existsSync(join(into, ETCD_EXPECTED));
-  // An archive that was converted from an earlier one has no etcd checks, but may still announce the port.
-  const hadEtcdPort = hasEtcdData || readFileSync(join(into, "data/state.db")).includes("\0etcd/");
-  const broken = await brokenContents(join(into, "data"), flags, expected, hadEtcdPort);
+  const broken = await brokenContents(join(into, "data"), flags, expected, hasEtcdData);
   // Check the etcd data last, because announcing the etcd port adds a revision.
   if (hasEtcdData) {
     broken.push(...(await brokenEtcdData(into, flags).catch((error: unknown) => [messageOf(error)])));

@@ -4,6 +4,7 @@ import { dirname, join, relative } from "node:path";
 import { connect } from "@quorate/sdk";
 import { root } from "../cli/cli-run.js";
 import { contents } from "./data.js";
+import { ETCD_EXPECTED } from "./etcd-data.js";
 import { SingleNode } from "./node.js";
 import { unpack } from "./released.js";
 import type { Surface } from "./surface.js";
@@ -62,7 +63,13 @@ async function recordData(archive: string, version: string, into: string, folder
     join(into, "expected.json"),
     `${JSON.stringify({ ...expected, ...found, made }, undefined, 1)}\n`,
   );
-  pack(into, join(folder, "data.tar.gz"), ["data", "expected.json"]);
+  // The backups in the archive were not written by this version, so they are not recorded for it.
+  const etcdExpected = {
+    ...JSON.parse(readFileSync(join(into, ETCD_EXPECTED), "utf8")),
+    backups: { files: [] },
+  };
+  writeFileSync(join(into, ETCD_EXPECTED), `${JSON.stringify(etcdExpected, undefined, 1)}\n`);
+  pack(into, join(folder, "data.tar.gz"), ["data", "expected.json", ETCD_EXPECTED]);
 }
 
 function pack(folder: string, archive: string, files: readonly string[] = ["."]): void {
