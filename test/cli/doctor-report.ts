@@ -1,5 +1,6 @@
 /** The warnings of `quorate doctor` that a busy or paused machine causes in a healthy cluster. */
-const SLOWNESS = /^warning {2}.*(?:latency of its log writes|loop was recently blocked|the leader changed)/gm;
+const SLOWNESS =
+  /^warning {2}.*(?:latency of its log writes|loop was recently blocked|the leader changed).*\n(?: .*\n)*/gm;
 
 /**
  * Returns the exit code and output that `quorate doctor` would have on a fast machine. A report with any
@@ -8,6 +9,6 @@ const SLOWNESS = /^warning {2}.*(?:latency of its log writes|loop was recently b
 export function onFastMachine(code: number | null, output: string): { code: number | null; output: string } {
   const summary = new RegExp(`: 0 errors, ${output.match(SLOWNESS)?.length ?? 0} warnings?$`, "m");
   return code === 1 && summary.test(output)
-    ? { code: 0, output: output.replace(summary, ": no problems found") }
+    ? { code: 0, output: output.replace(SLOWNESS, "").replace(summary, ": no problems found") }
     : { code, output };
 }

@@ -82,7 +82,7 @@ describe("doctor", () => {
   it("doctor reports a healthy cluster in its output and exit code", async () => {
     const { code, output } = await doctor();
     expect([code, output]).toEqual([0, expect.stringMatching(/checked 3 nodes: no problems found\n$/)]);
-    expect((await doctor(http(0))).output).toMatch(/^checked 1 node: no problems found\n$/m);
+    expect((await doctor(http(0))).output).toBe("checked 1 node: no problems found\n");
   });
 
   it("doctor reports partitions without a worker, but not those being handed over", async () => {
