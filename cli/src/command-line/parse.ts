@@ -54,18 +54,17 @@ export function parseCommandLine(argv: readonly string[], catalogue: Catalogue):
   const args = dashes < 0 ? argv : argv.slice(0, dashes);
   const { topic, input, unknown, problem } = parseArguments(args, catalogue);
   if (topic === undefined || "commands" in topic) {
-    // Detect another tool's command before validating the options, which would belong to that tool too.
-    rejectForeignCommand(plainWords(args), topic);
-  }
-  if (unknown !== undefined) throw unknownOption(unknown, topic);
-  if (topic === undefined && input.version === true) return { kind: "version" };
-  if (topic === undefined || "commands" in topic) {
     const words = plainWords(args);
+    // Detect another tool's command before validating the options, which would belong to that tool too.
+    rejectForeignCommand(words, topic);
+    if (unknown !== undefined) throw unknownOption(unknown, topic);
+    if (topic === undefined && input.version === true) return { kind: "version" };
     const failure = unknownCommand(words, topic, catalogue);
     if (input.help !== true) throw failure;
     const isMistyped = words.length > (topic?.name.split(" ").length ?? 0);
     return { kind: "help", topic, ...(isMistyped && { warning: failure.message }) };
   }
+  if (unknown !== undefined) throw unknownOption(unknown, topic);
   if (input.help === true) return { kind: "help", topic };
   if (problem !== undefined) throw wrongUsage(problem, topic);
   if (dashes >= 0 && topic.afterDashes === undefined) throw wrongUsage("takes nothing after --", topic);
