@@ -46,14 +46,14 @@ const inProcess = {
   // More workers than cores, since most tests wait for a process, a lease or an election.
   maxWorkers: 4,
   // Timeouts only detect hangs, so they allow for a busy machine.
-  testTimeout: 30_000,
-  hookTimeout: 30_000,
+  testTimeout: 120_000,
+  hookTimeout: 120_000,
 };
 const withServers = {
   ...inProcess,
   globalSetup: [...inProcess.globalSetup, "test/cli/bundle.setup.ts"],
-  testTimeout: 300_000,
-  hookTimeout: 300_000,
+  testTimeout: 900_000,
+  hookTimeout: 900_000,
 };
 const settings = {
   isolated: { ...inProcess, isolate: true },

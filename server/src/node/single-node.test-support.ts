@@ -20,7 +20,8 @@ export async function startSingleNode(
   flags: readonly string[] = [],
 ): Promise<Node> {
   const cluster = ["--data-dir", directory.path, "--name", "n1", "--initial-cluster", "n1=127.0.0.1:1"];
-  const options = await readOptions([...cluster, ...flags], {});
+  // Requests expire after a few election timeouts. A single node elects itself at once, whatever the timeout.
+  const options = await readOptions([...cluster, "--election-timeout-ms", "60000", ...flags], {});
   const read = await establishIdentity(
     directory,
     knownIdentity(directory, options),
