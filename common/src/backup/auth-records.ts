@@ -67,7 +67,8 @@ export const NAME_BYTES_MAX = 512;
 
 /** Whether a user or role can have this name. Control characters would corrupt logs and terminal output. */
 export function isAuthName(given: unknown): boolean {
-  if (typeof given !== "string" || !/^[^\p{Control}\p{Surrogate}]+$/u.test(given)) return false;
+  if (typeof given !== "string" || given.length > NAME_BYTES_MAX) return false;
+  if (!/^[^\p{Control}\p{Surrogate}]+$/u.test(given)) return false;
   return new TextEncoder().encode(given).length <= NAME_BYTES_MAX;
 }
 

@@ -21,6 +21,18 @@ it("a transaction's audit record lists the keys it writes and, if permission was
   expect(subjectsOf(asked, true)).toEqual(["/a", "/b", "/c", "/d"]);
 });
 
+it("logs and traces convert only the start of a very long key", () => {
+  const key = `/${"\x02".repeat(1_000_000)}`;
+  const requests = [
+    put(key),
+    del(key),
+    range(key),
+    range(`${key}/`, { end: `${key}0` }),
+    txn([], [put(key)]),
+  ];
+  for (const request of requests) expect(subjectsOf(request, true)).toEqual([`etcd:/${"%02".repeat(1_024)}`]);
+});
+
 it("the audit record of a lease operation lists the lease IDs", () => {
   const grant = { kind: "grant", ttlMs: 1_000, session: false } as const;
   expect(subjectsOf({ ...grant, lease: 0 }, false)).toEqual([]);

@@ -18,7 +18,7 @@ import {
 } from "../state-machine/index.js";
 import type { OperationCall } from "./calls.js";
 import type { Origin } from "./origin.js";
-import { directoryPathOf, pathOf } from "./path.js";
+import { shortPathOf } from "./path.js";
 
 /** The mutations that clients ask for. */
 export type Mutation = Put | DeleteRange | Txn | Grant | Revoke;
@@ -83,18 +83,18 @@ const SUBJECTS_MAX = 32;
 
 /**
  * Returns the path in a request, or undefined unless there is exactly one. The path is not validated and may
- * be of any length.
+ * exceed the length limit.
  */
 export function pathIn(request: OperationRequest): string | undefined {
   switch (request.kind) {
     case "put":
     case "delete":
     case "history":
-      return pathOf(request.key);
+      return shortPathOf(request.key);
     case "range":
       return pathOfRange(request);
     case "stat":
-      return directoryPathOf(request.key);
+      return directoryOf(request.key);
     case "untranslated":
       return request.paths.length === 1 ? request.paths[0] : undefined;
     default:
@@ -130,7 +130,7 @@ function pathsIn(
   withReads: boolean,
   found = new Set<string>(),
 ): Set<string> {
-  if (withReads) for (const { key } of compares.slice(0, SUBJECTS_MAX)) found.add(pathOf(key));
+  if (withReads) for (const { key } of compares.slice(0, SUBJECTS_MAX)) found.add(shortPathOf(key));
   for (const operation of [...then, ...otherwise]) {
     if (found.size >= SUBJECTS_MAX) break;
     if (operation.kind === "txn") pathsIn(operation, withReads, found);
@@ -140,7 +140,7 @@ function pathsIn(
 }
 
 function pathOfPart(operation: Exclude<TxnOperation, Txn>): string {
-  return operation.kind === "range" ? pathOfRange(operation) : pathOf(operation.key);
+  return operation.kind === "range" ? pathOfRange(operation) : shortPathOf(operation.key);
 }
 
 /**
@@ -148,7 +148,11 @@ function pathOfPart(operation: Exclude<TxnOperation, Txn>): string {
  * key.
  */
 function pathOfRange(range: Range): string {
-  if (range.end === undefined) return pathOf(range.key);
+  if (range.end === undefined) return shortPathOf(range.key);
   const { key, part } = scopeOf(range, false);
-  return key === noPath || part !== undefined ? pathOf(range.key) : directoryPathOf(key);
+  return key === noPath || part !== undefined ? shortPathOf(range.key) : directoryOf(key);
+}
+
+function directoryOf(key: Key): string {
+  return key === "" ? "/" : shortPathOf(key);
 }

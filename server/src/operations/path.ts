@@ -86,6 +86,14 @@ export function pathOf(key: Key): string {
   return isPathOf(text, key) ? text : nameOfBytes(key);
 }
 
+/**
+ * Like {@link pathOf}, but converts only the start of a key that is longer than any path. For logs and error
+ * messages, whose keys may be unvalidated and many megabytes long.
+ */
+export function shortPathOf(key: Key): string {
+  return pathOf(key.slice(0, bounds.pathBytesMax + 1));
+}
+
 function isPathOf(text: string, key: Key): boolean {
   try {
     return text.startsWith("/") && keyOf(text) === key;

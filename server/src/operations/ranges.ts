@@ -1,7 +1,7 @@
 import { type Key, type Range, subtreeEnd, subtreeStart } from "../state-machine/index.js";
 import { firstKey } from "./byte-keys.js";
 import { RequestError } from "./errors.js";
-import { pathOf } from "./path.js";
+import { shortPathOf } from "./path.js";
 
 /** Returns the range for a single key at `revision` (0 for the current revision). */
 export function keyRange(key: Key, revision = 0): Range {
@@ -45,7 +45,7 @@ export function listRange({
   if (after !== "" && !after.startsWith(start)) {
     throw new RequestError(
       "INVALID_ARGUMENT",
-      `"after" must be below the listed directory: ${pathOf(after)}`,
+      `"after" must be below the listed directory: ${shortPathOf(after)}`,
     );
   }
   return {

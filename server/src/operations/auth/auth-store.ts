@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { isEtcdRole } from "@quorate/common/backup/auth-records";
+import { isEtcdRole, NAME_BYTES_MAX } from "@quorate/common/backup/auth-records";
 import { levelOf } from "@quorate/common/feature-levels";
 import { bounds } from "../../bounds.js";
 import type { Failure } from "../../node/failure.js";
@@ -110,6 +110,8 @@ export class AuthStore {
   }
 
   find<Kind extends AuthKind>(kind: Kind, name: string): Named<Kind> | undefined {
+    // Lookups do not validate names, and escaping a name of many megabytes would block the event loop.
+    if (name.length > NAME_BYTES_MAX) return undefined;
     const [found] = this.#read({ key: authKey(kind, name), end: undefined, limit: 0 }).entries;
     return found?.entry === undefined ? undefined : named(kind, found.entry);
   }

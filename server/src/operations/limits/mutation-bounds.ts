@@ -10,7 +10,7 @@ import {
 import { checkedName } from "../auth/names.js";
 import { RequestError } from "../errors.js";
 import type { Mutation } from "../operation-request.js";
-import { keyOf, pathOf } from "../path.js";
+import { keyOf, shortPathOf } from "../path.js";
 import type { MutationLimits, RequestLimits } from "./mutation-limits.js";
 
 /**
@@ -46,7 +46,7 @@ function checkPut({ key, value, sequential }: Put, valueBytesMax: number): void 
     );
   }
   // The key that the server generates must be a valid path, too.
-  if (sequential) checkSequential(pathOf(key));
+  if (sequential) checkSequential(shortPathOf(key));
 }
 
 /**
@@ -93,7 +93,7 @@ function checkWhole(txn: Txn, operationsMax: number, agreed: RequestLimits): voi
     case "duplicateKey":
       throw new RequestError(
         "INVALID_ARGUMENT",
-        `a transaction must not change a key more than once, but this one can change ${pathOf(defect.key)} twice`,
+        `a transaction must not change a key more than once, but this one can change ${shortPathOf(defect.key)} twice`,
       );
     case "tooDeep":
       throw new RequestError(

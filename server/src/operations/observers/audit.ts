@@ -8,7 +8,7 @@ import {
   type RequestInfo,
   subjectsOf,
 } from "../operation-request.js";
-import { pathOf } from "../path.js";
+import { shortPathOf } from "../path.js";
 
 /** Who did what, when, from where, and with what outcome. Never contains a value or a token. */
 export interface AuditRecord {
@@ -174,7 +174,7 @@ function extentOf(
   const { subtree, end } = request;
   return {
     ...(subtree ? { recursive: true } : {}),
-    ...(end === undefined ? {} : { end: end && pathOf(end).slice(0, bounds.pathBytesMax) }),
+    ...(end === undefined ? {} : { end: end && shortPathOf(end).slice(0, bounds.pathBytesMax) }),
     ...("deleted" in outcome && typeof outcome.deleted === "number" ? { deleted: outcome.deleted } : {}),
   };
 }

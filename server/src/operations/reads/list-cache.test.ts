@@ -47,6 +47,19 @@ it("a list stays cached while other directories change, and reports the current 
   expect(lists.find(machine, range, BYTES)).toBeUndefined();
 });
 
+it.each([
+  { segment: 1_023, isCached: true },
+  { segment: 1_000_000, isCached: false },
+])("a list of a directory with a name of $segment bytes is cached: $isCached", ({ segment, isCached }) => {
+  const { machine } = machineWith();
+  const lists = new ListCache();
+  const range = listRange({ directory: `/${"a".repeat(segment)}`, limit: 9 });
+  const read = machine.read(range);
+  if (read.kind === "error") throw new Error(read.message);
+  lists.keep(machine, range, BYTES, read);
+  expect(lists.find(machine, range, BYTES) !== undefined).toBe(isCached);
+});
+
 it("the list cache is not used for past revisions or another state machine", () => {
   const { machine, run } = machineWith();
   run(put("/a/x", "1"));

@@ -43,7 +43,7 @@ export class ListCache {
 
   /** The cached result of a read of at most `responseBytesMax` bytes; undefined on a miss. */
   find(machine: StateMachine, range: Range, responseBytesMax: number): RangeResult | undefined {
-    if (range.revision !== 0 || machine !== this.#machine?.deref()) return undefined;
+    if (!isCacheable(range) || machine !== this.#machine?.deref()) return undefined;
     const question = questionOf(range, responseBytesMax);
     const list = this.#lists.get(question);
     if (list?.result === undefined) return undefined;
@@ -60,7 +60,7 @@ export class ListCache {
 
   /** Caches the result of a read. */
   keep(machine: StateMachine, range: Range, responseBytesMax: number, result: RangeResult): void {
-    if (range.revision !== 0) return;
+    if (!isCacheable(range)) return;
     if (machine !== this.#machine?.deref()) {
       this.#lists.clear();
       this.#bytes = 0;
@@ -85,6 +85,14 @@ export class ListCache {
     this.#bytes -= this.#lists.get(question)?.bytes ?? 0;
     this.#lists.delete(question);
   }
+}
+
+/**
+ * The cache key takes up to six times the length of the range's bounds, and etcd clients can send bounds of
+ * many megabytes. The bounds of a directory or a page are at most a few bytes longer than a path.
+ */
+function isCacheable({ revision, key, end = "" }: Range): boolean {
+  return revision === 0 && Math.max(key.length, end.length) <= 2 * bounds.pathBytesMax;
 }
 
 function questionOf(range: Range, responseBytesMax: number): string {

@@ -23,12 +23,12 @@ export async function changeRecord<Of extends Kind>(
   [kind, name]: readonly [Of, string],
   change: (before: RecordOf<Of> | undefined) => RecordOf<Of> | undefined | Promise<RecordOf<Of>>,
 ): Promise<void> {
-  const key = authKey(kind, name);
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
     await store.fresh();
     const before = store.find(kind, name);
     const after = await change(before?.record);
     if (after === undefined) return;
+    const key = authKey(kind, name);
     const isUnchanged = isOfRevision(key, before?.modRevision ?? 0);
     if (await store.write(caller, [isUnchanged], [putOf(key, authValue<Of>(after))])) return;
   }
