@@ -123,7 +123,7 @@ it("makes a backup when the newest is too old, and keeps the configured number",
   start("n3", { everyMs: HOUR });
   await new Promise((resolve) => setTimeout(resolve, 1_100));
   expect(names()).toHaveLength(4);
-}, 10_000);
+});
 
 it("keeps a new backup even if a wrong clock dated all others in the future", async () => {
   mkdirSync(join(folder, "made"));

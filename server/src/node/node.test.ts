@@ -82,7 +82,7 @@ it("responds to keepalives during a large delete, except for a lease whose revoc
   ]);
   await Promise.all([deleted, revocation]);
   expect(fatal).toEqual([]);
-}, 60_000);
+});
 
 it("reads peers.json only after locking the data directory, so that it sees the previous process's last write", async () => {
   const directory = {

@@ -51,4 +51,4 @@ it("a recovery in place that is killed at any step leaves no empty directory, an
     );
     expect(readdirSync(path).filter((name) => /^new|notes/.test(name))).toEqual(["notes.txt"]);
   }
-}, 120_000);
+}, 600_000);

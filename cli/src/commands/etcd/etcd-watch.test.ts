@@ -175,7 +175,7 @@ it("fails over from a member that keeps the stream open but stops responding", a
     [3, 1],
     [4, 1],
   ]);
-}, 60_000);
+});
 
 it("delivers events that follow a progress response for a later revision, as etcd 3.4.23 sends them", async () => {
   const responses = [progress(9), event(5), progress(9), progress(9), event(8)];
