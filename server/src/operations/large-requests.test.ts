@@ -200,9 +200,9 @@ describe("a long range end", () => {
   });
 
   it("a range end counts towards the size of the list cache", () => {
-    const kept = new ListCache(100_000);
-    const first = range("/a", { end: "y".repeat(60_000) });
-    const second = range("/a", { end: "z".repeat(60_000) });
+    const kept = new ListCache(5_000);
+    const first = range("/a", { end: "y".repeat(2_000) });
+    const second = range("/a", { end: "z".repeat(2_000) });
     for (const list of [first, second]) kept.keep(state.machine, list, 1, state.range("/a", list));
     expect([first, second].map((list) => kept.find(state.machine, list, 1) !== undefined)).toEqual([
       false,
