@@ -9,6 +9,7 @@ import { type ClientDuplexStream, Metadata } from "@grpc/grpc-js";
 import type { GrpcMethod } from "@quorate/proto";
 import {
   Auth,
+  Election,
   etcdServiceDefinition,
   KV,
   Lease,
@@ -31,11 +32,19 @@ const services = {
   ...etcdServiceDefinition(Lease),
   ...etcdServiceDefinition(Auth),
   ...etcdServiceDefinition(Lock),
+  ...etcdServiceDefinition(Election),
   ...etcdServiceDefinition(Maintenance),
 };
 const { watch } = etcdServiceDefinition(Watch);
 
-const methods = { ...KV.method, ...Lease.method, ...Auth.method, ...Lock.method, ...Maintenance.method };
+const methods = {
+  ...KV.method,
+  ...Lease.method,
+  ...Auth.method,
+  ...Lock.method,
+  ...Election.method,
+  ...Maintenance.method,
+};
 type Methods = typeof methods;
 /** The name of a unary call. */
 export type UnaryName = {

@@ -28,6 +28,7 @@ afterEach(async () => {
 
 it.each<[string, string, () => Promise<unknown>]>([
   ["a range's end", "ok", () => client.call("range", { key: Buffer.from("\x02"), rangeEnd: key })],
+  ["an election's name", "request is too large", () => client.call("leader", { name: key })],
   ["a user's name", "user name not found", () => client.call("userGet", { name })],
   ["a role's name", "role name not found", () => client.call("roleRevokePermission", { role: name })],
   [
