@@ -221,6 +221,36 @@ describe.runIf(programs !== undefined)("the gate on PostgreSQL", () => {
     expect(await balance()).toBe(99);
   });
 
+  it("lets the successor pass, and commits nothing, if work continues on the caller's connection", async () => {
+    const client = await pool.connect();
+    const lost = new AbortController();
+    let late: Promise<unknown> | undefined;
+    const lock = { ...old, signal: lost.signal };
+    const call = fenceGate.transaction(client, lock, async () => {
+      await client.query(spend);
+      lost.abort("lost");
+      late = withdraw(next, 1)
+        .then(() => client.query(spend))
+        .catch(String);
+      await late;
+    });
+    const outcomes = [await call.catch(String), await late];
+    await client.query(spend);
+    client.release();
+    expect([...outcomes, await balance()]).toEqual(["lost", expect.stringContaining("read-only"), 89]);
+  });
+
+  it("closes the caller's connection if the work hangs after the loss of the lock", async () => {
+    const client = new Client(postgres.settings);
+    await client.connect();
+    const lost = new AbortController();
+    const hang = () => new Promise(() => lost.abort());
+    const lock = { ...old, signal: lost.signal };
+    const call = fenceGate.transaction(client, lock, hang, { idleTimeoutMs: 500 });
+    await expect(call).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED" });
+    await expect(client.query(spend)).rejects.toThrow(/not queryable/);
+  });
+
   it("waits for a slow COMMIT, and reports an unknown outcome only if it gets no response", async () => {
     const lost = new AbortController();
     const lock = { ...old, signal: lost.signal };

@@ -49,7 +49,8 @@ export const fenceGate = {
    * after OutcomeUnknown may the transaction have been committed.
    *
    * `ownership` is a lock, an array of locks, or the result of `lockAll`. The connection that `work` receives
-   * rejects BEGIN, COMMIT and ROLLBACK, and every statement after the transaction has ended.
+   * rejects BEGIN, COMMIT and ROLLBACK, and every statement after the transaction has ended. With a Client
+   * instead of a Pool, the call settles only once `work` has, or the connection is closed.
    */
   async transaction<Client extends SqlClient, Result>(
     ...given: [

@@ -36,8 +36,8 @@ const CHECK_CONNECTION = `SELECT set_config('client_connection_check_interval', 
   WHERE current_setting('client_connection_check_interval', true) = '0' AND version() ~ 'linux'`;
 
 /**
- * Runs `work` in a transaction, on a connection of the pool or on the given connection. It stops waiting for
- * the work when `lost` is aborted or the connection fails.
+ * Runs `work` in a transaction, on a connection of the pool or on the given connection. It rolls back without
+ * waiting for the work when `lost` is aborted or the connection fails.
  *
  * Invariant: when this settles, the transaction is committed or rolled back, or its connection is closed. A
  * pool never gets back a connection that is broken or inside a transaction.
@@ -55,23 +55,28 @@ export async function inSqlTransaction<Client extends SqlClient, Result>(
     ended.abort(new Closed("fenceGate.transaction: the transaction has ended; await all of its statements"));
   const step = <T>(running: Promise<T>): Promise<T> => unlessAborted(running, ended.signal);
   let broken: unknown;
+  let onBroken = (): void => undefined;
   // pg emits `error` when the server ends the connection, which would crash a process that has no listener.
   const onError = (error: unknown): void => {
     broken ??= error;
     ended.abort(error);
+    onBroken();
   };
   client.on?.("error", onError);
+  const limitMs = Number.isFinite(idleTimeoutMs) ? Math.ceil(idleTimeoutMs) : 0;
+  const setLimit = `SET LOCAL idle_in_transaction_session_timeout = ${limitMs}`;
   let hasBegun = false;
+  let working: Promise<Result> | undefined;
   try {
     await step(requireIdle(client));
     hasBegun = true;
-    const limitMs = Number.isFinite(idleTimeoutMs) ? Math.ceil(idleTimeoutMs) : 0;
     // One message, so that the transaction is never open without its limit.
-    await step(
-      client.query(`BEGIN; SET LOCAL idle_in_transaction_session_timeout = ${limitMs}; ${CHECK_CONNECTION}`),
-    );
+    await step(client.query(`BEGIN; ${setLimit}; ${CHECK_CONNECTION}`));
     const guarded = new GuardedConnection(client, ended);
-    const result = await step(work(guarded.handle));
+    working = work(guarded.handle).finally(() => {
+      working = undefined;
+    });
+    const result = await step(working);
     await step(guarded.finished());
     ended.signal.throwIfAborted();
     end();
@@ -79,6 +84,16 @@ export async function inSqlTransaction<Client extends SqlClient, Result>(
     return result;
   } catch (error) {
     end();
+    if (working !== undefined && client === database) {
+      // The work can bypass its handle on the caller's own connection. After a plain ROLLBACK, PostgreSQL
+      // would commit each of its remaining statements.
+      const stopped = new Promise<void>((resolve) => {
+        onBroken = resolve;
+        working?.then(onBroken, onBroken);
+      });
+      await withGrace(client.query(`ROLLBACK; BEGIN READ ONLY; ${setLimit}`), lost).catch(onError);
+      await stopped;
+    }
     if (hasBegun) await withGrace(client.query("ROLLBACK"), lost).catch(onError);
     const cause = [error, broken].find((each) => propertyOf(each, "code") === IDLE_TIMEOUT_CODE);
     if (cause === undefined) throw error;
