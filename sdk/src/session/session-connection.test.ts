@@ -1,8 +1,9 @@
 import fc from "fast-check";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { faults, type Health, MEMBERS, ScriptedNetwork } from "../../test-support/scripted-network.js";
 import { breakerOptions } from "../endpoints/circuit-breaker.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
+import { HistoryChanged } from "../errors/quorate-error.js";
 import { resolveOptions } from "../options/options.js";
 import * as immediates from "../process/immediate.js";
 import { Session } from "./session.js";
@@ -37,11 +38,13 @@ async function opened(
     return state / 2_147_483_647;
   });
   const network = Object.assign(new ScriptedNetwork(), setup);
-  const pool = new EndpointPool(given, breakerOptions, Math.random);
   const options = resolveOptions({ sessionTtlMs: network.ttlMs, onStateChange: () => undefined });
-  const opening = Session.open(pool, options, undefined);
+  const open = () => Session.open(new EndpointPool(given, breakerOptions, Math.random), options, undefined);
+  const opening = open();
   await run(network.latencyMs + 20);
   const session = await opening;
+  // A session that is left reconnecting would count in the later tests of this process.
+  onTestFinished(() => session.abandon(new HistoryChanged("the test has ended")));
   const own = network.current?.endpoint;
   const [other = "", third = ""] = MEMBERS.filter((endpoint) => endpoint !== own);
   const fail = (...health: Health[]): void => {
@@ -49,7 +52,7 @@ async function opened(
     network.dials.length = 0;
     if (health[0] === "down" || health[0] === "foreign") network.current?.break();
   };
-  return { network, session, other, third, fail };
+  return { network, session, other, third, fail, open };
 }
 
 const fault = fc.constantFrom(...faults);
@@ -192,16 +195,19 @@ it("makes one connection after its node falls silent, while the next node waits 
 
 describe("in a large fleet", () => {
   it.each([
-    [500, 0],
-    [4_000, 1],
-  ])("a session whose timer is %i ms late gives way only if its TTL allows", async (lateMs, dials) => {
-    const { network, session, fail } = await opened({ sessions: 1_000 });
-    fail("down");
+    [500, 20, false],
+    [4_000, 20, true],
+    [500, 0, true],
+  ])("a session that is %i ms late, beside %i others, dials at once: %s", async (lateMs, others, dials) => {
+    const { network, session, open } = await opened({ sessions: 1_000 });
+    await Promise.all([...Array.from({ length: others }, open), run(50)]);
+    network.dials.length = 0;
+    for (const stream of [...network.streams]) stream.break();
     await run(1);
     const offsetMs = performance.now() - Date.now() + lateMs;
     vi.spyOn(performance, "now").mockImplementation(() => Date.now() + offsetMs);
     await run(2_100);
-    expect(network.dials).toHaveLength(dials);
+    expect(network.dials).toHaveLength(dials ? others + 1 : 0);
     await run(3_000);
     expect([session.state, session.lostSignal.aborted]).toEqual(["connected", false]);
   });

@@ -32,6 +32,9 @@ type Reason = "opening" | "disconnected" | "failing" | "stalled" | "better";
 
 const NEVER = Number.POSITIVE_INFINITY;
 
+/** The sessions of this process that have lost their streams. */
+export const reconnecting = new Set<SessionConnection>();
+
 /** Decides when a session needs another stream, and opens it. The current stream stays in use meanwhile. */
 export class SessionConnection {
   readonly #pool: EndpointPool;
@@ -97,11 +100,13 @@ export class SessionConnection {
     this.#reason = reason;
     const { pacing } = this.#pool;
     const isPaced = reason === "disconnected" && this.#state === "open";
+    if (isPaced) reconnecting.add(this);
     if (reason === undefined) this.#stopSearch();
     else if (!isPaced) this.#dialler.start();
     else
       this.#dialler.start(pacing.reconnectMs(this.#validMs), (lateMs) =>
-        pacing.deferralMs(this.#validMs, lateMs),
+        // With few sessions, the application has delayed the timer, and waiting would help nobody.
+        reconnecting.size > bounds.smallFleetSessions ? pacing.deferralMs(this.#validMs, lateMs) : 0,
       );
   }
 
@@ -271,6 +276,7 @@ export class SessionConnection {
   }
 
   #stopSearch(): void {
+    reconnecting.delete(this);
     this.#reason = undefined;
     this.#dialler.stop();
     this.#hellos.abort();
