@@ -19,7 +19,7 @@ async function probed(errors: Error[]) {
   await Promise.all([
     histories.consider(foreign),
     histories.consider(foreign),
-    vi.advanceTimersByTimeAsync(60_000),
+    vi.advanceTimersByTimeAsync(3_000),
   ]);
   return { histories, reachLeader };
 }
@@ -27,6 +27,16 @@ async function probed(errors: Error[]) {
 it("does not follow a foreign cluster that responds briefly", async () => {
   for (const errors of [[], [foreign, foreign], [foreign, new Unavailable("down"), foreign]])
     expect((await probed(errors)).histories.successor).toBeUndefined();
+});
+
+it("looks for a replaced cluster less and less often, but does not give up", async () => {
+  const { histories, reachLeader } = await probed([foreign, foreign, foreign]);
+  await vi.advanceTimersByTimeAsync(3_600_000);
+  expect(reachLeader.mock.calls.length).toBeLessThan(30);
+  expect(histories.successor).toBeDefined();
+  reachLeader.mockResolvedValue();
+  await vi.advanceTimersByTimeAsync(450_000);
+  expect(histories.successor).toBeUndefined();
 });
 
 it("follows a new history until the first one has a leader again", async () => {

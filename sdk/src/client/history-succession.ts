@@ -5,8 +5,11 @@ import { pauseUnlessAborted } from "../process/retry.js";
 /** How many probes must find only another history before it is followed, and the pause between them. */
 const PROBES = 3;
 const PROBE_PAUSE_MS = 1_000;
-/** The mean interval at which a client with a successor looks for its own cluster. */
-const RETURN_CHECK_MS = 5_000;
+/**
+ * The mean interval at which a client with a successor looks for its own cluster. It doubles, because each
+ * check dials every node, and a cluster that was replaced never returns.
+ */
+const RETURN_CHECK_MS = { first: 5_000, max: 300_000 };
 
 /** The dependencies of {@link HistorySuccession}. */
 interface SuccessionParts<Client> {
@@ -71,14 +74,14 @@ export class HistorySuccession<Client extends { close(): Promise<void> }> {
     if (mayReturn) this.#checkLater();
   }
 
-  #checkLater(): void {
+  #checkLater(meanMs = RETURN_CHECK_MS.first): void {
     if (this.#parts.closed.aborted) return;
     const check = (): Promise<void> =>
       this.#parts.reachLeader().then(
         () => this.close(),
-        () => this.#checkLater(),
+        () => this.#checkLater(Math.min(2 * meanMs, RETURN_CHECK_MS.max)),
       );
-    this.#returnCheck = setTimeout(check, RETURN_CHECK_MS * (0.5 + Math.random()));
+    this.#returnCheck = setTimeout(check, meanMs * (0.5 + Math.random()));
     this.#returnCheck.unref();
   }
 }
