@@ -87,8 +87,8 @@ export class ConnectionHealth {
     if (this.#user.isWaiting()) this.#expect(nextMs);
     else this.#dueAtMs = undefined;
     if (
-      connection.roundTripMs > bounds.nearMs &&
-      pool.proximity.takeSurvey(performance.now(), pool.pacing.surveyMs)
+      pool.hasSeveral &&
+      pool.proximity.takeSurvey(connection.endpoint, performance.now(), pool.pacing.surveyMs)
     )
       void survey(pool, connection);
     if (wasFailing) this.#user.onChange();

@@ -1,7 +1,9 @@
 import { Metadata, type ServiceError, status } from "@grpc/grpc-js";
 import { ClusterService, grpcServiceDefinition, type PingResponse } from "@quorate/proto";
+import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { historyHeader } from "../endpoints/history-binding.js";
 import { onAbort } from "../process/abort-listeners.js";
+import { Deadline } from "../process/deadline.js";
 import type { Connection } from "./connection.js";
 
 const pingMethod = grpcServiceDefinition(ClusterService).ping;
@@ -13,12 +15,14 @@ const unsupported = [status.UNIMPLEMENTED, status.PERMISSION_DENIED, status.UNAU
  * Requests a confirmation that a node of this history ("" for any) can serve linearizable reads. `done`
  * receives the node's number of clients, or undefined on failure. `onReceived` is called when the node
  * acknowledges the ping. Returns a function that cancels the ping and its callbacks, as closing does.
+ * Without `confirm`, the node responds at once.
  */
 export function ping(
   { channel, closed }: Connection,
   history: string,
   done: (clients: number | undefined) => void,
   onReceived?: () => void,
+  confirm = true,
 ): () => void {
   let isCancelled = false;
   const metadata = new Metadata();
@@ -27,7 +31,7 @@ export function ping(
     pingMethod.path,
     pingMethod.requestSerialize,
     pingMethod.responseDeserialize,
-    { $typeName: "quorate.v1.PingRequest", confirm: true },
+    { $typeName: "quorate.v1.PingRequest", confirm },
     metadata,
     {},
     (error: ServiceError | null, response?: PingResponse) => {
@@ -45,4 +49,21 @@ export function ping(
   };
   const forget = onAbort(closed, cancel);
   return cancel;
+}
+
+/** Resolves with whether a ping succeeds. Retires the connection if it gets no response in time. */
+export function isPingServed(connection: Connection, pool: EndpointPool, confirm: boolean): Promise<boolean> {
+  if (connection.closed.aborted) return Promise.resolve(false);
+  return new Promise((resolve) => {
+    const end = (clients?: number): void => {
+      cancel();
+      deadline.cancel();
+      forget();
+      if (deadline.passed) connection.retire();
+      resolve(clients !== undefined);
+    };
+    const cancel = ping(connection, pool.history.id, end, undefined, confirm);
+    const deadline = new Deadline(pool.pacing.attemptTimeoutMs, end);
+    const forget = onAbort(connection.closed, end);
+  });
 }

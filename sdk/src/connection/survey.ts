@@ -1,18 +1,49 @@
+import { bounds } from "../bounds.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { onceAborted } from "../process/abort-listeners.js";
 import { Connection } from "./connection.js";
+import { isPingServed } from "./ping.js";
 
-/** Dials the nodes whose distance is unknown, for as long as the connection `used` stays open. */
+/** Maximum pings of one measurement. The fastest counts, because load only ever adds to a round trip. */
+const SAMPLES_MAX = 8;
+/** Distance delays all pings alike, and load does not. So many must be within this factor of the fastest. */
+const STEADY = { samples: 5, factor: 1.2 };
+
+/** Measures the node in use and, unless it is near, the remaining ones. Ends if `used` closes. */
 export async function survey(pool: EndpointPool, used: Connection): Promise<void> {
   const { proximity } = pool;
   const visit = async (endpoint: string): Promise<void> => {
     const connection = new Connection(pool, endpoint, pool.security, "calls");
     const forget = onceAborted(used.closed, () => connection.retire());
-    if ((await connection.dialled) === undefined) pool.succeeded(endpoint);
+    if ((await connection.dialled) === undefined && (await measure(pool, connection)))
+      pool.succeeded(endpoint);
+    else proximity.forget(endpoint);
     forget();
     connection.retire();
   };
-  proximity.measured(used);
-  await Promise.all(pool.endpoints.filter((each) => proximity.roundTripMs(each) === undefined).map(visit));
+  if (!(await measure(pool, used)) || proximity.isLocal(used.endpoint)) return;
+  await Promise.all(pool.endpoints.filter((each) => !proximity.wasSurveyed(each)).map(visit));
   if (!used.closed.aborted) pool.notify("survey");
+}
+
+/** Resolves with whether the node's distance was established. */
+async function measure(pool: EndpointPool, connection: Connection): Promise<boolean> {
+  const roundTripMs =
+    connection.roundTripMs > bounds.nearMs ? connection.roundTripMs : await pingMs(pool, connection);
+  if (roundTripMs !== undefined) pool.proximity.surveyed(connection.endpoint, roundTripMs);
+  return roundTripMs !== undefined;
+}
+
+async function pingMs(pool: EndpointPool, connection: Connection): Promise<number | undefined> {
+  const samplesMs: number[] = [];
+  while (samplesMs.length < SAMPLES_MAX) {
+    const sentAtMs = performance.now();
+    if (!(await isPingServed(connection, pool, false))) return undefined;
+    const ms = performance.now() - sentAtMs;
+    if (ms <= bounds.nearMs) return ms;
+    samplesMs.push(ms);
+  }
+  const fastestMs = Math.min(...samplesMs);
+  const steady = samplesMs.filter((ms) => ms <= STEADY.factor * fastestMs);
+  return steady.length >= STEADY.samples ? fastestMs : undefined;
 }

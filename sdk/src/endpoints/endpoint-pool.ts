@@ -93,6 +93,10 @@ export class EndpointPool {
     return [...this.#breakers.keys()];
   }
 
+  get hasSeveral(): boolean {
+    return this.#breakers.size > 1;
+  }
+
   /** Whether the endpoint appears to be a load balancer for all members, such as a Kubernetes Service. */
   isBalancer(endpoint: string): boolean {
     const isOnlyGiven = this.given.length === 1 && this.given[0] === endpoint;
@@ -101,7 +105,7 @@ export class EndpointPool {
 
   /** Whether another connection to the endpoint would reach the same node. An only address may not. */
   isOneNode(endpoint: string): boolean {
-    return this.#breakers.size > 1 && !this.isBalancer(endpoint);
+    return this.hasSeveral && !this.isBalancer(endpoint);
   }
 
   /** How long an attempt may be pending before the endpoint is dialled again, in milliseconds. */

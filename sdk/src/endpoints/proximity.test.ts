@@ -6,7 +6,7 @@ function inFleet(clusterSessions: number, place: number) {
   vi.spyOn(performance, "now").mockReturnValue(0);
   const pool = new EndpointPool(["a:1", "b:1"], breakerOptions, () => 0);
   pool.pacing.joined({ nodeSessions: 1, clusterSessions }, 10_000, place);
-  return { pool, surveys: (nowMs: number) => pool.proximity.takeSurvey(nowMs, pool.pacing.surveyMs) };
+  return { pool, surveys: (nowMs: number) => pool.proximity.takeSurvey("a:1", nowMs, pool.pacing.surveyMs) };
 }
 
 it("starts no survey while a fleet recovers from a fault", () => {

@@ -4,17 +4,39 @@ import { bounds } from "../bounds.js";
 const NEAR_FACTOR = 1.5;
 
 /**
- * The round trips to the nodes, as measured by the TCP handshakes of the client's dials. Kernels complete a
- * handshake, so a busy node does not look distant.
+ * The round trips to the nodes. A dial's TCP handshake gives the first estimate. A survey replaces it,
+ * and pings a node that seems near, because a proxy completes the handshake in place of its node.
  */
 export class Proximity {
   readonly #roundTripsMs = new Map<string, number>();
+  readonly #surveyed = new Set<string>();
+  /** The earliest time of the next survey from each endpoint. */
+  readonly #resurveyAtMs = new Map<string, number>();
   /** Short-lived clients, such as most commands, end before the first survey. */
   #surveyAtMs = performance.now() + bounds.moveIntervalMs;
 
   /** The fastest handshake counts, because load only ever adds to one. */
   measured({ endpoint, roundTripMs }: { readonly endpoint: string; readonly roundTripMs: number }): void {
+    if (!this.wasSurveyed(endpoint)) this.#lower(endpoint, roundTripMs);
+  }
+
+  surveyed(endpoint: string, roundTripMs: number): void {
+    if (!this.wasSurveyed(endpoint)) this.#roundTripsMs.delete(endpoint);
+    this.#surveyed.add(endpoint);
+    this.#lower(endpoint, roundTripMs);
+  }
+
+  #lower(endpoint: string, roundTripMs: number): void {
     this.#roundTripsMs.set(endpoint, Math.min(roundTripMs, this.roundTripMs(endpoint) ?? roundTripMs));
+  }
+
+  wasSurveyed(endpoint: string): boolean {
+    return this.#surveyed.has(endpoint);
+  }
+
+  /** Whether a survey has shown that no other node can be much nearer. */
+  isLocal(endpoint: string): boolean {
+    return this.wasSurveyed(endpoint) && (this.roundTripMs(endpoint) ?? 0) <= bounds.nearMs;
   }
 
   roundTripMs(endpoint: string): number | undefined {
@@ -36,13 +58,16 @@ export class Proximity {
   /** Drops the measurement of an endpoint that has failed or was removed, and takes none before `untilMs`. */
   forget(endpoint: string, untilMs = 0): void {
     this.#roundTripsMs.delete(endpoint);
+    this.#surveyed.delete(endpoint);
+    this.#resurveyAtMs.delete(endpoint);
     this.#surveyAtMs = Math.max(this.#surveyAtMs, untilMs);
   }
 
-  /** Whether the user of a distant node should start a survey. `delayMs` spreads the surveys of a fleet. */
-  takeSurvey(nowMs: number, delayMs: number): boolean {
-    if (nowMs < this.#surveyAtMs + delayMs) return false;
-    this.#surveyAtMs = nowMs + bounds.moveRetryMs;
+  /** Whether the user of a node should start a survey. `delayMs` spreads the surveys of a fleet. */
+  takeSurvey(endpoint: string, nowMs: number, delayMs: number): boolean {
+    if (this.isLocal(endpoint)) return false;
+    if (nowMs < Math.max(this.#surveyAtMs, this.#resurveyAtMs.get(endpoint) ?? 0) + delayMs) return false;
+    this.#resurveyAtMs.set(endpoint, nowMs + bounds.moveRetryMs);
     return true;
   }
 }

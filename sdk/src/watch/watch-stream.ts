@@ -9,15 +9,13 @@ import {
 import type { Connection } from "../connection/connection.js";
 import { Connections } from "../connection/connections.js";
 import { Dialler } from "../connection/dialler.js";
-import { ping } from "../connection/ping.js";
+import { isPingServed } from "../connection/ping.js";
 import type { EndpointPool, SessionPlace } from "../endpoints/endpoint-pool.js";
 import { Rejections } from "../endpoints/rejections.js";
 import { type QuorateError, Unavailable } from "../errors/quorate-error.js";
 import { failureOfStatus } from "../errors/wire-error.js";
 import type { ClientOptions } from "../options/options.js";
-import { onAbort } from "../process/abort-listeners.js";
 import { backoffMs } from "../process/backoff.js";
-import { Deadline } from "../process/deadline.js";
 import { immediately } from "../process/immediate.js";
 import { WatchHealth } from "./watch-health.js";
 
@@ -191,20 +189,11 @@ export class WatchStream {
     this.#attach(connection);
   }
 
-  #hasQuorum(connection: Connection): Promise<boolean> {
-    return new Promise((resolve) => {
-      const end = (clients?: number): void => {
-        cancel();
-        deadline.cancel();
-        forget();
-        connection.responded();
-        if (deadline.passed || !this.#pool.isOneNode(connection.endpoint)) connection.retire();
-        resolve(clients !== undefined);
-      };
-      const cancel = ping(connection, this.#pool.history.id, end);
-      const deadline = new Deadline(this.#pool.pacing.attemptTimeoutMs, end);
-      const forget = onAbort(connection.closed, end);
-    });
+  async #hasQuorum(connection: Connection): Promise<boolean> {
+    const isServed = await isPingServed(connection, this.#pool, true);
+    connection.responded();
+    if (!this.#pool.isOneNode(connection.endpoint)) connection.retire();
+    return isServed;
   }
 
   #attach(connection: Connection): void {
