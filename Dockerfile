@@ -31,8 +31,10 @@ LABEL org.opencontainers.image.title="Quorate" \
       org.opencontainers.image.licenses="Apache-2.0" \
       org.opencontainers.image.version="0.3.0"
 # DNS lookups use this pool: a lookup of a stopped container may hang, and must not block the others. Temporary files, such as the copy
-# that `quorate inspect` reads, go to a directory that is writable even with a read-only root file system.
+# that `quorate inspect` reads, go to a directory that is writable even with a read-only root file system. glibc would keep a separate
+# arena of free memory for each thread.
 ENV UV_THREADPOOL_SIZE=16 \
+    MALLOC_ARENA_MAX=2 \
     NODE_ENV=production \
     QUORATE_CLIENT_LISTEN=0.0.0.0:7400 \
     QUORATE_PEER_LISTEN=0.0.0.0:7401 \

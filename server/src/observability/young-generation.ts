@@ -4,7 +4,7 @@ import { Worker } from "node:worker_threads";
 
 const MIB = 1024 * 1024;
 /** V8's young generation consists of two semi-spaces plus a large-object space the size of one semi-space. */
-const SEMI_SPACES = 3;
+export const SEMI_SPACES = 3;
 
 /**
  * Measures the part of V8's heap limit that long-lived objects cannot use. It ranges from 3 to 192 MiB,
@@ -12,10 +12,10 @@ const SEMI_SPACES = 3;
  */
 export async function youngGenerationBytes(): Promise<number> {
   const limitBytes = getHeapStatistics().heap_size_limit;
-  const semiBytes = flagBytes("max-semi-space-size");
+  const semiBytes = (givenFlag("max-semi-space-size") ?? 0) * MIB;
   if (semiBytes > 0) return SEMI_SPACES * 2 ** Math.ceil(Math.log2(semiBytes));
-  const oldBytes = flagBytes("max-old-space-size");
-  if (oldBytes > 0 && flagBytes("max-old-space-size-percentage") === 0) return limitBytes - oldBytes;
+  const oldBytes = (givenFlag("max-old-space-size") ?? 0) * MIB;
+  if (oldBytes > 0 && !givenFlag("max-old-space-size-percentage")) return limitBytes - oldBytes;
   // Node.js reports V8's default only for a worker thread.
   const worker = new Worker(
     'const w = require("node:worker_threads"); w.parentPort.postMessage(w.resourceLimits.maxYoungGenerationSizeMb)',
@@ -26,8 +26,9 @@ export async function youngGenerationBytes(): Promise<number> {
   return Math.min(Number(mebibytes) * MIB, limitBytes / 2);
 }
 
-/** Returns the value in bytes of a V8 flag given in MiB, or 0 if it is not set. The last occurrence wins. */
-function flagBytes(name: string): number {
+/** Returns the value of a numeric V8 flag that the user gave to Node.js. The last occurrence wins. */
+export function givenFlag(name: string): number | undefined {
   const flags = [process.env.NODE_OPTIONS ?? "", ...process.execArgv].join(" ").replaceAll("_", "-");
-  return Number([...flags.matchAll(new RegExp(`--${name}[= ]"?(\\d+)`, "g"))].at(-1)?.[1] ?? 0) * MIB;
+  const value = [...flags.matchAll(new RegExp(`--${name}[= ]"?(\\d+)`, "g"))].at(-1)?.[1];
+  return value === undefined ? undefined : Number(value);
 }

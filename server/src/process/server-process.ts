@@ -22,7 +22,7 @@ import { CorruptData, SqliteMissing, UnusableDataDirectory } from "../storage/er
 import type { NodeStorage } from "../storage/node-storage.js";
 import { SystemRefusal } from "../storage/system-refusal.js";
 import { VERSION } from "../version.js";
-import { disablePretenuring } from "./pretenuring.js";
+import { tuneGarbageCollector } from "./garbage-collector.js";
 
 const EXIT_OK = 0;
 const EXIT_FATAL = 1;
@@ -111,11 +111,13 @@ async function serve(
       );
   });
   const turns = new TurnMeter(logger);
+  const youngBytes = await youngGenerationBytes();
+  const onStateLoaded = tuneGarbageCollector(youngBytes);
   running = await startServer(options, logger, onFatal, storage, {
     names,
     auditSink: auditLog,
     issuer: await issuerOf(options, logger),
-    heap: new LiveHeap(await youngGenerationBytes()),
+    heap: new LiveHeap(youngBytes),
     tracer,
     backUp,
     logLevels,
@@ -130,8 +132,7 @@ async function serve(
   });
   // Start only now: long iterations delay no client while the state loads.
   turns.start();
-  // Only after loading, because the state's objects are long-lived and benefit from pretenuring.
-  disablePretenuring();
+  onStateLoaded();
 }
 
 /** Loads the scheduled backup code, if backups are configured. */
