@@ -473,6 +473,8 @@ const values = {
   flushIntervalMs: 500,
   flushChangesMax: 2_048,
   flushBytesMax: 2_097_152,
+  /** Retained results in a flush that delay the next one by an interval. Encoding them takes about 20 ms. */
+  flushResultsPerInterval: 16_384,
   /** Rows of a state write that are encoded before yielding to the event loop. */
   stateStepRowsMax: 4_096,
   /**

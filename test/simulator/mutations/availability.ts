@@ -57,6 +57,12 @@ export const availabilityMutations: readonly Mutation[] = [
     replace: "Promise.resolve()",
   }),
   tested(
+    "backlog-expires-session",
+    "a session expires while its node does not read its keepalives",
+    "server/src/api/native/streams.test.ts",
+    { file: "server/src/api/native/session-intake.ts", find: "this.#renewSession();", replace: "" },
+  ),
+  tested(
     "ping-needs-no-quorum",
     "a node that is cut off from the majority confirms pings",
     "server/src/api/native/cluster/cluster-service.test.ts",

@@ -28,6 +28,7 @@ export interface DrawnBounds extends Partial<ReaderBounds> {
   readonly awaitedLocksMax: number;
   readonly valueCacheBytesMax: number;
   readonly sessionQueuedBytesMax: number;
+  readonly flushResultsPerInterval: number;
   readonly logGroupBytes: number;
   readonly logQueueBytesMax: number;
 }
@@ -84,6 +85,7 @@ export function drawBounds(random: Random): DrawnBounds {
     idleResultBytesMax: steps.pick([0, productionBounds.idleResultBytesMax]),
     watchRecentRevisions: steps.pick([3, productionBounds.watchRecentRevisions]),
     sharedReplyBytesMin: steps.pick([100, productionBounds.sharedReplyBytesMin]),
+    flushResultsPerInterval: steps.pick([16, productionBounds.flushResultsPerInterval]),
     uncommittedBytesMax: random.pick([1_000, uncommittedBytesMax, uncommittedBytesMax]),
     snapshotCatchUpMs: random.pick([500, snapshotCatchUpMs]),
     snapshotVerifiedChangesMax: random.pick([1, snapshotVerifiedChangesMax]),

@@ -10,17 +10,22 @@ interface Pausable {
 /**
  * Stops reading a session stream while too many of its writes wait to start, or while `pause` is in effect.
  * HTTP/2 flow control then holds further requests in the client.
+ *
+ * Invariant: a session does not expire because its backlog keeps the node from reading its keepalives. It is
+ * renewed only while that backlog shrinks, so the session of a frozen client still expires.
  */
 export class SessionIntake implements WriteBacklog, Pausable {
   readonly #stream: Pausable;
+  readonly #renewSession: () => void;
   #queuedBytes = 0;
   /** Reading resumes when the backlog has shrunk to this; undefined if the backlog has not paused it. */
   #resumeBytes: number | undefined;
   #pauses = 0;
   #waitedMs = 0;
 
-  constructor(stream: Pausable) {
+  constructor(stream: Pausable, renewSession: () => void) {
     this.#stream = stream;
+    this.#renewSession = renewSession;
   }
 
   added(bytes: number, isNodeBusy: boolean): void {
@@ -34,7 +39,9 @@ export class SessionIntake implements WriteBacklog, Pausable {
   removed(bytes: number, waitedMs: number): void {
     this.#waitedMs = waitedMs;
     this.#queuedBytes -= bytes;
-    if (this.#resumeBytes === undefined || this.#queuedBytes > this.#resumeBytes) return;
+    if (this.#resumeBytes === undefined) return;
+    this.#renewSession();
+    if (this.#queuedBytes > this.#resumeBytes) return;
     this.#resumeBytes = undefined;
     this.resume();
   }

@@ -78,6 +78,8 @@ class SessionCall implements Client, WaitingStream {
   lowestPending = 0;
   readonly #unsubscribe: () => void;
   #sessionId = 0;
+  #ttlMs = 0;
+  #nextRenewalMs = 0;
   /** `draining`: the client sends no more, and waits for the remaining responses. */
   #state: "new" | "opening" | "open" | "draining" | "closed" = "new";
   #inFlight = 0;
@@ -114,7 +116,7 @@ class SessionCall implements Client, WaitingStream {
     this.limiter = callers.limiters.of(this.user, this.address);
     this.#node = node;
     this.#operations = operations;
-    this.backlog = new SessionIntake(call);
+    this.backlog = new SessionIntake(call, () => this.#renewIfDue());
     const stream = {
       write: (reply: Reply, sent: () => void) => call.write(reply, sent),
       pause: () => this.backlog.pause(),
@@ -256,6 +258,15 @@ class SessionCall implements Client, WaitingStream {
     this.#updateCounts();
   }
 
+  /** Renews the session in place of its client, and as often. The next renewal makes up for a failure. */
+  #renewIfDue(): void {
+    const nowMs = performance.now();
+    if (this.#state !== "open" || nowMs < this.#nextRenewalMs) return;
+    this.#nextRenewalMs = nowMs + this.#ttlMs / 3;
+    const sessionId = this.#sessionId;
+    this.#operations.keepAlive({ client: this, sessionId }, [sessionId], () => undefined);
+  }
+
   /**
    * Sends updated session counts if they have changed significantly. Clients use the counts to spread out
    * their reconnects.
@@ -319,6 +330,7 @@ class SessionCall implements Client, WaitingStream {
     if (this.#state !== "opening") return;
     this.#state = "open";
     this.#sessionId = sessionId;
+    this.#ttlMs = ttlMs;
     this.#sessions.joined(sessionId, this.address);
     this.#leaderEndpoint = this.#node.leaderEndpoint;
     this.#memberEndpoints = this.#node.memberEndpoints;

@@ -628,6 +628,32 @@ describe("a session stream", () => {
     call.cancel();
   });
 
+  it("a node renews a session while its backlog pauses the stream, but not once the client is gone", async () => {
+    vi.spyOn(bounds, "proposedCostMax", "get").mockReturnValue(1);
+    vi.spyOn(bounds, "sessionQueuedBytesMax", "get").mockReturnValue(10 * bounds.queuedOverheadBytes);
+    const renew = vi.spyOn(node, "renewLeases").mockReturnValue();
+    const now = vi.spyOn(performance, "now").mockReturnValue(0);
+    const call = await openSession();
+    node.grants = false;
+    const operation = { case: "put", value: { path: "/a" } } as const;
+    const operations = Array.from({ length: 30 }, (_, i) => ({ sequence: BigInt(i + 1), operation }));
+    call.write(create(SessionRequestSchema, { operations }));
+    await until(() => node.submitted.length === 2);
+    const completeWriteAt = async (nowMs: number): Promise<number> => {
+      now.mockReturnValue(nowMs);
+      node.submitted.at(-1)?.done(noQuorum);
+      await new Promise(setImmediate);
+      return renew.mock.calls.length;
+    };
+    expect(await completeWriteAt(0)).toBe(1);
+    expect(await completeWriteAt(3_000)).toBe(1);
+    expect(await completeWriteAt(4_000)).toBe(2);
+    expect(renew).toHaveBeenLastCalledWith([1], false, expect.anything());
+    call.cancel();
+    await until(() => sessions.count === 0);
+    expect(await completeWriteAt(9_000)).toBe(2);
+  });
+
   it("a session stream limits operations in flight, and accepts more as they complete", async () => {
     vi.spyOn(bounds, "sessionInFlightMax", "get").mockReturnValue(2);
     node.fill(1);

@@ -77,6 +77,37 @@ it.each([
   },
 );
 
+it.each(["its intervals have passed", "the delta is full"])(
+  "after a flush of many retained results, the next one waits until %s",
+  async (reason) => {
+    vi.spyOn(bounds, "flushResultsPerInterval", "get").mockReturnValue(10);
+    const { machine, flusher, apply, endWrite } = slowFlusher();
+    const passInterval = async (): Promise<void> => {
+      flusher.requestSync();
+      flusher.flushIfDue();
+      await endWrite();
+    };
+    const {
+      results: [granted],
+    } = machine.apply(1, 1, [sessionless({ kind: "grant", ttlMs: 60_000, lease: 0, session: true })]);
+    const sessionId = granted?.kind === "grant" ? Number(granted.lease) : 0;
+    const puts = Array.from({ length: 30 }, (_, i) => ({
+      ...sessionless(put("/a")),
+      sessionId,
+      sequence: i + 1,
+    }));
+    machine.apply(2, 1, puts);
+    await passInterval();
+    apply();
+    await passInterval();
+    await passInterval();
+    expect(flusher.durableIndex).toBe(2);
+    if (reason === "the delta is full") apply(put("/large", new Uint8Array(bounds.unwrittenBytesMax)));
+    else await passInterval();
+    expect(machine.deltaSize).toBe(0);
+  },
+);
+
 it("flushes a large delta early, and keeps it in memory until the write completes", async () => {
   const { machine, flusher, apply, endWrite } = slowFlusher();
   apply(put("/large", new Uint8Array(bounds.flushBytesMax)));

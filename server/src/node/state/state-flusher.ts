@@ -38,6 +38,11 @@ export class StateFlusher {
   /** The remaining steps of passing the current batch of changes to the storage. */
   #steps: Steps<Promise<void>> | undefined;
   #isSyncDue = false;
+  /**
+   * Flush intervals to skip. A delta rewrites all results that its sessions retain, so frequent flushes would
+   * take most of the CPU time when clients have many writes in flight.
+   */
+  #skippedIntervals = 0;
   /** Bytes of the delta that is being written, and of all deltas since the last sync. */
   #writingBytes = 0;
   #unsyncedBytes = 0;
@@ -66,6 +71,7 @@ export class StateFlusher {
   /** Requests a flush, followed by a sync and a round of storage maintenance. */
   requestSync(): void {
     this.#isSyncDue = true;
+    if (this.#skippedIntervals > 0) this.#skippedIntervals -= 1;
   }
 
   /** Allows the next flush to switch to the format that stores large values in a separate table. */
@@ -78,7 +84,9 @@ export class StateFlusher {
    * entry is partly applied.
    */
   flushIfDue(): void {
-    const { deltaSize, deltaBytes } = this.#parts.machine();
+    const machine = this.#parts.machine();
+    if (this.#skippedIntervals > 0 && !isDeltaFull(machine)) return;
+    const { deltaSize, deltaBytes } = machine;
     if (this.#isSyncDue || deltaSize >= bounds.flushChangesMax || deltaBytes >= bounds.flushBytesMax)
       this.#flush();
   }
@@ -153,7 +161,10 @@ export class StateFlusher {
     const { changeLog, lastSeq, appliedIndex } = machine();
     this.#writingBytes = machine().deltaBytes;
     const beganMs = performance.now();
-    const steps = store.writing(machine().takeDelta());
+    const delta = machine().takeDelta();
+    const results = delta.leases.reduce((sum, { session }) => sum + (session?.results.length ?? 0), 0);
+    this.#skippedIntervals = Math.floor(results / bounds.flushResultsPerInterval);
+    const steps = store.writing(delta);
     this.#steps = steps;
     let step = during("state", () => steps.next());
     while (!step.done) {
