@@ -1,9 +1,10 @@
-// Usage: npm run bench -- [checker | console | leases | operations | recipes | start | storage | turns |
-// document] [options]. Every subcommand accepts --help.
+// Usage: npm run bench -- [checker | console | leak | leases | operations | recipes | start | storage |
+// turns | document] [options]. Every subcommand accepts --help.
 import { benchChecker } from "./checker/checker.js";
 import { compare } from "./comparison/compare.js";
 import { documentResults } from "./comparison/document.js";
 import { benchConsole } from "./console.js";
+import { benchLeak } from "./leak.js";
 import { benchLeases } from "./leases.js";
 import { leaveNothing } from "./leave-nothing.js";
 import { benchOperations } from "./operations/operations.js";
@@ -15,6 +16,7 @@ import { benchTurns } from "./turns/turns.js";
 const benchmarks = new Map<string, (args: string[]) => void | Promise<void>>([
   ["checker", benchChecker],
   ["console", benchConsole],
+  ["leak", benchLeak],
   ["leases", benchLeases],
   ["operations", benchOperations],
   ["recipes", benchRecipes],

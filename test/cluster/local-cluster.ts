@@ -99,7 +99,7 @@ export class LocalCluster implements AsyncDisposable {
         return (await cluster.leader()) !== -1;
       }, "a leader");
       await cluster.waitForMembers();
-      if (options.etcd === true) await cluster.#waitForEtcdEndpoints();
+      if (options.etcd === true && options.tls === undefined) await cluster.#waitForEtcdEndpoints();
     } catch (error) {
       const logs = cluster.logEnds();
       // The caller never gets the cluster, so it cannot dispose of it.

@@ -4,7 +4,7 @@ import { root } from "../../cli/cli-run.js";
 import { markdownTable } from "../../docs/markdown-table.js";
 import { trials } from "../trials/trials.js";
 import { plot } from "./plot.js";
-import { figures, throughput, trial } from "./report.js";
+import { figures, memory, throughput, trial } from "./report.js";
 import type { Results } from "./results.js";
 
 const DOCUMENT = join(root, "docs/performance.md");
@@ -12,6 +12,7 @@ const LOADS = "## Side by side";
 const DETAILS = join(root, "docs/benchmark-results.md");
 const LATENCY = "## Latency, CPU time and memory";
 const TRIALS = "## Faults, many clients, many keys";
+const TIMEOUT_NOTE = "A wait of about 5 s is the trial's request timeout, after which the client retries.";
 const PLOT = join(root, "docs/performance.svg");
 
 /**
@@ -66,6 +67,7 @@ function aboutLatency(results: Results): string {
   return [
     `${measuredOn(results)}: ${results.rounds} rounds of ${results.measuredMs / 1_000} s.`,
     markdownTable(figures(results)),
+    markdownTable(memory(results)),
   ].join("\n\n");
 }
 
@@ -76,6 +78,7 @@ function aboutTrials(results: Results): string {
     ...results.trials.flatMap((row) => [
       `### ${capitalized(trials[row.trial].title)}`,
       markdownTable(trial(results, row)),
+      ...(row.trial === "client-wait" ? [TIMEOUT_NOTE] : []),
     ]),
   ].join("\n\n");
 }

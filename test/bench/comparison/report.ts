@@ -5,7 +5,7 @@ import { cases } from "./cases.js";
 import type { Run } from "./measure.js";
 import { type Outcome, valuesOf } from "./outcome.js";
 import { ratiosOf } from "./ratios.js";
-import type { Results, Row, TrialRow } from "./results.js";
+import { peakBytesOf, type Results, type Row, type TrialRow } from "./results.js";
 import { verdicts } from "./verdicts.js";
 
 /** Maximum length of a failure reason in a table. The output file has the full text. */
@@ -25,6 +25,7 @@ export function report(results: Results): string {
         "Throughput, and how many times that of each other system Quorate's is, as median and quartiles",
         throughput(results),
       ],
+      ["Memory", memory(results)],
     );
   }
   parts.push(...results.trials.map((row): [string, Table] => [trials[row.trial].title, trial(results, row)]));
@@ -99,14 +100,21 @@ export function throughput({ systems, rows }: Results): Table {
   ];
 }
 
-/** Tabulates latency, CPU time and memory: one row per system and case. */
+/** Tabulates the peak memory of each system. */
+export function memory(results: Results): Table {
+  return [
+    ["system", "peak memory of the three servers, MB"],
+    ...results.systems.map(({ title }, i) => [title, inDigits(peakBytesOf(results, i) / 1_000_000)]),
+  ];
+}
+
+/** Tabulates latency and CPU time: one row per system and case. */
 export function figures({ systems, rows }: Results): Table {
   const columns: readonly (readonly [head: string, of: (run: Run) => number])[] = [
     ["p50 ms", ({ p50Ms }) => p50Ms],
     ["p99 ms", ({ p99Ms }) => p99Ms],
     ["servers µs", ({ serversMicros }) => serversMicros],
     ["load µs", ({ loadMicros }) => loadMicros],
-    ["peak MB", (run) => run.peakBytes / 1_000_000],
   ];
   return [
     ["case", "load", "system", ...columns.map(([head]) => head)],

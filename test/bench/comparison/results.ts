@@ -35,3 +35,14 @@ export interface TrialRow {
    */
   readonly outcomes: readonly Outcome<Figures>[];
 }
+
+/**
+ * Returns the peak memory of a system's servers over all cases, or 0 if none ran. A single case has no figure
+ * of its own, because it inherits the memory of earlier ones.
+ */
+export function peakBytesOf({ rows }: Results, system: number): number {
+  const runs = rows.flatMap(({ outcomes: { [system]: outcome } }) =>
+    outcome === undefined || "unmeasured" in outcome ? [] : outcome.runs,
+  );
+  return Math.max(0, ...runs.map(({ peakBytes }) => peakBytes));
+}

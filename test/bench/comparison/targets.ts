@@ -6,7 +6,7 @@ import { type CaseName, cases } from "./cases.js";
 import type { Run } from "./measure.js";
 import { type Outcome, valuesOf } from "./outcome.js";
 import { ratiosOf } from "./ratios.js";
-import type { Results } from "./results.js";
+import { peakBytesOf, type Results } from "./results.js";
 
 /** A performance target: an upper or lower bound on a measurement. */
 export interface Target {
@@ -93,6 +93,22 @@ function belowRelease(trial: TrialName, figure: string, limit: number, release: 
   };
 }
 
+const peakMemory: Target = {
+  // The last case: the target applies to the whole comparison.
+  by: "lease-grant",
+  title: "peak memory of the servers",
+  bound: "at most",
+  limit: 1.5,
+  says: "1.5 × etcd",
+  measured: (results) => {
+    const etcdBytes = peakBytesOf(
+      results,
+      results.systems.findIndex(({ name }) => name === "etcd"),
+    );
+    return etcdBytes === 0 ? undefined : peakBytesOf(results, 0) / etcdBytes;
+  },
+};
+
 const resumption: Target = {
   by: "resumed-watches",
   title: `${trials["resumed-watches"].title}: CPU time as a share of 3 × etcd's, or of 5 s if that is more`,
@@ -129,6 +145,7 @@ export const targets: readonly Target[] = [
   beside(["lock-keys", 100], "throughput", "at least", 2),
   beside(["lock", 200], "throughput", "at least", 1.6),
   beside(["lock", 200], "throughput", "at least", 1, "zookeeper"),
+  peakMemory,
   found("failover-kill", "gapMs", 300),
   found("failover-stop", "gapMs", 50),
   found("failover-freeze", "gapMs", 1_500),
@@ -143,6 +160,8 @@ export const targets: readonly Target[] = [
   found("fleet-kill", "lost", 0),
   found("fleet-freeze", "lost", 0),
   found("overload", "lost", 0),
+  found("overload-unlimited", "lost", 0),
+  found("overload-unlimited", "share", 0.6, "at least"),
   found("growth", "ratio", 0.9, "at least"),
   found("growth", "bytesPerKey", 500),
   found("growth", "restartMs", 3_000),

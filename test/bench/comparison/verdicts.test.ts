@@ -50,6 +50,7 @@ it("verdicts use the median of the per-round ratios, and of each trial's figures
   expect(rows.map(([, ...rest]) => rest)).toEqual([
     ["at least 3 × etcd", "–", "not measured"],
     ["at least 1 × etcd", "0.900", "missed by 10.0 %"],
+    ["at most 1.5 × etcd", "1.00", "met"],
     ["at most 300", "90.0", "met"],
   ]);
 });

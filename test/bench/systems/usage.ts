@@ -45,6 +45,11 @@ export function peakBytes(pids: readonly number[]): number {
 /** Waits for an idle process to settle, and returns its resident memory. Linux only. */
 export async function settledBytes(pid: number): Promise<number> {
   await sleep(SETTLE_MS);
+  return residentBytes(pid);
+}
+
+/** Linux only. */
+export function residentBytes(pid: number): number {
   return memory(pid, "VmRSS");
 }
 

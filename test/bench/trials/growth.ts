@@ -5,7 +5,7 @@ import { throughSdk } from "../drivers/quorate.js";
 import { forEach } from "../load/loop.js";
 import { QuorateSystem } from "../systems/quorate.js";
 import { settledBytes } from "../systems/usage.js";
-import { alone } from "./alone.js";
+import { besideBaselines } from "./alone.js";
 
 /** Sizes of the two stores compared, in keys. */
 const FEW = 10_000;
@@ -13,10 +13,12 @@ const MANY = { usual: 1_000_000, quick: 200_000 };
 const VALUE = new Uint8Array(64).fill(0x76);
 const FILL_IN_FLIGHT = 2_000;
 const MEASURED = { size: 100, warmUpMs: 500, measuredMs: 2_000 } as const;
+/** Milliseconds of latency measurement for each round: long enough to include full garbage collections. */
+const TAIL_MS = 10_000;
 const ROUNDS = { usual: 3, quick: 1 };
 
 /** Compares the cost of a store of a million small keys with that of ten thousand. */
-export const growth = alone(
+export const growth = besideBaselines(
   {
     title: "many keys of 64 B",
     figures: {
@@ -24,18 +26,21 @@ export const growth = alone(
       fewPerSecond: "puts/s with 10,000 keys",
       manyPerSecond: "with all",
       ratio: "ratio",
+      p99Ms: "p99 ms with all",
+      p999Ms: "p99.9 ms",
       bytesPerKey: "bytes per key",
       restartedBytesPerKey: "bytes per key after a restart",
       restartMs: "restart ms",
     },
-    seconds: (quick) => (quick ? 35 : 110),
+    seconds: (quick) => (quick ? 45 : 140),
   },
   "the SDK, 100 puts in flight",
-  async (found, quick) => {
+  async (found, quick, start) => {
     const [keys, rounds] = quick ? [MANY.quick, ROUNDS.quick] : [MANY.usual, ROUNDS.usual];
-    await using few = await QuorateSystem.start();
+    await using few = await start();
+    await using many = await start();
+    if (!(few instanceof QuorateSystem && many instanceof QuorateSystem)) throw new Error("not Quorate");
     await fill(few.cluster, FEW);
-    await using many = await QuorateSystem.start();
     const { leader } = await many.status();
     const follower = (leader + 1) % many.cluster.size;
     const emptyBytes = await settledBytes(many.pids[follower] ?? 0);
@@ -48,6 +53,11 @@ export const growth = alone(
       const { perSecond: manyPerSecond } = await measure(many, throughSdk("put"), MEASURED);
       found({ fewPerSecond, manyPerSecond, ratio: manyPerSecond / fewPerSecond });
     }
+    const { p99Ms, p999Ms } = await measure(many, throughSdk("put"), {
+      ...MEASURED,
+      measuredMs: rounds * TAIL_MS,
+    });
+    found({ p99Ms, p999Ms });
     for (let round = 0; round < rounds; round++) {
       await many.cluster.kill(follower);
       found({ restartMs: await launched(many.cluster, follower) });

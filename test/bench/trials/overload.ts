@@ -18,8 +18,7 @@ const SAMPLED_MS = 2_000;
 
 /**
  * Tests whether locks survive while other clients try to write at twice the cluster's capacity, each with at
- * most `backlogMax` puts in flight. Nodes apply backpressure, so without a limit the keepalives of those
- * clients wait behind a growing backlog.
+ * most `backlogMax` puts in flight. Without a limit, their backlog grows, and outlasts the overload.
  */
 export function overload(backlogMax: number): Trial {
   const limit = Number.isFinite(backlogMax) ? `at most ${backlogMax.toLocaleString("en")}` : "unlimited";
@@ -27,9 +26,10 @@ export function overload(backlogMax: number): Trial {
     {
       title: `200 lock holders during an overload, ${limit} puts in flight for each writer`,
       figures: {
-        capacity: "capacity puts/s",
         sent: "sent puts/s",
         served: "served puts/s",
+        // Limited writers can exceed the measured capacity, since their batches are larger.
+        ...(!Number.isFinite(backlogMax) && { capacity: "capacity puts/s", share: "share of it served" }),
         lost: "locks lost",
         beforeMs: "median put before ms",
         duringMs: "during ms",
@@ -57,7 +57,7 @@ export function overload(backlogMax: number): Trial {
         found({ capacity, duringMs: await medianPutMs(probe) });
         const [sent = 0, served = 0] = await flood.numbers();
         await sleep(RECOVERY_MS);
-        found({ sent, served, afterMs: await medianPutMs(probe) });
+        found({ sent, served, share: served / capacity, afterMs: await medianPutMs(probe) });
         found({ lost: locks.filter(({ aborted }) => aborted).length });
       } finally {
         await Promise.all(clients.map((client) => client.close()));
