@@ -14,7 +14,10 @@ it("the documented equivalents of other tools' commands match the command line's
     const there = byAnswer.get(answerOf(habit)) ?? [];
     byAnswer.set(answerOf(habit), [...there, `\`${habit[0]} ${habit[1]}\``]);
   }
-  const rows = [...byAnswer].map(([here, there]) => [there.join(", "), here]);
+  // An answer that is only a command has the same meaning.
+  const rows = [...byAnswer]
+    .filter(([here]) => !/^`[^`]*`$/.test(here))
+    .map(([here, there]) => [there.join(", "), here]);
   const table = markdownTable([["There", "Here"], ...rows]);
   await expect(withTable(readFileSync(path, "utf8"), "## Commands", table)).toMatchFileSnapshot(path);
 });
