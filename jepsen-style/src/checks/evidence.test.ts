@@ -51,8 +51,18 @@ describe("the evidence for ok", () => {
     );
   });
 
-  test("an output that a custom model compared is evidence, although another function never succeeded", () => {
-    expect(check(calls(["add", 1, threw], ["get", null, { output: 0 }]), counter).verdict).toBe("ok");
+  test("a custom model needs a success of every function, even if its writes return an output", () => {
+    const store: CustomModel = {
+      init: () => null,
+      step: (state, { f, input }) =>
+        f === "set" ? { state: input, output: "OK" } : { state, output: state },
+    };
+    const verdictOf = (set: object, get: object) =>
+      check(calls(["set", 1, set], ["get", null, get]), store).verdict;
+    expect(verdictOf({ output: "OK" }, { output: 1 })).toBe("ok");
+    expect(verdictOf({ output: "OK" }, threw)).toBe("unknown");
+    expect(verdictOf(threw, { output: null })).toBe("unknown");
+    expect(verdictOf(threw, { output: 2 })).toBe("illegal");
   });
 
   test.each([1, 2, 3])("ok names the keys that nothing observed, in %i threads", (of) => {

@@ -41,11 +41,13 @@ export function outcomesOf(functions: readonly FunctionOutcomes[], observations:
 }
 
 /**
- * Returns why a history without a violation is no evidence of correctness, if that is so. A user's model may
- * check results in ways that leave no trace, so it is doubted only if some function never succeeded.
+ * Returns why a history without a violation is no evidence of correctness, if that is so. A user's model does
+ * not say which functions observe the state, so each of them must have succeeded.
  */
 export function lackOfEvidence(outcomes: Outcomes, isCustom: boolean): string | undefined {
   if (outcomes.succeeded === 0) return "no operation completed";
+  const missing = isCustom ? outcomes.functions.find(({ succeeded }) => succeeded === 0) : undefined;
+  if (missing !== undefined && outcomes.observations > 0) return `${missing.f} never succeeded`;
   if (outcomes.observations > 0 || (isCustom && !outcomes.functions.some(neverSucceeded))) return undefined;
   return "no operation that observes the state succeeded";
 }
