@@ -1,5 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { connect, InvalidArgument, type NodeStatus, type Quorate } from "@quorate/sdk";
+import {
+  connect,
+  InvalidArgument,
+  type NodeStatus,
+  type Quorate,
+  QuorateError,
+  Unauthenticated,
+} from "@quorate/sdk";
 import type { Api } from "../apis/api.js";
 import { EtcdError } from "../apis/call-error.js";
 import { EtcdConnection } from "../apis/etcd-connection.js";
@@ -53,6 +60,26 @@ export class ExistingCluster implements Subject {
     const endpoint = this.#endpoints[api][this.names.indexOf(name)];
     if (endpoint === undefined) throw new Error(`no node ${name} with the ${api} API`);
     return endpoint;
+  }
+
+  /**
+   * Tries each endpoint as a client would, and reports those that fail, since they may still be starting.
+   * Rejects with InputError if a native endpoint rejects the credentials.
+   */
+  async probe(report: (line: string) => void): Promise<void> {
+    const options = { ...this.credentials, followLeader: false, connectTimeoutMs: STATUS_TIMEOUT_MS };
+    const native = this.#endpoints.native.map(async (endpoint) => {
+      try {
+        await (await connect([endpoint], options)).close();
+      } catch (error) {
+        if (!(error instanceof QuorateError)) throw error;
+        const problem = `cannot use ${endpoint}: ${error.message}`;
+        if (error instanceof Unauthenticated) throw new InputError(problem);
+        report(problem);
+      }
+    });
+    const [etcdProblems] = await Promise.all([this.#etcdProblems(), ...native]);
+    for (const problem of etcdProblems) report(problem);
   }
 
   restart(): void {}

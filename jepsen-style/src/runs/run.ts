@@ -109,6 +109,7 @@ export async function run(
   let recoveryMs: number | null = null;
   let convergence: Convergence = { kind: "unsettled", reason: "the cluster did not recover" };
   try {
+    if (subject instanceof ExistingCluster) await subject.probe(report);
     if (!(await subject.waitUntilReady(START_TIMEOUT_MS, signal))) {
       const [reason = `the cluster was not ready within ${START_TIMEOUT_MS} ms`] = subject.problems;
       throw new Error(reason);
