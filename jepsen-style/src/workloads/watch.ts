@@ -1,13 +1,13 @@
 import type { Limits } from "../apis/limits.js";
-import type { Store } from "../apis/store.js";
-import type { Workload } from "./workload.js";
+import type { Change, Store } from "../apis/store.js";
+import type { Completion, Workload } from "./workload.js";
 import { noSuchFunction, storeClients } from "./workload-client.js";
 
 /** The key prefix for this workload. */
 const PREFIX = "/jepsen/watch/";
 
-/** The fraction of operations that are watches. */
-const WATCH_SHARE = 0.3;
+/** What a worker does with a key. The first read replays its history; the second needs live events. */
+const ROUND = ["append", "r", "append", "append", "append", "r"] as const;
 
 /**
  * The number of operations before a worker moves to the next key. Kept small because each watch replays the
@@ -17,17 +17,41 @@ const OPERATIONS_PER_KEY = 30;
 
 type Step = readonly ["append", string, number] | readonly ["r", string, readonly number[] | null];
 
-/** Returns every value that the key has had, by watching from its first revision to its current one. */
-async function watchedValues(store: Store, path: string, limits: Limits): Promise<number[]> {
+/** A watch from a key's first revision, which stays open between a client's operations. */
+interface OpenWatch {
+  readonly key: string;
+  readonly events: AsyncIterator<Change>;
+  readonly timesOutAtMs: number;
+  readonly delivered: Change[];
+}
+
+const watches = new WeakMap<Store, OpenWatch>();
+
+/**
+ * Returns what the client's watch has delivered, once it has reached the key's current revision. A late event
+ * therefore delays or fails the read, but never shortens its result.
+ */
+async function readWatch(store: Store, key: string, limits: Limits): Promise<Completion> {
+  const path = PREFIX + key;
   const entry = await store.get(path, limits);
-  if (entry === undefined) return [];
-  const values: number[] = [];
-  for await (const event of store.watch({ path, below: false, fromRevision: entry.createRevision }, limits)) {
-    if (event.revision > entry.modRevision) break;
-    if (event.text !== null) values.push(Number(event.text));
-    if (event.revision === entry.modRevision) break;
+  if (entry === undefined) return { type: "ok", value: [["r", key, []]] };
+  let watch = watches.get(store);
+  // Only a watch that has not failed is put back.
+  watches.delete(store);
+  if (watch?.key !== key || performance.now() >= watch.timesOutAtMs) {
+    await watch?.events.return?.();
+    const events = store.watch({ path, below: false, fromRevision: entry.createRevision }, limits);
+    const timesOutAtMs = performance.now() + limits.timeoutMs;
+    watch = { key, events: events[Symbol.asyncIterator](), timesOutAtMs, delivered: [] };
   }
-  return values;
+  while ((watch.delivered.at(-1)?.revision ?? 0) < entry.modRevision) {
+    const next = await watch.events.next();
+    if (next.done) return { type: "fail", error: `the watch ended before revision ${entry.modRevision}` };
+    watch.delivered.push(next.value);
+  }
+  watches.set(store, watch);
+  const values = watch.delivered.flatMap(({ text }) => (text === null ? [] : Number(text)));
+  return { type: "ok", value: [["r", key, values]] };
 }
 
 /**
@@ -41,19 +65,19 @@ export const watchWorkload: Workload = {
     const [step] = invoke.value as readonly Step[];
     if (invoke.f !== "txn" || step === undefined) throw noSuchFunction("watch", invoke);
     const [f, key, element] = step;
-    if (f === "r") {
-      return { type: "ok", value: [["r", key, await watchedValues(store, PREFIX + key, limits)]] };
-    }
+    if (f === "r") return readWatch(store, key, limits);
     await store.put(PREFIX + key, String(element), limits);
     return { type: "ok", value: invoke.value };
   }),
   generator: (worker, keys, random) => {
     let operations = 0;
+    let key = "";
     return {
       next: () => {
         const number = operations++;
-        const key = `${random.pick(keys)}-${Math.floor(number / OPERATIONS_PER_KEY)}`;
-        const isWatch = random.chance(WATCH_SHARE);
+        const position = number % ROUND.length;
+        if (position === 0) key = `${random.pick(keys)}-${Math.floor(number / OPERATIONS_PER_KEY)}`;
+        const isWatch = ROUND[position] === "r";
         // Elements are unique, because they end in the worker's number.
         const step: Step = isWatch ? ["r", key, null] : ["append", key, number * 1_000 + worker];
         return { f: "txn", value: [step] };
