@@ -18,7 +18,7 @@ jobs:
     environment: release
     permissions:
       contents: read
-      id-token: write # npm's provenance statement
+      id-token: write # npm's trusted publishing and provenance statement
       packages: write # the image
     steps:
       - uses: actions/checkout@v5
@@ -35,6 +35,7 @@ jobs:
         run: .ci/image "ghcr.io/$GITHUB_REPOSITORY"
       - name: Publish the packages
         env:
+          # Only for the first release of a package. npm prefers trusted publishing where it is set up.
           NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
         run: npm run release -- --publish --tag "$GITHUB_REF_NAME" --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
       - name: Publish the image
