@@ -5,7 +5,6 @@ import { Etcd3 } from "etcd3";
 import { CertificateFolder, type ClientTls } from "../cluster/certificate-folder.js";
 import { eventually, sleep } from "../cluster/eventually.js";
 import { PeerProxy } from "../cluster/peer-proxy.js";
-import { median } from "./statistics.js";
 import { QuorateSystem } from "./systems/quorate.js";
 import { residentBytes } from "./systems/usage.js";
 
@@ -85,13 +84,16 @@ async function measure({ cluster }: QuorateSystem, pid: number, node: number): P
   return { heap: Number(logged().at(-1)?.[1]) / MIB, resident };
 }
 
-/** Prints the medians of the last two quarters, and returns whether they are level. */
+/**
+ * Prints the low points of the last two quarters, and returns whether they are level. Between low points,
+ * caches fill and empty.
+ */
 function reportGrowth(samples: readonly (readonly Sample[])[]): boolean {
   let isLevel = true;
   for (const kind of ["heap", "resident"] as const) {
     for (const node of samples[0]?.keys() ?? []) {
       const half = samples.slice(SAMPLES / 2).map((sample) => sample[node]?.[kind] ?? Number.NaN);
-      const [third, fourth] = [median(half.slice(0, SAMPLES / 4)), median(half.slice(SAMPLES / 4))];
+      const [third, fourth] = [Math.min(...half.slice(0, SAMPLES / 4)), Math.min(...half.slice(SAMPLES / 4))];
       process.stdout.write(`n${node + 1} ${kind}: ${third.toFixed(1)}, then ${fourth.toFixed(1)} MiB\n`);
       isLevel &&= fourth - third <= GROWTH_MIB_MAX[kind];
     }

@@ -38,15 +38,19 @@ function peaks(flags: readonly string[], NODE_OPTIONS = ""): { semiMib: number; 
   return JSON.parse(execFileSync(process.execPath, args, { env: { NODE_OPTIONS }, encoding: "utf8" }));
 }
 
-it("a semi-space grows up to 16 MiB, and garbage takes less memory than the live objects", () => {
+it("a semi-space grows up to 16 MiB, and the heap to about twice its live objects", () => {
   const { semiMib, oldMib } = peaks([]);
   expect(semiMib).toBeGreaterThan(8);
   expect(semiMib).toBeLessThanOrEqual(16);
-  expect(oldMib).toBeLessThan(160);
+  expect(oldMib).toBeLessThan(200);
 });
 
 it("the user's flags take precedence", () => {
   const { semiMib, oldMib } = peaks(["--heap_growing_percent=300"], "--max-semi-space-size=32");
   expect(semiMib).toBeGreaterThan(16);
-  expect(oldMib).toBeGreaterThan(160);
+  expect(oldMib).toBeGreaterThan(200);
+});
+
+it("a small heap limit keeps V8's own, lower growth", () => {
+  expect(peaks(["--max-old-space-size=400"]).oldMib).toBeLessThan(0.95 * peaks([]).oldMib);
 });

@@ -1,7 +1,7 @@
 // Tunes V8 for a process that runs only a node. The flags are set at run time, so that they apply however the
 // node is started. They affect the whole process, so a server inside a user's process must not use them.
 import { PerformanceObserver } from "node:perf_hooks";
-import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from "node:v8";
 import { givenFlag, SEMI_SPACES } from "../observability/young-generation.js";
 
 /**
@@ -9,8 +9,12 @@ import { givenFlag, SEMI_SPACES } from "../observability/young-generation.js";
  * 100 MiB to a node and no measurable throughput.
  */
 const SEMI_SPACE_BYTES_MAX = 16 * 1024 * 1024;
-/** Growth of the heap beyond its live objects that starts a full collection. V8 allows up to 300%. */
-const HEAP_GROWING_PERCENT = 50;
+/**
+ * Growth of the heap beyond its live objects that starts a full collection. V8 allows up to 300%, but less
+ * than this with a heap limit below `LARGE_HEAP_BYTES`. A lower value costs throughput.
+ */
+const HEAP_GROWING_PERCENT = 70;
+const LARGE_HEAP_BYTES = 1280 * 1024 * 1024;
 
 const hasV8 = process.versions.bun === undefined;
 
@@ -28,7 +32,8 @@ export function tuneGarbageCollector(youngBytes: number): () => void {
   return () => {
     if (limitsSemiSpace) limitSemiSpace();
     // Loading creates only long-lived objects, so the next two flags would slow it down.
-    if (givenFlag("heap-growing-percent") === undefined)
+    const isHeapLarge = getHeapStatistics().heap_size_limit - youngBytes >= LARGE_HEAP_BYTES;
+    if (isHeapLarge && givenFlag("heap-growing-percent") === undefined)
       setFlagsFromString(`--heap-growing-percent=${HEAP_GROWING_PERCENT}`);
     // When many calls are in flight, V8 sees their objects survive a collection, and from then on allocates
     // such objects in the old generation. Each of them then keeps its whole call alive until the next full
