@@ -51,3 +51,19 @@ it("tells a user who may delete but not list how to replace `del /app/ --prefix`
   expect(await del("--prefix")).toMatchObject({ code: 8, stderr: expect.stringContaining("--recursive") });
   expect((await del("--recursive")).stdout).toContain("deleted 2 keys");
 });
+
+it("runs `del /app/ --prefix` for a user whose rule covers exactly that prefix", async () => {
+  await using cluster = await LocalCluster.start({ nodes: 1 });
+  await using anybody = await cluster.connect();
+  const { token } = await anybody.auth.enable();
+  await using root = await cluster.connect({ token });
+  const { endpoints } = cluster;
+  const asRoot = { endpoints, env: { QUORATE_TOKEN: token } };
+  await cli(["role", "set", "app", "--allow", "read,delete:prefix:/app/"], asRoot);
+  await root.auth.setUser("ann", ["app"]);
+  await Promise.all([root.put("/app", "kept"), root.put("/app/a", "")]);
+  const env = { QUORATE_TOKEN: (await root.auth.createToken("ann")).secret };
+  expect(await cli(["del", "/app/", "--prefix"], { endpoints, env })).toMatchObject({ code: 0 });
+  expect(await root.get("/app/a")).toBeUndefined();
+  expect((await root.get("/app"))?.text()).toBe("kept");
+});

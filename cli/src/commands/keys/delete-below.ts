@@ -19,8 +19,15 @@ export async function deleteBelow(
   const subtree = (path: string) => op.delete(path, { recursive: true });
   let last = await client
     .txn({ compares: [compare.missing(key)], then: [subtree(key)] }, options)
-    .catch((error: unknown) => {
+    .catch(async (error: unknown) => {
       if (hasCode(error, "PERMISSION_DENIED")) {
+        // The cluster checks the rights for a branch that it does not take. If the user may not delete the
+        // key, a recursive delete leaves it out.
+        const isProtected = await client.txn({ then: [], otherwise: [op.delete(key)] }).then(
+          () => false,
+          (refusal: unknown) => hasCode(refusal, "PERMISSION_DENIED"),
+        );
+        if (isProtected) return client.txn({ then: [subtree(key)] }, options);
         terminal.error(
           `note: --prefix needs the rights list and delete on ${key} and below; --recursive needs only delete, but also deletes ${key}`,
         );
