@@ -67,3 +67,18 @@ it("runs `del /app/ --prefix` for a user whose rule covers exactly that prefix",
   expect(await root.get("/app/a")).toBeUndefined();
   expect((await root.get("/app"))?.text()).toBe("kept");
 });
+
+it("edits a document for a user who may write it but not publish its configuration", async () => {
+  await using cluster = await LocalCluster.start({ nodes: 1 });
+  await using anybody = await cluster.connect();
+  const { token } = await anybody.auth.enable();
+  await using root = await cluster.connect({ token });
+  const { endpoints } = cluster;
+  const asRoot = { endpoints, env: { QUORATE_TOKEN: token } };
+  expect(await cli(["config", "set", "/c", "a", "1"], asRoot)).toMatchObject({ code: 0 });
+  await root.auth.setRole("editors", { rules: [{ path: "/c", recursive: true, rights: ["read", "write"] }] });
+  await root.auth.setUser("ann", ["editors"]);
+  const env = { QUORATE_TOKEN: (await root.auth.createToken("ann")).secret, VISUAL: "sed -i s/1/2/" };
+  expect(await cli(["edit", "/c/a"], { endpoints, env })).toMatchObject({ code: 0 });
+  expect((await root.get("/c/a"))?.json()).toBe(2);
+});

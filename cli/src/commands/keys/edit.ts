@@ -57,7 +57,15 @@ export const edit = defineCommand({
       const { revision, history } = await withClient(context, { session: "brief" }, async (client) => {
         const edited = { key, value: after, modRevision: ifModRevision };
         // A publication would detach a key from its lease.
-        const published = entry?.lease ? undefined : await publishEdited(client, edited, fenced);
+        const published = entry?.lease
+          ? undefined
+          : await publishEdited(client, edited, fenced).catch((error: unknown) => {
+              if (!hasCode(error, "PERMISSION_DENIED")) throw error;
+              context.terminal.error(
+                "note: you may not publish this configuration, so the key is written as by `put`",
+              );
+              return undefined;
+            });
         const outcome =
           published ?? (await client.put(key, after, { ifModRevision, ...keptLease(entry), ...fenced }));
         return { revision: outcome.revision, history: client.historyId };
