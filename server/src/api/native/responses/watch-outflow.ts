@@ -22,6 +22,9 @@ const encodeReply = codecOf(WatchReplySchema).encode;
 const encodeEvents = codecOf(WatchEventsSchema).encode;
 const encodeInitial = codecOf(WatchInitialSchema).encode;
 
+/** The shared parts of a page of initial entries. Encoding small entries one by one triples their cost. */
+const PAGE_PARTS_MAX = 16;
+
 const eventFormat: EventFormat = {
   name: "events",
   encode: (changes, previous) => encodeEvents(toEvents({ changes, previous, revision: 0 }, false)),
@@ -71,8 +74,12 @@ export class WatchOutflow {
       return;
     }
     const list = new SharedList(this.#encodings);
-    for (const entry of entries)
-      list.add(`entry ${entry.modRevision} ${entry.key}`, () => encodeInitial(toInitial([entry], 0, false)));
+    const step = Math.ceil(entries.length / PAGE_PARTS_MAX);
+    for (let at = 0; at < entries.length; at += step) {
+      const part = entries.slice(at, at + step);
+      const name = part.map(({ modRevision, key }) => `${modRevision} ${key.length} ${key}`).join();
+      list.add(name, () => encodeInitial(toInitial(part, 0, false)));
+    }
     this.#writeList([watchId], "initial", list, encodeInitial(toInitial([], revision, more)));
   }
 

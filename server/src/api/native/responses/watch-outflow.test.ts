@@ -1,0 +1,25 @@
+import { fromBinary } from "@bufbuild/protobuf";
+import { WatchReplySchema } from "@quorate/proto";
+import { expect, it, vi } from "vitest";
+import { UnsentBytes } from "../../../operations/limits/unsent-bytes.js";
+import { keyRange } from "../../../operations/ranges.js";
+import { put, TestMachine } from "../../../state-machine/machine.test-support.js";
+import { Outflow } from "../../grpc/outflow.js";
+import { WatchOutflow } from "./watch-outflow.js";
+
+it("watches share a page of many initial entries in a few parts", () => {
+  const state = new TestMachine();
+  const paths = Array.from({ length: 1_000 }, (_, at) => `/${at}`);
+  const entries = paths.flatMap((path) => {
+    state.run({ ...put(path), value: new Uint8Array(300) });
+    const result = state.machine.read(keyRange(path));
+    return result.kind === "range" ? result.entries.flatMap(({ entry }) => entry ?? []) : [];
+  });
+  const stream = { write: vi.fn(), pause: vi.fn(), resume: vi.fn() };
+  const encodings = new Map();
+  const outflow = new WatchOutflow(new Outflow(stream, new UnsentBytes(), vi.fn()), state.machine, encodings);
+  for (const watchId of [1n, 2n]) outflow.writeInitial(watchId, entries, 1_000, false);
+  expect(encodings.size).toBe(16);
+  const { reply } = fromBinary(WatchReplySchema, Buffer.concat(stream.write.mock.lastCall?.[0].buffers));
+  expect(reply.value).toMatchObject({ entries: paths.map((path) => ({ path })) });
+});
