@@ -79,3 +79,18 @@ it("paused watchers delay no small response, and lose their streams and memory, 
   await eventually(() => slow.every(({ bytes }) => bytes > 14 * MB), "the slow watchers' events");
   expect(slow.filter(({ responses }) => responses.destroyed)).toHaveLength(0);
 });
+
+it("a watcher keeps its stream while its backlog is below the limit, however slowly it reads", async () => {
+  await using cluster = await LocalCluster.start({ nodes: 1, etcd: true });
+  await using client = await cluster.connect({ requestTimeoutMs: WAIT_TIMEOUT_MS });
+  const watchers = await Promise.all(transports.map((each) => rawWatcher(cluster, each, "/a")));
+  onTestFinished(() => {
+    for (const watcher of watchers) watcher[Symbol.dispose]();
+  });
+  for (const { responses } of watchers) responses.pause();
+  for (let at = 0; at < 40; at++) await client.put(`/a/${at}`, Buffer.alloc(MB / 10));
+  await sleep(1.1 * STALLED_MS);
+  for (const { responses } of watchers) responses.resume();
+  await eventually(() => watchers.every(({ bytes }) => bytes > 4 * MB), "the events");
+  expect(watchers.filter(({ responses }) => responses.destroyed)).toHaveLength(0);
+});

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { Writable } from "node:stream";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { bounds } from "../bounds.js";
-import { destroyWhenStalled } from "./stall-timeout.js";
+import { destroyWhenStalled, tolerateStall } from "./stall-timeout.js";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -58,4 +58,16 @@ it("hands a thousand outputs that are not read only a small part of their writes
   for (const { output } of clients) output.destroy();
   await vi.advanceTimersByTimeAsync(0);
   expect(vi.getTimerCount()).toBe(0);
+});
+
+it("keeps a stalled output only for as long as it holds little memory", async () => {
+  const { output } = reading(0);
+  let holdsLittle = true;
+  tolerateStall(output, () => holdsLittle);
+  output.write("event");
+  await vi.advanceTimersByTimeAsync(10 * bounds.clientStalledMs);
+  expect(output.destroyed).toBe(false);
+  holdsLittle = false;
+  await vi.advanceTimersByTimeAsync(bounds.clientStalledMs);
+  expect([output.destroyed, vi.getTimerCount()]).toEqual([true, 0]);
 });

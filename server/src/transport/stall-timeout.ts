@@ -4,6 +4,16 @@ import { PIECE_BYTES_MIN, type WriteCallback, writeInPieces } from "./piecewise-
 
 type Chunk = { readonly chunk: Buffer | string; readonly encoding: BufferEncoding };
 
+const tolerated = new WeakMap<Writable, () => boolean>();
+
+/**
+ * Exempts an output from the timeout while `holdsLittle` returns true. Flow control reports a reader's
+ * progress only in steps of up to megabytes, so one that handles small events slowly looks stalled.
+ */
+export function tolerateStall(output: Writable, holdsLittle: () => boolean): void {
+  tolerated.set(output, holdsLittle);
+}
+
 /**
  * Destroys an HTTP/2 stream or a socket once its client has read nothing of a pending write for
  * `bounds.clientStalledMs`. Ending it would free nothing, because the end waits behind the unread data. gRPC
@@ -36,8 +46,9 @@ export function destroyWhenStalled(output: Writable): void {
 const BUFFER = "buffer" as BufferEncoding;
 
 function timed(output: Writable, done: WriteCallback): WriteCallback {
-  const timer = setTimeout(destroy, bounds.clientStalledMs, output).unref();
-  const cancel = (): void => clearTimeout(timer);
+  if (output.destroyed) return done;
+  const timer = setInterval(destroyUnlessTolerated, bounds.clientStalledMs, output).unref();
+  const cancel = (): void => clearInterval(timer);
   output.on("close", cancel);
   return (error) => {
     cancel();
@@ -46,6 +57,6 @@ function timed(output: Writable, done: WriteCallback): WriteCallback {
   };
 }
 
-function destroy(output: Writable): void {
-  output.destroy(new Error("the client stopped reading"));
+function destroyUnlessTolerated(output: Writable): void {
+  if (tolerated.get(output)?.() !== true) output.destroy(new Error("the client stopped reading"));
 }

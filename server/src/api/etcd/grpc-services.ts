@@ -16,7 +16,7 @@ import type { Guard } from "../../operations/auth/guard.js";
 import type { Problem } from "../../operations/errors.js";
 import { type Client, RequestClient } from "../../operations/origin.js";
 import { type CallWithCredentials, certificateNameOf } from "../grpc/credentials.js";
-import { acceptEncodedMessages, beginMessage } from "../grpc/direct-writes.js";
+import { acceptEncodedMessages, beginMessage, tolerateSlowReader } from "../grpc/direct-writes.js";
 import type { EncodedMessage } from "../grpc/encoded-message.js";
 import { callerOf, clientOf, type GuardedProtocol, guardedServer } from "../grpc/guarded-server.js";
 import { statusDetails } from "../grpc/status-details.js";
@@ -125,14 +125,23 @@ function open(call: Duplex, { open: begin, desc }: StreamMethod, guard: Guard): 
   const limiter = guard.callers.limiters.of(caller.user, address);
   const client = new RequestClient(caller.user, address, limiter, () => call.cancelled);
   acceptEncodedMessages(call);
+  // A handler pauses its requests when responses pile up. With one request, it has one response at a time.
+  let isPaused = false;
+  tolerateSlowReader(call, () => isPaused);
   const batches = new ResponseBatches<Ready>(call);
   const handler = begin({
     client,
     caller,
     needsLeader: needsLeader(call),
     write: (answer, sent) => batches.write(answer, sent),
-    pause: () => void (isTwoWay && call.pause()),
-    resume: () => void (isTwoWay && call.resume()),
+    pause: () => {
+      isPaused = true;
+      if (isTwoWay) call.pause();
+    },
+    resume: () => {
+      isPaused = false;
+      if (isTwoWay) call.resume();
+    },
     end: (error) => void (error === undefined ? call.end() : call.emit("error", streamStatus(error, call))),
   });
   for (const over of ["close", "cancelled", "error"]) call.on(over, () => handler.closed());

@@ -1,6 +1,7 @@
 import { Writable } from "node:stream";
 import { Metadata, type ServerUnaryCall } from "@grpc/grpc-js";
 import { writeInPieces } from "../../transport/piecewise-writes.js";
+import { tolerateStall } from "../../transport/stall-timeout.js";
 import { EncodedMessage } from "./encoded-message.js";
 
 // grpc-js handles only complete messages, and it copies them, so these functions use a call's private HTTP/2
@@ -43,6 +44,12 @@ export function acceptEncodedMessages(call: Call & Writable): void {
 export function onRequestBytes(call: Call, listener: () => void): void {
   // Unlike `on`, this does not resume a stream that grpc-js has paused.
   streamOf(call).prependListener("data", listener);
+}
+
+/** Keeps a streaming call with a slow client open until it ends, except while `isBlocked` returns true. */
+export function tolerateSlowReader(call: Call & Writable, isBlocked: () => boolean): void {
+  const stream = streamOf(call);
+  tolerateStall(stream, () => !call.writableEnded && !stream.writableEnded && !isBlocked());
 }
 
 function responseStreamOf(call: Call): Writable {

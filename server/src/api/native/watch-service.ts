@@ -19,7 +19,7 @@ import type {
 } from "../../operations/watches/client-watches.js";
 import { WatchAccess } from "../../operations/watches/watch-access.js";
 import type { Change, Entry } from "../../state-machine/index.js";
-import { acceptEncodedMessages } from "../grpc/direct-writes.js";
+import { acceptEncodedMessages, tolerateSlowReader } from "../grpc/direct-writes.js";
 import type { EncodedMessage } from "../grpc/encoded-message.js";
 import { callerOf, type ServiceServer } from "../grpc/guarded-server.js";
 import { Outflow } from "../grpc/outflow.js";
@@ -95,6 +95,7 @@ class WatchConnection implements WatchStream, WaitingStream {
     this.#state = operations.state;
     acceptEncodedMessages(call);
     const outflow = new Outflow<Reply>(call, access.unsentBytes, () => this.#watches.drained());
+    tolerateSlowReader(call, () => outflow.blocked);
     this.outflow = new WatchOutflow(outflow, operations.state, encodings);
     this.#watches = operations.watches(access, this);
     call.on("data", (request: WatchRequest) => this.#receive(request));

@@ -9,3 +9,6 @@ export function beginMessage(): never {
 
 /** A simulated request arrives in one piece. */
 export function onRequestBytes(): void {}
+
+/** A simulated call resets every slow client. */
+export function tolerateSlowReader(): void {}

@@ -1,4 +1,5 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import { Http2ServerRequest } from "node:http2";
 import { status } from "@grpc/grpc-js";
 import { bounds } from "../../../bounds.js";
 import { type Caller, nobody } from "../../../operations/auth/callers.js";
@@ -7,6 +8,7 @@ import type { Guard } from "../../../operations/auth/guard.js";
 import { outcomeOf } from "../../../operations/errors.js";
 import { RequestClient } from "../../../operations/origin.js";
 import type { StateReader } from "../../../operations/state-reader.js";
+import { tolerateStall } from "../../../transport/stall-timeout.js";
 import { EncodedMessage } from "../../grpc/encoded-message.js";
 import { EtcdError, etcdError, unimplemented } from "../errors.js";
 import type { StreamMethod, UnaryMethod } from "../method.js";
@@ -133,6 +135,7 @@ function serveStream(
     lines.write(line);
   };
   let isOver = false;
+  let isPaused = false;
   const end = (error?: EtcdError): void => {
     if (isOver) return;
     isOver = true;
@@ -142,6 +145,9 @@ function serveStream(
   };
   const serve = ({ caller, client }: Admitted): void => {
     if (client.isGone) return;
+    // A handler pauses its requests when responses pile up.
+    const output = request instanceof Http2ServerRequest ? request.stream : request.socket;
+    tolerateStall(output, () => !isOver && !isPaused);
     const handler = method.open({
       client,
       caller,
@@ -155,8 +161,14 @@ function serveStream(
             : `${JSON.stringify({ result: responseJson(method.desc.output, message) })}\n`;
         say(200, { body, sent });
       },
-      pause: () => void request.pause(),
-      resume: () => void request.resume(),
+      pause: () => {
+        isPaused = true;
+        request.pause();
+      },
+      resume: () => {
+        isPaused = false;
+        request.resume();
+      },
       end,
     });
     response.once("close", () => handler.closed());
