@@ -1,6 +1,9 @@
+import { once } from "node:events";
+import { connect, createServer } from "node:http2";
+import type { AddressInfo } from "node:net";
 import { PassThrough, Writable } from "node:stream";
-import { expect, it, vi } from "vitest";
-import { acceptEncodedMessages } from "./direct-writes.js";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { acceptEncodedMessages, pingClient } from "./direct-writes.js";
 import { EncodedMessage } from "./encoded-message.js";
 
 it("drops the rest of a message at the call's deadline, even if the client keeps its side open", async () => {
@@ -12,4 +15,24 @@ it("drops the rest of a message at the call's deadline, even if the client keeps
   expect(stream.listenerCount("close")).toBe(1);
   stream.end().resume();
   await vi.waitFor(() => expect(stream.listenerCount("close")).toBe(0), 60_000);
+});
+
+it("calls share a ping, which a client acknowledges while its requests are not read", async () => {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const pinged = vi.fn();
+  const client = connect(`http://127.0.0.1:${(server.address() as AddressInfo).port}`).on("ping", pinged);
+  client.request({ ":method": "POST" }).on("error", vi.fn()).write(Buffer.alloc(1_000_000));
+  const [stream] = await once(server, "stream");
+  onTestFinished(() => {
+    client.destroy();
+    stream.session.destroy();
+    server.close();
+  });
+  const call = { call: { stream }, sendMetadata: vi.fn() };
+  for (const count of [20, 1])
+    await Promise.all(
+      Array.from({ length: count }, () => new Promise<void>((done) => pingClient(call, done))),
+    );
+  expect(pinged).toHaveBeenCalledTimes(2);
 });

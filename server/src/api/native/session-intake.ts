@@ -11,8 +11,7 @@ interface Pausable {
  * Stops reading a session stream while too many of its writes wait to start, or while `pause` is in effect.
  * HTTP/2 flow control then holds further requests in the client.
  *
- * Invariant: a session does not expire because its backlog keeps the node from reading its keepalives. It is
- * renewed only while that backlog shrinks, so the session of a frozen client still expires.
+ * Invariant: a session does not expire because its backlog keeps the node from reading its keepalives.
  */
 export class SessionIntake implements WriteBacklog, Pausable {
   readonly #stream: Pausable;

@@ -17,7 +17,7 @@ import type { Operations } from "../../operations/operations.js";
 import type { Client } from "../../operations/origin.js";
 import type { LostRevisions } from "../../operations/sessions/lost-revisions.js";
 import { secretIn } from "../grpc/credentials.js";
-import { onRequestBytes } from "../grpc/direct-writes.js";
+import { onRequestBytes, pingClient } from "../grpc/direct-writes.js";
 import { callerOf, type ServiceServer } from "../grpc/guarded-server.js";
 import { toGrpcError } from "./errors.js";
 import type { Heartbeats, WaitingStream } from "./heartbeats.js";
@@ -264,7 +264,10 @@ class SessionCall implements Client, WaitingStream {
     if (this.#state !== "open" || nowMs < this.#nextRenewalMs) return;
     this.#nextRenewalMs = nowMs + this.#ttlMs / 3;
     const sessionId = this.#sessionId;
-    this.#operations.keepAlive({ client: this, sessionId }, [sessionId], () => undefined);
+    // A backlog can outlast a frozen client by many TTLs.
+    pingClient(this.#call, () =>
+      this.#operations.keepAlive({ client: this, sessionId }, [sessionId], () => undefined),
+    );
   }
 
   /**

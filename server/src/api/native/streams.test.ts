@@ -42,6 +42,7 @@ import {
   type Range,
 } from "../../state-machine/index.js";
 import { put, TestMachine } from "../../state-machine/machine.test-support.js";
+import * as directWrites from "../grpc/direct-writes.js";
 import { Heartbeats } from "./heartbeats.js";
 import type { OpenSessions } from "./open-sessions.js";
 import { addSessionService } from "./session-service.js";
@@ -628,9 +629,10 @@ describe("a session stream", () => {
     call.cancel();
   });
 
-  it("a node renews a session while its backlog pauses the stream, but not once the client is gone", async () => {
+  it("a node renews a session while its backlog pauses the stream, unless the client is frozen or gone", async () => {
     vi.spyOn(bounds, "proposedCostMax", "get").mockReturnValue(1);
     vi.spyOn(bounds, "sessionQueuedBytesMax", "get").mockReturnValue(10 * bounds.queuedOverheadBytes);
+    const ping = vi.spyOn(directWrites, "pingClient").mockImplementation((_call, responded) => responded());
     const renew = vi.spyOn(node, "renewLeases").mockReturnValue();
     const now = vi.spyOn(performance, "now").mockReturnValue(0);
     const call = await openSession();
@@ -649,9 +651,12 @@ describe("a session stream", () => {
     expect(await completeWriteAt(3_000)).toBe(1);
     expect(await completeWriteAt(4_000)).toBe(2);
     expect(renew).toHaveBeenLastCalledWith([1], false, expect.anything());
+    ping.mockReturnValueOnce();
+    expect(await completeWriteAt(8_000)).toBe(2);
+    expect(ping).toHaveBeenCalledTimes(3);
     call.cancel();
     await until(() => sessions.count === 0);
-    expect(await completeWriteAt(9_000)).toBe(2);
+    expect(await completeWriteAt(12_000)).toBe(2);
   });
 
   it("a session stream limits operations in flight, and accepts more as they complete", async () => {

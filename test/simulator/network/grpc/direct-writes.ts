@@ -12,3 +12,8 @@ export function onRequestBytes(): void {}
 
 /** A simulated call resets every slow client. */
 export function tolerateSlowReader(): void {}
+
+/** A simulated connection acknowledges every ping, as a gRPC proxy does. */
+export function pingClient(_call: unknown, responded: () => void): void {
+  responded();
+}
