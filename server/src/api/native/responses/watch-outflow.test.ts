@@ -1,13 +1,14 @@
 import { fromBinary } from "@bufbuild/protobuf";
 import { WatchReplySchema } from "@quorate/proto";
 import { expect, it, vi } from "vitest";
+import { bounds } from "../../../bounds.js";
 import { UnsentBytes } from "../../../operations/limits/unsent-bytes.js";
 import { keyRange } from "../../../operations/ranges.js";
 import { put, TestMachine } from "../../../state-machine/machine.test-support.js";
 import { Outflow } from "../../grpc/outflow.js";
 import { WatchOutflow } from "./watch-outflow.js";
 
-it("watches share a page of many initial entries in a few parts", () => {
+it("watches share a page of many initial entries only on a busy node, and in a few parts", () => {
   const state = new TestMachine();
   const paths = Array.from({ length: 1_000 }, (_, at) => `/${at}`);
   const entries = paths.flatMap((path) => {
@@ -17,7 +18,11 @@ it("watches share a page of many initial entries in a few parts", () => {
   });
   const stream = { write: vi.fn(), pause: vi.fn(), resume: vi.fn() };
   const encodings = new Map();
-  const outflow = new WatchOutflow(new Outflow(stream, new UnsentBytes(), vi.fn()), state.machine, encodings);
+  const unsent = new UnsentBytes();
+  const outflow = new WatchOutflow(new Outflow(stream, unsent, vi.fn()), state.machine, encodings);
+  outflow.writeInitial(3n, entries, 1_000, false);
+  expect(encodings.size).toBe(0);
+  unsent.add(bounds.streamsUnsentBytesMax);
   for (const watchId of [1n, 2n]) outflow.writeInitial(watchId, entries, 1_000, false);
   expect(encodings.size).toBe(16);
   const { reply } = fromBinary(WatchReplySchema, Buffer.concat(stream.write.mock.lastCall?.[0].buffers));

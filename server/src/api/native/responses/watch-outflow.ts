@@ -6,6 +6,7 @@ import {
   WatchReplySchema,
   type Written,
 } from "@quorate/proto";
+import { bounds } from "../../../bounds.js";
 import type { Entry } from "../../../state-machine/index.js";
 import { EncodedMessage, fieldPrefix } from "../../grpc/encoded-message.js";
 import type { Outflow } from "../../grpc/outflow.js";
@@ -69,7 +70,8 @@ export class WatchOutflow {
   writeInitial(watchId: bigint, entries: readonly Entry[], revision: number, more: boolean): void {
     this.flush();
     const reply = { case: "initial", value: toInitial(entries, revision, more) } as const;
-    if (!this.#outflow.mustShare(replyBytes(reply, 1))) {
+    // Clients rarely list together, so a page is copied until the node has many unsent replies.
+    if (!this.#outflow.mustShare(Math.min(replyBytes(reply, 1), bounds.sharedReplyBusyBytesMin))) {
       this.#writeTo([watchId], reply);
       return;
     }
