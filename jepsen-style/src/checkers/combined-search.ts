@@ -16,6 +16,14 @@ const SLICE_STEPS = 256;
 const SEARCH_WORDS_MAX = 2 ** 24;
 
 /**
+ * A larger search continues alone while it advances steadily, since the sweeps would start from the first
+ * operation. It has stalled if this much work has explained no further operation.
+ */
+const STALLED_WORK = 2 ** 18;
+/** It stops at half of the default memory limit even so, which leaves the rest to the sweeps. */
+const ADVANCING_WORDS_MAX = 2 ** 26;
+
+/**
  * Decides one partition. The depth-first search is best at many concurrent operations, but tries every subset
  * of the operations with an unknown outcome. If there are any, it therefore shares its time with the sweeps.
  */
@@ -25,6 +33,7 @@ export class CombinedSearch {
   readonly #search: Search;
   readonly #hasUnknown: boolean;
   #sweeps: Sweeps | undefined;
+  #lastProgress = { explained: 0, work: 0 };
 
   constructor(machine: Machine, spans: readonly Span[]) {
     this.#machine = machine;
@@ -55,7 +64,7 @@ export class CombinedSearch {
     for (let left = steps; left > 0 && this.memoryWords <= wordsMax; left -= SLICE_STEPS) {
       const slice = Math.min(left, SLICE_STEPS);
       const before = search.work;
-      const isLarge = search.memoryWords > SEARCH_WORDS_MAX;
+      const isLarge = search.memoryWords > (this.#isAdvancing() ? ADVANCING_WORDS_MAX : SEARCH_WORDS_MAX);
       const waits = isLarge && this.#sweeps?.status === "open";
       if (!waits && search.advance(slice, wordsMax) !== "open") break;
       if (!isLarge && search.work < HEAD_START_WORK * this.#spans.length) continue;
@@ -65,5 +74,11 @@ export class CombinedSearch {
       if (status === "linearizable" || status === "illegal") return status;
     }
     return search.status;
+  }
+
+  #isAdvancing(): boolean {
+    const { explained, work } = this.#search;
+    if (explained > this.#lastProgress.explained) this.#lastProgress = { explained, work };
+    return work < HEAD_START_WORK * explained && work - this.#lastProgress.work < STALLED_WORK;
   }
 }

@@ -50,6 +50,15 @@ test("a sweep that used an operation twice does not make the history legal", () 
   expect(verdicts(history([write("1"), cas("0", "1")], known))).toEqual(["failed", "passed", "illegal"]);
 });
 
+test("the longest order uses no operation twice, and ends at the first violation", () => {
+  const known = [...[1, 2, 3].flatMap(() => [write("0"), read("1")]), read("never written")];
+  const operations = history([write("1"), cas("0", "1")], known);
+  const sweeps = new Sweeps(registerModel.compile(operations), operations);
+  sweeps.advanceTo(Number.POSITIVE_INFINITY);
+  const { order, blocked } = sweeps.longest;
+  expect({ order: order.toSorted(), blocked }).toEqual({ order: [0, 1, 2, 3, 4, 5, 6], blocked: 7 });
+});
+
 test.each([1, 2, 3])(
   "a history with a hundred timeouts is decided, with and without a lost key: seed %i",
   (seed) => {

@@ -19,6 +19,9 @@ const MERGING = { growthMax: 16, wordsMin: 2 ** 15 } as const;
 /** The factor by which each pair of sweeps is wider than the pair before. */
 const WIDENING = 4;
 
+/** An explanation may take as much work as the verdict, and at least this much: a fraction of a second. */
+const EXPLANATION_WORK_MIN = 2 ** 22;
+
 /**
  * Decides a partition by sweeps of growing width. A sweep that drops orders can prove it legal, and one that
  * merges them can prove it illegal, so the two kinds alternate. A wide enough sweep does neither, and is
@@ -62,8 +65,19 @@ export class Sweeps {
 
   /** For an illegal partition: an order that reaches the operation that no order explains. */
   get longest(): LongestPrefix {
-    const sweep = this.#sweep;
-    return (this.#furthest?.completions === sweep.completions ? this.#furthest : sweep).longest;
+    const { completions, longest, precision } = this.#sweep;
+    if (this.#furthest?.completions === completions) return this.#furthest.longest;
+    if (new Set(longest.order).size === longest.order.length) return longest;
+    // A merged order used an operation twice, so real orders may end earlier. Wider sweeps can tell where.
+    let workLeft = Math.max(EXPLANATION_WORK_MIN, this.work);
+    for (let width = precision.width * WIDENING; ; width *= WIDENING) {
+      const sweep = new Sweep(this.#machine, this.#schedule, { width, overflow: "drop" });
+      while (sweep.status === "open" && sweep.work < workLeft && sweep.memoryWords <= SWEEP_WORDS_MAX)
+        sweep.step();
+      if (sweep.status === "open") return longest;
+      if (sweep.isExact || sweep.completions === completions) return sweep.longest;
+      workLeft -= sweep.work;
+    }
   }
 
   /** Continues until the total work reaches `workMax`. */

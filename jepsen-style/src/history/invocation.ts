@@ -1,3 +1,4 @@
+import { canonical } from "./canonical.js";
 import type { LocatedEvent, ParsedEvent } from "./event.js";
 import { HistoryError } from "./history-error.js";
 
@@ -59,7 +60,10 @@ export class OpenInvocations {
       );
     }
     this.#open.delete(pair);
-    return { line: pending.line, position: pending.position, invoke: pending.event, completion: located };
+    const completion = hasResultInValue(pending.event, event)
+      ? { ...located, event: { ...event, value: event.repeated, output: undefined, repeated: undefined } }
+      : located;
+    return { line: pending.line, position: pending.position, invoke: pending.event, completion };
   }
 
   /** The invocations that never completed. */
@@ -68,4 +72,9 @@ export class OpenInvocations {
       return { line, position, invoke: event, completion: undefined };
     });
   }
+}
+
+/** A logger with a fixed set of fields writes `"output": null` beside a result in `value`. */
+function hasResultInValue(invoke: ParsedEvent, { output, repeated = null }: ParsedEvent): boolean {
+  return output === null && repeated !== null && canonical(repeated) !== canonical(invoke.value ?? null);
 }

@@ -34,21 +34,30 @@ export interface SetChanges {
 const NEVER = Number.POSITIVE_INFINITY;
 
 /**
- * Works out which changes came before each read. That is clear for an element that is added once, and removed
- * at most once and after the add took effect, unless a read that lacks it overlaps both. Other elements are
- * left out. Returns an element instead if a read contains it twice, or although it was never added.
+ * Works out which changes came before each read. That is clear for an element that is never removed. It is
+ * also clear for one that is added once, and removed once after the add took effect, unless a read that lacks
+ * it overlaps both. Other elements are left out. Returns an element instead if a read contains it twice, or
+ * although it was never added.
  */
 export function changesOf(operations: readonly SetOperation[]): SetChanges | string {
   // Elements are numbered like their first adds. Arrays of numbers keep millions of look-ups in the CPU's
   // cache.
   const numbers = new Map<string, number>();
   const changes: Change[] = [];
+  const repeated = new Set<number>();
   const isSkipped = new Uint8Array(operations.length);
   for (const { call, invokedAt: start, completedAt: end = NEVER } of operations) {
     if (call.f !== "add") continue;
-    const known = numbers.get(call.value);
-    if (known === undefined) numbers.set(call.value, changes.push({ element: call.value, start, end }) - 1);
-    else isSkipped[known] = 1;
+    const number = numbers.get(call.value) ?? changes.length;
+    numbers.set(call.value, number);
+    if (number < changes.length) repeated.add(number);
+    // Only the earliest add has an effect. It lies anywhere between the first start and the first end.
+    const other = changes[number] ?? { start, end };
+    changes[number] = {
+      element: call.value,
+      start: Math.min(start, other.start),
+      end: Math.min(end, other.end),
+    };
   }
   /** The time by which each element was certainly added. */
   const addedBy = Float64Array.from(changes, ({ end }) => end);
@@ -81,7 +90,7 @@ export function changesOf(operations: readonly SetOperation[]): SetChanges | str
     const add = call.f === "remove" ? numbers.get(call.value) : undefined;
     // Removing an element that is never added has no effect.
     if (call.f !== "remove" || add === undefined) continue;
-    if (removals.has(add) || start < (addedBy[add] ?? 0)) isSkipped[add] = 1;
+    if (repeated.has(add) || removals.has(add) || start < (addedBy[add] ?? 0)) isSkipped[add] = 1;
     removals.set(add, { change: changes.push({ element: call.value, start, end }) - 1, start });
   }
   const all = found.map((read, at): Read => {
