@@ -12,6 +12,7 @@ import {
 import { expectedServer } from "@quorate/proto";
 import { etcdCodecOf } from "@quorate/proto/etcd";
 import type { ConnectOptions } from "@quorate/sdk";
+import type { Api } from "./api.js";
 import { EtcdError } from "./call-error.js";
 import { countDown, type Limits } from "./limits.js";
 
@@ -48,9 +49,12 @@ export class EtcdConnection {
   readonly #metadata = new Metadata();
   #isClosed = false;
 
-  constructor(endpoints: readonly string[], { tls, token }: EtcdCredentials) {
+  /** The calls of the native API work too; it differs only in how the token is sent. */
+  constructor(endpoints: readonly string[], { tls, token }: EtcdCredentials, api: Api = "etcd") {
     this.#nodes = endpoints.map((endpoint) => clientOf(endpoint, tls));
-    if (typeof token === "string") this.#metadata.set("token", token);
+    if (typeof token !== "string" || token === "") return;
+    if (api === "etcd") this.#metadata.set("token", token);
+    else this.#metadata.set("authorization", `Bearer ${token}`);
   }
 
   /** Makes a unary call. */

@@ -15,7 +15,7 @@ export interface Odds {
  * Reads and writes are interrupted at about the time their response is due. This is done rarely, because each
  * write with an unknown outcome makes the history harder to check.
  */
-const STORE_ODDS: Odds = { share: 0.05, withinMs: [10] };
+export const STORE_ODDS: Odds = { share: 0.05, withinMs: [10] };
 
 /** Makes some calls of a client time out early, and cancels others. */
 export class Interruptions {

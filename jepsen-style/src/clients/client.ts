@@ -51,12 +51,18 @@ export async function openLocalClient(
   const sessions = { reopenSession: workload.module !== undefined, onStateChange: () => undefined };
   const quorate = await connect(endpoints, { ...options.connect, ...sessions, signal });
   const openAs = (token: string) => connect(endpoints, { ...options.connect, token });
+  let connection: EtcdConnection | undefined;
+  const grpc = (): EtcdConnection =>
+    (connection ??= new EtcdConnection(endpoints, options.connect, "native"));
   return {
     get isOver() {
       return quorate.state === "expired" || quorate.state === "closed";
     },
-    perform: (invoke) => workload.client(quorate, invoke, { ...context, openAs }),
-    close: () => quorate.close(),
+    perform: (invoke) => workload.client(quorate, invoke, { ...context, openAs, grpc }),
+    close: () => {
+      connection?.close();
+      return quorate.close();
+    },
   };
 }
 

@@ -19,6 +19,9 @@ import type { Subject } from "./subject.js";
 /** Timeout of a status request in milliseconds, allowing for a remote node. */
 const STATUS_TIMEOUT_MS = 2_000;
 
+/** A key that clients of the built-in workloads must be able to read. */
+const READY_KEY = "/jepsen/ready";
+
 /** Interval between polls of a cluster that is not ready, in milliseconds. */
 const READY_POLL_MS = 500;
 
@@ -70,7 +73,8 @@ export class ExistingCluster implements Subject {
     const options = { ...this.credentials, followLeader: false, connectTimeoutMs: STATUS_TIMEOUT_MS };
     const native = this.#endpoints.native.map(async (endpoint) => {
       try {
-        await (await connect([endpoint], options)).close();
+        await using client = await connect([endpoint], options);
+        await client.get(READY_KEY, { timeoutMs: STATUS_TIMEOUT_MS });
       } catch (error) {
         if (!(error instanceof QuorateError)) throw error;
         const problem = `cannot use ${endpoint}: ${error.message}`;
@@ -115,7 +119,7 @@ export class ExistingCluster implements Subject {
     const problems = this.#endpoints.etcd.map(async (endpoint) => {
       const connection = new EtcdConnection([endpoint], this.credentials);
       try {
-        await etcdStore(connection).get("/jepsen/ready", { timeoutMs: STATUS_TIMEOUT_MS });
+        await etcdStore(connection).get(READY_KEY, { timeoutMs: STATUS_TIMEOUT_MS });
         return [];
       } catch (error) {
         if (!(error instanceof EtcdError)) throw error;

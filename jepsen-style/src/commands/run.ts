@@ -5,6 +5,7 @@ import { API_CHOICES, type ApiChoice } from "../apis/api.js";
 import { InputError } from "../checks/input-error.js";
 import type { Credentials } from "../cluster/security.js";
 import { NEMESES } from "../nemeses/nemeses.js";
+import { describeTested } from "../runs/coverage.js";
 import type { RunResults } from "../runs/results.js";
 import type { RunOptions } from "../runs/run.js";
 import { describeWaits } from "../runs/wait-meter.js";
@@ -25,7 +26,7 @@ import {
 } from "./run-arguments.js";
 
 interface RunArguments extends LoadArguments {
-  readonly workload: string;
+  readonly workload: string | undefined;
   readonly api: ApiChoice;
   readonly interruptions: boolean;
   readonly "etcd-endpoints": string | undefined;
@@ -41,6 +42,9 @@ interface RunArguments extends LoadArguments {
   readonly output: "human" | "json";
 }
 
+/** The default workloads. The etcd API has no exactly-once writes. */
+const WORKLOADS_STANDARD = { native: "register,counter,lock,lease,watch", etcd: "register,lock,lease,watch" };
+
 /** The default nemeses for a cluster that the run starts. */
 const NEMESIS_STANDARD = "kill,pause,partition";
 
@@ -52,8 +56,7 @@ export const runCommand: CommandModule<object, RunArguments> = {
     withLoadOptions(yargs)
       .option("workload", {
         type: "string",
-        default: "register",
-        describe: `Workloads to run concurrently: ${namesOf(WORKLOADS)}; all; or the path of your own module`,
+        describe: `Workloads to run concurrently: ${namesOf(WORKLOADS)}; all; or the path of your own module (default: ${WORKLOADS_STANDARD.native}, without counter for the etcd API)`,
       })
       .option("api", {
         choices: API_CHOICES,
@@ -64,7 +67,7 @@ export const runCommand: CommandModule<object, RunArguments> = {
         type: "boolean",
         default: true,
         describe:
-          "Make some calls time out early or cancel them, then retry them, in the workloads that the etcd API supports; disable with --no-interruptions",
+          "Make some calls time out early or cancel them, then retry them, in counter and the workloads that the etcd API supports; disable with --no-interruptions",
       })
       .option("nemesis", {
         type: "string",
@@ -137,7 +140,7 @@ export const runCommand: CommandModule<object, RunArguments> = {
         "Everything that clients write is below /jepsen; `quorate del /jepsen --recursive` removes it from an existing cluster.\nExit codes: 0 ok, 1 illegal, 2 unknown (undecided, or the run proves nothing), 3 input error, 4 the experiment failed.",
       ),
   handler: async (args) => {
-    const code = await execute([optionsOf(args, await importWorkloads(args.workload))], (results) =>
+    const code = await execute([optionsOf(args, await importWorkloads(args.workload ?? ""))], (results) =>
       console.log(args.output === "json" ? JSON.stringify(results) : summary(results)),
     );
     process.exit(code);
@@ -200,7 +203,8 @@ function optionsOf(args: RunArguments, custom: readonly Workload[]): RunOptions 
     throw new InputError(`--api ${args.api}: only for --with processes`);
   const running = endpointsOf(args.api, endpoints, args["etcd-endpoints"]);
   const isOwn = running === undefined;
-  const workloads = parseWorkloads(args.workload, args.secure, args.api, custom);
+  const names = args.workload ?? WORKLOADS_STANDARD[args.api === "native" ? "native" : "etcd"];
+  const workloads = parseWorkloads(names, args.secure, args.api, custom);
   return {
     workloads,
     api: args.api,
@@ -247,6 +251,7 @@ function summary(results: RunResults): string {
   return [
     `${results.workloads.join(", ")} on ${results.nodes} nodes${zones}, ${results.timeLimitS} s, seed ${results.seed}${results.api === "native" ? "" : `, API ${results.api}`}`,
     ...operations,
+    ...results.tested.map((each) => `  ${each.workload}: ${describeTested(each)}`),
     `  faults: ${faults.join(", ") || "none"}`,
     `  longest wait of each client: ${describeWaits(results.waits)}`,
     `  recovery: ${results.recoveryMs === null ? "none" : `${results.recoveryMs} ms`}, states: ${results.convergence.kind}`,

@@ -3,11 +3,13 @@ import type { Api } from "../apis/api.js";
 import { HistoryWriter } from "../history/writer.js";
 import { Tally } from "../reports/tally.js";
 import type { Workload } from "../workloads/workload.js";
+import { Coverage } from "./coverage.js";
 
 /** The history and outcome counts of one workload in a run. */
 export class Recording {
   readonly workload: Workload;
   readonly history: HistoryWriter;
+  readonly coverage: Coverage;
   readonly tally = new Tally();
   /** The outcome counts for each API. */
   readonly byApi: Readonly<Record<Api, Tally>> = { native: new Tally(), etcd: new Tally() };
@@ -15,6 +17,7 @@ export class Recording {
   /** Writes the history to a file in the directory, named after the workload. */
   constructor(workload: Workload, directory: string) {
     this.workload = workload;
+    this.coverage = new Coverage(workload.name, workload.situations());
     this.history = new HistoryWriter(join(directory, `${workload.name}.jsonl`));
   }
 }

@@ -1,6 +1,7 @@
 import type { ApiChoice } from "../apis/api.js";
 import type { OutcomeCounts } from "../reports/tally.js";
 import type { Convergence } from "./convergence.js";
+import type { Tested } from "./coverage.js";
 import type { Judgement } from "./judgement.js";
 import type { ClientWait } from "./wait-meter.js";
 
@@ -20,6 +21,8 @@ export interface RunResults extends Judgement {
   readonly unsafeTest: string | null;
   /** Outcome counts by workload and function. */
   readonly operations: Readonly<Record<string, Readonly<Record<string, OutcomeCounts>>>>;
+  /** How often each promise of the workloads was put to the test. */
+  readonly tested: readonly Tested[];
   readonly faults: Readonly<Record<string, number>>;
   /** The longest wait of each client during the load. */
   readonly waits: readonly ClientWait[];

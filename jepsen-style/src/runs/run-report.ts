@@ -3,12 +3,14 @@ import { join } from "node:path";
 import type { CheckReport } from "../checks/report.js";
 import { renderReport } from "../reports/page.js";
 import { readRecord } from "../reports/run-record.js";
+import { describeTested } from "./coverage.js";
 import type { RunResults } from "./results.js";
 import { describeWaits } from "./wait-meter.js";
 
 /** Writes the HTML report for one workload from the files in the run's directory. */
 export function writeReport(results: RunResults, workload: string, check: CheckReport): void {
   const { verdict, reasons, directory, nodes, timeLimitS, seed, unsafeTest, recoveryMs } = results;
+  const tested = results.tested.filter((each) => each.workload === workload).map(describeTested);
   const page = renderReport({
     title: `${workload}, ${nodes} nodes, ${timeLimitS} s, seed ${seed}`,
     verdict,
@@ -16,6 +18,7 @@ export function writeReport(results: RunResults, workload: string, check: CheckR
     check,
     facts: {
       Workloads: results.workloads.join(", "),
+      ...(tested.length > 0 && { Tested: tested.join("; ") }),
       Faults: results.nemeses.join(", ") || "none",
       ...(results.zoneRoundTripMs === 0
         ? {}

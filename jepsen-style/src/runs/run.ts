@@ -22,6 +22,7 @@ import { seededRandom } from "../random/seeded-random.js";
 import type { Workload } from "../workloads/workload.js";
 import { CHECK_TIMEOUT_MS, RECOVERY_TIMEOUT_MS, START_TIMEOUT_MS } from "./bounds.js";
 import { awaitConvergence, type Convergence } from "./convergence.js";
+import type { Tested } from "./coverage.js";
 import { finalReads } from "./final-reads.js";
 import { type Activity, judge, vacuities, type WorkloadEvidence } from "./judgement.js";
 import { type Experiment, type LoadOptions, runLoadAndFaults } from "./load.js";
@@ -104,6 +105,7 @@ export async function run(
     nemeses: names,
     asked: options.rate * options.timeLimitS,
   };
+  const doubts = (): string[] => recordings.flatMap(({ coverage }) => coverage.doubts);
   const problems: string[] = [];
   let waits: readonly ClientWait[] = [];
   let recoveryMs: number | null = null;
@@ -127,7 +129,7 @@ export async function run(
       nemesisLog,
       injectFaults,
       // Do not extend the run after a server problem, since its verdict cannot be `ok` anyway.
-      isEnough: () => subject.problems.length > 0 || vacuities(activity).length === 0,
+      isEnough: () => subject.problems.length > 0 || vacuities(activity).length + doubts().length === 0,
       report,
       signal,
     });
@@ -162,10 +164,12 @@ export async function run(
   }
 
   const evidence: WorkloadEvidence[] = [];
-  for (const { workload, history, tally, byApi } of recordings) {
+  const tested: Tested[] = [];
+  for (const { workload, history, tally, byApi, coverage } of recordings) {
     signal.throwIfAborted();
     report(`checking ${workload.name}`);
     const check = await checkHistory(workload, history.path);
+    tested.push(...coverage.tested(check.verdict));
     evidence.push({
       name: workload.name,
       check,
@@ -176,7 +180,7 @@ export async function run(
     });
   }
   const results: RunResults = {
-    ...judge({ ...activity, workloads: evidence, convergence, problems }),
+    ...judge({ ...activity, workloads: evidence, convergence, problems: [...problems, ...doubts()] }),
     workloads: workloads.map(({ name }) => name),
     api,
     nemeses: names,
@@ -193,6 +197,7 @@ export async function run(
     recoveryMs,
     convergence,
     operations: Object.fromEntries(evidence.map(({ name, tally }) => [name, tally.byFunction()])),
+    tested,
     checkMs: Math.max(...evidence.map(({ check }) => check.durationMs)),
     directory,
   };

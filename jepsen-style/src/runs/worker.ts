@@ -107,9 +107,11 @@ export class Worker {
     const { recording, concurrency, api } = this.#options;
     const { history, tally, byApi } = recording;
     const invoke = this.#generator.next();
+    const observeEnd = recording.coverage.observe(invoke);
     const completion = await recordOperation(this.#process, api, invoke, history, () =>
       client.perform(invoke),
     );
+    observeEnd(completion);
     tally.add(invoke.f, completion);
     byApi[api].add(invoke.f, completion);
     this.#generator.completed(invoke, completion);

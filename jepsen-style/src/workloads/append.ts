@@ -1,4 +1,5 @@
 import { CompareFailed, type Quorate } from "@quorate/sdk";
+import { callsOf } from "./situation.js";
 import type { Workload } from "./workload.js";
 import { clientOf, noSuchFunction } from "./workload-client.js";
 
@@ -42,6 +43,7 @@ async function append(quorate: Quorate, path: string, added: string, timeoutMs: 
 export const appendWorkload: Workload = {
   name: "append",
   functions: ["append", "get"],
+  situations: () => [callsOf("append", "appends", "none lost")],
   client: clientOf(["get"], async (quorate, invoke, { timeoutMs }) => {
     const path = PREFIX + invoke.key;
     switch (invoke.f) {

@@ -1,4 +1,5 @@
 import { compare, op, type Quorate } from "@quorate/sdk";
+import { callsOf } from "./situation.js";
 import type { Completion, Workload } from "./workload.js";
 import { clientOf, noSuchFunction } from "./workload-client.js";
 
@@ -80,6 +81,7 @@ async function transfer(
 export const bankWorkload: Workload = {
   name: "bank",
   functions: ["transfer", "read"],
+  situations: () => [callsOf("read", "lists of balances", "all with the same sum")],
   client: clientOf(["read"], async (quorate, invoke, { timeoutMs }) => {
     const bank = PREFIX + invoke.key;
     switch (invoke.f) {

@@ -1,4 +1,5 @@
 import { CompareFailed, type Config, type Quorate, type Schemas } from "@quorate/sdk";
+import { situation } from "./situation.js";
 import type { Completion, Workload } from "./workload.js";
 import { clientOf, noSuchFunction } from "./workload-client.js";
 
@@ -65,6 +66,13 @@ async function read(quorate: Quorate, key: string, timeoutMs: number): Promise<C
 export const configWorkload: Workload = {
   name: "config",
   functions: ["write", "read"],
+  situations: () => [
+    situation(
+      "reads of a published version",
+      "all whole",
+      ({ f }, { value }) => f === "read" && value !== null,
+    ),
+  ],
   client: clientOf(["read"], (quorate, invoke, { timeoutMs }) => {
     const { f, key = "", value } = invoke;
     switch (f) {

@@ -1,5 +1,8 @@
 import { OutcomeUnknown, type Quorate } from "@quorate/sdk";
-import type { Completion, Workload } from "./workload.js";
+import { STORE_ODDS } from "../apis/interruptions.js";
+import { putTwice } from "../apis/repeated-put.js";
+import { noted } from "./situation.js";
+import type { Completion, NativeContext, Workload } from "./workload.js";
 import { clientOf, noSuchFunction } from "./workload-client.js";
 
 /** The key prefix for this workload. */
@@ -7,21 +10,32 @@ const PREFIX = "/jepsen/counter/";
 
 /** The fraction of operations that are reads. */
 const READ_SHARE = 0.4;
+/** The fraction of puts that are sent twice. */
+const REPEATED_SHARE = 0.1;
+
+const REPEATED = "sent twice";
+const QUERIED = "outcome queried";
+const NOT_APPLIED = "the cluster says that it was not applied";
 
 /**
  * Increments the key's version with a put. If the put's outcome is unknown, queries the cluster for the
  * outcome.
  */
-async function add(quorate: Quorate, path: string, timeoutMs: number): Promise<Completion> {
+async function add(quorate: Quorate, path: string, context: NativeContext): Promise<Completion> {
+  const { timeoutMs, random, interruptions, grpc } = context;
+  const limits = { timeoutMs };
+  if (random.chance(REPEATED_SHARE))
+    return { type: "ok", value: 1, ...((await putTwice(grpc(), path, limits)) && { note: REPEATED }) };
   try {
-    await quorate.put(path, "", { timeoutMs });
+    await quorate.put(path, "", interruptions.draw(STORE_ODDS, limits) ?? limits);
   } catch (error) {
     if (!(error instanceof OutcomeUnknown) || error.mutation === undefined) throw error;
     const { kind } = await quorate
       .outcome(error.mutation, { timeoutMs })
       .catch(() => ({ kind: "forgotten" }));
     if (kind === "forgotten") throw error;
-    if (kind === "not-applied") return { type: "fail", error: "the cluster says that it was not applied" };
+    if (kind === "not-applied") return { type: "fail", error: NOT_APPLIED };
+    return { type: "ok", value: 1, note: QUERIED };
   }
   return { type: "ok", value: 1 };
 }
@@ -33,13 +47,22 @@ async function add(quorate: Quorate, path: string, timeoutMs: number): Promise<C
 export const counterWorkload: Workload = {
   name: "counter",
   functions: ["add", "read"],
-  client: clientOf(["read"], async (quorate, invoke, { timeoutMs }) => {
+  situations: () => [
+    noted(REPEATED, "writes sent twice", "all applied once"),
+    {
+      name: "queries of an unknown outcome",
+      promise: "all correct",
+      observe: () => (completion) =>
+        completion.type === "ok" ? completion.note === QUERIED : completion.error === NOT_APPLIED,
+    },
+  ],
+  client: clientOf(["read"], async (quorate, invoke, context) => {
     const path = PREFIX + invoke.key;
     switch (invoke.f) {
       case "add":
-        return add(quorate, path, timeoutMs);
+        return add(quorate, path, context);
       case "read": {
-        const entry = await quorate.get(path, { timeoutMs });
+        const entry = await quorate.get(path, { timeoutMs: context.timeoutMs });
         return { type: "ok", value: entry?.version ?? 0 };
       }
       default:

@@ -18,6 +18,7 @@ export async function importWorkload(path: string): Promise<Workload> {
     name: parse(path).name,
     module,
     functions: custom.functions ?? [],
+    situations: () => [],
     model: { ...choiceOf(custom.model), module },
     generator: (client, keys, random) => ({
       next: () => {

@@ -3,7 +3,7 @@ import { EtcdError, ignoreCallError } from "../apis/call-error.js";
 import type { Contender, Granted, QueueProtocol } from "../apis/etcd-queue-protocols.js";
 import type { EtcdSession } from "../apis/etcd-session.js";
 import type { Limits } from "../apis/limits.js";
-import { ACQUIRE_ODDS, ownershipPaths } from "./ownership.js";
+import { ACQUIRE_ODDS, ownershipPaths, STALE } from "./ownership.js";
 import type { CallContext, Completion, EtcdPerform } from "./workload.js";
 import { clientOf, noSuchFunction } from "./workload-client.js";
 
@@ -86,9 +86,10 @@ export function etcdOwnership(name: string, protocols: readonly QueueProtocol[])
     if (held === undefined) throw new EtcdError(status.NOT_FOUND, "it was lost with its session");
     switch (f) {
       case "write": {
-        const fence = { kind: "createRevision", path: held.path, revision: held.token } as const;
+        const fence = { kind: "createRevision", path: held.path, revision: Number(value) } as const;
         const write = { kind: "put", path: paths.guarded, text: String(value) } as const;
-        return { type: "ok", value, result: await session.store.txn([fence], [write], limits) };
+        const result = await session.store.txn([fence], [write], limits);
+        return { type: "ok", value, result, ...(fence.revision < held.token && { note: STALE }) };
       }
       case "confirm":
         await confirm(held.lease);

@@ -1,4 +1,5 @@
 import type { Quorate } from "@quorate/sdk";
+import { callsOf } from "./situation.js";
 import type { OpenAs, Workload } from "./workload.js";
 import { clientOf, noSuchFunction } from "./workload-client.js";
 
@@ -28,6 +29,7 @@ export function forbiddenWorkload<Attempt>(
   return {
     name,
     functions: ["read"],
+    situations: () => [callsOf("read", "forbidden attempts", "all rejected")],
     secureOnly: true,
     client: clientOf(["read"], async (quorate, invoke, { timeoutMs, openAs }) => {
       const attempt = attempts[invoke.key ?? ""];

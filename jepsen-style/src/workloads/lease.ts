@@ -1,4 +1,5 @@
 import type { Store, Write } from "../apis/store.js";
+import { noted } from "./situation.js";
 import type { Workload } from "./workload.js";
 import { noSuchFunction, storeClients } from "./workload-client.js";
 
@@ -9,10 +10,14 @@ const PREFIX = "/jepsen/lease/";
  * Time to live of each lease, in milliseconds: some end during a fault, and others are renewed through it.
  */
 const TTL_MS = 3_000;
-/** The number of reads per lease renewal. */
-const READS_PER_RENEWAL = 4;
+/** The fraction of reads that renew the lease first. */
+const RENEWAL_SHARE = 0.25;
 /** Probability of a write while the previous value still exists. The new value gets its own lease. */
 const WRITE_SHARE = 0.1;
+/** Probability, at each operation, that a client from then on only reads until the lease may have ended. */
+const LAPSE_SHARE = 0.05;
+
+const LATE = "shortly before the lease may end";
 
 /** The lease of a client's last write. */
 interface Living {
@@ -24,7 +29,6 @@ interface Living {
    * was sent.
    */
   readonly untilMs: number;
-  readonly reads: number;
 }
 
 const leases = new WeakMap<Store, Map<string, Living>>();
@@ -38,6 +42,7 @@ const leases = new WeakMap<Store, Map<string, Living>>();
 export const leaseWorkload: Workload = {
   name: "lease",
   functions: ["write", "read"],
+  situations: () => [noted(LATE, "reads in the last third of a lease", "no key deleted early")],
   ...storeClients(["read"], async (store, invoke, limits) => {
     const { f, key = "", value } = invoke;
     const mine = leases.get(store) ?? new Map<string, Living>();
@@ -52,14 +57,13 @@ export const leaseWorkload: Workload = {
         const put = (at: string, text: string): Write => ({ kind: "put", path: at, text, lease: id });
         // Attach several keys to the lease, out of path order.
         await store.txn([], [put(`${path}/b`, ""), put(`${path}/a`, ""), put(path, String(value))], limits);
-        mine.set(key, { id, beside, untilMs, reads: 0 });
+        mine.set(key, { id, beside, untilMs });
         return { type: "ok", value };
       }
       case "read": {
         let living = mine.get(key);
         if (living === undefined) return { type: "fail", error: "nothing is known of its lease" };
-        living = { ...living, reads: living.reads + 1 };
-        if (living.reads % READS_PER_RENEWAL === 0) {
+        if (value === "renew") {
           // If a renewal reports the lease as expired, the following read detects whether it expired too
           // early.
           const renewals = [living.beside, living.id].map((id) => store.renewLease(id, limits));
@@ -68,8 +72,9 @@ export const leaseWorkload: Workload = {
         }
         mine.set(key, living);
         const entry = await store.get(path, limits);
-        if (performance.now() >= living.untilMs) return { type: "fail", error: "its lease may have ended" };
-        return { type: "ok", value: entry?.text ?? null };
+        const leftMs = living.untilMs - performance.now();
+        if (leftMs <= 0) return { type: "fail", error: "its lease may have ended" };
+        return { type: "ok", value: entry?.text ?? null, ...(leftMs < TTL_MS / 3 && { note: LATE }) };
       }
       default:
         throw noSuchFunction("lease", invoke);
@@ -78,9 +83,12 @@ export const leaseWorkload: Workload = {
   generator: (worker, keys, random) => {
     let written = 0;
     let key: string | undefined;
+    let lapses = false;
     return {
       next: () => {
-        if (key !== undefined && !random.chance(WRITE_SHARE)) return { f: "read", key, value: null };
+        lapses = key !== undefined && (lapses || random.chance(LAPSE_SHARE));
+        if (key !== undefined && (lapses || !random.chance(WRITE_SHARE)))
+          return { f: "read", key, value: !lapses && random.chance(RENEWAL_SHARE) ? "renew" : null };
         const value = `${worker}.${++written}`;
         return { f: "write", key: key ?? `${random.pick(keys)}-${value}`, value };
       },

@@ -1,5 +1,6 @@
 import type { Limits } from "../apis/limits.js";
 import type { Store } from "../apis/store.js";
+import { situation } from "./situation.js";
 import type { Completion, Workload } from "./workload.js";
 import { noSuchFunction, storeClients } from "./workload-client.js";
 
@@ -53,6 +54,13 @@ async function transact(store: Store, steps: readonly Step[], limits: Limits): P
 export const listAppendWorkload: Workload = {
   name: "list-append",
   functions: ["txn"],
+  situations: () => [
+    situation(
+      "transactions of several steps",
+      "strictly serializable",
+      ({ value }) => Array.isArray(value) && value.length > 1,
+    ),
+  ],
   ...storeClients([], (store, invoke, limits) => {
     if (invoke.f !== "txn") throw noSuchFunction("list-append", invoke);
     return transact(store, invoke.value as readonly Step[], limits);

@@ -1,4 +1,5 @@
 import { compare, op, type Quorate } from "@quorate/sdk";
+import { callsOf } from "./situation.js";
 import type { Workload } from "./workload.js";
 import { clientOf } from "./workload-client.js";
 
@@ -41,6 +42,7 @@ function numberedWrite(quorate: Quorate, counter: string, timeoutMs: number): Pr
 export const orderWorkload: Workload = {
   name: "order",
   functions: ["read"],
+  situations: () => [callsOf("read", "bursts of writes", "all in order")],
   weight: SMALL_BURST,
   client: clientOf(["read"], async (quorate, { key }, { timeoutMs, random }) => {
     const counter = `${PREFIX}/overtaken/${key}`;

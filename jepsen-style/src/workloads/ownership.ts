@@ -2,7 +2,8 @@ import { Fenced, type Ownership, type Quorate } from "@quorate/sdk";
 import type { Odds } from "../apis/interruptions.js";
 import type { Limits } from "../apis/limits.js";
 import type { ModelChoice } from "../checks/model-choice.js";
-import type { EtcdPerform, Workload } from "./workload.js";
+import { callsOf, noted } from "./situation.js";
+import type { EtcdPerform, Situation, Workload } from "./workload.js";
 import { clientOf, noSuchFunction } from "./workload-client.js";
 
 /** How often an owner writes before releasing, on average. */
@@ -12,6 +13,11 @@ const WRITES_PER_HOLD = 4;
  * The fraction of an owner's operations, excluding the release, that check whether its lease is still alive.
  */
 const CONFIRM_SHARE = 0.4;
+
+/** The fraction of an owner's writes that use its previous token for the key. */
+const STALE_SHARE = 0.3;
+/** The note of such a write. */
+export const STALE = "stale token";
 
 /**
  * Acquisitions are interrupted often, after widely varying delays. On both fast and slow machines, some are
@@ -53,6 +59,27 @@ export interface Recipe {
   readonly fenceOf?: (key: string, token: number) => Ownership;
   /** The model used to check the history. Defaults to the lock model. */
   readonly model?: ModelChoice;
+  /** How many clients may own a key at once; default 1. */
+  readonly holdersMax?: number;
+}
+
+/** Counts the acquisitions that began while other clients owned all of the key. */
+function contention(holdersMax: number): Situation {
+  const holders = new Map<string, number>();
+  const add = (key: string, count: number) => holders.set(key, (holders.get(key) ?? 0) + count);
+  return {
+    name: "contended acquisitions",
+    promise: "none granted early",
+    observe: ({ f, key = "" }) => {
+      if (f === "release") add(key, -1);
+      const isTaken = (holders.get(key) ?? 0) >= holdersMax;
+      return ({ type }) => {
+        if (f !== "acquire" || type !== "ok") return false;
+        add(key, 1);
+        return isTaken;
+      };
+    },
+  };
 }
 
 /**
@@ -70,6 +97,7 @@ export function ownershipWorkload({
   etcdClient,
   fenceOf = (key, token) => ({ key, token }),
   model = { name: "lock" },
+  holdersMax = 1,
 }: Recipe): Workload {
   /** Each client's current ownerships, by key. Entries are garbage-collected with the client. */
   const owned = new WeakMap<Quorate, Map<string, Owned>>();
@@ -77,6 +105,12 @@ export function ownershipWorkload({
   return {
     name,
     functions: ["acquire", "write", "release", ...(confirms ? ["confirm"] : [])],
+    situations: () => [
+      callsOf("acquire", "tokens", "all increasing"),
+      contention(holdersMax),
+      noted(STALE, "stale tokens", "all rejected"),
+      ...(confirms ? [callsOf("confirm", "owners with a live lease", "none replaced")] : []),
+    ],
     etcdClient,
     client: clientOf([], async (quorate, invoke, { timeoutMs, interruptions }) => {
       const { f, key = "" } = invoke;
@@ -93,15 +127,17 @@ export function ownershipWorkload({
       }
       const { value } = invoke;
       switch (f) {
-        case "write":
+        case "write": {
+          const stale = Number(value) < (mine.get(key)?.token ?? 0) && { note: STALE };
           try {
             const fence = fenceOf(paths.queue, Number(value));
             await quorate.put(paths.guarded, String(value), { fence, timeoutMs });
-            return { type: "ok", value };
+            return { type: "ok", value, ...stale };
           } catch (error) {
             if (!(error instanceof Fenced)) throw error;
-            return { type: "ok", value, result: false };
+            return { type: "ok", value, result: false, ...stale };
           }
+        }
         case "confirm": {
           await quorate.put(paths.confirmed, "", { lease: "session", timeoutMs });
           // The SDK reports an ownership as lost when it cannot tell whether its session is alive.
@@ -117,6 +153,8 @@ export function ownershipWorkload({
           if (present === undefined) return { type: "fail", error: "it was lost with its session" };
           mine.delete(key);
           await present.release();
+          // The servers may end the session, and with it the ownership, later than the client.
+          if (quorate.state === "expired") return { type: "info", error: "its session has expired" };
           return { type: "ok", value };
         }
         default:
@@ -125,14 +163,18 @@ export function ownershipWorkload({
     }),
     generator: (_, keys, random) => {
       let holding: { readonly key: string; readonly token: unknown } | undefined;
+      const released = new Map<string, unknown>();
       return {
         next: () => {
           if (holding === undefined) return { f: "acquire", key: random.pick(keys), value: null };
           const { key, token } = holding;
           if (random.chance(1 / WRITES_PER_HOLD)) return { f: "release", key, value: token };
-          return { f: confirms && random.chance(CONFIRM_SHARE) ? "confirm" : "write", key, value: token };
+          if (confirms && random.chance(CONFIRM_SHARE)) return { f: "confirm", key, value: token };
+          // An etcd client records token 0 for a lock without an entry, which is no token to write with.
+          return { f: "write", key, value: (random.chance(STALE_SHARE) && released.get(key)) || token };
         },
-        completed: ({ f, key = "" }, completion) => {
+        completed: ({ f, key = "", value }, completion) => {
+          if (f === "release" && completion.type === "ok") released.set(key, value);
           // Release even after a refused write: the client may still be in the queue, and has to leave that
           // first.
           if (f === "release") holding = undefined;

@@ -1,4 +1,5 @@
 import { compare, op, type Quorate } from "@quorate/sdk";
+import { situation } from "./situation.js";
 import type { Completion, Workload } from "./workload.js";
 import { clientOf, noSuchFunction } from "./workload-client.js";
 
@@ -32,6 +33,13 @@ async function dequeue(quorate: Quorate, path: string, timeoutMs: number): Promi
 export const queueWorkload: Workload = {
   name: "queue",
   functions: ["enqueue", "dequeue"],
+  situations: () => [
+    situation(
+      "elements taken",
+      "each once and in order",
+      ({ f }, { value }) => f === "dequeue" && value !== null,
+    ),
+  ],
   client: clientOf([], async (quorate, invoke, { timeoutMs }) => {
     const path = PREFIX + invoke.key;
     switch (invoke.f) {

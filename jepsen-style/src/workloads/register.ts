@@ -1,6 +1,7 @@
 import type { Limits } from "../apis/limits.js";
 import type { Store } from "../apis/store.js";
 import type { Random } from "../random/seeded-random.js";
+import { callsOf, situation } from "./situation.js";
 import type { Completion, Generator, Invoke, Workload } from "./workload.js";
 import { noSuchFunction, storeClients } from "./workload-client.js";
 
@@ -72,6 +73,10 @@ function generator(worker: number, keys: readonly string[], random: Random): Gen
 export const registerWorkload: Workload = {
   name: "register",
   functions: ["read", "write", "cas"],
+  situations: () => [
+    callsOf("read", "reads", "none stale"),
+    situation("swaps of an outdated value", "all rejected", (_, { result }) => result === false),
+  ],
   ...storeClients(["read"], perform),
   generator,
   finalGenerator: (keys) => keys.map((key) => ({ f: "read", key, value: null })),

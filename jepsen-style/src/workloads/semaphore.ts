@@ -12,4 +12,5 @@ export const semaphoreWorkload = ownershipWorkload({
   },
   fenceOf: (key, token) => ({ key: `${key}/held`, token, shared: true }),
   model: { name: "permits", initial: PERMITS },
+  holdersMax: PERMITS,
 });

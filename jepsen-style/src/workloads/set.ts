@@ -1,4 +1,5 @@
 import type { Quorate } from "@quorate/sdk";
+import { callsOf, situation } from "./situation.js";
 import type { Workload } from "./workload.js";
 import { clientOf, noSuchFunction } from "./workload-client.js";
 
@@ -40,6 +41,14 @@ async function readAll(quorate: Quorate, directory: string, timeoutMs: number): 
 export const setWorkload: Workload = {
   name: "set",
   functions: ["add", "read"],
+  situations: () => [
+    callsOf("add", "elements", "none lost"),
+    situation(
+      "lists of several pages",
+      "all of one revision",
+      (_, { value }) => Array.isArray(value) && value.length > PAGE_NODES,
+    ),
+  ],
   client: clientOf(["read"], async (quorate, invoke, { timeoutMs }) => {
     const directory = PREFIX + invoke.key;
     switch (invoke.f) {

@@ -3,6 +3,7 @@ import type { Limits } from "../apis/limits.js";
 import type { Store, Write } from "../apis/store.js";
 import type { Random } from "../random/seeded-random.js";
 import { pairOf } from "./register.js";
+import { callsOf } from "./situation.js";
 import type { Completion, Generator, Invoke, Workload } from "./workload.js";
 import { noSuchFunction, storeClients } from "./workload-client.js";
 
@@ -158,6 +159,7 @@ function generator(worker: number, keys: readonly string[], random: Random): Gen
 export const subtreeWorkload: Workload = {
   name: "subtree",
   functions: ["read", "write", "cas"],
+  situations: () => [callsOf("write", "deletes of a full subtree", "none seen in part")],
   ...storeClients(["read"], performOnSubtree),
   generator,
   // The last delete may be compacted by then, so there is no final watch.

@@ -1,5 +1,6 @@
 import type { Limits } from "../apis/limits.js";
 import type { Change, Store } from "../apis/store.js";
+import { noted } from "./situation.js";
 import type { Completion, Workload } from "./workload.js";
 import { noSuchFunction, storeClients } from "./workload-client.js";
 
@@ -15,13 +16,20 @@ const ROUND = ["append", "r", "append", "append", "append", "r"] as const;
  */
 const OPERATIONS_PER_KEY = 30;
 
+/** How long a watch may stay open, in milliseconds: longer than a round whose operations all time out. */
+const WATCH_MS = 60_000;
+
+const REPLAYED = "replayed";
+const LIVE = "live";
+const NO_LIVE_EVENT = "DEADLINE_EXCEEDED: an open watch did not deliver a change in time";
+
 type Step = readonly ["append", string, number] | readonly ["r", string, readonly number[] | null];
 
 /** A watch from a key's first revision, which stays open between a client's operations. */
 interface OpenWatch {
   readonly key: string;
   readonly events: AsyncIterator<Change>;
-  readonly timesOutAtMs: number;
+  readonly ending: AbortController;
   readonly delivered: Change[];
 }
 
@@ -35,23 +43,36 @@ async function readWatch(store: Store, key: string, limits: Limits): Promise<Com
   const path = PREFIX + key;
   const entry = await store.get(path, limits);
   if (entry === undefined) return { type: "ok", value: [["r", key, []]] };
-  let watch = watches.get(store);
+  const previous = watches.get(store);
   // Only a watch that has not failed is put back.
   watches.delete(store);
-  if (watch?.key !== key || performance.now() >= watch.timesOutAtMs) {
+  let watch = previous;
+  if (watch?.key !== key) {
     await watch?.events.return?.();
-    const events = store.watch({ path, below: false, fromRevision: entry.createRevision }, limits);
-    const timesOutAtMs = performance.now() + limits.timeoutMs;
-    watch = { key, events: events[Symbol.asyncIterator](), timesOutAtMs, delivered: [] };
+    const ending = new AbortController();
+    const watched = { path, below: false, fromRevision: entry.createRevision };
+    const events = store.watch(watched, { timeoutMs: WATCH_MS, signal: ending.signal });
+    watch = { key, events: events[Symbol.asyncIterator](), ending, delivered: [] };
   }
-  while ((watch.delivered.at(-1)?.revision ?? 0) < entry.modRevision) {
-    const next = await watch.events.next();
-    if (next.done) return { type: "fail", error: `the watch ended before revision ${entry.modRevision}` };
-    watch.delivered.push(next.value);
+  const { events, ending, delivered } = watch;
+  const known = delivered.length;
+  const timer = setTimeout(() => ending.abort(), limits.timeoutMs);
+  try {
+    while ((delivered.at(-1)?.revision ?? 0) < entry.modRevision) {
+      const next = await events.next();
+      if (next.done) return { type: "fail", error: `the watch ended before revision ${entry.modRevision}` };
+      delivered.push(next.value);
+    }
+  } catch (error) {
+    if (watch === previous && ending.signal.aborted) return { type: "fail", error: NO_LIVE_EVENT };
+    throw error;
+  } finally {
+    clearTimeout(timer);
   }
-  watches.set(store, watch);
-  const values = watch.delivered.flatMap(({ text }) => (text === null ? [] : Number(text)));
-  return { type: "ok", value: [["r", key, values]] };
+  if (!ending.signal.aborted) watches.set(store, watch);
+  const values = delivered.flatMap(({ text }) => (text === null ? [] : Number(text)));
+  const note = watch === previous ? LIVE : REPLAYED;
+  return { type: "ok", value: [["r", key, values]], ...(delivered.length > known && { note }) };
 }
 
 /**
@@ -61,6 +82,13 @@ async function readWatch(store: Store, key: string, limits: Limits): Promise<Com
 export const watchWorkload: Workload = {
   name: "watch",
   functions: ["txn"],
+  situations: () => [
+    noted(REPLAYED, "replays", "all complete and in order"),
+    {
+      ...noted(LIVE, "waits for live events", "all complete and in order"),
+      isMiss: (completion) => completion.type === "fail" && completion.error === NO_LIVE_EVENT,
+    },
+  ],
   ...storeClients([], async (store, invoke, limits) => {
     const [step] = invoke.value as readonly Step[];
     if (invoke.f !== "txn" || step === undefined) throw noSuchFunction("watch", invoke);

@@ -1,4 +1,5 @@
 import type { Quorate } from "@quorate/sdk";
+import type { EtcdConnection } from "../apis/etcd-connection.js";
 import type { EtcdSession } from "../apis/etcd-session.js";
 import type { Interruptions } from "../apis/interruptions.js";
 import type { ModelChoice } from "../checks/model-choice.js";
@@ -25,6 +26,21 @@ export type Completion =
     }
   | { readonly type: "fail" | "info"; readonly error: unknown };
 
+/** A kind of operation that puts a promise to the test. A run reports how often each occurred. */
+export interface Situation {
+  /** The operations, in the plural: "stale tokens". */
+  readonly name: string;
+  /** What a legal history shows about them: "all rejected". */
+  readonly promise: string;
+  /** Called when any operation of the workload starts. The result tells at its end whether it counts. */
+  readonly observe: (invoke: Invoke) => (completion: Completion) => boolean;
+  /**
+   * Recognizes a failed attempt, for a promise whose violation looks like a timeout. The run is inconclusive
+   * unless most attempts succeed.
+   */
+  readonly isMiss?: (completion: Completion) => boolean;
+}
+
 /** Generates the sequence of operations for one worker. */
 export interface Generator {
   /** The next operation. */
@@ -48,12 +64,15 @@ export interface CallContext {
   readonly random: Random;
 }
 
+/** What an operation through the SDK needs besides its client. */
+export interface NativeContext extends CallContext {
+  readonly openAs: OpenAs;
+  /** Plain gRPC to the client's nodes, for requests that the SDK does not send on demand. */
+  readonly grpc: () => EtcdConnection;
+}
+
 /** Performs one operation through the SDK. */
-export type NativePerform = (
-  quorate: Quorate,
-  invoke: Invoke,
-  context: CallContext & { readonly openAs: OpenAs },
-) => Promise<Completion>;
+export type NativePerform = (quorate: Quorate, invoke: Invoke, context: NativeContext) => Promise<Completion>;
 
 /** Performs one operation through the etcd API. */
 export type EtcdPerform = (session: EtcdSession, invoke: Invoke, context: CallContext) => Promise<Completion>;
@@ -66,6 +85,8 @@ export interface Workload {
   readonly module?: string;
   /** The functions that the workload calls. A run is inconclusive if one of them never succeeds. */
   readonly functions: readonly string[];
+  /** Creates the situations to count in one run. */
+  readonly situations: () => readonly Situation[];
   /**
    * The factor by which each operation counts towards the run's minimum activity, for operations that make
    * several calls; default 1.

@@ -60,6 +60,7 @@ test("a set that grows while it is read is read as of one revision", async () =>
       interruptions: new Interruptions(undefined),
       random: seededRandom(1),
       openAs: () => Promise.reject(new Error("not needed")),
+      grpc: () => expect.unreachable(),
     },
   );
   expect(read.type === "ok" && read.value).toHaveLength(350);

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, readFile, rm } from "node:fs/promises";
 import { dirname, join, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Plugin, rolldown } from "rolldown";
-import type { Mutation } from "../mutations/mutation.js";
+import type { Mutation, Patch } from "../mutations/mutation.js";
 
 /** The checkout's root directory. Works from both this file and its compiled copy. */
 export const root = findRoot();
@@ -95,7 +95,7 @@ function replacing(modules: ReadonlyMap<string, string>, files: ReadonlyMap<stri
 }
 
 /** Applies a mutation to the source while bundling. Fails when the mutation no longer matches. */
-function mutating(mutation: Mutation): Plugin {
+function mutating(mutation: Patch): Plugin {
   const files = new Map(mutation.edits.map(({ file }) => [join(root, file), file]));
   const seen = new Set<string>();
   return {
@@ -116,7 +116,7 @@ function mutating(mutation: Mutation): Plugin {
 }
 
 /** @throws Error unless each edit's text occurs exactly once. */
-export function applyEdits(mutation: Mutation, file: string, source: string): string {
+export function applyEdits(mutation: Patch, file: string, source: string): string {
   let code = source;
   for (const edit of mutation.edits) {
     if (edit.file !== file) continue;
@@ -184,16 +184,16 @@ export async function nameOfCode(bundle: string): Promise<string> {
  * Bundles a mutated server that runs as a real process, with nothing simulated, in `folder`, and returns its
  * path.
  */
-export async function bundleServer(folder: string, mutation: Mutation): Promise<string> {
+export async function bundleServer(folder: string, mutation: Patch): Promise<string> {
   const bundle = await rolldown({
-    input: join(root, "server/src/main.ts"),
+    input: ["main.ts", "storage/state/state-worker.ts"].map((file) => join(root, "server/src", file)),
     platform: "node",
     // The real server reads its version from a file next to its folder.
     plugins: [mutating(mutation), replacing(new Map(), new Map([version]))],
     logLevel: "warn",
   });
   const dir = join(folder, mutation.name);
-  await bundle.write({ dir, format: "esm", entryFileNames: "main.mjs", chunkFileNames: "[name].mjs" });
+  await bundle.write({ dir, format: "esm" });
   await bundle.close();
-  return join(dir, "main.mjs");
+  return join(dir, "main.js");
 }

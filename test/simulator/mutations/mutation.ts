@@ -44,3 +44,6 @@ export interface Mutation {
   /** The test files that catch the bug, if the simulator does not. */
   readonly tests?: readonly string[];
 }
+
+/** The part of a mutation that a build needs. */
+export type Patch = Pick<Mutation, "name" | "edits">;

@@ -3,9 +3,9 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { bundleServer, root } from "../build/bundle.js";
+import { bundleServer, root, withBundleFolder } from "../build/bundle.js";
 import type { Caught } from "./hunt.js";
-import type { Mutation, Promised } from "./mutation.js";
+import type { Mutation, Patch, Promised } from "./mutation.js";
 import { rightMutations } from "./rights.js";
 
 /** The fields used from a run's results file. */
@@ -58,24 +58,30 @@ export function affectsServers({ edits }: Mutation): boolean {
  * nothing is found.
  */
 export async function huntOnServers(mutation: Mutation, seconds: number): Promise<Caught | undefined> {
-  const folder = await mkdtemp(join(root, "test", "dist", "bundle-"));
+  const { verdict, reasons } = await runOnServers(mutation, [
+    // Few keys, to increase contention.
+    ...["--workload", workloadsFor(mutation), "--nemesis", faultsFor(mutation), "--keys", "2"],
+    ...["--api", mutation.api ?? "native"],
+    ...(needsAuthentication(mutation) ? ["--secure"] : []),
+    ...["--time-limit", String(seconds), "--seed", "1"],
+  ]);
+  const found =
+    verdict === "illegal"
+      ? reasons[0]
+      : reasons.find((reason) => /cluster was not ready|final operations|ms waiting for/.test(reason));
+  if (verdict === "unknown" && found === undefined) console.log(`${mutation.name}: ${reasons.join("; ")}`);
+  return found === undefined ? undefined : { by: found.split("\n", 1)[0] ?? "", seeds: undefined };
+}
+
+/** Builds a patched server, and runs `quorate-jepsen` against it with these options. */
+export async function runOnServers(patch: Patch, options: readonly string[]): Promise<Results> {
   const out = await mkdtemp(join(tmpdir(), "quorate-hunt-"));
   try {
-    const { verdict, reasons } = await judge(await bundleServer(folder, mutation), [
-      // Few keys, to increase contention.
-      ...["--workload", workloadsFor(mutation), "--nemesis", faultsFor(mutation), "--keys", "2"],
-      ...["--api", mutation.api ?? "native"],
-      ...(needsAuthentication(mutation) ? ["--secure"] : []),
-      ...["--time-limit", String(seconds), "--seed", "1", "--out", out],
-    ]);
-    const found =
-      verdict === "illegal"
-        ? reasons[0]
-        : reasons.find((reason) => /cluster was not ready|final operations|ms waiting for/.test(reason));
-    if (verdict === "unknown" && found === undefined) console.log(`${mutation.name}: ${reasons.join("; ")}`);
-    return found === undefined ? undefined : { by: found.split("\n", 1)[0] ?? "", seeds: undefined };
+    return await withBundleFolder(async (folder) =>
+      judge(await bundleServer(folder, patch), [...options, "--out", out]),
+    );
   } finally {
-    await Promise.all([folder, out].map((path) => rm(path, { recursive: true, force: true })));
+    await rm(out, { recursive: true, force: true });
   }
 }
 

@@ -1,0 +1,27 @@
+import { status } from "@grpc/grpc-js";
+import { KVService, SessionService } from "@quorate/proto";
+import { EtcdError, ignoreCallError } from "./call-error.js";
+import type { EtcdConnection } from "./etcd-connection.js";
+import type { Limits } from "./limits.js";
+
+/**
+ * Sends a native put twice with one sequence number, as a client does after it has lost a response. The SDK
+ * does that only after a fault, so this uses a session of its own, which it leaves to expire. Resolves once
+ * the put is applied, with whether the repetition succeeded too.
+ */
+export async function putTwice(connection: EtcdConnection, path: string, limits: Limits): Promise<boolean> {
+  const sessionId = await openSession(connection, limits).catch(ignoreCallError);
+  if (sessionId === undefined) throw new EtcdError(status.UNAVAILABLE, "no session for the put", false);
+  const request = { path, exactlyOnce: { sessionId, sequence: 1n, lowestPending: 1n } };
+  const put = () => connection.call(KVService.method.put, request, limits);
+  await put();
+  return (await put().catch(ignoreCallError)) !== undefined;
+}
+
+async function openSession(connection: EtcdConnection, limits: Limits): Promise<bigint | undefined> {
+  const hello = { ttlMs: BigInt(2 * limits.timeoutMs) };
+  for await (const { welcome } of connection.stream(SessionService.method.connect, { hello }, limits)) {
+    if (welcome !== undefined) return welcome.sessionId;
+  }
+  return undefined;
+}

@@ -1,0 +1,44 @@
+import { expect, test } from "vitest";
+import { semaphoreWorkload } from "../workloads/semaphore.js";
+import { callsOf } from "../workloads/situation.js";
+import { Coverage, describeTested } from "./coverage.js";
+
+const read = { f: "read", value: null };
+const ok = { type: "ok", value: 1 } as const;
+const failed = { type: "fail", error: "" } as const;
+const reads = callsOf("read", "reads", "none stale");
+
+test("the summary claims a promise only if it was tested and the history is legal", () => {
+  const coverage = new Coverage("w", [reads]);
+  coverage.observe(read)(failed);
+  expect(coverage.tested("ok").map(describeTested)).toEqual(["NOT TESTED: no reads (expected: none stale)"]);
+  expect(coverage.doubts).toEqual([]);
+  coverage.observe(read)(ok);
+  coverage.observe(read)(ok);
+  expect(coverage.tested("ok").map(describeTested)).toEqual(["2 reads, none stale"]);
+  expect(coverage.tested("illegal").map(describeTested)).toEqual(["2 reads"]);
+});
+
+test("a run is inconclusive until most attempts succeed, if a violation looks like a timeout", () => {
+  const coverage = new Coverage("w", [{ ...reads, isMiss: ({ type }) => type === "fail" }]);
+  const doubts = [ok, failed, ok].map((completion) => {
+    coverage.observe(read)(completion);
+    return coverage.doubts.length;
+  });
+  expect(doubts).toEqual([0, 1, 0]);
+});
+
+test("an acquisition counts as contended only if all permits were held when it began", () => {
+  const coverage = new Coverage("semaphore", semaphoreWorkload.situations());
+  const begin = (f: string) => coverage.observe({ f, key: "k", value: null });
+  begin("acquire")(ok);
+  begin("acquire")(ok);
+  const waiter = begin("acquire");
+  begin("release")(ok);
+  waiter(ok);
+  begin("release")(failed);
+  begin("acquire")(ok);
+  expect(coverage.tested("ok")).toContainEqual(
+    expect.objectContaining({ situation: "contended acquisitions", count: 1 }),
+  );
+});

@@ -1,0 +1,18 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { WORKLOADS } from "../../../jepsen-style/src/workloads/workloads.js";
+import { applyEdits, root } from "../../simulator/build/bundle.js";
+import { plantedBugs } from "./bugs.js";
+
+const read = (file: string): string => readFileSync(join(root, file), "utf8");
+
+it("every workload has a planted bug", () => {
+  const covered = new Set(plantedBugs.flatMap(({ workloads }) => workloads));
+  expect(covered).toEqual(new Set(WORKLOADS.map(({ name }) => name)));
+});
+
+it.each(plantedBugs)("the bug $name applies to the source, and the manual lists it", (bug) => {
+  for (const { file } of bug.edits) expect(applyEdits(bug, file, read(file))).not.toBe(read(file));
+  expect(read("jepsen-style/MANUAL.md")).toContain(`\`${bug.name}\``);
+});
