@@ -43,7 +43,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     name: "compare-ignored",
-    workloads: ["register", "append", "list-append", "bank", "semaphore"],
+    workloads: ["register", "append", "list-append", "bank"],
     edits: [edit("state-machine/txn/compare.ts", "return difference === 0;", "return true;")],
   },
   {
@@ -80,6 +80,13 @@ export const plantedBugs: readonly PlantedBug[] = [
     edits: editsOf("stale-token-accepted"),
   },
   { name: "granted-while-held", workloads: ["lock", "election"], edits: editsOf("every-contender-notified") },
+  {
+    name: "holders-not-listed",
+    workloads: ["semaphore"],
+    edits: [
+      edit("api/native/requests.ts", "directory: directoryKeyOf(request.path)", 'directory: directoryKeyOf(request.path.replace(/held$/, "none"))'),
+    ],
+  },
   {
     name: "queue-out-of-order",
     workloads: ["queue"],
