@@ -57,14 +57,15 @@ export class EtcdConnection {
     else this.#metadata.set("authorization", `Bearer ${token}`);
   }
 
-  /** Makes a unary call. */
+  /** Makes a unary call. Unless it `waits` for a connection, its error says why there is none. */
   async call<Input extends DescMessage, Output extends DescMessage>(
     method: Method<Input, Output>,
     request: MessageInitShape<Input>,
     limits: Limits,
+    waits = true,
   ): Promise<MessageShape<Output>> {
     const left = countDown(limits);
-    const node = await this.#connected(limits);
+    const node = (waits ? undefined : this.#nodes[0]) ?? (await this.#connected(limits));
     return await new Promise((resolve, reject) => {
       const cancel = (): void => call.cancel();
       const call = node.makeUnaryRequest(

@@ -1,8 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { KV } from "@quorate/proto/etcd";
 import {
   connect,
   InvalidArgument,
   type NodeStatus,
+  PermissionDenied,
   type Quorate,
   QuorateError,
   Unauthenticated,
@@ -10,7 +12,6 @@ import {
 import type { Api } from "../apis/api.js";
 import { EtcdError } from "../apis/call-error.js";
 import { EtcdConnection } from "../apis/etcd-connection.js";
-import { etcdStore } from "../apis/etcd-store.js";
 import { InputError } from "../checks/input-error.js";
 import { ClientProcesses } from "../clients/client-processes.js";
 import type { Credentials } from "./security.js";
@@ -69,16 +70,17 @@ export class ExistingCluster implements Subject {
    * Tries each endpoint as a client would, and reports those that fail, since they may still be starting.
    * Rejects with InputError if a native endpoint rejects the credentials.
    */
-  async probe(report: (line: string) => void): Promise<void> {
+  async probe(report: (line: string) => void, hasBuiltInWorkload = true): Promise<void> {
     const options = { ...this.credentials, followLeader: false, connectTimeoutMs: STATUS_TIMEOUT_MS };
     const native = this.#endpoints.native.map(async (endpoint) => {
       try {
         await using client = await connect([endpoint], options);
-        await client.get(READY_KEY, { timeoutMs: STATUS_TIMEOUT_MS });
+        if (hasBuiltInWorkload) await client.get(READY_KEY, { timeoutMs: STATUS_TIMEOUT_MS });
       } catch (error) {
         if (!(error instanceof QuorateError)) throw error;
         const problem = `cannot use ${endpoint}: ${error.message}`;
-        if (error instanceof Unauthenticated) throw new InputError(problem);
+        if (error instanceof Unauthenticated || error instanceof PermissionDenied)
+          throw new InputError(problem);
         report(problem);
       }
     });
@@ -94,7 +96,7 @@ export class ExistingCluster implements Subject {
       const [statuses, etcdProblems] = await Promise.all([this.statuses(), this.#etcdProblems()]);
       if (statuses.length === this.#endpoints.native.length && etcdProblems.length === 0) return true;
       if (performance.now() > deadline) {
-        this.problems.push(...etcdProblems);
+        await this.probe((problem) => this.problems.push(problem), false);
         return false;
       }
       await sleep(READY_POLL_MS, undefined, { signal });
@@ -119,7 +121,12 @@ export class ExistingCluster implements Subject {
     const problems = this.#endpoints.etcd.map(async (endpoint) => {
       const connection = new EtcdConnection([endpoint], this.credentials);
       try {
-        await etcdStore(connection).get(READY_KEY, { timeoutMs: STATUS_TIMEOUT_MS });
+        await connection.call(
+          KV.method.range,
+          { key: Buffer.from(READY_KEY) },
+          { timeoutMs: STATUS_TIMEOUT_MS },
+          false,
+        );
         return [];
       } catch (error) {
         if (!(error instanceof EtcdError)) throw error;

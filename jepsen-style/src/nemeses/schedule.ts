@@ -4,8 +4,8 @@ import type { Random } from "../random/seeded-random.js";
 import type { Fault, Nemesis } from "./nemesis.js";
 
 /**
- * The length of a fault-free period in milliseconds. There is one at the start, so that every key gets
- * written, and one after every few faults.
+ * The least length of a fault-free period in milliseconds. There is one at the start, so that every key
+ * gets written, and one after every few faults.
  */
 const CALM_MS = 1_000;
 /**
@@ -53,6 +53,7 @@ export async function runNemeses<Target extends Subject>(
   random: Random,
   log: (event: NemesisEvent) => void,
   signal: AbortSignal,
+  calmMs = 0,
 ): Promise<void> {
   if (nemeses.length === 0) return;
   /**
@@ -63,10 +64,12 @@ export async function runNemeses<Target extends Subject>(
   const failures: unknown[] = [];
   const turns = rounds(nemeses, random);
   let gapMs = GAP_MIN_MS;
-  await pauseFor(CALM_MS, signal);
   try {
     for (let strikes = 0; !signal.aborted && failures.length === 0; strikes++) {
-      if (strikes > 0 && strikes % STRIKES_TO_CALM === 0) await calm(cluster, active, signal);
+      if (strikes % STRIKES_TO_CALM === 0) {
+if (strikes > 0) await recovered(cluster, active, signal);
+await pauseFor(Math.max(CALM_MS, calmMs), signal);
+}
       const nemesis = turns.next().value;
       const { name } = nemesis;
       if (active.has(name)) {
@@ -94,8 +97,8 @@ export async function runNemeses<Target extends Subject>(
   if (failures.length > 0) throw failures[0];
 }
 
-/** Waits until all faults have ended and the nodes are ready, and a little longer. */
-async function calm(
+/** Waits until all faults have ended and the nodes are ready. */
+async function recovered(
   cluster: Subject,
   active: ReadonlyMap<string, Promise<void>>,
   signal: AbortSignal,
@@ -103,7 +106,6 @@ async function calm(
   await Promise.all(active.values());
   // Stops waiting when the run ends, or when a node has exited by itself.
   await cluster.waitUntilReady(READY_TIMEOUT_MS, signal).catch(() => false);
-  await pauseFor(CALM_MS, signal);
 }
 
 async function healAfter(

@@ -7,53 +7,70 @@ export interface Tested {
   readonly situation: string;
   readonly promise: string;
   readonly count: number;
-  /** The verdict on the workload's whole history. */
+  /** The verdict on the workload's whole history, or `unknown` if too many attempts timed out. */
   readonly verdict: CheckReport["verdict"];
+}
+
+/** A client can have fewer misses than this by bad luck, before its first success. */
+const MISSES_MIN = 3;
+
+interface Counter {
+  readonly situation: Situation;
+  count: number;
+  /** Kept for each client, because the clients of healthy nodes would outweigh those of a broken one. */
+  readonly clients: Map<number, { hits: number; misses: number }>;
 }
 
 /** Counts the situations that the operations of one workload were in. */
 export class Coverage {
   readonly #workload: string;
-  readonly #counters: readonly { readonly situation: Situation; count: number; misses: number }[];
+  readonly #counters: readonly Counter[];
 
   constructor(workload: string, situations: readonly Situation[]) {
     this.#workload = workload;
-    this.#counters = situations.map((situation) => ({ situation, count: 0, misses: 0 }));
+    this.#counters = situations.map((situation) => ({ situation, count: 0, clients: new Map() }));
   }
 
-  /** Records the start of an operation, and returns a function that records its end. */
-  observe(invoke: Invoke): (completion: Completion) => void {
+  /** Records the start of a client's operation, and returns a function that records its end. */
+  observe(client: number, invoke: Invoke): (completion: Completion) => void {
     const observed = this.#counters.map((counter) => ({
       counter,
       counts: counter.situation.observe(invoke),
     }));
     return (completion) => {
       for (const { counter, counts } of observed) {
-        if (counts(completion)) counter.count += 1;
-        else if (counter.situation.isMiss?.(completion)) counter.misses += 1;
+        const own = counter.clients.get(client) ?? { hits: 0, misses: 0 };
+        counter.clients.set(client, own);
+        if (counts(completion)) {
+          counter.count += 1;
+          own.hits += 1;
+        } else if (counter.situation.isMiss?.(completion)) own.misses += 1;
       }
     };
   }
 
   /** The reasons why the run is inconclusive. */
   get doubts(): string[] {
-    return this.#counters
-      .filter(({ situation, count, misses }) => situation.isMiss !== undefined && count <= misses)
-      .map(
-        ({ situation, count, misses }) =>
-          `vacuous: ${this.#workload}: ${count} ${situation.name} succeeded, and ${misses} timed out`,
-      );
+    return this.#counters.flatMap((counter) => this.#doubtsOf(counter));
   }
 
   tested(verdict: Tested["verdict"]): Tested[] {
-    const workload = this.#workload;
-    return this.#counters.map(({ situation: { name, promise }, count }) => ({
-      workload,
-      situation: name,
-      promise,
-      count,
-      verdict,
+    return this.#counters.map((counter) => ({
+      workload: this.#workload,
+      situation: counter.situation.name,
+      promise: counter.situation.promise,
+      count: counter.count,
+      verdict: verdict === "ok" && this.#doubtsOf(counter).length > 0 ? "unknown" : verdict,
     }));
+  }
+
+  #doubtsOf({ situation, count, clients }: Counter): string[] {
+    return [...clients]
+      .filter(([, { hits, misses }]) => misses > hits && (misses >= MISSES_MIN || count === 0))
+      .map(
+        ([client, { hits, misses }]) =>
+          `${this.#workload}: ${misses} of ${hits + misses} ${situation.name} timed out for client ${client}`,
+      );
   }
 }
 

@@ -111,7 +111,11 @@ export async function run(
   let recoveryMs: number | null = null;
   let convergence: Convergence = { kind: "unsettled", reason: "the cluster did not recover" };
   try {
-    if (subject instanceof ExistingCluster) await subject.probe(report);
+    if (subject instanceof ExistingCluster)
+      await subject.probe(
+        report,
+        workloads.some(({ module }) => module === undefined),
+      );
     if (!(await subject.waitUntilReady(START_TIMEOUT_MS, signal))) {
       const [reason = `the cluster was not ready within ${START_TIMEOUT_MS} ms`] = subject.problems;
       throw new Error(reason);
@@ -226,12 +230,15 @@ async function subjectOf(
   options: RunOptions,
   own: readonly Nemesis<Subject>[],
 ): Promise<{ readonly subject: Subject; readonly injectFaults: Experiment["injectFaults"] }> {
+  const wantedMs = Math.max(...options.workloads.map(({ calmMs = 0 }) => calmMs));
+  // A short run must still have time for its faults.
+  const calmMs = Math.min(wantedMs, (options.timeLimitS * 1_000) / 8);
   if ("endpoints" in options.cluster) {
     const subject = await ExistingCluster.open(options.cluster.endpoints, options.cluster.credentials);
     const faults = [...own, ...clientFaults.filter((each) => options.nemeses.includes(each))];
     return {
       subject,
-      injectFaults: (random, log, signal) => runNemeses(faults, subject, random, log, signal),
+      injectFaults: (random, log, signal) => runNemeses(faults, subject, random, log, signal, calmMs),
     };
   }
   const { nodes, secure, containers, zoneRoundTripMs = 0 } = options.cluster;
@@ -249,7 +256,7 @@ async function subjectOf(
     );
     return {
       subject,
-      injectFaults: (random, log, signal) => runNemeses(faults, subject, random, log, signal),
+      injectFaults: (random, log, signal) => runNemeses(faults, subject, random, log, signal, calmMs),
     };
   }
   const cluster = await Cluster.start({
@@ -263,7 +270,7 @@ async function subjectOf(
   });
   return {
     subject: cluster,
-    injectFaults: (random, log, signal) => runNemeses(options.nemeses, cluster, random, log, signal),
+    injectFaults: (random, log, signal) => runNemeses(options.nemeses, cluster, random, log, signal, calmMs),
   };
 }
 

@@ -41,7 +41,8 @@ export async function recordOperation(
   history: HistoryWriter,
   call: () => Promise<Completion>,
 ): Promise<Completion> {
-  history.append({ process, type: "invoke", ...invoke, note: api });
+  const { renews: _, ...recorded } = invoke;
+  history.append({ process, type: "invoke", ...recorded, note: api });
   const completion = await call();
   const { f } = invoke;
   const object = invoke.key === undefined ? {} : { key: invoke.key };
@@ -107,7 +108,7 @@ export class Worker {
     const { recording, concurrency, api } = this.#options;
     const { history, tally, byApi } = recording;
     const invoke = this.#generator.next();
-    const observeEnd = recording.coverage.observe(invoke);
+    const observeEnd = recording.coverage.observe(this.#options.worker, invoke);
     const completion = await recordOperation(this.#process, api, invoke, history, () =>
       client.perform(invoke),
     );

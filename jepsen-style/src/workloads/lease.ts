@@ -15,7 +15,7 @@ const RENEWAL_SHARE = 0.25;
 /** Probability of a write while the previous value still exists. The new value gets its own lease. */
 const WRITE_SHARE = 0.1;
 /** Probability, at each operation, that a client from then on only reads until the lease may have ended. */
-const LAPSE_SHARE = 0.05;
+const LAPSE_SHARE = 0.15;
 
 const LATE = "shortly before the lease may end";
 
@@ -42,6 +42,8 @@ const leases = new WeakMap<Store, Map<string, Living>>();
 export const leaseWorkload: Workload = {
   name: "lease",
   functions: ["write", "read"],
+  // Clients reconnect, write, and then read for a whole TTL.
+  calmMs: 2.5 * TTL_MS,
   situations: () => [noted(LATE, "reads in the last third of a lease", "no key deleted early")],
   ...storeClients(["read"], async (store, invoke, limits) => {
     const { f, key = "", value } = invoke;
@@ -63,7 +65,7 @@ export const leaseWorkload: Workload = {
       case "read": {
         let living = mine.get(key);
         if (living === undefined) return { type: "fail", error: "nothing is known of its lease" };
-        if (value === "renew") {
+        if (invoke.renews) {
           // If a renewal reports the lease as expired, the following read detects whether it expired too
           // early.
           const renewals = [living.beside, living.id].map((id) => store.renewLease(id, limits));
@@ -88,7 +90,7 @@ export const leaseWorkload: Workload = {
       next: () => {
         lapses = key !== undefined && (lapses || random.chance(LAPSE_SHARE));
         if (key !== undefined && (lapses || !random.chance(WRITE_SHARE)))
-          return { f: "read", key, value: !lapses && random.chance(RENEWAL_SHARE) ? "renew" : null };
+          return { f: "read", key, value: null, renews: !lapses && random.chance(RENEWAL_SHARE) };
         const value = `${worker}.${++written}`;
         return { f: "write", key: key ?? `${random.pick(keys)}-${value}`, value };
       },

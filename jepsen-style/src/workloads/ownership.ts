@@ -69,7 +69,7 @@ function contention(holdersMax: number): Situation {
   const add = (key: string, count: number) => holders.set(key, (holders.get(key) ?? 0) + count);
   return {
     name: "contended acquisitions",
-    promise: "none granted early",
+    promise: "never too many writers",
     observe: ({ f, key = "" }) => {
       if (f === "release") add(key, -1);
       const isTaken = (holders.get(key) ?? 0) >= holdersMax;

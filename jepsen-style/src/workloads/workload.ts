@@ -13,6 +13,8 @@ export interface Invoke {
   readonly key?: string;
   /** The argument. */
   readonly value: unknown;
+  /** Whether the client renews its lease first. Not recorded. */
+  readonly renews?: boolean;
 }
 
 /** How an operation ended, as recorded in the history. */
@@ -36,7 +38,7 @@ export interface Situation {
   readonly observe: (invoke: Invoke) => (completion: Completion) => boolean;
   /**
    * Recognizes a failed attempt, for a promise whose violation looks like a timeout. The run is inconclusive
-   * unless most attempts succeed.
+   * if most of a client's attempts fail.
    */
   readonly isMiss?: (completion: Completion) => boolean;
 }
@@ -92,6 +94,8 @@ export interface Workload {
    * several calls; default 1.
    */
   readonly weight?: number;
+  /** The length of the fault-free periods that its situations need, in milliseconds. */
+  readonly calmMs?: number;
   /** Whether it needs clients with tokens, on a cluster that the run starts. */
   readonly secureOnly?: boolean;
   /** Whether its clients are the cluster's administrator; default no. */

@@ -6,11 +6,7 @@ const cases = plantedBugs.flatMap((bug) =>
   bug.workloads.map((workload) => [workload, bug.name, bug] as const),
 );
 
-it.each(cases)(
-  "the %s workload finds the bug %s",
-  { timeout: 900_000 },
-  async (workload, _, bug) => {
-    const { isCaught, reason } = await detect(bug, workload);
-    expect(isCaught, reason).toBe(true);
-  },
-);
+it.each(cases)("the %s workload finds the bug %s", { timeout: 1_800_000 }, async (workload, _, bug) => {
+  const { isCaught, reason } = await detect(bug, workload);
+  expect(isCaught, reason).toBe(true);
+});

@@ -84,7 +84,11 @@ export const plantedBugs: readonly PlantedBug[] = [
     name: "holders-not-listed",
     workloads: ["semaphore"],
     edits: [
-      edit("api/native/requests.ts", "directory: directoryKeyOf(request.path)", 'directory: directoryKeyOf(request.path.replace(/held$/, "none"))'),
+      edit(
+        "api/native/requests.ts",
+        "directory: directoryKeyOf(request.path)",
+        'directory: directoryKeyOf(request.path.replace(/held$/, "none"))',
+      ),
     ],
   },
   {
@@ -114,10 +118,10 @@ export const plantedBugs: readonly PlantedBug[] = [
     options: ["--api", "etcd"],
   },
   {
-    name: "no-live-events",
+    name: "node-without-events",
     workloads: ["watch"],
-    edits: offering(""),
-    doubt: /live events succeeded, and [1-9]/,
+    edits: offering(`if (!process.argv.includes("n3")) ${OFFER}`),
+    doubt: /live events timed out/,
   },
   {
     name: "partial-delete-visible",

@@ -2,7 +2,7 @@ import { runOnServers } from "../../simulator/mutations/server-hunt.js";
 import type { PlantedBug } from "./bugs.js";
 
 /** The time limits of successive runs, in seconds. The first is the shortest that a run can have. */
-const TIME_LIMITS_S = [5, 15, 60];
+const TIME_LIMITS_S = [5, 15, 60, 240];
 
 /** The result of a search for a bug. */
 export interface Detection {
@@ -21,7 +21,15 @@ export async function detectInRun(bug: PlantedBug, options: readonly string[]): 
 
 /** Runs one workload for longer and longer. `seconds` is the sum of the time limits. */
 export async function detect(bug: PlantedBug, workload: string): Promise<Detection & { seconds: number }> {
-  const options = ["--workload", workload, "--nemesis", bug.nemesis ?? "none", "--keys", "2", ...(bug.options ?? [])];
+  const options = [
+    "--workload",
+    workload,
+    "--nemesis",
+    bug.nemesis ?? "none",
+    "--keys",
+    "2",
+    ...(bug.options ?? []),
+  ];
   let last = { isCaught: false, reason: "", seconds: 0 };
   for (const limit of TIME_LIMITS_S) {
     const detection = await detectInRun(bug, [...options, "--time-limit", String(limit)]);

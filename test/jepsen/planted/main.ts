@@ -7,9 +7,7 @@ import { type Detection, detect, detectInRun } from "./detection.js";
 const known = plantedBugs.map(({ name }) => name);
 const given = await yargs(hideBin(process.argv))
   .scriptName("npm run planted-bugs --")
-  .usage(
-    "$0 [names..]\n\nBuilds real servers with one bug each, which quorate-jepsen must find.",
-  )
+  .usage("$0 [names..]\n\nBuilds real servers with one bug each, which quorate-jepsen must find.")
   .option("default-run", {
     type: "boolean",
     describe: "make one run with the default workloads and faults instead",

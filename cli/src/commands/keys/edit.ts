@@ -62,7 +62,7 @@ export const edit = defineCommand({
           : await publishEdited(client, edited, fenced).catch((error: unknown) => {
               if (!hasCode(error, "PERMISSION_DENIED")) throw error;
               context.terminal.error(
-                "note: you may not publish this configuration, so the key is written as by `put`",
+                "note: you may not publish this configuration, so the key is written as by `put`, without validation or a version",
               );
               return undefined;
             });
