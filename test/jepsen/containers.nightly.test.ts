@@ -44,7 +44,14 @@ test("a run kills, pauses and disconnects containers, checks the history, and re
 
 test("a run detects stale reads from a disconnected container, through clients pinned to it", async (context) => {
   skipUnless(found !== undefined, context, missing);
-  const faults = ["--nemesis", "partition-leader", "--unsafe-test", "skip-read-index"];
+  const faults = [
+    "--workload",
+    "register",
+    "--nemesis",
+    "partition-leader",
+    "--unsafe-test",
+    "skip-read-index",
+  ];
   await using run = new ContainerRun(...faults, "--time-limit", "15", "--rate", "200", "--seed", "11");
   const { code, output } = await run.end();
   expect(run.results.verdict, output).toBe("illegal");

@@ -17,7 +17,7 @@ export interface LoadArguments {
   readonly "zone-round-trip": number;
   readonly "time-limit": number;
   readonly rate: number;
-  readonly concurrency: number | undefined;
+  readonly concurrency: number;
   readonly keys: number;
   readonly seed: number | undefined;
   readonly out: string | undefined;
@@ -80,7 +80,8 @@ export function withLoadOptions(yargs: Argv): Argv<LoadArguments> {
     .option("rate", { type: "number", default: RUN_BOUNDS.rate.standard, describe: "Operations per second" })
     .option("concurrency", {
       type: "number",
-      describe: `Number of clients, at least two per workload (default: ${RUN_BOUNDS.concurrency.standard}; for the default workloads of run, two per workload and node)`,
+      default: RUN_BOUNDS.concurrency.standard,
+      describe: "Number of clients, at least two per workload",
     })
     .option("keys", {
       type: "number",
@@ -99,8 +100,7 @@ export function withLoadOptions(yargs: Argv): Argv<LoadArguments> {
       requireWithin("time-limit", args["time-limit"], RUN_BOUNDS.timeLimitS);
       requireWithin("zone-round-trip", args["zone-round-trip"], RUN_BOUNDS.zoneRoundTripMs);
       requireWithin("rate", args.rate, RUN_BOUNDS.rate);
-      if (args.concurrency !== undefined)
-        requireWithin("concurrency", args.concurrency, RUN_BOUNDS.concurrency);
+      requireWithin("concurrency", args.concurrency, RUN_BOUNDS.concurrency);
       requireWithin("keys", args.keys, RUN_BOUNDS.keys);
       if (args.seed !== undefined) requireWithin("seed", args.seed, { min: 0, max: 2 ** 32 - 1 });
       return true;
@@ -141,10 +141,9 @@ export function ownClusterOf(args: LoadArguments): OwnCluster {
   return { nodes, secure, containers };
 }
 
-/** The number of clients to run. By default, each workload has a pinned client at `pinnedNodes` nodes. */
-export function clientsOf({ concurrency }: LoadArguments, workloads: number, pinnedNodes = 1): number {
-  const least = workloads * CLIENTS_PER_WORKLOAD;
-  return Math.max(least, concurrency ?? Math.max(RUN_BOUNDS.concurrency.standard, least * pinnedNodes));
+/** The number of clients to run for the given number of workloads. */
+export function clientsOf({ concurrency }: LoadArguments, workloads: number): number {
+  return Math.max(concurrency, workloads * CLIENTS_PER_WORKLOAD);
 }
 
 /** Splits a comma-separated list such as `kill,pause`. */

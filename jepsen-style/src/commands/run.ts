@@ -203,7 +203,6 @@ function optionsOf(args: RunArguments, custom: readonly Workload[]): RunOptions 
     throw new InputError(`--api ${args.api}: only for --with processes`);
   const running = endpointsOf(args.api, endpoints, args["etcd-endpoints"]);
   const isOwn = running === undefined;
-  const nodes = isOwn ? args.nodes : Math.max(running.native.length, running.etcd.length);
   const names = args.workload ?? WORKLOADS_STANDARD[args.api === "native" ? "native" : "etcd"];
   const workloads = parseWorkloads(names, args.secure, args.api, custom);
   return {
@@ -220,7 +219,7 @@ function optionsOf(args: RunArguments, custom: readonly Workload[]): RunOptions 
     rate: args.rate,
     keys: args.keys,
     seed: args.seed ?? drawSeed(),
-    concurrency: clientsOf(args, workloads.length, args.workload === undefined ? nodes : 1),
+    concurrency: clientsOf(args, workloads.length),
     directory: directoryOf(args.out),
     ...(command === undefined ? {} : { nemesisCommand: command }),
     ...(unsafeTest === undefined ? {} : { unsafeTest }),

@@ -67,9 +67,9 @@ export async function runNemeses<Target extends Subject>(
   try {
     for (let strikes = 0; !signal.aborted && failures.length === 0; strikes++) {
       if (strikes % STRIKES_TO_CALM === 0) {
-if (strikes > 0) await recovered(cluster, active, signal);
-await pauseFor(Math.max(CALM_MS, calmMs), signal);
-}
+        if (strikes > 0) await recovered(cluster, active, signal);
+        await pauseFor(Math.max(CALM_MS, calmMs), signal);
+      }
       const nemesis = turns.next().value;
       const { name } = nemesis;
       if (active.has(name)) {

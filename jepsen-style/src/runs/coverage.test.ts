@@ -10,20 +10,20 @@ const reads = callsOf("read", "reads", "none stale");
 
 test("the summary claims a promise only if it was tested and the history is legal", () => {
   const coverage = new Coverage("w", [reads]);
-  coverage.observe(0, read)(failed);
+  coverage.observe("a", read)(failed);
   expect(coverage.tested("ok").map(describeTested)).toEqual(["NOT TESTED: no reads (expected: none stale)"]);
   expect(coverage.doubts).toEqual([]);
-  coverage.observe(0, read)(ok);
-  coverage.observe(0, read)(ok);
+  coverage.observe("a", read)(ok);
+  coverage.observe("a", read)(ok);
   expect(coverage.tested("ok").map(describeTested)).toEqual(["2 reads, none stale"]);
   expect(coverage.tested("illegal").map(describeTested)).toEqual(["2 reads"]);
 });
 
 test("a run is inconclusive while most attempts of one client time out, whatever the others see", () => {
   const coverage = new Coverage("w", [{ ...reads, isMiss: ({ type }) => type === "fail" }]);
-  for (let i = 0; i < 20; i++) coverage.observe(1, read)(ok);
+  for (let i = 0; i < 20; i++) coverage.observe("b", read)(ok);
   const doubts = [ok, failed, failed, failed, ok, ok, failed].map((completion) => {
-    coverage.observe(0, read)(completion);
+    coverage.observe("a", read)(completion);
     return coverage.doubts.length;
   });
   expect(doubts).toEqual([0, 0, 0, 1, 1, 0, 1]);
@@ -32,7 +32,7 @@ test("a run is inconclusive while most attempts of one client time out, whatever
 
 test("an acquisition counts as contended only if all permits were held when it began", () => {
   const coverage = new Coverage("semaphore", semaphoreWorkload.situations());
-  const begin = (f: string) => coverage.observe(0, { f, key: "k", value: null });
+  const begin = (f: string) => coverage.observe("a", { f, key: "k", value: null });
   begin("acquire")(ok);
   begin("acquire")(ok);
   const waiter = begin("acquire");

@@ -18,7 +18,7 @@ interface Counter {
   readonly situation: Situation;
   count: number;
   /** Kept for each client, because the clients of healthy nodes would outweigh those of a broken one. */
-  readonly clients: Map<number, { hits: number; misses: number }>;
+  readonly clients: Map<string, { hits: number; misses: number }>;
 }
 
 /** Counts the situations that the operations of one workload were in. */
@@ -32,7 +32,7 @@ export class Coverage {
   }
 
   /** Records the start of a client's operation, and returns a function that records its end. */
-  observe(client: number, invoke: Invoke): (completion: Completion) => void {
+  observe(client: string, invoke: Invoke): (completion: Completion) => void {
     const observed = this.#counters.map((counter) => ({
       counter,
       counts: counter.situation.observe(invoke),
@@ -69,7 +69,7 @@ export class Coverage {
       .filter(([, { hits, misses }]) => misses > hits && (misses >= MISSES_MIN || count === 0))
       .map(
         ([client, { hits, misses }]) =>
-          `${this.#workload}: ${misses} of ${hits + misses} ${situation.name} timed out for client ${client}`,
+          `${this.#workload}: ${misses} of ${hits + misses} ${situation.name} timed out for ${client}`,
       );
   }
 }

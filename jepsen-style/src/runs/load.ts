@@ -11,6 +11,9 @@ import type { Recording } from "./recording.js";
 import type { ClientWait } from "./wait-meter.js";
 import { Worker } from "./worker.js";
 
+/** Milliseconds for which a pinned client stays at a node at least: several leases and timeouts. */
+const STAY_MS_MIN = 10_000;
+
 /** How much load a run puts on a cluster, and for how long. */
 export interface LoadOptions {
   /** Seconds of load and faults. */
@@ -50,11 +53,18 @@ export interface Experiment {
 
 /**
  * Returns a worker's endpoints. Every second worker is pinned to one node; the rest get all nodes in rotated
- * order. The starting node varies both within a workload and between workloads.
+ * order. The starting node varies both within a workload and between workloads. A pinned worker
+ * advances by `moves` nodes.
  */
-function endpointsOf(worker: number, workloads: number, endpoints: readonly string[]): string[] {
+function endpointsOf(
+  worker: number,
+  workloads: number,
+  endpoints: readonly string[],
+  moves: number,
+): string[] {
   const pair = worker >>> 1;
-  const start = (Math.floor(pair / workloads) + (pair % workloads)) % endpoints.length;
+  const start =
+    (Math.floor(pair / workloads) + (pair % workloads) + (worker % 2 === 0 ? moves : 0)) % endpoints.length;
   const rotated = [...endpoints.slice(start), ...endpoints.slice(0, start)];
   return worker % 2 === 0 ? rotated.slice(0, 1) : rotated;
 }
@@ -112,6 +122,14 @@ export async function runLoadAndFaults(
     const api = apiOf(worker, recordings.length, choice);
     const beside = subject.names[worker % subject.names.length];
     const endpoints = subject.names.map((name) => subject.endpointOf(name, api, beside));
+    // With too few clients to pin one to each node, they visit the nodes in turn.
+    // A user's code keeps its client.
+    const visits =
+      concurrency < 2 * recordings.length * endpoints.length && recording.workload.module === undefined;
+    const stayMs = visits
+      ? Math.max(STAY_MS_MIN, (timeLimitS * 1_000) / endpoints.length)
+      : Number.POSITIVE_INFINITY;
+    const moves = (): number => Math.floor((performance.now() - startedAt) / stayMs);
     return new Worker({
       worker,
       api,
@@ -120,7 +138,7 @@ export async function runLoadAndFaults(
       rate: rate / concurrency,
       recording,
       keys,
-      endpoints: endpointsOf(worker, recordings.length, endpoints),
+      endpoints: () => endpointsOf(worker, recordings.length, endpoints, moves()),
       credentials: (recording.workload.asAdministrator && subject.administrator) || subject.credentials,
       open: clientProcesses
         ? (workload, options) => subject.clientProcesses.open(worker, workload, options)

@@ -22,7 +22,7 @@ async function callsAfter(failures: number): Promise<Invoke[]> {
     rate: 10_000,
     api: "native",
     interrupts: false,
-    endpoints: ["a"],
+    endpoints: () => ["a"],
     credentials: {},
     recording,
     keys: ["x", "y", "z"],

@@ -21,8 +21,8 @@ export interface WorkerOptions {
   readonly api: Api;
   /** Whether some of its calls time out early or are cancelled. */
   readonly interrupts: boolean;
-  /** The endpoints to connect to. A single one pins it to that node, leader or not. */
-  readonly endpoints: readonly string[];
+  /** The endpoints to use now. A single one pins it to that node, leader or not. */
+  readonly endpoints: () => readonly string[];
   /** Its credentials. */
   readonly credentials: Credentials;
   /** Opens a client for the worker. Called again if that client terminates. */
@@ -66,6 +66,7 @@ export class Worker {
   readonly #generator: Generator;
   readonly #waits = new WaitMeter();
   #process: number;
+  #endpoints = "";
   #client: Client | undefined;
 
   constructor(options: WorkerOptions) {
@@ -96,7 +97,13 @@ export class Worker {
   get wait(): ClientWait {
     const { worker: client, recording, api, endpoints } = this.#options;
     const { longestMs: longestWaitMs } = this.#waits;
-    return { client, workload: recording.workload.name, api, pinned: endpoints.length === 1, longestWaitMs };
+    return {
+      client,
+      workload: recording.workload.name,
+      api,
+      pinned: endpoints().length === 1,
+      longestWaitMs,
+    };
   }
 
   /** Ends the client's session. */
@@ -108,7 +115,10 @@ export class Worker {
     const { recording, concurrency, api } = this.#options;
     const { history, tally, byApi } = recording;
     const invoke = this.#generator.next();
-    const observeEnd = recording.coverage.observe(this.#options.worker, invoke);
+    const observeEnd = recording.coverage.observe(
+      `client ${this.#options.worker} at ${this.#endpoints}`,
+      invoke,
+    );
     const completion = await recordOperation(this.#process, api, invoke, history, () =>
       client.perform(invoke),
     );
@@ -123,8 +133,10 @@ export class Worker {
   }
 
   async #connected(signal: AbortSignal): Promise<Client | undefined> {
-    const { api, interrupts, endpoints, credentials, open, recording, random } = this.#options;
-    if (this.#client?.isOver === false) return this.#client;
+    const { api, interrupts, credentials, open, recording, random } = this.#options;
+    const endpoints = this.#options.endpoints();
+    if (this.#client?.isOver === false && endpoints.join() === this.#endpoints) return this.#client;
+    this.#endpoints = endpoints.join();
     await this.#client?.close();
     this.#client = undefined;
     const followLeader = endpoints.length > 1;

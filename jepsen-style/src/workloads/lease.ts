@@ -15,7 +15,7 @@ const RENEWAL_SHARE = 0.25;
 /** Probability of a write while the previous value still exists. The new value gets its own lease. */
 const WRITE_SHARE = 0.1;
 /** Probability, at each operation, that a client from then on only reads until the lease may have ended. */
-const LAPSE_SHARE = 0.15;
+const LAPSE_SHARE = 0.1;
 
 const LATE = "shortly before the lease may end";
 

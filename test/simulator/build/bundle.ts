@@ -70,9 +70,14 @@ function isMachinery(importer: string | undefined): boolean {
 }
 
 /**
- * Resolves workspaces to their sources, and replaces modules and files. Packages are imported at run time.
+ * Resolves workspaces to their sources, and replaces modules and files. Packages are imported at run time,
+ * unless they are bundled for a faster start.
  */
-function replacing(modules: ReadonlyMap<string, string>, files: ReadonlyMap<string, string>): Plugin {
+function replacing(
+  modules: ReadonlyMap<string, string>,
+  files: ReadonlyMap<string, string>,
+  bundlesPackages = false,
+): Plugin {
   return {
     name: "quorate-simulated-world",
     async resolveId(specifier, importer, options) {
@@ -82,7 +87,7 @@ function replacing(modules: ReadonlyMap<string, string>, files: ReadonlyMap<stri
       if (shared !== undefined) return join(root, "common/src", `${shared}.ts`);
       if (!specifier.startsWith(".") && !specifier.startsWith("/")) {
         const replaced = isMachinery(importer) ? undefined : modules.get(specifier);
-        return replaced ?? { id: specifier, external: true };
+        return bundlesPackages ? null : (replaced ?? { id: specifier, external: true });
       }
       const resolved = await this.resolve(specifier.replace(/\.js$/, ".ts"), importer, {
         ...options,
@@ -189,7 +194,8 @@ export async function bundleServer(folder: string, mutation: Patch): Promise<str
     input: ["main.ts", "storage/state/state-worker.ts"].map((file) => join(root, "server/src", file)),
     platform: "node",
     // The real server reads its version from a file next to its folder.
-    plugins: [mutating(mutation), replacing(new Map(), new Map([version]))],
+    plugins: [mutating(mutation), replacing(new Map(), new Map([version]), true)],
+    external: ["better-sqlite3"],
     logLevel: "warn",
   });
   const dir = join(folder, mutation.name);
