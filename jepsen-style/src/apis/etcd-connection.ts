@@ -110,6 +110,11 @@ export class EtcdConnection {
     throw new EtcdError(status.UNAVAILABLE, "the server ended the stream");
   }
 
+  /** Sends further calls to the next node. */
+  rotate(): void {
+    this.#nodes = [...this.#nodes.slice(1), ...this.#nodes.slice(0, 1)];
+  }
+
   /** Closes the connections. Later calls fail. */
   close(): void {
     this.#isClosed = true;

@@ -1,9 +1,10 @@
+import { KVService } from "@quorate/proto";
 import type { Limits } from "../apis/limits.js";
 import type { Store } from "../apis/store.js";
 import type { Random } from "../random/seeded-random.js";
 import { callsOf, situation } from "./situation.js";
-import type { Completion, Generator, Invoke, Workload } from "./workload.js";
-import { noSuchFunction, storeClients } from "./workload-client.js";
+import type { Completion, Generator, Invoke, NativePerform, Workload } from "./workload.js";
+import { clientOf, noSuchFunction, storeClients } from "./workload-client.js";
 
 /** The key prefix for this workload. */
 const PREFIX = "/jepsen/register/";
@@ -11,6 +12,8 @@ const PREFIX = "/jepsen/register/";
 /** The fractions of operations that are reads and writes. The rest are compare-and-swaps. */
 const READ_SHARE = 0.45;
 const WRITE_SHARE = 0.3;
+/** The fraction of native reads that go to the nodes in turn, and their timeout in milliseconds. */
+const NODE_READS = { share: 0.6, timeoutMs: 300 };
 
 /** Parses the `[from, to]` argument of a `cas`. */
 export function pairOf(value: unknown): [from: string | null, to: string] {
@@ -43,6 +46,16 @@ async function perform(store: Store, invoke: Invoke, limits: Limits): Promise<Co
       throw noSuchFunction("register", invoke);
   }
 }
+
+const clients = storeClients(["read"], perform);
+
+/** Reads without a session: the SDK leaves a node that is cut off, where a stale read is most likely. */
+const readAtNextNode: NativePerform = clientOf(["read"], async (_, { key }, { grpc }) => {
+  const connection = grpc();
+  connection.rotate();
+  const { entry } = await connection.call(KVService.method.get, { path: PREFIX + key }, NODE_READS);
+  return { type: "ok", value: entry === undefined ? null : Buffer.from(entry.value).toString() };
+});
 
 function generator(worker: number, keys: readonly string[], random: Random): Generator {
   // The last value that this worker saw for each key. Using it as the expected value lets many
@@ -77,7 +90,11 @@ export const registerWorkload: Workload = {
     callsOf("read", "reads", "none stale"),
     situation("swaps of an outdated value", "all rejected", (_, { result }) => result === false),
   ],
-  ...storeClients(["read"], perform),
+  etcdClient: clients.etcdClient,
+  client: (quorate, invoke, context) => {
+    const isAtNode = invoke.f === "read" && context.random.chance(NODE_READS.share);
+    return (isAtNode ? readAtNextNode : clients.client)(quorate, invoke, context);
+  },
   generator,
   finalGenerator: (keys) => keys.map((key) => ({ f: "read", key, value: null })),
   model: { name: "register" },
