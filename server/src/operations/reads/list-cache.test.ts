@@ -1,6 +1,9 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { sessionless } from "../../node/requests/proposals.js";
+import { StateMachine } from "../../state-machine/index.js";
 import { del, put, TestMachine } from "../../state-machine/machine.test-support.js";
+import { MemoryState } from "../../storage/state/memory-state.js";
 import { listRange } from "../ranges.js";
 import { ListCache } from "./list-cache.js";
 
@@ -106,3 +109,18 @@ function machineWith(): { machine: TestMachine["machine"]; run: TestMachine["run
   const test = new TestMachine();
   return { machine: test.machine, run: (command) => test.run(command) };
 }
+
+it("lists of short-lived directories do not accumulate beyond the change log", () => {
+  const machine = new StateMachine(Object.assign(new MemoryState(), { changeLogBytesMax: 0 }));
+  const lists = new ListCache();
+  for (let index = 1; index <= 100; index++) {
+    machine.apply(index, 1, [sessionless(put(`/jobs/${index}/key`))]);
+    machine.changeLog.trim(machine.lastSeq);
+    const range = listRange({ directory: `/jobs/${index}`, limit: 9 });
+    const read = machine.read(range);
+    if (read.kind === "error") throw new Error(read.message);
+    lists.keep(machine, range, BYTES, read);
+    expect(lists.find(machine, range, BYTES)).toBeDefined();
+  }
+  expect(lists.size).toBeLessThanOrEqual(2);
+});

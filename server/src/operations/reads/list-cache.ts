@@ -41,6 +41,11 @@ export class ListCache {
     this.#bytesMax = bytesMax;
   }
 
+  /** The number of cached lists. */
+  get size(): number {
+    return this.#lists.size;
+  }
+
   /** The cached result of a read of at most `responseBytesMax` bytes; undefined on a miss. */
   find(machine: StateMachine, range: Range, responseBytesMax: number): RangeResult | undefined {
     if (!isCacheable(range) || machine !== this.#machine?.deref()) return undefined;
@@ -75,8 +80,10 @@ export class ListCache {
     if (bytes > this.#bytesMax) return;
     this.#lists.set(question, { result: cached, bytes, revision: result.revision });
     this.#bytes += bytes;
-    for (const longestUnused of this.#lists.keys()) {
-      if (this.#bytes <= this.#bytesMax) break;
+    for (const [longestUnused, { revision }] of this.#lists) {
+      // A list that is older than the change log can never be returned again.
+      const isUsable = revision === machine.revision || revision + 1 >= machine.changeLog.firstRevision;
+      if (isUsable && this.#bytes <= this.#bytesMax) break;
       this.#drop(longestUnused);
     }
   }
