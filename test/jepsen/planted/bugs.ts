@@ -81,6 +81,14 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   { name: "granted-while-held", workloads: ["lock", "election"], edits: editsOf("every-contender-notified") },
   {
+    name: "tokens-shrink",
+    workloads: ["election"],
+    options: ["--api", "etcd"],
+    edits: [
+      edit("api/etcd/concurrency/election-methods.ts", "const rev = entry.", "const rev = 1e9 - entry."),
+    ],
+  },
+  {
     name: "holders-not-listed",
     workloads: ["semaphore"],
     edits: [
