@@ -41,6 +41,8 @@ export class LocalCluster implements AsyncDisposable {
   readonly dir: string;
   /** The server program used for subsequent node starts. Change it to test an upgrade. */
   program: string;
+  /** The token for status queries. Set it after enabling authentication. */
+  statusToken: string | undefined;
   readonly #nodes: LocalNode[];
   readonly #options: LocalClusterOptions;
   /** The proxy of each link, keyed by source and destination node. */
@@ -56,7 +58,7 @@ export class LocalCluster implements AsyncDisposable {
     this.#options = options;
     this.program = options.program ?? SERVER;
     this.#statuses = new Statuses((index) =>
-      this.connectTo(index, { session: false, requestTimeoutMs: 500 }),
+      this.connectTo(index, { session: false, requestTimeoutMs: 500, token: this.statusToken }),
     );
     process.on("exit", this.#killAtExit);
   }

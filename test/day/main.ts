@@ -3,8 +3,11 @@ import yargs from "yargs";
 import { hideBin } from "yargs/helpers";
 import { leaveNothing } from "../bench/leave-nothing.js";
 import { table } from "../bench/table.js";
+import { root } from "../cli/cli-run.js";
+import { checkoutOf, previousRelease } from "../promises/checkout.js";
 import { EXIT_CODES, fail, wholeNumbers } from "../simulator/commands/arguments.js";
 import { Random } from "../simulator/world/random.js";
+import { compare } from "./comparison/compare.js";
 import { Day } from "./day.js";
 import { type FaultName, faults } from "./faults.js";
 import { runTraffic } from "./traffic/traffic.js";
@@ -28,9 +31,16 @@ const given = await yargs(hideBin(process.argv))
     default: 10_000,
     describe: "TTL of the programs' sessions, in milliseconds",
   })
+  .option("compare", {
+    type: "string",
+    array: true,
+    describe:
+      "[OLD [NEW]]: instead, run two commits or built checkouts and compare their costs; by default the previous release and this checkout. Needs Linux and nginx",
+  })
+  .check(({ compare = [] }) => compare.length <= 2 || "--compare takes at most two versions")
   .example("$0 --minutes 60 --seed 7", "an hour")
   .epilogue(
-    "Exit code: 0 all is well, 1 a request failed, or a recipe did not work again within two TTLs, or did something wrong, 3 unusable arguments.",
+    "Exit code: 0 all is well, 1 a request failed, or a recipe did not work again within two TTLs, or did something wrong, or the comparison failed, 3 unusable arguments.",
   )
   .strict()
   .check(wholeNumbers({ minutes: 1, seed: 0, ttl: 1_000 }))
@@ -48,6 +58,13 @@ async function run(): Promise<number> {
   const say = (line: string): void => {
     process.stderr.write(`${((performance.now() - startedMs) / 1_000).toFixed(1).padStart(7)} s  ${line}\n`);
   };
+  if (given.compare !== undefined) {
+    const [older = previousRelease(), newer = root] = given.compare;
+    say(`old: ${older}, new: ${newer}`);
+    const findings = await compare(checkoutOf(older), checkoutOf(newer), ttlMs, say);
+    for (const finding of findings) console.log(finding);
+    return findings.length === 0 ? EXIT_CODES.ok : EXIT_CODES.violated;
+  }
   const failures = await runTraffic({ ttlMs, timeoutMs: TIMEOUT_TTLS * ttlMs, say });
   for (const failure of failures) console.log(failure);
   if (failures.length > 0) return EXIT_CODES.violated;

@@ -35,6 +35,12 @@ export class UserProgram<Report extends object> {
     this.ended = once(this.#process, "close").then(([code, signal]) => ({ code: code ?? signal, said }));
   }
 
+  /** The program's PID, or undefined once it has exited. */
+  get pid(): number | undefined {
+    const { exitCode, signalCode, pid } = this.#process;
+    return exitCode === null && signalCode === null ? pid : undefined;
+  }
+
   signal(signal: NodeJS.Signals): void {
     this.#process.kill(signal);
   }

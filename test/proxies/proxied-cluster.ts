@@ -9,6 +9,7 @@ import { CertificateFolder } from "../cluster/certificate-folder.js";
 import { eventually } from "../cluster/eventually.js";
 import { freePorts } from "../cluster/free-ports.js";
 import { accepts, LocalCluster } from "../cluster/local-cluster.js";
+import { SERVER } from "../cluster/server-run.js";
 import { haproxyConfiguration, nginxConfiguration } from "./configurations.js";
 import { type ProxyName, proxyProgram } from "./proxy-programs.js";
 
@@ -23,21 +24,31 @@ interface Options {
   readonly hasTls: boolean;
   /** Whether relays on both sides of the proxy count its connections. They hide a refused connection. */
   readonly isCounted?: boolean;
+  /** Path of the server program. Defaults to the production build. */
+  readonly server?: string;
 }
 
-interface ProxiedCluster {
+/** The part of a test's context that is needed here. Cleanups must run in reverse order. */
+export interface Scope {
+  readonly onTestFinished: (cleanup: (context?: TestContext) => void | Promise<void>) => void;
+  readonly skip: (reason: string) => never;
+}
+
+export interface ProxiedCluster {
   readonly cluster: LocalCluster;
   /** The endpoints and TLS options for clients of the proxy. */
   readonly endpoints: readonly string[];
   readonly tls: TlsOptions | undefined;
   /** The numbers of connections opened so far, with `isCounted`. */
   readonly dials: () => { readonly byClients: number; readonly byProxy: number };
+  /** The bytes between clients and the proxy so far, in both directions, with `isCounted`. */
+  readonly bytes: () => number;
 }
 
 /** Runs three nodes behind a proxy from the manual until the test ends. Skips it if the proxy is missing. */
 export async function startProxiedCluster(
-  { name, hasTls, isCounted }: Options,
-  { onTestFinished, skip }: TestContext,
+  { name, hasTls, isCounted, server = SERVER }: Options,
+  { onTestFinished, skip }: Scope,
 ): Promise<ProxiedCluster> {
   const program = proxyProgram(name) ?? skip(`${name} is not installed`);
   const folder = await CertificateFolder.make(["n1"], ["ann"]);
@@ -47,7 +58,7 @@ export async function startProxiedCluster(
   const [cert, key] = [fileOf("--client-tls-cert"), fileOf("--client-tls-key")];
   const flags = name === "haproxy" ? issued : ["--client-tls-cert", cert, "--client-tls-key", key];
   const tls = hasTls ? folder.clientTls("ann") : undefined;
-  const cluster = await LocalCluster.start(tls === undefined ? {} : { flags, tls });
+  const cluster = await LocalCluster.start({ program: server, ...(tls && { flags, tls }) });
   onTestFinished(() => cluster[Symbol.asyncDispose]());
 
   const front: TcpProxy[] = [];
@@ -71,9 +82,17 @@ export async function startProxiedCluster(
   const file = join(dir, "proxy.conf");
   writeFileSync(file, proxies[name].configuration({ dir, endpoints, nodes, tls: tls && { cert, key } }));
   await runProxy([program, ...proxies[name].args, file], ports, onTestFinished);
+  const addresses = await Promise.all(ports.map((port) => addressOf(port, front)));
+  let bytes = 0;
+  const count = (chunk: Buffer): Buffer => {
+    bytes += chunk.length;
+    return chunk;
+  };
+  for (const relay of front) relay.disturb({ alter: count });
   return {
     cluster,
-    endpoints: await Promise.all(ports.map((port) => addressOf(port, front))),
+    endpoints: addresses,
+    bytes: () => bytes,
     tls,
     dials: () => ({ byClients: acceptedBy(front), byProxy: acceptedBy(back) }),
   };
@@ -86,7 +105,7 @@ function acceptedBy(relays: readonly TcpProxy[]): number {
 async function runProxy(
   command: readonly string[],
   ports: readonly number[],
-  onTestFinished: TestContext["onTestFinished"],
+  onTestFinished: Scope["onTestFinished"],
 ): Promise<void> {
   const child = spawnFollower(command, { stdio: ["ignore", "ignore", "pipe"] });
   const closed = once(child, "close");
@@ -94,10 +113,10 @@ async function runProxy(
   child.stderr?.on("data", (chunk) => {
     log += chunk;
   });
-  onTestFinished(async ({ task }) => {
+  onTestFinished(async (context) => {
     child.kill("SIGKILL");
     await closed;
-    if (task.result?.state === "fail") console.error(log.slice(-2_000));
+    if (context?.task.result?.state === "fail") console.error(log.slice(-2_000));
   });
   await eventually(async () => {
     if (child.exitCode !== null) throw new Error(`${command[0]} has ended: ${log}`);

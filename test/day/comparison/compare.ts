@@ -1,0 +1,101 @@
+import assert from "node:assert";
+import { table } from "../../bench/table.js";
+import { sleep } from "../../cluster/eventually.js";
+import type { Scope } from "../../proxies/proxied-cluster.js";
+import { faults } from "../faults.js";
+import { Deployment } from "./deployment.js";
+import { costs, type Figures, judge, rounded } from "./verdict.js";
+
+/** Time for clients to choose a node, after a fault. */
+const SETTLE_MS = 5_000;
+/** Time for new clients to measure their distance to the nodes. */
+const WARM_UP_MS = 25_000;
+const IDLE_MS = 15_000;
+/** How long the watcher is paused: less than the default session TTL. */
+const PAUSE_MS = 5_000;
+/** Long enough for an election, and short enough for every session to survive. */
+const FAULT_MS = 3_000;
+/** The number of distinct errors printed for a release in a phase. */
+const ERRORS_MAX = 3;
+
+interface Phase {
+  readonly name: string;
+  readonly hasFaults: boolean;
+  readonly run: (deployment: Deployment) => Promise<void>;
+}
+
+// The burst is measured separately, because its cost would hide a rise in the idle cost.
+const phases: readonly Phase[] = [
+  { name: "no faults, idle", hasFaults: false, run: () => sleep(IDLE_MS) },
+  {
+    name: "no faults, burst",
+    hasFaults: false,
+    async run(deployment) {
+      deployment.signal("paused", "SIGSTOP");
+      deployment.signal("workers", "SIGUSR2");
+      await sleep(PAUSE_MS);
+      deployment.signal("paused", "SIGCONT");
+      await sleep(SETTLE_MS);
+    },
+  },
+  {
+    name: "faults",
+    hasFaults: true,
+    async run({ cluster }) {
+      for (const fault of ["leader frozen", "leader killed", "upgrade"] as const) {
+        await faults[fault](cluster, FAULT_MS);
+        await sleep(SETTLE_MS);
+      }
+    },
+  },
+];
+
+type Say = (line: string) => void;
+
+/**
+ * Runs two built checkouts, prints their figures, and returns the reasons why the newer one fails. They run
+ * in turn: a release that overloads the machine would otherwise make the other one fail too.
+ */
+export async function compare(
+  oldCheckout: string,
+  newCheckout: string,
+  ttlMs: number,
+  say: Say,
+): Promise<string[]> {
+  const news = await runPhases(newCheckout, ttlMs, (line) => say(`new: ${line}`));
+  const olds = await runPhases(oldCheckout, ttlMs, (line) => say(`old: ${line}`));
+  return phases.flatMap(({ name, hasFaults }, index) => {
+    const [older, newer] = [olds[index], news[index]];
+    assert(older !== undefined && newer !== undefined);
+    const rows = (["successful calls", ...costs] as const).map((row) => [
+      row,
+      rounded(older[row]),
+      rounded(newer[row]),
+    ]);
+    console.log(`${table([[name, "old", "new"], ...rows])}\n`);
+    return judge(older, newer, hasFaults).map((finding) => `${name}: ${finding}`);
+  });
+}
+
+async function runPhases(checkout: string, ttlMs: number, say: Say): Promise<Figures[]> {
+  const cleanups: (() => void | Promise<void>)[] = [];
+  const scope: Scope = {
+    onTestFinished: (cleanup) => cleanups.unshift(cleanup),
+    skip(reason) {
+      throw new Error(reason);
+    },
+  };
+  try {
+    const deployment = await Deployment.start(checkout, ttlMs, scope);
+    await sleep(WARM_UP_MS);
+    const figures: Figures[] = [];
+    for (const { name, run } of phases) {
+      say(name);
+      figures.push(await deployment.measure(() => run(deployment)));
+      for (const error of deployment.errors.slice(0, ERRORS_MAX)) say(error);
+    }
+    return figures;
+  } finally {
+    for (const cleanup of cleanups) await cleanup();
+  }
+}

@@ -1,0 +1,43 @@
+/**
+ * A figure has clearly risen if it exceeds the old one times `factor`, plus `slack`. The slack covers chance
+ * in small figures, such as a split vote or the calls in flight at a fault.
+ */
+const tolerances = {
+  "failed calls": { factor: 1.5, slack: 10 },
+  "lost locks": { factor: 1, slack: 0 },
+  "stalled watches": { factor: 1, slack: 0 },
+  elections: { factor: 1.5, slack: 3 },
+  "dials by clients": { factor: 1.5, slack: 50 },
+  "dials by nginx": { factor: 1.5, slack: 50 },
+  "client traffic, KiB": { factor: 1.5, slack: 100 },
+  "CPU of nodes, s": { factor: 1.5, slack: 0.5 },
+  "CPU of clients, s": { factor: 1.5, slack: 0.5 },
+  "peak memory of nodes, MiB": { factor: 1.25, slack: 0 },
+  "peak memory of clients, MiB": { factor: 1.25, slack: 0 },
+};
+
+type Cost = keyof typeof tolerances;
+export const costs = Object.keys(tolerances) as Cost[];
+
+/** What one release did in one phase. */
+export type Figures = Readonly<Record<Cost | "successful calls", number>>;
+
+const onlyWithFaults: readonly Cost[] = ["failed calls", "lost locks", "stalled watches", "elections"];
+
+export const rounded = (figure: number): string => String(Number(figure.toFixed(1)));
+
+/** Returns the reasons why the newer release fails a phase. */
+export function judge(older: Figures, newer: Figures, hasFaults: boolean): string[] {
+  const findings = costs.flatMap((cost) => {
+    if (!hasFaults && onlyWithFaults.includes(cost)) {
+      return newer[cost] === 0 ? [] : `${cost}: ${newer[cost]} without a fault`;
+    }
+    const { factor, slack } = tolerances[cost];
+    if (newer[cost] <= older[cost] * factor + slack) return [];
+    return `${cost}: rose from ${rounded(older[cost])} to ${rounded(newer[cost])}`;
+  });
+  if (newer["successful calls"] <= older["successful calls"] / 2) {
+    findings.push(`successful calls: only ${newer["successful calls"]}`);
+  }
+  return findings;
+}
