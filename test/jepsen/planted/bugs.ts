@@ -93,9 +93,9 @@ export const plantedBugs: readonly PlantedBug[] = [
     workloads: ["semaphore"],
     edits: [
       edit(
-        "api/native/requests.ts",
-        "directory: directoryKeyOf(request.path)",
-        'directory: directoryKeyOf(request.path.replace(/held$/, "none"))',
+        OPERATIONS,
+        "toCachedListResponse(outcome)",
+        '{ ...toCachedListResponse(outcome), ...(value.path.endsWith("/held") && { nodes: [], $unknown: [] }) }',
       ),
     ],
   },
