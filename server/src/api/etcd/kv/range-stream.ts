@@ -78,12 +78,15 @@ class RangeChunks implements StreamHandler<RangeRequest> {
     }
   }
 
-  #write(chunk: Omit<Written<RangeResponse>, "$typeName">): Promise<void> {
+  async #write(chunk: Omit<Written<RangeResponse>, "$typeName">): Promise<void> {
     const rangeResponse = { $typeName: "etcdserverpb.RangeResponse", ...chunk } as const;
-    return new Promise((sent) => {
-      if (this.#isOver) sent();
-      else this.#stream.write({ $typeName: "etcdserverpb.RangeStreamResponse", rangeResponse }, sent);
-    });
+    if (this.#isOver) return;
+    // A paused stream is reset if its client stops reading, which frees the chunk.
+    this.#stream.pause();
+    await new Promise<void>((sent) =>
+      this.#stream.write({ $typeName: "etcdserverpb.RangeStreamResponse", rangeResponse }, sent),
+    );
+    this.#stream.resume();
   }
 }
 
