@@ -12,8 +12,11 @@ const PREFIX = "/jepsen/register/";
 /** The fractions of operations that are reads and writes. The rest are compare-and-swaps. */
 const READ_SHARE = 0.45;
 const WRITE_SHARE = 0.3;
-/** The fraction of native reads that go to the nodes in turn, and their timeout in milliseconds. */
-const NODE_READS = { share: 0.6, timeoutMs: 300 };
+/**
+ * The fraction of native reads that go to the nodes in turn. Most time out early, so that a paused node does
+ * not hold up the client. The rest reach distant nodes too.
+ */
+const NODE_READS = { share: 0.6, timeoutMs: 300, patientShare: 0.1 };
 
 /** Parses the `[from, to]` argument of a `cas`. */
 export function pairOf(value: unknown): [from: string | null, to: string] {
@@ -50,10 +53,12 @@ async function perform(store: Store, invoke: Invoke, limits: Limits): Promise<Co
 const clients = storeClients(["read"], perform);
 
 /** Reads without a session: the SDK leaves a node that is cut off, where a stale read is most likely. */
-const readAtNextNode: NativePerform = clientOf(["read"], async (_, { key }, { grpc }) => {
+const readAtNextNode: NativePerform = clientOf(["read"], async (_, { key }, { grpc, random, timeoutMs }) => {
   const connection = grpc();
+  const limits = random.chance(NODE_READS.patientShare) ? { timeoutMs } : NODE_READS;
+  const { entry } = await connection.call(KVService.method.get, { path: PREFIX + key }, limits);
+  // After a timeout, the connection has moved on by itself.
   connection.rotate();
-  const { entry } = await connection.call(KVService.method.get, { path: PREFIX + key }, NODE_READS);
   return { type: "ok", value: entry === undefined ? null : Buffer.from(entry.value).toString() };
 });
 
