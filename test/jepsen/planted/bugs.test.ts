@@ -1,15 +1,15 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { WORKLOADS } from "../../../jepsen-style/src/workloads/workloads.js";
 import { applyEdits, root } from "../../simulator/build/bundle.js";
 import { plantedBugs } from "./bugs.js";
 
 const read = (file: string): string => readFileSync(join(root, file), "utf8");
 
-it("every workload has a planted bug", () => {
+it("every workload in the manual has a planted bug", () => {
   const covered = new Set(plantedBugs.flatMap(({ workloads }) => workloads));
-  expect(covered).toEqual(new Set(WORKLOADS.map(({ name }) => name)));
+  const [table = ""] = /^\| Workload \|.*?\n\n/ms.exec(read("jepsen-style/MANUAL.md")) ?? [];
+  expect(covered).toEqual(new Set(table.match(/(?<=^\| `)[\w-]+/gm)));
 });
 
 it.each(plantedBugs)("the bug $name applies to the source, and the manual lists it", (bug) => {

@@ -1,9 +1,6 @@
 import fc from "fast-check";
-import { expect, it } from "vitest";
-import { sessionless } from "../../node/requests/proposals.js";
-import { StateMachine } from "../../state-machine/index.js";
+import { expect, it, vi } from "vitest";
 import { del, put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { MemoryState } from "../../storage/state/memory-state.js";
 import { listRange } from "../ranges.js";
 import { ListCache } from "./list-cache.js";
 
@@ -111,11 +108,11 @@ function machineWith(): { machine: TestMachine["machine"]; run: TestMachine["run
 }
 
 it("lists of short-lived directories do not accumulate beyond the change log", () => {
-  const machine = new StateMachine(Object.assign(new MemoryState(), { changeLogBytesMax: 0 }));
+  const { machine, run } = machineWith();
+  vi.spyOn(machine.changeLog, "firstRevision", "get").mockImplementation(() => machine.revision);
   const lists = new ListCache();
   for (let index = 1; index <= 100; index++) {
-    machine.apply(index, 1, [sessionless(put(`/jobs/${index}/key`))]);
-    machine.changeLog.trim(machine.lastSeq);
+    run(put(`/jobs/${index}/key`));
     const range = listRange({ directory: `/jobs/${index}`, limit: 9 });
     const read = machine.read(range);
     if (read.kind === "error") throw new Error(read.message);
