@@ -82,7 +82,9 @@ describe("quorate-jepsen", () => {
 
   test("runs a secured cluster regardless of the user's configured output format", async () => {
     vi.stubEnv("QUORATE_OUTPUT", "json");
-    await using run = new JepsenRun("--secure", "--nemesis", "none", "--time-limit", "5", "--rate", "20");
+    await using run = new JepsenRun(
+      ...["--workload", "register", "--secure", "--nemesis", "none", "--time-limit", "5", "--rate", "20"],
+    );
     vi.unstubAllEnvs();
     const { code, output } = await run.end();
     expect(run.results.verdict, output).toBe("ok");
