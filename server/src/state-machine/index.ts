@@ -27,7 +27,7 @@ export type { Limits } from "./space/agreed-limits.js";
 export type { Quota, QuotaUsage, Usage } from "./space/quota.js";
 export { refusalOfLease } from "./space/stopped-growth.js";
 export type * from "./state-image.js";
-export { mergedLease } from "./state-image.js";
+export { applyLeases } from "./state-image.js";
 export { type Applied, StateMachine } from "./state-machine.js";
 export type { StateStorage } from "./state-storage.js";
 export { StepBudget } from "./step-budget.js";

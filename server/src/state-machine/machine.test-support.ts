@@ -17,7 +17,7 @@ import type { Key } from "./keys/key.js";
 import type { Value } from "./keys/value.js";
 import { type LeaseBounds, leaseBounds } from "./limits.js";
 import type { RangeResult, Result } from "./results/result.js";
-import { type LeaseImage, mergedLease, type StateDelta, type StateImage } from "./state-image.js";
+import { applyLeases, type LeaseImage, type StateDelta, type StateImage } from "./state-image.js";
 import { type Applied, StateMachine } from "./state-machine.js";
 
 /** A state machine for tests, with a disk in memory. Each command is a log entry of its own. */
@@ -130,9 +130,7 @@ export class MemoryDisk {
   write(delta: StateDelta): void {
     for (const change of delta.changes) this.#changes.set(change.seq, { ...change, previous: undefined });
     for (const seq of delta.forgotten) this.#changes.delete(seq);
-    for (const id of delta.leasesRemoved) this.#leases.delete(id);
-    for (const lease of delta.leases)
-      this.#leases.set(lease.id, mergedLease(this.#leases.get(lease.id), lease));
+    applyLeases(this.#leases, delta);
     this.#members = delta.members ?? this.#members;
     this.#quotas = delta.quotas ?? this.#quotas;
     this.#limits = delta.limits ?? this.#limits;

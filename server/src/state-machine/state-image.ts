@@ -56,8 +56,13 @@ export interface SessionImage {
   readonly olderResults?: number;
 }
 
-/** Returns the lease to store in place of `stored` when a delta contains `changed`. */
-export function mergedLease(stored: LeaseImage | undefined, changed: LeaseImage): LeaseImage {
+/** Applies a delta to leases that are stored in memory. */
+export function applyLeases(stored: Map<LeaseId, LeaseImage>, { leases, leasesRemoved }: StateDelta): void {
+  for (const id of leasesRemoved) stored.delete(id);
+  for (const lease of leases) stored.set(lease.id, mergedLease(stored.get(lease.id), lease));
+}
+
+function mergedLease(stored: LeaseImage | undefined, changed: LeaseImage): LeaseImage {
   if (changed.session?.olderResults === undefined) return changed;
   const { lowestPending, results } = changed.session;
   const older = stored?.session?.results.filter(([sequence]) => sequence >= lowestPending) ?? [];
@@ -100,7 +105,7 @@ export interface StateDelta {
   readonly forgotten: readonly number[];
   /** Ids of leases that ended. An id may have been granted again, and is then also in `leases`. */
   readonly leasesRemoved: readonly LeaseId[];
-  /** Leases that are new or changed. A session has only its new results: see {@link mergedLease}. */
+  /** Leases that are new or changed. A session has only its new results: see {@link applyLeases}. */
   readonly leases: readonly LeaseImage[];
   /** All members. Present only if any of them changed. */
   readonly members: readonly SetMember[] | undefined;

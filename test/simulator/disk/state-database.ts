@@ -1,7 +1,7 @@
 import {
+  applyLeases,
   type LeaseImage,
   type Limits,
-  mergedLease,
   type Quota,
   type SetMember,
   type StateDelta,
@@ -157,9 +157,7 @@ function copyOf(tables: Tables): Tables {
 function apply(tables: Tables, delta: StateDelta): void {
   for (const change of delta.changes) tables.changes.append({ ...change, previous: undefined });
   for (const seq of delta.forgotten) tables.changes.delete(seq);
-  for (const id of delta.leasesRemoved) tables.leases.delete(id);
-  for (const lease of delta.leases)
-    tables.leases.set(lease.id, mergedLease(tables.leases.get(lease.id), lease));
+  applyLeases(tables.leases, delta);
   if (delta.members !== undefined) {
     tables.members = [...delta.members].sort((left, right) => left.memberId - right.memberId);
   }

@@ -12,6 +12,13 @@ interface LeaseRow {
   readonly checksum: number;
 }
 
+/** @throws CorruptData if the row does not match its checksum. */
+export function verifyLease(file: string, { id, record, checksum }: LeaseRow): void {
+  if (checksumOf([id], record) !== checksum) {
+    throw new CorruptData(`${file}: lease ${id} does not match its checksum`);
+  }
+}
+
 /**
  * Yields the lease rows in order, starting at the given ID.
  * @throws CorruptData if a row is corrupt.
@@ -22,10 +29,8 @@ export function* leaseRows(db: Database, file: string, from = LOWEST_LEASE_ID): 
   );
   let lowest = from;
   for (const row of rows.iterate(from)) {
-    const { id, record, checksum } = row;
-    if (checksumOf([id], record) !== checksum) {
-      throw new CorruptData(`${file}: lease ${id} does not match its checksum`);
-    }
+    const { id } = row;
+    verifyLease(file, row);
     if (BigInt(id) < lowest) throw new CorruptData(`${file}: lease ${id} is out of order`);
     lowest = BigInt(id) + 1n;
     yield row;

@@ -3,8 +3,8 @@ import type { SetMember } from "../../state-machine/command.js";
 import type { Change } from "../../state-machine/keys/entry.js";
 import type { LeaseId } from "../../state-machine/leases/lease-id.js";
 import {
+  applyLeases,
   type LeaseImage,
-  mergedLease,
   type StateDelta,
   type StateImage,
   type StateMeta,
@@ -54,9 +54,7 @@ export class MemoryState implements StateStorage {
       if (budget.ends(1)) yield;
       this.#changes.delete(seq);
     }
-    for (const id of delta.leasesRemoved) this.#leases.delete(id);
-    for (const lease of delta.leases)
-      this.#leases.set(lease.id, mergedLease(this.#leases.get(lease.id), lease));
+    applyLeases(this.#leases, delta);
     this.#members = delta.members ?? this.#members;
     const before = this.#last;
     this.#last = {

@@ -7,6 +7,7 @@ import { checksumOf } from "../checksum.js";
 import { CorruptData, UnusableDataDirectory } from "../errors.js";
 import { ChangeTable } from "./change-table.js";
 import { writeInventory } from "./inventory-table.js";
+import { verifyLease } from "./lease-rows.js";
 import { writeLimits } from "./limits-table.js";
 import { MetaTable } from "./meta-table.js";
 import { type PackedChanges, unpackChanges } from "./packed-changes.js";
@@ -188,8 +189,9 @@ export class StateWriter {
   /** @throws CorruptData, because a rewrite would give a corrupt record a valid checksum. */
   #storedLease(id: LeaseId): Buffer {
     const row = this.#getLease.get(id);
-    if (row !== undefined && checksumOf([id], row.record) === row.checksum) return row.record;
-    throw new CorruptData(`${this.#file}: lease ${id} is missing, or does not match its checksum`);
+    if (row === undefined) throw new CorruptData(`${this.#file}: lease ${id} is missing`);
+    verifyLease(this.#file, { id, ...row });
+    return row.record;
   }
 
   #commit({ members, quotas, limits, historyId, inventory, meta }: Commit): void {
