@@ -21,10 +21,23 @@ export function sdkOf(checkout: string): Promise<typeof Sdk> {
   return import(pathToFileURL(join(checkout, "sdk", "dist", "index.js")).href);
 }
 
-/** Returns the newest release in the git history, ignoring any that is recorded but not yet tagged. */
+/** Returns the commits and tags of the releases, without any that is recorded but not yet tagged. */
+export function taggedReleases(): string[] {
+  return releasedVersions()
+    .map(({ version }) => version)
+    .filter((version) => !version.startsWith("v") || git("tag", "--list", version) !== "");
+}
+
+/** Returns the newest release in the git history. */
 export function previousRelease(): string {
-  const versions = releasedVersions().map(({ version }) => version);
-  const commit = git("rev-list", "-1", "--abbrev-commit", "--ignore-missing", ...versions, "--").trim();
+  const commit = git(
+    "rev-list",
+    "-1",
+    "--abbrev-commit",
+    "--ignore-missing",
+    ...taggedReleases(),
+    "--",
+  ).trim();
   if (commit === "") throw new Error("the git history has no release: run `git fetch --unshallow --tags`");
   return commit;
 }

@@ -1,10 +1,8 @@
-import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { isDeepStrictEqual, promisify } from "node:util";
-import { root } from "../cli/cli-run.js";
+import { isDeepStrictEqual } from "node:util";
 import { freePorts } from "../cluster/free-ports.js";
-import { SingleNode } from "./node.js";
+import { runCommand, SingleNode } from "./node.js";
 
 /** Name of the file in an archive that lists the data stored through the etcd API. */
 export const ETCD_EXPECTED = "etcd-expected.json";
@@ -16,20 +14,20 @@ interface KeyValue {
   readonly lease?: string;
 }
 
-interface Expected {
-  /** The number of keys in the store. `kvs` lists only those written through the etcd API. */
+export interface EtcdExpected {
+  /** The number of keys in the store. `kvs` lists at least those written through the etcd API. */
   readonly count: string;
   readonly kvs: readonly KeyValue[];
   readonly leases: readonly { readonly ID: string; readonly grantedTTL: string }[];
   readonly roles: Readonly<Record<string, unknown>>;
   readonly users: Readonly<Record<string, unknown>>;
-  readonly backups: { readonly files: readonly string[] };
+  readonly backups: { readonly files: readonly string[]; readonly physical?: string };
 }
 
-type Post = <Response = Record<string, unknown>>(call: string, request: object) => Promise<Response>;
+export type Post = <Response = Record<string, unknown>>(call: string, request: object) => Promise<Response>;
 
 /** Runs `work` against a node with the etcd API. */
-async function withNode<T>(
+export async function withNode<T>(
   dataDir: string,
   flags: readonly string[],
   work: (post: Post, node: SingleNode) => Promise<T>,
@@ -51,7 +49,7 @@ async function withNode<T>(
   }
 }
 
-async function allKeys(post: Post): Promise<ReadonlyMap<string, KeyValue>> {
+export async function allKeys(post: Post): Promise<ReadonlyMap<string, KeyValue>> {
   const { kvs = [] } = await post<{ kvs?: KeyValue[] }>("kv/range", { key: "AA==", range_end: "AA==" });
   return new Map(kvs.map((kv) => [kv.key, kv]));
 }
@@ -59,7 +57,7 @@ async function allKeys(post: Post): Promise<ReadonlyMap<string, KeyValue>> {
 async function differences(
   post: Post,
   stored: ReadonlyMap<string, KeyValue>,
-  expected: Expected,
+  expected: EtcdExpected,
 ): Promise<string[]> {
   const found: string[] = [];
   const compare = (what: string, actual: unknown, wanted: unknown): void => {
@@ -87,24 +85,30 @@ async function differences(
  * of its backups restores every key that has no lease. Returns the differences.
  */
 export async function brokenEtcdData(folder: string, flags: readonly string[]): Promise<string[]> {
-  const expected: Expected = JSON.parse(readFileSync(join(folder, ETCD_EXPECTED), "utf8"));
+  const expected: EtcdExpected = JSON.parse(readFileSync(join(folder, ETCD_EXPECTED), "utf8"));
   const { stored, broken } = await withNode(join(folder, "data"), flags, async (post) => {
     const keys = await allKeys(post);
     return { stored: keys, broken: await differences(post, keys, expected) };
   });
-  for (const file of expected.backups.files) {
-    const restored = await withNode(join(folder, `restored-${file}`), flags, async (post, { endpoint }) => {
-      const restore = ["backup", "restore", join(folder, file), "--endpoints", endpoint, "--timeout", "60s"];
-      await promisify(execFile)(process.execPath, [join(root, "cli", "bundle", "main.js"), ...restore], {
-        env: { PATH: process.env.PATH },
-      });
-      return await allKeys(post);
-    });
+  const checkRestored = (file: string, restored: ReadonlyMap<string, KeyValue>): void => {
     const lost = [...stored.values()].filter(
       ({ key, value, lease }) =>
         lease === undefined && (!restored.has(key) || restored.get(key)?.value !== value),
     );
     if (lost.length > 0) broken.push(`${lost.length} keys differ after restoring ${file}`);
+  };
+  const { files, physical } = expected.backups;
+  for (const file of files) {
+    await withNode(join(folder, `restored-${file}`), flags, async (post, { target }) => {
+      await runCommand("backup", "restore", join(folder, file), ...target);
+      checkRestored(file, await allKeys(post));
+    });
+  }
+  if (physical !== undefined) {
+    const to = join(folder, `restored-${physical}`);
+    const member = ["--name", "one", "--peer-address", `127.0.0.1:${(await freePorts(1))[0]}`];
+    await runCommand("snapshot", "restore", join(folder, physical), "--to", to, ...member);
+    checkRestored(physical, await withNode(to, flags, allKeys));
   }
   return broken;
 }

@@ -12,7 +12,7 @@ import { brokenTypes } from "./types.js";
 import { brokenWire } from "./wire.js";
 
 // Prints one line for each incompatibility with a released version, and where the old behaviour is recorded.
-// `--record VERSION LAST` records the current interface, with the data of version LAST. `--record-behaviour
+// `--record VERSION` records the current interface, and data that the current code writes. `--record-behaviour
 // VERSION CHECKOUT` runs the probes in a built checkout of that version, and records their results.
 
 const work = mkdtempSync(join(tmpdir(), "quorate-promises-"));
@@ -54,16 +54,14 @@ async function recordBehaviour(version: string, checkout: string): Promise<void>
 }
 
 try {
-  const [, , option, version, last] = process.argv;
-  if (option === "--record" && version !== undefined && last !== undefined) {
-    await record(version, last, await presentSurface(), work);
+  const [, , option, version, checkout] = process.argv;
+  if (option === "--record" && version !== undefined && checkout === undefined) {
+    await record(version, await presentSurface(), work);
     await recordBehaviour(version, root);
-  } else if (option === "--record-behaviour" && version !== undefined && last !== undefined) {
-    await recordBehaviour(version, resolve(last));
+  } else if (option === "--record-behaviour" && version !== undefined && checkout !== undefined) {
+    await recordBehaviour(version, resolve(checkout));
   } else if (option !== undefined) {
-    throw new Error(
-      "usage: npm run promises [-- --record VERSION LAST | --record-behaviour VERSION CHECKOUT]",
-    );
+    throw new Error("usage: npm run promises [-- --record VERSION | --record-behaviour VERSION CHECKOUT]");
   } else {
     const surface = await presentSurface();
     const behaviour = await behaviourOf(root, join(work, "behaviour"));

@@ -1,9 +1,20 @@
+import { execFile } from "node:child_process";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { root } from "../cli/cli-run.js";
 import { eventually } from "../cluster/eventually.js";
 import { freePorts } from "../cluster/free-ports.js";
 import { SERVER, ServerRun } from "../cluster/server-run.js";
 
 /** Startup timeout in milliseconds, generous enough for busy test machines. */
 const START_MS = 120_000;
+
+/** Runs the `quorate` command, and rejects if it fails. */
+export async function runCommand(...args: string[]): Promise<void> {
+  await promisify(execFile)(process.execPath, [join(root, "cli", "bundle", "main.js"), ...args], {
+    env: { PATH: process.env.PATH },
+  });
+}
 
 /** A single-node cluster that runs on a given data directory. */
 export class SingleNode {
@@ -33,6 +44,11 @@ export class SingleNode {
       throw new Error(`the server does not start: ${run.stderr.trimEnd().split("\n").at(-1)}`, { cause });
     }
     return node;
+  }
+
+  /** The options that direct a command at this node. */
+  get target(): string[] {
+    return ["--endpoints", this.endpoint, "--timeout", "60s"];
   }
 
   async #isReady(): Promise<boolean> {

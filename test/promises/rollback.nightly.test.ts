@@ -4,8 +4,7 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { eventually, sleep } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { runServer, SERVER, ServerRun, withFlags } from "../cluster/server-run.js";
-import { checkoutOf, serverOf } from "./checkout.js";
-import { releasedVersions } from "./released.js";
+import { checkoutOf, serverOf, taggedReleases } from "./checkout.js";
 
 /** The release that opens the current directories, although it lacks their feature level. */
 const V020 = "ca53b418";
@@ -87,7 +86,7 @@ async function losesNothing(nodes: number, steps: (cluster: LocalCluster) => Pro
   expect([...lost]).toEqual([]);
 }
 
-describe.each(releasedVersions().map(({ version }) => version))("new, %s, new", (version) => {
+describe.each(taggedReleases())("new, %s, new", (version) => {
   let old = "";
   beforeAll(() => {
     const checkout = checkoutOf(version);
