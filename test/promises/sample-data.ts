@@ -20,6 +20,7 @@ export async function writeSampleData(folder: string, version: string): Promise<
   const save = (file: string, json: object): void =>
     writeFileSync(join(folder, file), `${JSON.stringify(json, undefined, 1)}\n`);
   await withNode(join(folder, "data"), FLAGS.split(" "), async (post, node) => {
+    const token = await createAdministrator(node.endpoint);
     await using client = await connect(node.endpoint, { sessionTtlMs: DAY_MS, requestTimeoutMs: 60_000 });
     await writeKeys(client);
     const detachedLock = await writeRecipes(client);
@@ -27,7 +28,7 @@ export async function writeSampleData(folder: string, version: string): Promise<
     await client.put("/last", "");
     for (const file of BACKUPS.files)
       await runCommand("backup", "create", join(folder, file), ...node.target);
-    await runCommand("snapshot", "save", join(folder, BACKUPS.physical), ...node.target);
+    await runCommand("snapshot", "save", join(folder, BACKUPS.physical), "--token", token, ...node.target);
 
     const kvs = [...(await allKeys(post)).values()];
     const leases = await Promise.all(
@@ -42,6 +43,15 @@ export async function writeSampleData(folder: string, version: string): Promise<
     // The node stops first, so that the directory keeps the session and its locks.
     await node.stop("SIGTERM");
   });
+}
+
+/** Returns the token that a physical backup with users requires. Authentication stays off. */
+async function createAdministrator(endpoint: string): Promise<string> {
+  await using anybody = await connect(endpoint, { session: false });
+  const { token } = await anybody.auth.enable();
+  await using root = await connect(endpoint, { session: false, token });
+  await root.auth.disable();
+  return token;
 }
 
 async function writeKeys(client: Quorate): Promise<void> {
