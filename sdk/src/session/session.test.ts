@@ -265,6 +265,21 @@ describe("a session", () => {
     await expect(client.get("/b")).rejects.toMatchObject({ code: "SESSION_EXPIRED" });
   });
 
+  it("reports no expiry if the session's end arrives before the confirmation of close()", async () => {
+    const node = await startNode();
+    const states: StateChange[] = [];
+    const client = await open(node.endpoint, {
+      sessionTtlMs: 900,
+      onStateChange: (state) => states.push(state),
+    });
+    node.pauseSessions();
+    const closed = client.close();
+    node.store.endLease(BigInt(client.sessionId));
+    await closed;
+    expect(states).not.toContain("expired");
+    expect(states.at(-1)).toBe("closed");
+  });
+
   it("signals a possible expiry by the local clock, and still resumes the session", async () => {
     const node = await startNode();
     const client = await open(node.endpoint, { sessionTtlMs: 200 });

@@ -417,6 +417,11 @@ export class Session implements OperationRunner, Renewer {
 
   #expire(error: QuorateError): void {
     if (this.#states.over) return;
+    if (this.#closer.isRequested) {
+      // A keepalive that crosses the close request finds the session gone.
+      this.#closer.finished();
+      return;
+    }
     // Prefer HistoryChanged to SessionExpired, because it also tells the application that everything it has
     // read is invalid.
     const reason =
