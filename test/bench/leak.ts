@@ -13,7 +13,8 @@ Runs three nodes with TLS and a constant amount of data, while connections, sess
 watches of both APIs come and go. Fails if a node's memory grows in the second half.`;
 
 const MIB = 1024 * 1024;
-const SAMPLES = 60;
+/** The live heap rises and falls by 6 MiB every two minutes. Fewer samples can miss its low points. */
+const SAMPLES = 240;
 const KEYS = 1_000;
 const PUTS_PER_CLIENT = 20;
 /** Milliseconds between two clients of each kind. */
