@@ -297,6 +297,7 @@ export class LocalCluster implements AsyncDisposable {
     const urls = this.etcdEndpoints.map((endpoint) => `http://${endpoint}`);
     for (const url of urls) {
       await eventually(async () => {
+        this.throwIfCrashed();
         const list = await fetch(`${url}/v3/cluster/member/list`, { method: "POST", body: "{}" })
           .then((answer) => answer.text())
           .catch(() => "");

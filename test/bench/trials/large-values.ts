@@ -58,7 +58,7 @@ export const largeValues = alone(
     const micros: number[] = [];
     const numbers = [...Array(quick ? PUTS.quick : PUTS.usual).keys()];
     const writing = forEach(numbers, IN_FLIGHT, async (i) => {
-      await sleep(startedMs + i * PUT_EVERY_MS - performance.now());
+      await sleep(Math.max(0, startedMs + i * PUT_EVERY_MS - performance.now()));
       const beganMs = performance.now();
       await client.put(keys[i % keys.length] ?? "", VALUE);
       micros.push((performance.now() - beganMs) * 1_000);
