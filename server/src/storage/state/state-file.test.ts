@@ -502,7 +502,9 @@ describe("state store", () => {
       db.exec(damage);
       db.close();
       t.on(session, 2, put("/a"));
-      expect(() => store.write(t.machine.takeDelta())).toThrow(/lease \d+ (is missing|does not match its checksum)/);
+      expect(() => store.write(t.machine.takeDelta())).toThrow(
+        /lease \d+ (is missing|does not match its checksum)/,
+      );
     },
   );
 
