@@ -12,8 +12,9 @@ import { brokenTypes } from "./types.js";
 import { brokenWire } from "./wire.js";
 
 // Prints one line for each incompatibility with a released version, and where the old behaviour is recorded.
-// `--record VERSION` records the current interface, and data that the current code writes. `--record-behaviour
-// VERSION CHECKOUT` runs the probes in a built checkout of that version, and records their results.
+// `--record VERSION` records the current interface, and data that the current code writes.
+// `--record-behaviour VERSION CHECKOUT` runs the probes in a built checkout of that version, and records
+// their results.
 
 const work = mkdtempSync(join(tmpdir(), "quorate-promises-"));
 

@@ -12,8 +12,8 @@ import type { Surface } from "./surface.js";
 const identities = /^\s*(?:#private;|(?:private|protected) [^;{]*;|\[inspectCustom\]\([^;]*\)[^;]*;)\n/gm;
 
 /**
- * Records the current code as a released version: its names, types, protocol and documented programs, and data
- * that it wrote.
+ * Records the current code as a released version: its names, types, protocol and documented programs, and
+ * data that it wrote.
  */
 export async function record(version: string, surface: Surface, work: string): Promise<void> {
   const folder = join(root, "test", "promises", "released", version);
