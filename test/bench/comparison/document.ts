@@ -12,7 +12,7 @@ const LOADS = "## Side by side";
 const DETAILS = join(root, "docs/benchmark-results.md");
 const LATENCY = "## Latency, CPU time and memory";
 const TRIALS = "## Faults, many clients, many keys";
-const TIMEOUT_NOTE = "A wait of about 5 s is the trial's request timeout, after which the client retries.";
+const TIMEOUT_NOTE = "Waits of 5 s and 10 s are the trial's request timeout, after which the client retries.";
 const PLOT = join(root, "docs/performance.svg");
 
 /**
