@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { eventually } from "../../cluster/eventually.js";
 import { collect, post, type Scenario, startNode } from "./pairing.js";
 
 /** Replaces each primitive in a JSON value with its type name. */
@@ -94,6 +95,8 @@ const recipes: Scenario = async ({ connect, check, versions }) => {
 
 const output: Scenario = async ({ connect, check, run, cluster }) => {
   await using client = await connect();
+  // `who` prints null for the times of a lock that is older than the node's first sample.
+  await eventually(async () => (await client.timeline()).length > 0, "a sample of the timeline");
   await client.put("/a/b", "1");
   await client.lock("/lock");
   for (const line of [
