@@ -491,22 +491,20 @@ describe("state store", () => {
     });
   });
 
-  it.each(["UPDATE lease SET record = x''", "DELETE FROM lease"])(
-    "rejects a delta that extends a damaged session: %s",
-    (damage) => {
-      const t = new TestMachine();
-      const session = t.session();
-      t.on(session, 1, put("/a"));
-      store.write(t.machine.takeDelta());
-      const db = openDatabase(file);
-      db.exec(damage);
-      db.close();
-      t.on(session, 2, put("/a"));
-      expect(() => store.write(t.machine.takeDelta())).toThrow(
-        /lease \d+ (is missing|does not match its checksum)/,
-      );
-    },
-  );
+  it.each([
+    ["UPDATE lease SET record = x''", "does not match its checksum"],
+    ["DELETE FROM lease", "is missing"],
+  ])("rejects a delta that extends a damaged session: %s", (damage, problem) => {
+    const t = new TestMachine();
+    const session = t.session();
+    t.on(session, 1, put("/a"));
+    store.write(t.machine.takeDelta());
+    const db = openDatabase(file);
+    db.exec(damage);
+    db.close();
+    t.on(session, 2, put("/a"));
+    expect(() => store.write(t.machine.takeDelta())).toThrow(problem);
+  });
 
   it("rejects a state file in an unknown format", () => {
     store.close();
