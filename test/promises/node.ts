@@ -1,7 +1,6 @@
 import { execFile } from "node:child_process";
-import { join } from "node:path";
 import { promisify } from "node:util";
-import { root } from "../cli/cli-run.js";
+import { CLI } from "../cli/cli-run.js";
 import { eventually } from "../cluster/eventually.js";
 import { freePorts } from "../cluster/free-ports.js";
 import { SERVER, ServerRun } from "../cluster/server-run.js";
@@ -11,7 +10,7 @@ const START_MS = 120_000;
 
 /** Runs the `quorate` command, and rejects if it fails. */
 export async function runCommand(...args: string[]): Promise<void> {
-  await promisify(execFile)(process.execPath, [join(root, "cli", "bundle", "main.js"), ...args], {
+  await promisify(execFile)(process.execPath, [CLI, ...args], {
     env: { PATH: process.env.PATH },
   });
 }
