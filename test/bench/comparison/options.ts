@@ -12,7 +12,7 @@ const SECONDS_MAX = { usual: 1_700, quick: 420 };
 const USAGE = `npm run bench -- [options]
   --peers etcd,zookeeper  compare Quorate with these on this machine; by default it is measured alone
   --baseline FOLDER       also compare with another built checkout of Quorate; may be repeated
-  --cases put,get         only these cases or trials; by default every case, in about 16 minutes
+  --cases put,get         only these cases or trials; by default every case, in about 20 minutes
   --trials                every trial instead, in about twenty minutes
   --sizes 1,1000          only these sizes of load
   --rounds 9              alternating slices of each system; the medians count
