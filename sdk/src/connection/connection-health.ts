@@ -76,8 +76,11 @@ export class ConnectionHealth {
     this.#schedule(STEP_MS);
   }
 
-  /** Called when the node has served something. The next response is due within `nextMs`. */
-  served(nextMs = this.#pool.pacing.responseMs): void {
+  /**
+   * Called when the node has served something. The next response is due within `nextMs`. `isIdle` is true for
+   * a heartbeat, a ping or a keepalive.
+   */
+  served(nextMs = this.#pool.pacing.responseMs, isIdle = false): void {
     const connection = this.#connection;
     const pool = this.#pool;
     const wasFailing = this.#isFailing;
@@ -88,7 +91,7 @@ export class ConnectionHealth {
     else this.#dueAtMs = undefined;
     if (
       pool.hasSeveral &&
-      pool.proximity.takeSurvey(connection.endpoint, performance.now(), pool.pacing.surveyMs)
+      pool.proximity.takeSurvey(connection.endpoint, performance.now(), pool.pacing.surveyMs, isIdle)
     )
       void survey(pool, connection);
     if (wasFailing) this.#user.onChange();
@@ -100,7 +103,7 @@ export class ConnectionHealth {
     if (noQuorum) this.#fail();
     else if (isService) {
       this.#schedule(nextMs + STEP_MS);
-      this.served(nextMs);
+      this.served(nextMs, true);
     }
   }
 
@@ -154,7 +157,8 @@ export class ConnectionHealth {
     silence.extraMs = Math.max(silence.extraMs, delayMs);
     const done = (clients: number | undefined): void => {
       this.#cancelPing = undefined;
-      if (clients !== undefined) this.served(bounds.silenceTimeoutMs + this.#pool.pacing.spreadMs(clients));
+      if (clients !== undefined)
+        this.served(bounds.silenceTimeoutMs + this.#pool.pacing.spreadMs(clients), true);
     };
     this.#cancelPing = ping(this.#connection, this.#pool.history.id, done, () => {
       // The node is alive, and probably waits for an election.

@@ -9,7 +9,10 @@ const SAMPLES_MAX = 8;
 /** Distance delays all pings alike, and load does not. So many must be within this factor of the fastest. */
 const STEADY = { samples: 5, factor: 1.2 };
 
-/** Measures the node in use and, unless it is near, the remaining ones. Ends if `used` closes. */
+/**
+ * Measures the node in use and, unless it is near, the remaining ones. Ends if `used` closes. A node with a
+ * known distance is not measured again, because a proxy may open a connection for each ping.
+ */
 export async function survey(pool: EndpointPool, used: Connection): Promise<void> {
   const { proximity } = pool;
   const visit = async (endpoint: string): Promise<void> => {
@@ -21,7 +24,8 @@ export async function survey(pool: EndpointPool, used: Connection): Promise<void
     forget();
     connection.retire();
   };
-  if (!(await measure(pool, used)) || proximity.isLocal(used.endpoint)) return;
+  const isMeasured = proximity.wasSurveyed(used.endpoint) || (await measure(pool, used));
+  if (!isMeasured || proximity.isLocal(used.endpoint)) return;
   await Promise.all(pool.endpoints.filter((each) => !proximity.wasSurveyed(each)).map(visit));
   if (!used.closed.aborted) pool.notify("survey");
 }
@@ -45,5 +49,7 @@ async function pingMs(pool: EndpointPool, connection: Connection): Promise<numbe
   }
   const fastestMs = Math.min(...samplesMs);
   const steady = samplesMs.filter((ms) => ms <= STEADY.factor * fastestMs);
-  return steady.length >= STEADY.samples ? fastestMs : undefined;
+  if (steady.length >= STEADY.samples) return fastestMs;
+  pool.proximity.inconclusive();
+  return undefined;
 }

@@ -14,6 +14,7 @@ export class Proximity {
   readonly #resurveyAtMs = new Map<string, number>();
   /** Short-lived clients, such as most commands, end before the first survey. */
   #surveyAtMs = performance.now() + bounds.moveIntervalMs;
+  #wasInconclusive = false;
 
   /** The fastest handshake counts, because load only ever adds to one. */
   measured({ endpoint, roundTripMs }: { readonly endpoint: string; readonly roundTripMs: number }): void {
@@ -24,6 +25,11 @@ export class Proximity {
     if (!this.wasSurveyed(endpoint)) this.#roundTripsMs.delete(endpoint);
     this.#surveyed.add(endpoint);
     this.#lower(endpoint, roundTripMs);
+  }
+
+  /** Records that a node's pings were too uneven to tell its distance. */
+  inconclusive(): void {
+    this.#wasInconclusive = true;
   }
 
   #lower(endpoint: string, roundTripMs: number): void {
@@ -63,11 +69,15 @@ export class Proximity {
     this.#surveyAtMs = Math.max(this.#surveyAtMs, untilMs);
   }
 
-  /** Whether the user of a node should start a survey. `delayMs` spreads the surveys of a fleet. */
-  takeSurvey(endpoint: string, nowMs: number, delayMs: number): boolean {
-    if (this.isLocal(endpoint)) return false;
+  /**
+   * Whether the user of a node should start a survey. `delayMs` spreads the surveys of a fleet. An idle user
+   * does not repeat an inconclusive survey, because a fleet's pings can be what keeps a proxy busy.
+   */
+  takeSurvey(endpoint: string, nowMs: number, delayMs: number, isIdle = false): boolean {
+    if (this.isLocal(endpoint) || (isIdle && this.#wasInconclusive)) return false;
     if (nowMs < Math.max(this.#surveyAtMs, this.#resurveyAtMs.get(endpoint) ?? 0) + delayMs) return false;
     this.#resurveyAtMs.set(endpoint, nowMs + bounds.moveRetryMs);
+    this.#wasInconclusive = false;
     return true;
   }
 }

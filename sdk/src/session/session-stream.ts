@@ -327,7 +327,7 @@ export class SessionStream {
       this.#isRejected = false;
       this.#waitingSinceMs = this.#heardAtMs;
       this.#setStalled(false);
-      this.health.served();
+      this.health.served(undefined, reply.results.every(isKeepAlive));
     } else if (reply.results.length > 0) {
       this.#isRejected = true;
       this.health.rejected(this.#waitingSinceMs);
@@ -368,6 +368,10 @@ const unserved: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.UNAVAILABLE,
   ErrorCode.OUTCOME_UNKNOWN,
 ]);
+
+function isKeepAlive({ result }: OperationResult): boolean {
+  return result.case === "keepAlive";
+}
 
 function isServed({ result }: OperationResult): boolean {
   return result.case !== "error" || !unserved.has(result.value.code);
