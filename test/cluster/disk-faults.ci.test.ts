@@ -110,7 +110,7 @@ describe.runIf(process.platform === "linux")("with faults in its real files", ()
     const ended = cluster.waitForEnd(0);
     new FaultyDisk(cluster.node(0)).inject("unreadable", "state.db", "state.db-wal");
     client.get("/k/0").catch(() => undefined);
-    expect(await ended).toBe(3);
+    expect(await ended, cluster.log(0)).toBe(3);
     expect(cluster.log(0)).not.toContain("is damaged");
   });
 

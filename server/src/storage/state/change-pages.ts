@@ -69,21 +69,17 @@ export class ChangePages {
    * @throws CorruptData if a change is corrupt.
    */
   *from(seq: number, count = PAGE_CHANGES): Generator<ImageChange> {
-    for (let next = seq; ; ) {
-      const page = this.#page(next, Math.min(count, PAGE_CHANGES));
-      const rows = page === undefined ? [] : (JSON.parse(page.numbers) as Numbers[]);
-      const last = rows[rows.length - 1];
-      if (last === undefined) return;
-      for (const change of changesOf(rows, page?.bytes ?? Buffer.alloc(0), this.#file, this.#names)) {
-        yield typeof change === "number" ? this.#changeOf(change) : change;
-      }
-      next = last[0] + 1;
-    }
-  }
-
-  #page(next: number, count: number): PageRow | undefined {
     try {
-      return this.#select.get({ next, count });
+      for (let next = seq; ; ) {
+        const page = this.#select.get({ next, count: Math.min(count, PAGE_CHANGES) });
+        const rows = page === undefined ? [] : (JSON.parse(page.numbers) as Numbers[]);
+        const last = rows[rows.length - 1];
+        if (last === undefined) return;
+        for (const change of changesOf(rows, page?.bytes ?? Buffer.alloc(0), this.#file, this.#names)) {
+          yield typeof change === "number" ? this.#changeOf(change) : change;
+        }
+        next = last[0] + 1;
+      }
     } catch (error) {
       throw damageOf(this.#file, error);
     }

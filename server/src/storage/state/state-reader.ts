@@ -49,8 +49,10 @@ export class StateReader implements HistoryReader {
   /** Must be called after each delta is committed. */
   protected written({ lastSeq }: StateMeta): void {
     this.#lastSeq = lastSeq;
-    if (!this.db.open || this.#changes.hasUsers || !hasUsersColumn(this.db)) return;
-    this.#changes = new ChangeTable(this.db, this.file);
+    if (!this.db.open || this.#changes.hasUsers) return;
+    this.reading(() => {
+      if (hasUsersColumn(this.db)) this.#changes = new ChangeTable(this.db, this.file);
+    });
   }
 
   /**

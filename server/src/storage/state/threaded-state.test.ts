@@ -1,4 +1,5 @@
 import { statSync } from "node:fs";
+import Database from "better-sqlite3";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { del, put, type TestMachine } from "../../state-machine/machine.test-support.js";
 import { finish } from "../../state-machine/steps.js";
@@ -93,6 +94,14 @@ it("writes nothing after its scrub has found damage", async () => {
   t.run(put("/later"));
   await expect(write(t)).rejects.toThrow(CorruptData);
   expect(store.meta()?.revision).toBe(1);
+});
+
+it("reports a read error after a write as a device failure, although SQLite calls it corruption", async () => {
+  const written = write(withLargeValues(1));
+  vi.spyOn(Database.prototype, "prepare").mockImplementationOnce(() => {
+    throw new Database.SqliteError("database disk image is malformed", "SQLITE_CORRUPT");
+  });
+  await expect(written).rejects.toMatchObject({ code: "EIO" });
 });
 
 it("rejects a copy that would contain a damaged value", async () => {
