@@ -44,6 +44,8 @@ export interface UnaryCall<Request extends Message, Response extends Message> {
    * instead of a share.
    */
   readonly expensive?: boolean;
+  /** Whether the SDK makes the call by itself, also for an idle application. */
+  readonly isBackground?: boolean;
   /** Whether the timeout restarts while the response is arriving. */
   readonly isPage?: boolean;
   /** Overrides how each attempt is sent, for streaming calls. */
@@ -219,14 +221,14 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     if (this.#isOver) return;
     if (attempt.kind === "answered") {
       pool.succeeded(endpoint);
-      health.served();
+      health.served(undefined, this.#call.isBackground);
       this.#answered(endpoint, attempt, history);
       return;
     }
     const { error, fromServer } = attempt.failure;
     if (fromServer) pool.succeeded(endpoint);
     else if (!this.#options.signal?.aborted) pool.failed(endpoint, performance.now());
-    if (fromServer && !isTransient(error)) health.served();
+    if (fromServer && !isTransient(error)) health.served(undefined, this.#call.isBackground);
     if (pool.needsRedial(endpoint, error)) connection.retire();
     // If this attempt had all the remaining time, report its timeout, unless an earlier attempt gave a more
     // informative error.

@@ -9,9 +9,10 @@ import {
   RemoveMemberResponseSchema,
   UpdateMemberResponseSchema,
 } from "@quorate/proto";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { connect } from "../client/connect.js";
 import type { Quorate } from "../client/quorate.js";
+import { ConnectionHealth } from "../connection/connection-health.js";
 import { MembershipRefused } from "../errors/quorate-error.js";
 
 const service = grpcServiceDefinition(ClusterService);
@@ -111,4 +112,11 @@ it("lists members", async () => {
 
 it("a snapshot request that the server does not implement reports that the server may be too old", async () => {
   await expect(client.saveSnapshot({ timeoutMs: 1_000 }).next()).rejects.toThrow("too old");
+});
+
+it("does not count an automatic refresh of the members as the application's activity", async () => {
+  const served = vi.spyOn(ConnectionHealth.prototype, "served");
+  await client.removeMember("n4");
+  await expect.poll(() => served.mock.calls.length, { timeout: 30_000 }).toBe(2);
+  expect(served.mock.calls.map(([, isIdle = false]) => isIdle)).toEqual([false, true]);
 });

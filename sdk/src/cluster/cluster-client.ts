@@ -100,6 +100,7 @@ export class ClusterClient implements Cluster {
       method: service.members,
       request: { $typeName: "quorate.v1.MembersRequest" as const },
       mutation: false,
+      isBackground: endpoint !== undefined,
     };
     const { members } = await this.#unary.call(call, options, endpoint);
     const listed = members.map(memberOf);

@@ -78,7 +78,7 @@ export class ConnectionHealth {
 
   /**
    * Called when the node has served something. The next response is due within `nextMs`. `isIdle` is true for
-   * a heartbeat, a ping or a keepalive.
+   * what the application has not requested, such as a heartbeat or a keepalive.
    */
   served(nextMs = this.#pool.pacing.responseMs, isIdle = false): void {
     const connection = this.#connection;

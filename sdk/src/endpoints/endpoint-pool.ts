@@ -217,6 +217,6 @@ export class EndpointPool {
   #demote(endpoint: string, nowMs: number): void {
     if (this.#breakers.has(endpoint)) this.#suspectedUntilMs.set(endpoint, nowMs + bounds.moveRetryMs);
     // A survey's dials would compete with those of the recovering fleet.
-    this.proximity.forget(endpoint, nowMs + this.pacing.surveySpreadMs);
+    this.proximity.failed(endpoint, nowMs + this.pacing.surveySpreadMs);
   }
 }

@@ -18,3 +18,11 @@ it("starts no survey while a fleet recovers from a fault", () => {
 it("spreads the first surveys of a fleet", () => {
   expect([5_000, 60_000, 61_000].map(inFleet(1_000, 0.5).surveys)).toEqual([false, true, false]);
 });
+
+it("lets an idle client repeat an inconclusive survey once a node has failed", () => {
+  const { pool } = inFleet(1, 0);
+  pool.proximity.inconclusive();
+  expect(pool.proximity.takeSurvey("a:1", 5_000, 0, true)).toBe(false);
+  pool.failed("b:1", 5_000);
+  expect(pool.proximity.takeSurvey("a:1", 10_000, 0, true)).toBe(true);
+});

@@ -61,11 +61,16 @@ export class Proximity {
     return this.#roundTripsMs.has(endpoint) && !this.isFar(endpoint);
   }
 
-  /** Drops the measurement of an endpoint that has failed or was removed, and takes none before `untilMs`. */
-  forget(endpoint: string, untilMs = 0): void {
+  forget(endpoint: string): void {
     this.#roundTripsMs.delete(endpoint);
     this.#surveyed.delete(endpoint);
     this.#resurveyAtMs.delete(endpoint);
+  }
+
+  /** Drops the endpoint's measurement. Even an idle client surveys again, but not before `untilMs`. */
+  failed(endpoint: string, untilMs: number): void {
+    this.forget(endpoint);
+    this.#wasInconclusive = false;
     this.#surveyAtMs = Math.max(this.#surveyAtMs, untilMs);
   }
 
