@@ -3,13 +3,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import Database from "better-sqlite3";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { LogEntry } from "../../raft/index.js";
 import { checksumOf } from "../checksum.js";
 import { openDataDirectory } from "../data-directory.js";
 import { CorruptData, UnusableDataDirectory } from "../errors.js";
 import { entry } from "./log.test-support.js";
 import { openLog } from "./open-log.js";
+import { SqliteLog } from "./sqlite-log.js";
 
 const INCARNATION = "0123456789abcdef";
 const entries: readonly LogEntry[] = [
@@ -99,6 +100,14 @@ describe("a data directory of format 2", () => {
     }
     expect(existsSync(join(path, "log.db"))).toBe(true);
     expect(existsSync(join(path, "log"))).toBe(false);
+  });
+
+  it("reports a failed read of a whole log as a device failure, and converts the log at the next start", () => {
+    vi.spyOn(SqliteLog.prototype, "entries").mockImplementationOnce(() => {
+      throw new Database.SqliteError("database disk image is malformed", "SQLITE_CORRUPT");
+    });
+    expect(() => openLog(openDataDirectory(path))).toThrow("EIO");
+    expectConverted();
   });
 
   it("does not convert a log that an older version's process is using", () => {

@@ -3,6 +3,7 @@ import type { LogEntry } from "../../raft/index.js";
 import type { DataDirectory } from "../data-directory.js";
 import { syncDirectory } from "../durable-file.js";
 import { CorruptData } from "../errors.js";
+import { damageOf } from "../sqlite.js";
 import { LogStore } from "./log-store.js";
 import { SqliteLog } from "./sqlite-log.js";
 
@@ -23,7 +24,11 @@ export function convertLog({ path, identityFile, logFolder, oldLogFile }: DataDi
   if (!existsSync(logFolder)) {
     rmSync(unfinished, { recursive: true, force: true });
     const tookPart = identityFile.exists && identityFile.read().standing === "formed";
-    copyLog(oldLogFile, unfinished, tookPart);
+    try {
+      copyLog(oldLogFile, unfinished, tookPart);
+    } catch (error) {
+      throw damageOf(oldLogFile, error);
+    }
     renameSync(unfinished, logFolder);
     syncDirectory(path);
   }
