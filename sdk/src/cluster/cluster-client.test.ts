@@ -117,6 +117,8 @@ it("a snapshot request that the server does not implement reports that the serve
 it("does not count an automatic refresh of the members as the application's activity", async () => {
   const served = vi.spyOn(ConnectionHealth.prototype, "served");
   await client.removeMember("n4");
-  await expect.poll(() => served.mock.calls.length, { timeout: 30_000 }).toBe(2);
-  expect(served.mock.calls.map(([, isIdle = false]) => isIdle)).toEqual([false, true]);
+  // Only a ping's response, which a slow machine may add, names the next deadline.
+  const responses = () => served.mock.calls.filter(([nextMs]) => nextMs === undefined);
+  await vi.waitFor(() => expect(responses()).toHaveLength(2), 30_000);
+  expect(responses().map(([, isIdle = false]) => isIdle)).toEqual([false, true]);
 });
