@@ -76,7 +76,7 @@ export const sessionMutations: readonly Mutation[] = [
     wrong: "a keepalive is as patient with a silent node as a long session bears",
     violates: ["LEASE"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/lease/keep-alives.test.ts"],
+    tests: ["sdk/src/lease/lease-keeper.test.ts"],
     edits: [
       {
         file: "sdk/src/lease/lease-keeper.ts",
