@@ -10,6 +10,7 @@ export const autopilotMutations: readonly Mutation[] = [
     wrong: "a leader goes on leading though a fit voter is to lead rather",
     violates: ["CALM"],
     caughtBy: "simulator",
+    options: { leaderPriorities: [0, 50, 100] },
     edits: [
       {
         file: preference,

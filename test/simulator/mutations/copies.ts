@@ -64,6 +64,7 @@ export const copyMutations: readonly Mutation[] = [
     violates: ["COPY"],
     caughtBy: "simulator",
     theme: "watchers",
+    options: { workloads: ["copies", "watches", "registers"] },
     edits: [
       {
         file: "sdk/src/recipes/cache/cache.ts",
@@ -78,6 +79,7 @@ export const copyMutations: readonly Mutation[] = [
     violates: ["COPY"],
     caughtBy: "simulator",
     theme: "watchers",
+    options: { workloads: ["copies", "watches", "registers"] },
     edits: [
       {
         file: "sdk/src/recipes/cache/cache.ts",

@@ -11,6 +11,7 @@ export const hearingMutations: readonly Mutation[] = [
     violates: ["WATCH"],
     caughtBy: "simulator",
     theme: "connections",
+    options: { workloads: ["watches", "registers"] },
     edits: [
       {
         file: hearing,
@@ -26,6 +27,7 @@ export const hearingMutations: readonly Mutation[] = [
     violates: ["WATCH"],
     caughtBy: "simulator",
     theme: "connections",
+    options: { workloads: ["watches", "registers"] },
     edits: [
       {
         file: "server/src/node/members/leadership/leader-tracker.ts",

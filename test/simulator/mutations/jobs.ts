@@ -24,6 +24,7 @@ export const jobMutations: readonly Mutation[] = [
     violates: ["JOB"],
     caughtBy: "simulator",
     theme: "sharedWork",
+    options: { workloads: ["jobs", "registers"] },
     edits: [
       {
         file: everyCron,

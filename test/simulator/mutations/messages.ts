@@ -47,6 +47,7 @@ export const messageMutations: readonly Mutation[] = [
     violates: ["QUEUE"],
     caughtBy: "simulator",
     theme: "sharedWork",
+    options: { workloads: ["messages"] },
     edits: [
       { file: receive, find: '{ sequential: true, lease: "session" }', replace: "{ sequential: true }" },
     ],

@@ -26,6 +26,8 @@ export const ownershipMutations: readonly Mutation[] = [
     wrong: "a write lock is granted while readers have theirs",
     violates: ["MUTEX"],
     caughtBy: "simulator",
+    theme: "coordination",
+    options: { workloads: ["sharedLocks"] },
     edits: [
       {
         file: "sdk/src/recipes/locks/read-write-lock.ts",

@@ -61,6 +61,7 @@ export const partitionMutations: readonly Mutation[] = [
     violates: ["PARTITION"],
     caughtBy: "simulator",
     theme: "sharedWork",
+    options: { workloads: ["partitions", "registers"] },
     edits: [
       {
         file: "sdk/src/recipes/partitions/partition-worker.ts",

@@ -41,6 +41,8 @@ export const roundMutations: readonly Mutation[] = [
     wrong: "who gives up waiting before a barrier leaves its entry, and others wait for one who is not there",
     violates: ["BARRIER"],
     caughtBy: "simulator",
+    theme: "coordination",
+    options: { workloads: ["rounds", "registers"] },
     edits: [{ file: barrier, find: "        withdraw(client, key, Promise.resolve(entry));\n", replace: "" }],
   },
   {
@@ -48,6 +50,8 @@ export const roundMutations: readonly Mutation[] = [
     wrong: "who leaves a round is told that all have left when it has itself",
     violates: ["BARRIER"],
     caughtBy: "simulator",
+    theme: "coordination",
+    options: { workloads: ["rounds", "registers"] },
     edits: [
       {
         file: barrier,
@@ -61,6 +65,8 @@ export const roundMutations: readonly Mutation[] = [
     wrong: "a client gives out one number more than it has taken",
     violates: ["IDS"],
     caughtBy: "simulator",
+    theme: "coordination",
+    options: { workloads: ["rounds", "registers"] },
     edits: [
       {
         file: "sdk/src/recipes/stm/id-allocator.ts",
