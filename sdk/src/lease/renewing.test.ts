@@ -60,3 +60,10 @@ it("stops trying other nodes once a welcome has renewed the session, and sends t
   await vi.advanceTimersByTimeAsync(200);
   expect(endpoints()).toEqual(["a:1", "a:1"]);
 });
+
+it("tries every other node within the TTL while the session stays on a silent one", async () => {
+  const { keeper, endpoints } = await renewingSession();
+  await vi.advanceTimersByTimeAsync(4_000);
+  expect(keeper.lapsed).toBe(false);
+  expect(endpoints().sort()).toEqual(["a:1", "b:1", "c:1"]);
+});

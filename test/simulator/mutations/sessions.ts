@@ -36,9 +36,8 @@ export const sessionMutations: readonly Mutation[] = [
     name: "keepalive-waits-for-a-silent-node",
     wrong: "a keepalive goes by a second node only when the first has refused it",
     violates: ["LEASE"],
-    caughtBy: "simulator",
-    theme: "sessions",
-    options: { nodes: 3, sessionTtlMs: 1_000, thinkMs: 600, faults: { hang: 500 }, workloads: ["leases"] },
+    caughtBy: "unit tests",
+    tests: ["sdk/src/lease/renewing.test.ts"],
     edits: [
       {
         file: renewing,
