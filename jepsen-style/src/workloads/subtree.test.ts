@@ -40,3 +40,16 @@ test.each(["list", "watch"])(
     expect(await read(1)).toEqual({ type: "ok", value: "2 keys at version b:0" });
   },
 );
+
+test.each([
+  [false, "a:2400"],
+  [true, "only the last keys after version a:2400"],
+])("a poll of a full subtree whose condition is %s reads %s", async (isPartlyDeleted, value) => {
+  const store: Store = {
+    ...storeShowing(0),
+    get: async (path) => ({ path, text: "a:2400", createRevision: 1, modRevision: 8 }),
+    txn: async () => isPartlyDeleted,
+  };
+  const invoke = { f: "read", key: "x", value: "poll" };
+  expect(await performOnSubtree(store, invoke, { timeoutMs: 20 })).toEqual({ type: "ok", value });
+});

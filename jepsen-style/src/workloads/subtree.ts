@@ -1,6 +1,6 @@
 import { ignoreCallError } from "../apis/call-error.js";
-import type { Limits } from "../apis/limits.js";
-import type { Store, Write } from "../apis/store.js";
+import { countDown, type Limits } from "../apis/limits.js";
+import type { Condition, Store, Write } from "../apis/store.js";
 import type { Random } from "../random/seeded-random.js";
 import { pairOf } from "./register.js";
 import { callsOf } from "./situation.js";
@@ -20,9 +20,13 @@ const FULL_KEYS = 20 * BATCH_KEYS;
 /** The fractions of operations that are full subtree reads and watches. Both transfer thousands of keys. */
 const LIST_SHARE = 0.1;
 const WATCH_SHARE = 0.05;
+/** The fraction of operations that poll a subtree's first and last key, if a delete is imminent. */
+const POLL_SHARE = 0.2;
 
-/** How long a watch waits for the delete of a nearly full subtree, in milliseconds. */
-const WATCH_WAIT_MS = 500;
+/** From this size on, a delete is imminent. */
+const NEARLY_FULL_KEYS = FULL_KEYS - 2 * BATCH_KEYS;
+/** How long a watch or a poll waits for an imminent delete, in milliseconds. */
+const DELETE_WAIT_MS = 500;
 
 function pathsOf(key: string) {
   const root = PREFIX + key;
@@ -59,6 +63,28 @@ async function list(store: Store, key: string, limits: Limits): Promise<string |
 }
 
 /**
+ * Repeats a read-only transaction that holds only in the middle of a delete. That lasts for a few
+ * milliseconds, and a list, which reads at the revision of its first page, rarely begins in them.
+ */
+async function poll(store: Store, key: string, limits: Limits): Promise<string | null> {
+  const { tree, version } = pathsOf(key);
+  const remaining = countDown(limits);
+  const current = (await store.get(version, remaining()))?.text ?? null;
+  if (sizeOf(current) < NEARLY_FULL_KEYS) return current;
+  // In key order, these are the first and the last. The first is also added first.
+  const isPartlyDeleted: Condition[] = [
+    { kind: "text", path: `${tree}/0`, text: null },
+    { kind: "text", path: `${tree}/999`, text: "" },
+  ];
+  const endMs = performance.now() + Math.min(DELETE_WAIT_MS, limits.timeoutMs / 2);
+  do {
+    if (await store.txn(isPartlyDeleted, [], remaining()))
+      return `only the last keys after version ${current}`;
+  } while (performance.now() < endMs);
+  return current;
+}
+
+/**
  * Replays the changes since the last delete, and counts the keys after each transaction. If another delete is
  * imminent, keeps watching in order to observe it while it is being applied.
  */
@@ -84,8 +110,8 @@ async function watch(store: Store, key: string, limits: Limits): Promise<string 
       if (size !== sizeOf(text)) return observed(text, size);
       if (revision < current.modRevision) continue;
       latest = text;
-      if (size < FULL_KEYS - 2 * BATCH_KEYS) break;
-      timer ??= setTimeout(() => waiting.abort(), WATCH_WAIT_MS);
+      if (size < NEARLY_FULL_KEYS) break;
+      timer ??= setTimeout(() => waiting.abort(), DELETE_WAIT_MS);
     }
   } catch (error) {
     if (latest === undefined) throw error;
@@ -104,6 +130,7 @@ export async function performOnSubtree(store: Store, invoke: Invoke, limits: Lim
   switch (f) {
     case "read":
       if (value === "list") return { type: "ok", value: await list(store, key, limits) };
+      if (value === "poll") return { type: "ok", value: await poll(store, key, limits) };
       if (value === "watch") return { type: "ok", value: await watch(store, key, limits) };
       return { type: "ok", value: (await store.get(version, limits))?.text ?? null };
     case "cas": {
@@ -137,13 +164,14 @@ function generator(worker: number, keys: readonly string[], random: Random): Gen
       const kind = random.next();
       if (kind < LIST_SHARE) return { f: "read", key: random.pick(keys), value: "list" };
       if (kind < LIST_SHARE + WATCH_SHARE) return { f: "read", key: random.pick(keys), value: "watch" };
+      if (kind > 1 - POLL_SHARE) return { f: "read", key: random.pick(keys), value: "poll" };
       if (seen === undefined) return { f: "read", key, value: null };
       const name = `${worker}.${++written}`;
       if (sizeOf(seen) >= FULL_KEYS) return { f: "write", key, value: `${name}:0` };
       return { f: "cas", key, value: [seen, `${name}:${sizeOf(seen) + BATCH_KEYS}`] };
     },
     completed: ({ f, value }, completion) => {
-      if (value === "list" || value === "watch") return;
+      if (f === "read" && value !== null) return;
       if (completion.type !== "ok" || completion.result === false) seen = undefined;
       else if (f === "cas") seen = pairOf(value)[1];
       else seen = typeof completion.value === "string" ? completion.value : null;
@@ -154,7 +182,7 @@ function generator(worker: number, keys: readonly string[], random: Random): Gen
 /**
  * Subtrees under `/jepsen/subtree` that grow by a batch at a time (`cas`) and are deleted whole (`write`).
  * Each such transaction also writes a version that states the size, and the versions are judged as a
- * register. A list or a watch that sees part of a delete reads a version that was never written.
+ * register. A list, a poll or a watch that sees part of a delete reads a version that was never written.
  */
 export const subtreeWorkload: Workload = {
   name: "subtree",

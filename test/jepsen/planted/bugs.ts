@@ -134,7 +134,12 @@ export const plantedBugs: readonly PlantedBug[] = [
   {
     name: "partial-delete-visible",
     workloads: ["subtree"],
-    edits: [...editsOf("part-of-an-entry-shown"), ...editsOf("reads-do-not-wait-for-the-end")],
+    // Each of these three guards hides a partly applied entry from linearizable reads.
+    edits: [
+      ...editsOf("part-of-an-entry-shown"),
+      ...editsOf("reads-do-not-wait-for-the-end"),
+      ...editsOf("read-index-answered-between-steps"),
+    ],
   },
   {
     name: "get-without-permission",
