@@ -34,10 +34,10 @@ export const cloneMutations: readonly Mutation[] = [
   {
     name: "scope-not-compared",
     wrong: "a node accepts the calls of a copy that has another scope",
-    options: { clusterScope: "production" },
     violates: ["ID", "LIVE"],
     caughtBy: "simulator",
     theme: "clones",
+    options: { clusterScope: "production", faults: { clonedCluster: 1_000 } },
     edits: [
       {
         file: "server/src/transport/handshake.ts",

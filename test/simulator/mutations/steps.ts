@@ -8,13 +8,18 @@ export const stepMutations: readonly Mutation[] = [
   {
     name: "reads-do-not-wait-for-the-end",
     wrong: "reads of a node go on while an entry is applied in part",
-    violates: ["ASSERT", "CODE"],
+    violates: ["ASSERT"],
     caughtBy: "simulator",
     edits: [
       {
         file: "server/src/node/requests/apply-barrier.ts",
         find: "    if (this.#whole) read();",
         replace: "    if (this.#waiting.length === 0) read();",
+      },
+      {
+        file: "server/src/node/requests/requests.ts",
+        find: "else if (!applyBarrier.isWhole)",
+        replace: "else if (applyBarrier === undefined)",
       },
     ],
   },
