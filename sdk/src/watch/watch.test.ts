@@ -10,6 +10,7 @@ import { bounds } from "../bounds.js";
 import type { Quorate } from "../client/quorate.js";
 import { Cancelled, InvalidArgument } from "../errors/quorate-error.js";
 import type { Watch, WatchEvent } from "./watch-event.js";
+import { WatchStream } from "./watch-stream.js";
 
 steadyClock();
 
@@ -32,6 +33,19 @@ async function take(watch: Watch, count: number): Promise<WatchEvent[]> {
 }
 
 describe("a watch", () => {
+  it("gets a new stream after the previous stream was rejected", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    node.watches.rejection = ErrorCode.UNAUTHENTICATED;
+    await expect(client.watch("/a").next()).rejects.toMatchObject({ code: "UNAUTHENTICATED" });
+    node.watches.rejection = undefined;
+    const send = vi.spyOn(WatchStream.prototype, "send");
+    await using _watch = client.watch("/a");
+    // On the ended stream, the watch would start only after the health check had given up on a healthy node.
+    expect(send).not.toHaveBeenCalled();
+    await until(() => node.watches.count === 1);
+  });
+
   it("delivers the changes of a subtree in order", async () => {
     const { client } = await cluster(1);
     await using watch = client.watch("/a", { recursive: true, fromRevision: 1 });

@@ -134,5 +134,7 @@ export const accessMutations: readonly Mutation[] = [
       },
     ),
     violates: ["WATCH"],
+    caughtBy: "unit tests",
+    tests: ["sdk/src/watch/watch.test.ts"],
   },
 ];
