@@ -2,6 +2,7 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { Unauthenticated } from "@quorate/sdk";
 import { expect, it } from "vitest";
+import { WAIT_TIMEOUT_MS } from "../cluster/eventually.js";
 import { Machines } from "./machines.js";
 import { Page } from "./page.js";
 
@@ -40,5 +41,6 @@ it("a lost administrator token: an operator with machine access creates a new on
     /"node":"n1","user":"","address":"","call":"auth regain","subjects":\["root"\],"outcome":"ok"/,
   );
   n1.start();
-  await expect(root.auth.listTokens()).rejects.toThrow(Unauthenticated);
+  // The rejection is final only when it comes from every node, so this waits until n1 serves again.
+  await expect(root.auth.listTokens({ timeoutMs: WAIT_TIMEOUT_MS })).rejects.toThrow(Unauthenticated);
 });
