@@ -10,6 +10,7 @@ const limits = { timeoutMs: 1_000 };
 const unknown = new EtcdError(status.DEADLINE_EXCEEDED, "too late");
 const rejected = new EtcdError(status.NOT_FOUND, "no such lease");
 const condition = { kind: "text", path: "/a", text: null } as const;
+const write = { kind: "put", path: "/a", text: "" } as const;
 
 /** Creates a store in which every call is interrupted. Its transactions return the given results in order. */
 function storeWith(...results: (boolean | EtcdError)[]): { store: Store; calls: Limits[] } {
@@ -30,7 +31,7 @@ function storeWith(...results: (boolean | EtcdError)[]): { store: Store; calls: 
 describe("an interrupted transaction", () => {
   test("an interrupted conditional transaction is retried with the full timeout", async () => {
     const { store, calls } = storeWith(unknown, true);
-    expect(await store.txn([condition], [], limits)).toBe(true);
+    expect(await store.txn([condition], [write], limits)).toBe(true);
     expect(calls[0]?.timeoutMs).toBeLessThan(limits.timeoutMs);
     expect(calls[1]).toEqual(limits);
   });
@@ -38,17 +39,21 @@ describe("an interrupted transaction", () => {
   test.each([false, rejected])(
     "an interrupted transaction keeps its unknown outcome when the retry ends with %s",
     async (second) => {
-      await expect(storeWith(unknown, second).store.txn([condition], [], limits)).rejects.toBe(unknown);
+      await expect(storeWith(unknown, second).store.txn([condition], [write], limits)).rejects.toBe(unknown);
     },
   );
 
   test("an interrupted transaction that was never sent has the outcome of its retry", async () => {
     const unsent = new EtcdError(status.UNAVAILABLE, "no node is connected", false);
-    expect(await storeWith(unsent, false).store.txn([condition], [], limits)).toBe(false);
+    expect(await storeWith(unsent, false).store.txn([condition], [write], limits)).toBe(false);
+  });
+
+  test("an interrupted transaction without writes has the outcome of its retry", async () => {
+    expect(await storeWith(unknown, false).store.txn([condition], [], limits)).toBe(false);
   });
 
   test("an interrupted unconditional transaction is not retried, since it could be applied twice", async () => {
-    await expect(storeWith(unknown, true).store.txn([], [], limits)).rejects.toBe(unknown);
+    await expect(storeWith(unknown, true).store.txn([], [write], limits)).rejects.toBe(unknown);
   });
 });
 

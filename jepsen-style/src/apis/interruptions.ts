@@ -62,6 +62,7 @@ export function interrupted(store: Store, interruptions: Interruptions): Store {
     put: (path, text, limits) => store.put(path, text, draw(limits) ?? limits),
     watch: (watched, limits) => store.watch(watched, draw(limits) ?? limits),
     txn: async (conditions, writes, limits) => {
+      if (writes.length === 0) return await retrying(limits, (own) => store.txn(conditions, writes, own));
       const short = draw(limits);
       try {
         return await store.txn(conditions, writes, short ?? limits);

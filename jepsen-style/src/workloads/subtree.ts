@@ -164,7 +164,9 @@ function generator(worker: number, keys: readonly string[], random: Random): Gen
       const kind = random.next();
       if (kind < LIST_SHARE) return { f: "read", key: random.pick(keys), value: "list" };
       if (kind < LIST_SHARE + WATCH_SHARE) return { f: "read", key: random.pick(keys), value: "watch" };
-      if (kind > 1 - POLL_SHARE) return { f: "read", key: random.pick(keys), value: "poll" };
+      // Polls start late, so that they do not delay the first delete of a short run.
+      const mayPoll = written > FULL_KEYS / BATCH_KEYS;
+      if (mayPoll && kind > 1 - POLL_SHARE) return { f: "read", key: random.pick(keys), value: "poll" };
       if (seen === undefined) return { f: "read", key, value: null };
       const name = `${worker}.${++written}`;
       if (sizeOf(seen) >= FULL_KEYS) return { f: "write", key, value: `${name}:0` };
