@@ -1,6 +1,6 @@
 import { renameSync } from "node:fs";
 import { join } from "node:path";
-import { HistoryChanged } from "@quorate/sdk";
+import { HistoryChanged, PermissionDenied } from "@quorate/sdk";
 import * as v from "valibot";
 import { it } from "vitest";
 import { CliProcess, cli } from "../cli/cli-run.js";
@@ -58,7 +58,16 @@ it.concurrent.for(["token", "password"])(
     }
     expect(await cli(["backup", "restore", file], cluster)).toMatchObject({ code: 0 });
     await soon(() => config.history === restored.historyId && !config.stale);
-    await registration.update({ load: 1 });
+    // The restore turns authentication on. An earlier session is anonymous until the node closes it.
+    await eventually(async () => {
+      try {
+        await registration.update({ load: 1 });
+        return true;
+      } catch (error) {
+        if (error instanceof PermissionDenied) return false;
+        throw error;
+      }
+    }, "the registration to use its credentials");
     await soon(() => service.pick()?.load === 1);
 
     await cluster.kill(0);
