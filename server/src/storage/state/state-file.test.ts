@@ -492,8 +492,8 @@ describe("state store", () => {
   });
 
   it.each([
-    ["UPDATE lease SET record = x''", "does not match its checksum"],
-    ["DELETE FROM lease", "is missing"],
+    ["UPDATE lease SET record = x''", /lease \d+ does not match its checksum/],
+    ["DELETE FROM lease", /lease \d+ is missing/],
   ])("rejects a delta that extends a damaged session: %s", (damage, problem) => {
     const t = new TestMachine();
     const session = t.session();
