@@ -111,31 +111,49 @@ export async function brokenData(
     broken.push(...(await brokenEtcdData(into, flags).catch((error: unknown) => [messageOf(error)])));
   }
   if (expected.detachedLock !== undefined) {
-    broken.push(...(await brokenDetachedLock(join(into, "data"), flags, expected.detachedLock)));
+    broken.push(...(await brokenHandles(join(into, "data"), flags, expected)));
   }
   return broken.map((what) => ({ what, promised }));
 }
 
-/** Checks that a handle which an application stored still renews, fences and releases its lock. */
-async function brokenDetachedLock(
+/** Puts of a session whose client had not acknowledged their results. */
+interface RetainedResults {
+  readonly sessionId: number;
+  readonly results: readonly { readonly sequence: number; readonly revision: number }[];
+}
+
+/** Checks the handles that an application may have stored: a detached lock, and the IDs of mutations. */
+async function brokenHandles(
   dataDir: string,
   flags: readonly string[],
-  lock: DetachedLock,
+  { detachedLock, retainedResults }: { detachedLock: DetachedLock; retainedResults?: RetainedResults },
 ): Promise<string[]> {
   let node: SingleNode | undefined;
   let client: Quorate | undefined;
   try {
     node = await SingleNode.start(dataDir, flags);
     client = await connect(node.endpoint, { session: false });
-    await client.renewLock(lock);
-    await client.put("/fenced", "", { fence: lock });
-    return (await client.releaseLock(lock)) ? [] : ["a stored detached lock cannot be released"];
+    const broken = retainedResults === undefined ? [] : await brokenResults(client, retainedResults);
+    await client.renewLock(detachedLock);
+    await client.put("/fenced", "", { fence: detachedLock });
+    if (!(await client.releaseLock(detachedLock))) broken.push("a stored detached lock cannot be released");
+    return broken;
   } catch (error) {
-    return [`a stored detached lock cannot be used: ${messageOf(error)}`];
+    return [`a stored detached lock or mutation ID cannot be used: ${messageOf(error)}`];
   } finally {
     await client?.close();
     await node?.stop();
   }
+}
+
+async function brokenResults(client: Quorate, { sessionId, results }: RetainedResults): Promise<string[]> {
+  const broken: string[] = [];
+  for (const { sequence, revision } of results) {
+    const outcome = await client.outcome({ sessionId, sequence });
+    if (includes(outcome, { kind: "applied", result: { kind: "put", revision } })) continue;
+    broken.push(`the stored result of a put at revision ${revision} is ${JSON.stringify(outcome)}`);
+  }
+  return broken;
 }
 
 async function brokenContents(
