@@ -1,6 +1,6 @@
 import { Compacted, op } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually } from "../cluster/eventually.js";
+import { eventually } from "../eventually.js";
 import { changesNothing, startQuietCluster } from "./unchanged.js";
 
 it("get, list and watch reject a compacted revision, and report the oldest readable one", async () => {

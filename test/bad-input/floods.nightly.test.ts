@@ -2,9 +2,9 @@ import { connect, type Socket } from "node:net";
 import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { CertificateFolder } from "../cluster/certificate-folder.js";
-import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { ServerRun } from "../cluster/server-run.js";
+import { eventually } from "../eventually.js";
 
 /** The node's open file limit, which is below the number of connections in the flood. */
 const FILES_MAX = 500;

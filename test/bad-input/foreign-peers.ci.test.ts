@@ -11,9 +11,9 @@ import {
   PeerService,
 } from "@quorate/proto";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { eventually } from "../cluster/eventually.js";
 import type { LocalCluster } from "../cluster/local-cluster.js";
 import { ServerRun, withFlags } from "../cluster/server-run.js";
+import { eventually } from "../eventually.js";
 import { changesNothing, expectHealthy, startQuietCluster } from "./unchanged.js";
 
 let cluster: LocalCluster;

@@ -1,7 +1,7 @@
 import { connect, type StateChange } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventually } from "../eventually.js";
 
 /**
  * Milliseconds within which a node must exit regardless of its clients: below any supervisor's stop timeout.

@@ -11,9 +11,9 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { runServer, type ServerEnd, ServerRun, withFlags } from "../cluster/server-run.js";
+import { eventually } from "../eventually.js";
 import { expectHealthy } from "./unchanged.js";
 
 let cluster: LocalCluster;

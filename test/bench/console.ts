@@ -1,6 +1,6 @@
 import type { Page } from "playwright-core";
-import { sleep } from "../cluster/eventually.js";
 import { Browser, browserProgram } from "../console/browser.js";
+import { sleep } from "../eventually.js";
 import { median } from "./statistics.js";
 import { table } from "./table.js";
 import { filledCluster } from "./turns/filled-cluster.js";

@@ -3,8 +3,8 @@ import { parseArgs } from "node:util";
 import { connect, type Quorate } from "@quorate/sdk";
 import { Etcd3 } from "etcd3";
 import { CertificateFolder, type ClientTls } from "../cluster/certificate-folder.js";
-import { eventually, sleep } from "../cluster/eventually.js";
 import { PeerProxy } from "../cluster/peer-proxy.js";
+import { eventually, sleep } from "../eventually.js";
 import { QuorateSystem } from "./systems/quorate.js";
 import { residentBytes } from "./systems/usage.js";
 

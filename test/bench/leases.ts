@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import { eventually, sleep } from "../cluster/eventually.js";
+import { eventually, sleep } from "../eventually.js";
 import type { Run } from "./comparison/measure.js";
 import { GrpcClient } from "./load/grpc-client.js";
 import { grantAll, leaseIds, renewAll } from "./load/leases.js";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { startQuietCluster } from "../bad-input/unchanged.js";
-import { eventually } from "../cluster/eventually.js";
+import { eventually } from "../eventually.js";
 import { cli } from "./cli-run.js";
 
 interface StatusJson {

@@ -6,8 +6,8 @@ import { buffer, text } from "node:stream/consumers";
 import { gunzipSync } from "node:zlib";
 import { op, type Quorate, SpaceExceeded } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually, sleep } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventually, sleep } from "../eventually.js";
 import { CLI } from "./cli-run.js";
 
 /** Enough keys for several pages, and enough data to fill an unread pipe. */

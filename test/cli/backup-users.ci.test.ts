@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { PermissionDenied, type Quorate, Unauthenticated } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventually } from "../eventually.js";
 import { type CliEnd, cli } from "./cli-run.js";
 
 let secured: LocalCluster;

@@ -6,7 +6,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import type * as Authority from "../../cli/src/commands/cert/authority.js";
 import type { runCli } from "../../cli/src/program.js";
 import type { memoryTerminal } from "../../cli/test-support/memory-terminal.js";
-import { eventually } from "../cluster/eventually.js";
+import { eventually } from "../eventually.js";
 
 /** The repository root. Works from both test/cli and its compiled copy. */
 export const root = fileURLToPath(

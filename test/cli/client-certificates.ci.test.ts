@@ -5,8 +5,8 @@ import { authorityExpiry, certificatesOf, expiryOf } from "@quorate/common/certi
 import type { ConnectOptions, TlsOptions } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { CertificateFolder } from "../cluster/certificate-folder.js";
-import { eventually, sleep } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventually, sleep } from "../eventually.js";
 import { CliProcess, certificateIssuer, cli } from "./cli-run.js";
 
 const { issue, makeAuthority } = await certificateIssuer();

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventually } from "../eventually.js";
 import { cli } from "./cli-run.js";
 
 it("does not confuse a member with a different node that responds at its advertised address", async () => {

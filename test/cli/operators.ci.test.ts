@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventually } from "../eventually.js";
 import { CliProcess, cli } from "./cli-run.js";
 import { onFastMachine } from "./doctor-report.js";
 import { hasTmux, Screen } from "./screen.js";

@@ -3,8 +3,8 @@ import { constants, tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Quorate } from "@quorate/sdk";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventually } from "../eventually.js";
 import { type CliEnd, CliProcess, cli, isAlive, root } from "./cli-run.js";
 
 let cluster: LocalCluster;

@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
-import { eventually } from "../cluster/eventually.js";
+import { eventually } from "../eventually.js";
 import { installCommand } from "./cli-run.js";
 
 /** Whether tmux, which these tests use as their terminal, is installed. */

@@ -8,8 +8,8 @@ import { SnapshotReader, snapshotPieces } from "@quorate/common/backup/snapshot-
 import { Compacted, PermissionDenied, type Quorate, Unauthenticated } from "@quorate/sdk";
 import Database from "better-sqlite3";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventually } from "../eventually.js";
 import { type CliEnd, CliProcess, cli } from "./cli-run.js";
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-snapshot-"));

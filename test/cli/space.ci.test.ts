@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventually } from "../eventually.js";
 import { type CliEnd, cli } from "./cli-run.js";
 
 let cluster: LocalCluster;

@@ -2,8 +2,8 @@ import { execFileSync } from "node:child_process";
 import { writeFile } from "node:fs/promises";
 import { expect, it } from "vitest";
 import { CertificateFolder } from "../cluster/certificate-folder.js";
-import { sleep } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { sleep } from "../eventually.js";
 import { CliProcess, cliProcess } from "./cli-run.js";
 
 const TTL_MS = 6_000;

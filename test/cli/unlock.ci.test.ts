@@ -5,8 +5,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Quorate } from "@quorate/sdk";
 import { TcpProxy } from "@quorate/testing/network";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventually } from "../eventually.js";
 import { type CliEnd, CliProcess, cli, isAlive } from "./cli-run.js";
 
 let cluster: LocalCluster;

@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventually } from "../eventually.js";
 import { CLI, type CliEnd, CliProcess, cli } from "./cli-run.js";
 
 // Tests of typos, and of scripts that continue after a failure. They must not lose or change data, or produce

@@ -16,7 +16,7 @@ import {
 import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { RawClient, Refusal } from "../bad-input/raw-client.js";
-import { sleep, WAIT_TIMEOUT_MS } from "./eventually.js";
+import { sleep, WAIT_TIMEOUT_MS } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 /** The callers: anonymous, with a forged or expired token, and users with and without permissions on "/a". */

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { compare, op, PermissionDenied, type Quorate, SpaceExceeded, Unauthenticated } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually } from "./eventually.js";
+import { eventually } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 /** Creates a user with all permissions on a subtree, and returns a client connected as that user. */

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
-import { eventually, sleep } from "./eventually.js";
+import { eventually, sleep } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 import { SmallDisk } from "./small-disk.js";
 

@@ -1,6 +1,6 @@
 import type { Worker } from "node:worker_threads";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { eventually, sleep } from "./eventually.js";
+import { eventually, sleep } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 const TTL_MS = 1_000;

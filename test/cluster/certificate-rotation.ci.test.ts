@@ -1,8 +1,8 @@
 import { appendFileSync, copyFileSync } from "node:fs";
 import { connect, type Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { eventually, sleep } from "../eventually.js";
 import { CertificateFolder, type ClientTls } from "./certificate-folder.js";
-import { eventually, sleep } from "./eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 const nodes = ["n1", "n2", "n3"];

@@ -5,7 +5,7 @@ import Database from "better-sqlite3";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { cli } from "../cli/cli-run.js";
 import { EtcdClient } from "../etcd/etcd-client.js";
-import { eventually, sleep, WAIT_TIMEOUT_MS } from "./eventually.js";
+import { eventually, sleep, WAIT_TIMEOUT_MS } from "../eventually.js";
 import { FaultyDisk } from "./faulty-disk.js";
 import { LocalCluster } from "./local-cluster.js";
 

@@ -1,6 +1,6 @@
 import { SpaceExceeded } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually } from "./eventually.js";
+import { eventually } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 /** Requires more free space than any disk has, so a node started with these flags reports low disk space. */

@@ -1,6 +1,6 @@
 import { MembershipRefused, type Quorate } from "@quorate/sdk";
 import { expect } from "vitest";
-import { eventually } from "./eventually.js";
+import { eventually } from "../eventually.js";
 import type { LocalCluster } from "./local-cluster.js";
 
 /** Adds a node, starts it, and promotes it to voter once it has caught up. Returns its index. */

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { HistoryChanged, type Quorate, type Watch, type WatchEvent } from "@quorate/sdk";
 import { expect, it } from "vitest";
 import { startQuietCluster } from "../bad-input/unchanged.js";
-import { eventually } from "./eventually.js";
+import { eventually } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 /** Wipes every node's data, and restarts the nodes with the same flags to form a new cluster. */

@@ -2,8 +2,8 @@ import { get, type RequestOptions } from "node:https";
 import { text } from "node:stream/consumers";
 import { connect as openTls, type SecureVersion } from "node:tls";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { eventually } from "../eventually.js";
 import { CertificateFolder } from "./certificate-folder.js";
-import { eventually } from "./eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 let certificates: CertificateFolder;

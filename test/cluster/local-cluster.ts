@@ -3,7 +3,7 @@ import { connect as connectTo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect, type NodeStatus, type Quorate, type TlsOptions } from "@quorate/sdk";
-import { eventually, sleep, WAIT_TIMEOUT_MS } from "./eventually.js";
+import { eventually, sleep, WAIT_TIMEOUT_MS } from "../eventually.js";
 import { freePorts } from "./free-ports.js";
 import { LocalNode } from "./local-node.js";
 import { PeerProxy } from "./peer-proxy.js";

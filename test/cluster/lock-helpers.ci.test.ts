@@ -3,7 +3,7 @@ import { isNativeError } from "node:util/types";
 import { connect, Fenced, NoQuorum, type Quorate } from "@quorate/sdk";
 import { startCluster, type TestCluster } from "@quorate/testing";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { eventually } from "./eventually.js";
+import { eventually } from "../eventually.js";
 import { semaphoreBurst } from "./semaphore-burst.js";
 
 let cluster: TestCluster;

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { EtcdClient } from "../etcd/etcd-client.js";
-import { eventually, sleep, WAIT_TIMEOUT_MS } from "./eventually.js";
+import { eventually, sleep, WAIT_TIMEOUT_MS } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 import { type RawWatcher, rawWatcher, transports } from "./raw-watchers.js";
 

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync } from "node:fs";
 import { MembershipRefused, type Quorate } from "@quorate/sdk";
 import { describe, expect, it } from "vitest";
-import { eventually, sleep } from "./eventually.js";
+import { eventually, sleep } from "../eventually.js";
 import { grow } from "./growth.js";
 import { Load } from "./load.js";
 import { LocalCluster } from "./local-cluster.js";

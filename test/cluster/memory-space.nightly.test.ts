@@ -1,6 +1,6 @@
 import { op, SpaceExceeded } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually } from "./eventually.js";
+import { eventually } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 /** Heap size in megabytes: small enough to fill quickly, but larger than the in-memory part of the log. */

@@ -1,6 +1,6 @@
 import { MembershipRefused, type Quorate } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually } from "./eventually.js";
+import { eventually } from "../eventually.js";
 import { Load } from "./load.js";
 import { LocalCluster } from "./local-cluster.js";
 

@@ -4,7 +4,7 @@ import { HistoryChanged, PermissionDenied } from "@quorate/sdk";
 import * as v from "valibot";
 import { it } from "vitest";
 import { CliProcess, cli } from "../cli/cli-run.js";
-import { eventually } from "./eventually.js";
+import { eventually } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 const schemas = { url: v.optional(v.string(), "default") };

@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { forEach } from "../bench/load/loop.js";
 import { anonymousBytes } from "../bench/systems/usage.js";
 import { EtcdClient } from "../etcd/etcd-client.js";
-import { eventually, sleep } from "./eventually.js";
+import { eventually, sleep } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 /** The memory limit of each node, and the heap that the Helm chart derives from it. */

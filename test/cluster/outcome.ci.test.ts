@@ -1,6 +1,6 @@
 import { type MutationId, OutcomeUnknown, QuorateError } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { sleep } from "./eventually.js";
+import { sleep } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 const PUTS = 40;

@@ -1,6 +1,6 @@
 import { Fenced } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually } from "./eventually.js";
+import { eventually } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 const LOCK = "/owned/lock";

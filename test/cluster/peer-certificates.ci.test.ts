@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { connect } from "node:tls";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
+import { eventually } from "../eventually.js";
 import { CertificateFolder } from "./certificate-folder.js";
-import { eventually } from "./eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 let certificates: CertificateFolder;

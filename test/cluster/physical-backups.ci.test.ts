@@ -11,7 +11,7 @@ import {
 } from "@quorate/sdk";
 import { startCluster } from "@quorate/testing";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from "vitest";
-import { eventually } from "./eventually.js";
+import { eventually } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 /** Large enough to fill all buffers between a node and a client that does not read. */

@@ -1,4 +1,4 @@
-import { sleep } from "./eventually.js";
+import { sleep } from "../eventually.js";
 import type { LocalCluster } from "./local-cluster.js";
 
 /**

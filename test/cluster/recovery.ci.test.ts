@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { HistoryChanged, type Quorate } from "@quorate/sdk";
 import { expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
-import { eventually } from "./eventually.js";
+import { eventually } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 /** The fields of `quorate inspect` that the test uses. */

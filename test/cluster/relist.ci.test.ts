@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { eventually } from "./eventually.js";
+import { eventually } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 const KEPT_REVISIONS = 100;

@@ -2,8 +2,8 @@ import { writeFileSync } from "node:fs";
 import { connect, type Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
+import { eventually } from "../eventually.js";
 import { CertificateFolder } from "./certificate-folder.js";
-import { eventually } from "./eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 /** Milliseconds within which a connection is closed after its certificate is revoked. */

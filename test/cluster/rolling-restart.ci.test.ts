@@ -1,6 +1,6 @@
 import type { Quorate } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually, sleep } from "./eventually.js";
+import { eventually, sleep } from "../eventually.js";
 import { grow } from "./growth.js";
 import { LocalCluster } from "./local-cluster.js";
 import { waitForReadiness } from "./readiness.js";

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { eventually } from "./eventually.js";
+import { eventually } from "../eventually.js";
 
 /** The server's executable, run as an operator would. */
 export const SERVER = fileURLToPath(import.meta.resolve("@quorate/server/main"));

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer, connect as dial, type Socket } from "node:net";
 import { connect } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { sleep, WAIT_TIMEOUT_MS } from "./eventually.js";
+import { sleep, WAIT_TIMEOUT_MS } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 const patient = {

@@ -1,6 +1,6 @@
 import { Compacted, op, QuotaExceeded, SpaceExceeded, type Version } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually } from "./eventually.js";
+import { eventually } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 it("a quota is enforced on every node and after a full restart, and deletes free it up", async () => {

@@ -1,7 +1,7 @@
 import { ErrorCode } from "@quorate/proto";
 import { expect, it } from "vitest";
+import { eventually, WAIT_TIMEOUT_MS } from "../eventually.js";
 import { BareWatch } from "./bare-watch.js";
-import { eventually, WAIT_TIMEOUT_MS } from "./eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 /** Larger than any batch of heartbeats, even on a busy machine. */

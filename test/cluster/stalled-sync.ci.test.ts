@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
-import { eventually, WAIT_TIMEOUT_MS } from "./eventually.js";
+import { eventually, WAIT_TIMEOUT_MS } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 /** Preloaded into each server. One SIGURG stalls its background syncs, and the next SIGURG resumes them. */

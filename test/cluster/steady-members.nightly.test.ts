@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
-import { eventually } from "./eventually.js";
+import { eventually } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 // A leader makes automatic changes only after the members have been stable for ten seconds. These tests

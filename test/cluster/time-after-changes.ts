@@ -1,5 +1,5 @@
 import type { Quorate } from "@quorate/sdk";
-import { eventually } from "./eventually.js";
+import { eventually } from "../eventually.js";
 
 /** Returns an ISO 8601 time that a single node's timeline maps to a revision after all changes so far. */
 export async function timeAfterAllChanges(quorate: Quorate): Promise<string> {

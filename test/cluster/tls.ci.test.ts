@@ -7,7 +7,7 @@ import { connect as openTls } from "node:tls";
 import { connect, type TlsOptions } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
-import { eventually } from "./eventually.js";
+import { eventually } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 let dir: string;

@@ -2,7 +2,7 @@ import { cpSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
-import { eventually } from "./eventually.js";
+import { eventually } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 import { waitForReadiness } from "./readiness.js";
 import { runServer, withFlags } from "./server-run.js";

@@ -1,8 +1,8 @@
 import { ErrorCode } from "@quorate/proto";
 import { NoQuorum } from "@quorate/sdk";
 import { expect, it } from "vitest";
+import { eventually } from "../eventually.js";
 import { BareWatch } from "./bare-watch.js";
-import { eventually } from "./eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 import { Observer } from "./observer.js";
 

@@ -1,6 +1,6 @@
 import type { Locator } from "playwright-core";
 import { describe, expect, it } from "vitest";
-import { eventually } from "../cluster/eventually.js";
+import { eventually } from "../eventually.js";
 import { openConsole, program } from "./open-console.js";
 import { violations } from "./violations.js";
 

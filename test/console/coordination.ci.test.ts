@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { hostname } from "node:os";
 import * as v from "valibot";
 import { describe, expect, it } from "vitest";
-import { eventually } from "../cluster/eventually.js";
+import { eventually } from "../eventually.js";
 import { openConsole, program } from "./open-console.js";
 import { violations } from "./violations.js";
 

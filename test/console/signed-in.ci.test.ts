@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
-import { eventually } from "../cluster/eventually.js";
+import { eventually } from "../eventually.js";
 import { editedText, saveEdit } from "./editing.js";
 import { openBrowser, program } from "./open-console.js";
 import { securedCluster } from "./secured-cluster.js";

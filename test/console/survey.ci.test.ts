@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventually } from "../eventually.js";
 
 interface Survey {
   readonly nodes: readonly {

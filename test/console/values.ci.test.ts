@@ -1,6 +1,6 @@
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
-import { eventually } from "../cluster/eventually.js";
+import { eventually } from "../eventually.js";
 import { editedText, saveEdit } from "./editing.js";
 import { openConsole, program } from "./open-console.js";
 

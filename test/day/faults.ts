@@ -1,6 +1,6 @@
-import { sleep } from "../cluster/eventually.js";
 import type { LocalCluster } from "../cluster/local-cluster.js";
 import { waitForReadiness } from "../cluster/readiness.js";
+import { sleep } from "../eventually.js";
 
 /** Injects a fault for `forMs`, and resolves once it is healed. */
 export type Fault = (cluster: LocalCluster, forMs: number) => Promise<void>;

@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import { MembershipRefused, SpaceExceeded } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it, type TestContext } from "vitest";
 import { parse } from "yaml";
-import { eventually, sleep } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventually, sleep } from "../eventually.js";
 import { deployed, outputOf } from "./program.js";
 import { PrometheusProcess, type Series } from "./prometheus-process.js";
 

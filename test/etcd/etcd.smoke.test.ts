@@ -1,7 +1,7 @@
 import { connect, type Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventually } from "../eventually.js";
 import { EtcdClient } from "./etcd-client.js";
 
 const bytes = (text: string): Uint8Array => Buffer.from(text, "latin1");

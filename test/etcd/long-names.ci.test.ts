@@ -1,7 +1,7 @@
 import type { ServiceError } from "@grpc/grpc-js";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventually } from "../eventually.js";
 import { EtcdClient } from "./etcd-client.js";
 
 /** Control characters that nearly fill a gRPC message. Escaping makes them three to six times as long. */

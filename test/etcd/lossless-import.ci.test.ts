@@ -3,8 +3,8 @@ import { Permission_Type } from "@quorate/proto/etcd";
 import { connect } from "@quorate/sdk";
 import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
 import { CliProcess, cliProcess } from "../cli/cli-run.js";
-import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventually } from "../eventually.js";
 import { EtcdClient } from "./etcd-client.js";
 import { type Source, startSource } from "./move-source.js";
 

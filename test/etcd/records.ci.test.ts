@@ -4,8 +4,8 @@ import { join } from "node:path";
 import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
-import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventually } from "../eventually.js";
 import { EtcdClient } from "./etcd-client.js";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-records-"));

@@ -6,8 +6,8 @@ import { status } from "@grpc/grpc-js";
 import { RangeRequest_SortOrder as Order, RangeRequest_SortTarget as Target } from "@quorate/proto/etcd";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { cli } from "../cli/cli-run.js";
-import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventually } from "../eventually.js";
 import { EtcdClient } from "./etcd-client.js";
 
 /** Timeout for a call that transfers tens of megabytes. */

@@ -5,9 +5,9 @@ import * as native from "@quorate/proto";
 import * as etcd from "@quorate/proto/etcd";
 import { op, type Quorate } from "@quorate/sdk";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { sleep, WAIT_TIMEOUT_MS } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { EtcdClient } from "../etcd/etcd-client.js";
+import { sleep, WAIT_TIMEOUT_MS } from "../eventually.js";
 import { sweepFields } from "./field-sweep.js";
 import { LargeRequests } from "./large-fields.js";
 

@@ -7,7 +7,7 @@ import Database from "better-sqlite3";
 import { Client, Pool } from "pg";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { root } from "../cli/cli-run.js";
-import { eventually } from "../cluster/eventually.js";
+import { eventually } from "../eventually.js";
 import { codeBlocks } from "../readme/code-block.js";
 import { Postgres } from "./postgres.js";
 import { postgresPrograms } from "./postgres-programs.js";

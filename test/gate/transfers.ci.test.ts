@@ -3,7 +3,7 @@ import { connect, fenceGate, type Lock, type Quorate, QuorateError } from "@quor
 import { startCluster } from "@quorate/testing";
 import { Pool } from "pg";
 import { expect, it } from "vitest";
-import { eventually } from "../cluster/eventually.js";
+import { eventually } from "../eventually.js";
 import { Random } from "../simulator/world/random.js";
 import { Postgres } from "./postgres.js";
 import { postgresPrograms } from "./postgres-programs.js";

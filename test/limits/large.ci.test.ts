@@ -4,8 +4,8 @@ import { op, type Quorate, TooLarge } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { RawClient, Refusal } from "../bad-input/raw-client.js";
 import { expectHealthy } from "../bad-input/unchanged.js";
-import { eventually, sleep } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventually, sleep } from "../eventually.js";
 
 const kv = grpcServiceDefinition(KVService);
 /** Enough keys that their values together exceed the gRPC message size limit. */

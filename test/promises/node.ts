@@ -1,9 +1,9 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { CLI } from "../cli/cli-run.js";
-import { eventually } from "../cluster/eventually.js";
 import { freePorts } from "../cluster/free-ports.js";
 import { SERVER, ServerRun } from "../cluster/server-run.js";
+import { eventually } from "../eventually.js";
 
 /** Startup timeout in milliseconds, generous enough for busy test machines. */
 const START_MS = 120_000;

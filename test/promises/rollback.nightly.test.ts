@@ -1,9 +1,9 @@
 import { cpSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
-import { eventually, sleep } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { runServer, SERVER, ServerRun, withFlags } from "../cluster/server-run.js";
+import { eventually, sleep } from "../eventually.js";
 import { checkoutOf, serverOf, taggedReleases } from "./checkout.js";
 
 /** The release that opens the current directories, although it lacks their feature level. */

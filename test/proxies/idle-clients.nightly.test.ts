@@ -1,7 +1,7 @@
 import { connect } from "@quorate/sdk";
 import { it } from "vitest";
 import { IdleFleet } from "../bench/load/idle-fleet.js";
-import { sleep, WAIT_TIMEOUT_MS } from "../cluster/eventually.js";
+import { sleep, WAIT_TIMEOUT_MS } from "../eventually.js";
 import { startProxiedCluster } from "./proxied-cluster.js";
 
 const CLIENTS = 150;

@@ -1,6 +1,6 @@
 import { connect } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { WAIT_TIMEOUT_MS } from "../cluster/eventually.js";
+import { WAIT_TIMEOUT_MS } from "../eventually.js";
 import { startProxiedCluster } from "./proxied-cluster.js";
 
 const patient = {

@@ -1,8 +1,8 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { it } from "vitest";
-import { eventually } from "../cluster/eventually.js";
 import { SmallDisk } from "../cluster/small-disk.js";
+import { eventually } from "../eventually.js";
 import { Machines } from "./machines.js";
 import { skipUnless } from "./needed-tool.js";
 import { Page } from "./page.js";

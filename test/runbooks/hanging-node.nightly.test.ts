@@ -1,5 +1,5 @@
 import { it } from "vitest";
-import { eventually } from "../cluster/eventually.js";
+import { eventually } from "../eventually.js";
 import { Machines } from "./machines.js";
 import { Page } from "./page.js";
 

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { Unauthenticated } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { WAIT_TIMEOUT_MS } from "../cluster/eventually.js";
+import { WAIT_TIMEOUT_MS } from "../eventually.js";
 import { Machines } from "./machines.js";
 import { Page } from "./page.js";
 

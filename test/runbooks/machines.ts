@@ -10,9 +10,9 @@ import { parseEnv } from "node:util";
 import { type ConnectOptions, connect, type Quorate } from "@quorate/sdk";
 import { expect } from "vitest";
 import { installCommand } from "../cli/cli-run.js";
-import { eventually } from "../cluster/eventually.js";
 import { freePorts } from "../cluster/free-ports.js";
 import { ServerRun } from "../cluster/server-run.js";
+import { eventually } from "../eventually.js";
 import type { Page } from "./page.js";
 
 /** The ports used in the runbooks: for clients, peers and HTTP. */

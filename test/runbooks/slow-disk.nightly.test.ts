@@ -2,7 +2,7 @@ import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { readdirSync } from "node:fs";
 import { expect, it } from "vitest";
-import { eventually, sleep } from "../cluster/eventually.js";
+import { eventually, sleep } from "../eventually.js";
 import { Machines } from "./machines.js";
 import { skipUnless } from "./needed-tool.js";
 import { Page } from "./page.js";

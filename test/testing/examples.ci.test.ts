@@ -3,7 +3,7 @@ import { connect } from "@quorate/sdk";
 import { startCluster } from "@quorate/testing";
 import { expect, it } from "vitest";
 import { root } from "../cli/cli-run.js";
-import { eventually } from "../cluster/eventually.js";
+import { eventually } from "../eventually.js";
 import { ExampleProcess } from "./example-process.js";
 
 it("the example's workers share the work, follow their configuration, and replace their leader", async () => {

@@ -6,7 +6,7 @@ import { connect, type Quorate } from "@quorate/sdk";
 import { startCluster, type TestCluster } from "@quorate/testing";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { root } from "../cli/cli-run.js";
-import { eventually } from "../cluster/eventually.js";
+import { eventually } from "../eventually.js";
 
 // Tests of `@quorate/testing`, the in-process cluster for users' tests.
 

@@ -7,8 +7,8 @@ import {
 } from "@opentelemetry/sdk-trace-base";
 import { instrument } from "@quorate/sdk/opentelemetry";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventually } from "../eventually.js";
 import { OtlpReceiver } from "./otlp-receiver.js";
 import { type ExportedSpan, traceText } from "./trace-text.js";
 

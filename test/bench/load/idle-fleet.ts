@@ -1,5 +1,5 @@
 import type { Quorate } from "@quorate/sdk";
-import { eventually } from "../../cluster/eventually.js";
+import { eventually } from "../../eventually.js";
 import { forEach } from "./loop.js";
 
 const CONNECTING = 4;

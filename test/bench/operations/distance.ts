@@ -1,7 +1,7 @@
 import { connect } from "@quorate/sdk";
-import { eventually } from "../../cluster/eventually.js";
 import { LocalCluster } from "../../cluster/local-cluster.js";
 import { PeerProxy } from "../../cluster/peer-proxy.js";
+import { eventually } from "../../eventually.js";
 import { forEach } from "../load/loop.js";
 import { inDigits, median } from "../statistics.js";
 import { table } from "../table.js";

@@ -1,8 +1,8 @@
 import type { Quorate } from "@quorate/sdk";
-import { sleep } from "../../cluster/eventually.js";
 import { LocalCluster } from "../../cluster/local-cluster.js";
 import { waitForReadiness } from "../../cluster/readiness.js";
 import { SERVER } from "../../cluster/server-run.js";
+import { sleep } from "../../eventually.js";
 import { inDigits, latenciesOf } from "../statistics.js";
 
 const CLIENTS = 6;

@@ -1,5 +1,5 @@
-import { eventually } from "../../cluster/eventually.js";
 import { LocalCluster } from "../../cluster/local-cluster.js";
+import { eventually } from "../../eventually.js";
 import { inDigits, latenciesOf } from "../statistics.js";
 import { Child } from "./child.js";
 import { machineMs } from "./clock.js";

@@ -1,6 +1,6 @@
 import type { PartitionWorker, Quorate } from "@quorate/sdk";
-import { eventually, sleep } from "../../cluster/eventually.js";
 import { LocalCluster } from "../../cluster/local-cluster.js";
+import { eventually, sleep } from "../../eventually.js";
 import { inDigits, latenciesOf } from "../statistics.js";
 import { machineMs } from "./clock.js";
 

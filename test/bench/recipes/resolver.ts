@@ -1,7 +1,7 @@
 import { Client, credentials, experimental } from "@grpc/grpc-js";
 import { registerResolver } from "@quorate/sdk/grpc-resolver";
-import { sleep } from "../../cluster/eventually.js";
 import { LocalCluster } from "../../cluster/local-cluster.js";
+import { sleep } from "../../eventually.js";
 import { Child } from "./child.js";
 import { answerDefinition } from "./greeting.js";
 

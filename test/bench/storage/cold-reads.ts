@@ -1,4 +1,4 @@
-import { sleep } from "../../cluster/eventually.js";
+import { sleep } from "../../eventually.js";
 import { type Latencies, latenciesOf } from "../statistics.js";
 import type { Figures } from "./figures.js";
 import { OBJECTS_END, OBJECTS_START, objectKey, SMALL_KEY } from "./objects.js";

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { sleep } from "../../cluster/eventually.js";
+import { sleep } from "../../eventually.js";
 import { anonymousBytes, endedChildrenSeconds, processorSeconds } from "../systems/usage.js";
 import { coldReads } from "./cold-reads.js";
 import type { Figures, Measure } from "./figures.js";

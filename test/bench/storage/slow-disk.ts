@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { sleep } from "../../cluster/eventually.js";
+import { sleep } from "../../eventually.js";
 import { median } from "../statistics.js";
 import { GapMeter, lengthMs } from "../trials/gap-meter.js";
 import type { Figures, Measure } from "./figures.js";

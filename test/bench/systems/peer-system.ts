@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { eventually } from "../../cluster/eventually.js";
+import { eventually } from "../../eventually.js";
 import { spawnFollower } from "./follower.js";
 import type { System, SystemName } from "./system.js";
 

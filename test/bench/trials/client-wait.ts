@@ -4,7 +4,7 @@ import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { eventually, sleep } from "../../cluster/eventually.js";
+import { eventually, sleep } from "../../eventually.js";
 import { type Figures, type Outcome, outcomeOf } from "../comparison/outcome.js";
 import { compiledGo } from "../drivers/go-client.js";
 import { sdkOf } from "../load/scenario.js";

@@ -1,7 +1,7 @@
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { eventually, sleep } from "../../cluster/eventually.js";
+import { eventually, sleep } from "../../eventually.js";
 import { type Figures, type Outcome, outcomeOf } from "../comparison/outcome.js";
 import { compileZooKeeperLoad } from "../drivers/zookeeper.js";
 import { QuorateSystem } from "../systems/quorate.js";

@@ -1,4 +1,4 @@
-import { sleep } from "../../cluster/eventually.js";
+import { sleep } from "../../eventually.js";
 import { EXPIRED_MS } from "../load/scenario.js";
 import { besideBaselines } from "./alone.js";
 import { LoadProcess } from "./load-process.js";

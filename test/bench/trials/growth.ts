@@ -1,5 +1,5 @@
-import { eventually, sleep } from "../../cluster/eventually.js";
 import type { LocalCluster } from "../../cluster/local-cluster.js";
+import { eventually, sleep } from "../../eventually.js";
 import { measure } from "../comparison/measure.js";
 import { throughSdk } from "../drivers/quorate.js";
 import { forEach } from "../load/loop.js";

@@ -1,7 +1,7 @@
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { sleep } from "../../cluster/eventually.js";
+import { sleep } from "../../eventually.js";
 import { type Figures, type Outcome, outcomeOf } from "../comparison/outcome.js";
 import { compiledGo } from "../drivers/go-client.js";
 import type { Installed, System } from "../systems/system.js";

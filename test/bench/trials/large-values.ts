@@ -1,5 +1,5 @@
 import { connect } from "@quorate/sdk";
-import { sleep } from "../../cluster/eventually.js";
+import { sleep } from "../../eventually.js";
 import { forEach } from "../load/loop.js";
 import { latenciesOf } from "../statistics.js";
 import { QuorateSystem } from "../systems/quorate.js";

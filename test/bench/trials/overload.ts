@@ -1,5 +1,5 @@
 import { connect, type Quorate } from "@quorate/sdk";
-import { sleep } from "../../cluster/eventually.js";
+import { sleep } from "../../eventually.js";
 import { forEach } from "../load/loop.js";
 import { VALUE } from "../load/scenario.js";
 import { median } from "../statistics.js";

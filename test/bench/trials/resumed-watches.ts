@@ -1,5 +1,5 @@
-import { sleep } from "../../cluster/eventually.js";
 import { EtcdClient } from "../../etcd/etcd-client.js";
+import { sleep } from "../../eventually.js";
 import { type Figures, type Outcome, outcomeOf } from "../comparison/outcome.js";
 import { forEach } from "../load/loop.js";
 import { latenciesOf } from "../statistics.js";

@@ -1,4 +1,4 @@
-import { sleep } from "../../cluster/eventually.js";
+import { sleep } from "../../eventually.js";
 import { EXPIRED_MS, sdkOf } from "../load/scenario.js";
 import type { System } from "../systems/system.js";
 import { processorSeconds, settledBytes } from "../systems/usage.js";

@@ -3,7 +3,7 @@ import { createInterface } from "node:readline";
 import { create } from "@bufbuild/protobuf";
 import { grpcServiceDefinition } from "@quorate/proto";
 import { KV, PutRequestSchema } from "@quorate/proto/etcd";
-import { sleep } from "../../cluster/eventually.js";
+import { sleep } from "../../eventually.js";
 import { zookeeperLoad } from "../drivers/zookeeper.js";
 import { GrpcClient } from "../load/grpc-client.js";
 import { sdkOf } from "../load/scenario.js";

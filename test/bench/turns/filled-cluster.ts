@@ -2,8 +2,8 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { rolldown } from "rolldown";
-import { eventually } from "../../cluster/eventually.js";
 import { LocalCluster } from "../../cluster/local-cluster.js";
+import { eventually } from "../../eventually.js";
 import { root, withBundleFolder } from "../../simulator/build/bundle.js";
 import type { Store } from "./stores.js";
 

@@ -3,9 +3,9 @@ import { grpcServiceDefinition, KeepAliveRequestSchema, LeaseService } from "@qu
 import { RangeRequest_SortOrder, RangeRequest_SortTarget } from "@quorate/proto/etcd";
 import { op, type Quorate } from "@quorate/sdk";
 import { cliProcess } from "../../cli/cli-run.js";
-import { eventually, sleep } from "../../cluster/eventually.js";
 import type { LocalCluster } from "../../cluster/local-cluster.js";
 import { EtcdClient } from "../../etcd/etcd-client.js";
+import { eventually, sleep } from "../../eventually.js";
 import { GrpcClient } from "../load/grpc-client.js";
 import type { Store } from "./stores.js";
 

@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import { sleep } from "../../cluster/eventually.js";
+import { sleep } from "../../eventually.js";
 import { table } from "../table.js";
 import { filledCluster } from "./filled-cluster.js";
 import { type LongestTurn, LongTurns } from "./long-turns.js";

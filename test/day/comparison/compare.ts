@@ -1,6 +1,6 @@
 import assert from "node:assert";
 import { table } from "../../bench/table.js";
-import { sleep } from "../../cluster/eventually.js";
+import { sleep } from "../../eventually.js";
 import type { Scope } from "../../proxies/proxied-cluster.js";
 import { faults } from "../faults.js";
 import { Deployment } from "./deployment.js";

@@ -1,6 +1,6 @@
 import { TcpProxy } from "@quorate/testing/network";
-import { sleep, WAIT_TIMEOUT_MS } from "../../cluster/eventually.js";
 import type { LocalCluster } from "../../cluster/local-cluster.js";
+import { sleep, WAIT_TIMEOUT_MS } from "../../eventually.js";
 import { serverOf } from "../../promises/checkout.js";
 import { type ProxiedCluster, type Scope, startProxiedCluster } from "../../proxies/proxied-cluster.js";
 import { UserProgram } from "../user-program.js";

@@ -1,7 +1,7 @@
 import { flagSchemas } from "@quorate/sdk/openfeature";
-import { eventually, sleep } from "../../cluster/eventually.js";
 import { LocalCluster } from "../../cluster/local-cluster.js";
 import { PeerProxy } from "../../cluster/peer-proxy.js";
+import { eventually, sleep } from "../../eventually.js";
 import type { DayOptions } from "../day.js";
 import { addNode, backUpAndStop, formAnew, recoverFirst, restore } from "../restore.js";
 import { UserProgram } from "../user-program.js";

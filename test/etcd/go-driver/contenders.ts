@@ -1,5 +1,5 @@
 import type { Quorate } from "@quorate/sdk";
-import { sleep } from "../../cluster/eventually.js";
+import { sleep } from "../../eventually.js";
 import type { Random } from "../../simulator/world/random.js";
 import { type History, now } from "./history.js";
 

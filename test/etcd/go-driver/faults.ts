@@ -1,5 +1,5 @@
-import { sleep } from "../../cluster/eventually.js";
 import type { LocalCluster } from "../../cluster/local-cluster.js";
+import { sleep } from "../../eventually.js";
 import type { Random } from "../../simulator/world/random.js";
 import type { History } from "./history.js";
 

@@ -2,8 +2,8 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { cli } from "../../cli/cli-run.js";
-import { eventually } from "../../cluster/eventually.js";
 import { LocalCluster } from "../../cluster/local-cluster.js";
+import { eventually } from "../../eventually.js";
 import { EtcdClient } from "../etcd-client.js";
 import { type Clients, RandomStore } from "./random-store.js";
 

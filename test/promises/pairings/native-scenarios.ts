@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { eventually } from "../../cluster/eventually.js";
+import { eventually } from "../../eventually.js";
 import { collect, post, type Scenario, startNode } from "./pairing.js";
 
 /** Replaces each primitive in a JSON value with its type name. */

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import { eventually } from "../../../cluster/eventually.js";
+import { eventually } from "../../../eventually.js";
 import { type Checks, must } from "../checks.js";
 import { type Api, ApiError, type KubernetesObject, type List } from "./api.js";
 import { configMap, configMaps, deployment, readyNode } from "./objects.js";

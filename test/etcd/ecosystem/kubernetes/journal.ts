@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { eventually } from "../../../cluster/eventually.js";
+import { eventually } from "../../../eventually.js";
 import { must } from "../checks.js";
 import { type Api, ApiError, type List } from "./api.js";
 import { configMap, configMaps } from "./objects.js";

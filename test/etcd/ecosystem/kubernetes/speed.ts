@@ -1,7 +1,7 @@
 import { inDigits, latenciesOf, median } from "../../../bench/statistics.js";
 import { processorSeconds } from "../../../bench/systems/usage.js";
 import { table } from "../../../bench/table.js";
-import { eventually } from "../../../cluster/eventually.js";
+import { eventually } from "../../../eventually.js";
 import { Store, type StoreName } from "../store.js";
 import type { Api, List } from "./api.js";
 import { ControlPlane } from "./control-plane.js";

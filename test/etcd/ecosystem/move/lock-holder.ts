@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { spawnFollower } from "../../../bench/systems/follower.js";
-import { eventually } from "../../../cluster/eventually.js";
+import { eventually } from "../../../eventually.js";
 import { must } from "../checks.js";
 import { goEnvironment, source } from "../clients/clients.js";
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CliProcess, cliProcess } from "../../../cli/cli-run.js";
-import { eventually } from "../../../cluster/eventually.js";
+import { eventually } from "../../../eventually.js";
 import { type Checks, must } from "../checks.js";
 import { needed as neededByClients } from "../clients/clients.js";
 import { ControlPlane, needed as neededByKubernetes } from "../kubernetes/control-plane.js";

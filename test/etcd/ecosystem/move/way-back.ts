@@ -1,8 +1,8 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { eventually } from "../../../cluster/eventually.js";
 import { freePorts } from "../../../cluster/free-ports.js";
+import { eventually } from "../../../eventually.js";
 import { EtcdProcess } from "../../etcd-process.js";
 import { must } from "../checks.js";
 import { Running } from "../running.js";

@@ -1,6 +1,6 @@
 import { chownSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { eventually } from "../../../cluster/eventually.js";
+import { eventually } from "../../../eventually.js";
 import { Running } from "../running.js";
 import { configurationOf, type MemberPorts } from "./configuration.js";
 

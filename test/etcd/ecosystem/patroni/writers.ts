@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { eventually } from "../../../cluster/eventually.js";
+import { eventually } from "../../../eventually.js";
 import { environment } from "./configuration.js";
 import type { Member } from "./member.js";
 
