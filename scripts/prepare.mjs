@@ -15,6 +15,7 @@ import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { linkParts } from "./parts.mjs";
 import { ensureSqlite } from "./sqlite.mjs";
+import { say, step } from "./steps.mjs";
 
 /** The minimum supported Node.js version. Must match "engines" in package.json. */
 const nodeMinimum = [20, 19];
@@ -26,9 +27,14 @@ const windows = process.platform === "win32";
 
 checkNode();
 const lock = readFileSync(join(root, "package-lock.json"));
-if (!installed(lock)) install(lock);
-checkSqlite();
-compile();
+if (!installed(lock)) await install(lock);
+// SQLite takes longest, and occupies only one core.
+const [hasSqlite, isCompiled] = await Promise.all([ensureSqlite(), compile()]);
+if (!hasSqlite)
+  fail(`better-sqlite3 could not be built for Node ${process.versions.node}.${toolchainHint()}`);
+if (!isCompiled) process.exit(1);
+if (!windows) linkCommands();
+linkParts(root);
 
 function checkNode() {
   const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
@@ -57,33 +63,26 @@ function installed(lock) {
   return true;
 }
 
-function install(lock) {
-  say("installing dependencies (npm ci); the first time this takes a minute…");
-  if (!run("npm", ["ci", "--no-audit", "--no-fund"])) {
-    fail(`npm ci failed; its own message is above.${toolchainHint()}`);
-  }
+async function install(lock) {
+  const isInstalled = await step({ name: "installing dependencies", note: "npm ci" }, (run) =>
+    run("npm", ["ci", "--no-audit", "--no-fund"], { cwd: root }),
+  );
+  if (!isInstalled) fail(`npm ci failed; its own message is above.${toolchainHint()}`);
   writeFileSync(stamp, sha256(lock));
 }
 
-/**
- * better-sqlite3 is native code: loading it here gives advice now instead of an obscure stack trace later.
- */
-function checkSqlite() {
-  if (ensureSqlite(say)) return;
-  fail(`better-sqlite3 could not be built for Node ${process.versions.node}.${toolchainHint()}`);
-}
-
-function compile() {
-  const fresh = existsSync(join(root, "cli", "dist", "main.js"));
-  if (!fresh) say("compiling (tsc -b)…");
-  if (!run(process.execPath, [join(modules, "typescript", "bin", "tsc"), "-b"])) {
-    fail("tsc -b failed; its errors are above.");
+/** Compiles and bundles whatever has changed, and resolves with whether that succeeded. */
+async function compile() {
+  const steps = [
+    { name: "compiling TypeScript", args: [join(modules, "typescript", "bin", "tsc"), "-b"] },
+    { name: "bundling the server and the command line", args: [join(root, "scripts", "bundle.mjs")] },
+  ];
+  for (const { name, args } of steps) {
+    if (await step({ name }, (run) => run(process.execPath, args, { cwd: root }))) continue;
+    say(`${name} failed; the errors are above.`);
+    return false;
   }
-  if (!run(process.execPath, [join(root, "scripts", "bundle.mjs")])) {
-    fail("the server and the command line could not be bundled; the error is above.");
-  }
-  if (!windows) linkCommands();
-  linkParts(root);
+  return true;
 }
 
 /**
@@ -132,22 +131,8 @@ function toolchainHint() {
   ].join("\n");
 }
 
-function run(command, args) {
-  const { status, error } = spawnSync(command, args, {
-    cwd: root,
-    stdio: "inherit",
-    shell: windows && command === "npm",
-  });
-  if (error) say(`${command}: ${error.message}`);
-  return status === 0;
-}
-
 function sha256(bytes) {
   return createHash("sha256").update(bytes).digest("hex");
-}
-
-function say(message) {
-  process.stderr.write(`prepare: ${message}\n`);
 }
 
 function fail(message) {
