@@ -1,5 +1,7 @@
 import { request as httpRequest } from "node:http";
 import { request as httpsRequest } from "node:https";
+import { isIP } from "node:net";
+import { checkServerIdentity, type PeerCertificate } from "node:tls";
 import { certificateExpiry } from "@quorate/common/health/certificate-checks";
 import type { Finding, Severity } from "@quorate/common/health/finding";
 import { blockedEventLoop, diskAndMemory, exposedConsole } from "@quorate/common/health/node-checks";
@@ -74,8 +76,12 @@ export async function httpFindings(url: URL, tls: TlsOptions | undefined): Promi
 }
 
 function get(url: URL, tls: TlsOptions | undefined): Promise<Answer> {
-  const { ca, cert, key, serverName: servername } = tls ?? {};
+  const { ca, cert, key, serverName } = tls ?? {};
+  // TLS does not allow a client to send an IP address as the server's name.
+  const servername = serverName !== undefined && isIP(serverName) === 0 ? serverName : undefined;
   const pem = { ca, cert, key, servername };
+  const verify = (host: string, certificate: PeerCertificate) =>
+    checkServerIdentity(serverName ?? host, certificate);
   // Omit unset TLS options: with an empty CA, no certificate would be trusted.
   const given = Object.entries(pem).filter(([, value]) => value !== undefined);
   const secured = Object.fromEntries(
@@ -84,7 +90,9 @@ function get(url: URL, tls: TlsOptions | undefined): Promise<Answer> {
   return new Promise((resolve, reject) => {
     const signal = AbortSignal.timeout(TIMEOUT_MS);
     const request =
-      url.protocol === "https:" ? httpsRequest(url, { ...secured, signal }) : httpRequest(url, { signal });
+      url.protocol === "https:"
+        ? httpsRequest(url, { ...secured, checkServerIdentity: verify, signal })
+        : httpRequest(url, { signal });
     request.once("error", reject);
     request.once("response", (response) => {
       let text = "";
