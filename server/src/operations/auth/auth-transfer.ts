@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { administratorsIn, savedAuthRecord } from "@quorate/common/backup/auth-records";
+import { administratorsIn, type SavedAuthRecord, savedAuthRecord } from "@quorate/common/backup/auth-records";
 import { bounds } from "../../bounds.js";
 import { freshToken } from "../../node/tokens/fresh-token.js";
 import {
@@ -18,6 +18,12 @@ import {
 import { RequestError } from "../errors.js";
 import { type AuthNode, type AuthStore, deleteOf, putOf, turnedOn } from "./auth-store.js";
 import type { Caller } from "./callers.js";
+
+// Compilation fails unless the validation of a backup knows exactly the fields of the state's records.
+type Fields<Saved> = Saved extends { kind: infer Kind; record: infer Record } ? [Kind, keyof Record] : never;
+type Extends<A, B> = [A] extends [B] ? true : false;
+true satisfies Extends<[SavedRecord, Fields<SavedRecord>], [SavedAuthRecord, Fields<SavedAuthRecord>]>;
+true satisfies Extends<Fields<SavedAuthRecord>, Fields<SavedRecord>>;
 
 /** One page of saved auth records. */
 export interface SavedPage {

@@ -1,13 +1,6 @@
-import { type SavedAuthRecord, savedAuthRecord } from "@quorate/common/backup/auth-records";
-import { describe, expect, expectTypeOf, it } from "vitest";
-import {
-  authKey,
-  authOnKey,
-  authRange,
-  authValue,
-  type SavedRecord,
-  savedLine,
-} from "../../state-machine/index.js";
+import { savedAuthRecord } from "@quorate/common/backup/auth-records";
+import { describe, expect, it } from "vitest";
+import { authKey, authOnKey, authRange, authValue, savedLine } from "../../state-machine/index.js";
 import { put, TestMachine } from "../../state-machine/machine.test-support.js";
 
 const hash = "ab".repeat(32);
@@ -63,12 +56,7 @@ describe("an invalid saved record", () => {
   });
 });
 
-it("saved record validation covers every field of the state's records", () => {
-  type Fields<Saved> = Saved extends { kind: infer Kind; record: infer Record }
-    ? [Kind, keyof Record]
-    : never;
-  expectTypeOf<Fields<SavedAuthRecord>>().toEqualTypeOf<Fields<SavedRecord>>();
-  expectTypeOf<SavedRecord>().toExtend<SavedAuthRecord>();
+it("rejects a saved record that lacks a field", () => {
   expect(savedAuthRecord('{"auth":"role","name":"r","record":{"rules":[]}}')).toBeUndefined();
 });
 
