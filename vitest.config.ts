@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { defineConfig, type Plugin } from "vitest/config";
+import { filesToIsolate, testFolders } from "./test/ci/isolation.js";
 
 /**
  * `npm run mutations` runs the tests of the storage against a source with a known bug in it: QUORATE_MUTATION
@@ -23,56 +24,63 @@ function mutating(): Plugin[] {
   ];
 }
 
-/** The suffix of a test file selects its group. docs/testing.md describes the groups. */
-const suffixes = ["isolated", "smoke", "ci", "nightly"] as const;
-const filesEndingIn = (ending: string): string[] => [
-  `{proto,common,server,sdk,cli,jepsen-style}/src/**/*.${ending}`,
-  `{server/console,test}/**/*.${ending}`,
-];
-const excluded = ["**/node_modules/**", "**/dist/**"];
+/** The suffix of a test file selects its group, as docs/testing.md describes. A unit test has none. */
+const groupOf = (file: string): string => /\.(smoke|ci|nightly)\.test\.ts$/.exec(file)?.[1] ?? "unit";
 
-/** Files share processes, because loading the modules again takes longer than most tests do. */
 const inProcess = {
   pool: "forks",
-  isolate: false,
   restoreMocks: true,
   // Tests reach no other machine, and reading these certificates slows the start of every process.
   env: { NODE_EXTRA_CA_CERTS: "" },
   // Node.js loads compiled files much faster than vitest transforms them. Mocks of `node:fs` do not reach
   // them, so the shared module that writes to the disk is an exception.
   server: { deps: { external: [/\/dist\//], inline: [/\/make-directory\.js$/] } },
-  globalSetup: ["scripts/sqlite.mjs", "test/ci/state-worker.setup.ts"],
-  exclude: excluded,
   // More workers than cores, since most tests wait for a process, a lease or an election.
   maxWorkers: 4,
   // Timeouts only detect hangs, so they allow for a busy machine.
   testTimeout: 120_000,
   hookTimeout: 120_000,
+  setupFiles: ["test/ci/node-logs.setup.ts", "test/ci/warnings.setup.ts"],
 };
 const withServers = {
   ...inProcess,
-  globalSetup: [...inProcess.globalSetup, "test/cli/bundle.setup.ts"],
+  globalSetup: ["test/cli/bundle.setup.ts"],
   testTimeout: 900_000,
   hookTimeout: 900_000,
+  // Faults in real time cause warnings on some runs only, so Node.js prints them and they fail no test.
+  setupFiles: ["test/ci/node-logs.setup.ts"],
 };
-const settings = {
-  isolated: { ...inProcess, isolate: true },
+const groups = {
+  unit: inProcess,
   smoke: withServers,
   ci: { ...withServers, maxWorkers: 3, sequence: { groupOrder: 1 } },
   // These tests keep a core busy, or must complete enough operations within a time limit.
   nightly: { ...withServers, maxWorkers: 2, sequence: { groupOrder: 2 } },
 };
 
+// Files share processes, because loading the modules again takes longer than most tests do.
+const isolated = filesToIsolate(import.meta.dirname);
+const projects = Object.entries(groups).flatMap(([name, settings]) => {
+  const alone = isolated.filter((file) => groupOf(file) === name);
+  const ending = name === "unit" ? "test.ts" : `${name}.test.ts`;
+  const others = name === "unit" ? ["**/*.{smoke,ci,nightly}.test.ts"] : [];
+  return [
+    {
+      ...settings,
+      name,
+      isolate: false,
+      include: testFolders.map((folder) => `${folder}/**/*.${ending}`),
+      exclude: ["**/node_modules/**", "**/dist/**", ...others, ...alone],
+    },
+    { ...settings, name: `${name}-isolated`, isolate: true, include: alone },
+  ];
+});
+
 export default defineConfig({
   test: {
-    projects: [
-      {
-        ...inProcess,
-        name: "unit",
-        include: filesEndingIn("test.ts"),
-        exclude: [...excluded, `**/*.{${suffixes.join(",")}}.test.ts`],
-      },
-      ...suffixes.map((name) => ({ ...settings[name], name, include: filesEndingIn(`${name}.test.ts`) })),
-    ].map((test) => ({ plugins: mutating(), test })),
+    reporters: ["./test/ci/quiet-reporter.ts"],
+    silent: "passed-only",
+    globalSetup: ["scripts/sqlite.mjs", "test/ci/state-worker.setup.ts"],
+    projects: projects.map((test) => ({ plugins: mutating(), test })),
   },
 });

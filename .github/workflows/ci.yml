@@ -37,3 +37,9 @@ jobs:
       - run: .ci/tools
       # This container has no Docker; the nightly job "containers" runs the tests that need the image.
       - run: .ci/run --require-tools --except image
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-results-${{ matrix.node }}
+          path: test-results
+          if-no-files-found: ignore

@@ -1,4 +1,4 @@
-import { afterEach, expect } from "vitest";
+import { afterEach } from "vitest";
 import { connect } from "../src/client/connect.js";
 import type { Quorate } from "../src/client/quorate.js";
 import type { ConnectOptions } from "../src/options/options.js";
@@ -33,16 +33,4 @@ export function fakeCluster(): FakeCluster {
       return client;
     },
   };
-}
-
-/** How long `until` waits: less than a test's timeout, so that the test fails by an assertion. */
-const WAIT_MAX_MS = 18_000;
-
-/** Resolves once the condition holds, and fails the test if it never does. */
-export async function until(condition: () => boolean): Promise<void> {
-  const deadline = AbortSignal.timeout(WAIT_MAX_MS);
-  while (!condition()) {
-    if (deadline.aborted) expect.unreachable(`the condition never held: ${condition}`);
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
 }

@@ -176,6 +176,9 @@ const insiders = [
   "test/cli/cli-run.ts",
 ];
 
+/** The modules of `test` that the tests of every workspace may import. */
+const sharedTestModules = ["test/eventually.js", "test/warnings.js"];
+
 /**
  * Returns whether the file must be pure. Tests are exempt, because they read scripts and use the test runner.
  */
@@ -244,6 +247,7 @@ function relativeProblem(path: string, workspace: string, { specifier }: Import)
     /^(?:server|sdk|cli)\/(?:src|test-support)\//.test(target)
   )
     return undefined;
+  if (isTestFile(path) && sharedTestModules.includes(target)) return undefined;
   if (workspaceOf(target) !== workspace) {
     return `imports "${specifier}" out of ${workspace}/: import the package by its name instead`;
   }

@@ -37,6 +37,8 @@ const nodeInternals: ReadonlyMap<string, string> = new Map([
 
 const testFunctions = new Set(["it", "test", "describe", "suite", "bench"]);
 
+const otherWaits = new Set(["vi.waitFor", "vi.waitUntil", "expect.poll"]);
+
 /** Maximum line width, matching the formatter's. */
 const WIDTH_MAX = 110;
 
@@ -114,6 +116,10 @@ function codeProblems(code: readonly Token[], { kind, text, line }: Token, at: n
   }
   if (text === "todo" && before === "." && testFunctions.has(code[at - 2]?.text ?? "")) {
     return [{ line, message: `uses ${code[at - 2]?.text}.todo: write the test` }];
+  }
+  const member = `${code[at - 2]?.text}${before}${text}`;
+  if (otherWaits.has(member)) {
+    return [{ line, message: `uses ${member}, which has a timeout of its own: use test/eventually.ts` }];
   }
   return [];
 }

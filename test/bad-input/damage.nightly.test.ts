@@ -12,7 +12,7 @@ const FIRST_SEGMENT = "000000000001.log";
 
 /** Starts a cluster with some history. */
 async function startWithHistory(): Promise<LocalCluster> {
-  const cluster = await LocalCluster.start();
+  const cluster = await LocalCluster.start({ defaultTimeouts: true });
   try {
     await using client = await cluster.connect({ requestTimeoutMs: 15_000 });
     await client.put("/damage/overwritten", "the first of two versions");
@@ -159,7 +159,7 @@ describe("corruption while a node is running", () => {
   let first: number;
 
   beforeAll(async () => {
-    cluster = await LocalCluster.start({ nodes: 1 });
+    cluster = await LocalCluster.start({ nodes: 1, defaultTimeouts: true });
     await using client = await cluster.connect({ session: false });
     first = (await client.put("/big", "first")).revision;
     dataDir = cluster.node(0).dataDir;

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { CertificateFolder } from "../cluster/certificate-folder.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { ServerRun } from "../cluster/server-run.js";
-import { eventually } from "../eventually.js";
+import { eventually, eventuallyPasses } from "../eventually.js";
 
 /** The node's open file limit, which is below the number of connections in the flood. */
 const FILES_MAX = 500;
@@ -72,6 +72,7 @@ describe.each(["without", "with"])("a node %s TLS under a connection flood", (tl
     cluster = await LocalCluster.start({
       nodes: 1,
       ...(certificates && { flags: certificates.flagsOf("n1"), tls: certificates.clientTls("shop") }),
+      defaultTimeouts: true,
     });
     await cluster.shutDown(0);
     server = new ServerRun(cluster.flags(0), { limit: `-n ${FILES_MAX}` });
@@ -99,9 +100,9 @@ describe.each(["without", "with"])("a node %s TLS under a connection flood", (tl
       // The node refuses connections until it notices that the flood's connections have closed.
       const metrics = async (): Promise<string> =>
         await (await fetch(`http://127.0.0.1:${cluster.node(0).httpPort}/metrics`)).text();
-      await expect
-        .poll(metrics, { timeout: SERVED_MS })
-        .toMatch(/quorate_connections_refused_total\{port="\w+"\} [1-9]/);
+      await eventuallyPasses(async () =>
+        expect(await metrics()).toMatch(/quorate_connections_refused_total\{port="\w+"\} [1-9]/),
+      );
     },
   );
 });

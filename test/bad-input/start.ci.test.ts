@@ -22,7 +22,7 @@ let dir: string;
 let sound: string[];
 
 beforeAll(async () => {
-  cluster = await LocalCluster.start({ nodes: 1 });
+  cluster = await LocalCluster.start({ nodes: 1, defaultTimeouts: true });
   dir = mkdtempSync(join(tmpdir(), "quorate-start-"));
   sound = withFlags(cluster.flags(0), {
     "data-dir": join(dir, "fresh"),

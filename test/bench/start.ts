@@ -19,7 +19,7 @@ export async function benchStart(args: string[]): Promise<void> {
     process.stdout.write(`${USAGE}\n`);
     return;
   }
-  await using cluster = await LocalCluster.start({ nodes: 1 });
+  await using cluster = await LocalCluster.start({ nodes: 1, defaultTimeouts: true });
   await using client = await cluster.connect();
   await client.put("/bench/start", "x");
   const commands: readonly (readonly [name: string, argv: readonly string[]])[] = [

@@ -146,7 +146,7 @@ test("a few operations with millions of possible states do not crash the checker
     verdict: "unknown",
     explanation: expect.stringContaining("the memory limit was reached"),
   });
-}, 60_000);
+});
 
 test("a violation report shows the operations involved, and the point at which no valid order exists", async () => {
   const busy = Array.from({ length: 50 }, (_, value) => [
@@ -221,7 +221,7 @@ describe("the check command", () => {
     expect(illegal.status).toBe(1);
     expect(JSON.parse(illegal.stdout)).toMatchObject({ verdict: "illegal", model: "register" });
     expect(run(lines(...written.slice(0, 1)), "--model", "register").status).toBe(2);
-  }, 60_000);
+  });
 
   test("check exits 3 and names the invalid input or flag", () => {
     const refused = run("", "--model", "register");
@@ -240,7 +240,7 @@ describe("the check command", () => {
       join(directory, "no", "report.html"),
     );
     expect([nowhere.status, nowhere.stdout]).toEqual([3, ""]);
-  }, 60_000);
+  });
 
   test("reads a pipe only once, under any file name, and stops reading at the time limit", async () => {
     const path = file(lines(...operation("write", "a", 1), ...operation("read", "a", 2)));
@@ -265,7 +265,7 @@ describe("the check command", () => {
       3,
       "stdin: --time-limit: the time ran out before the end of the input\n",
     ]);
-  }, 60_000);
+  });
 
   test("does not overwrite the history file with the report", () => {
     const path = file(lines(...written));
@@ -273,7 +273,7 @@ describe("the check command", () => {
     const refused = spawnSync(process.execPath, args, { encoding: "utf8" });
     expect([refused.status, refused.stderr]).toEqual([3, expect.stringContaining("is the history file")]);
     expect(readFileSync(path, "utf8")).toBe(lines(...written));
-  }, 60_000);
+  });
 
   test.runIf(existsSync("/dev/full"))(
     "exits 4 on an internal failure, which is distinct from every verdict",

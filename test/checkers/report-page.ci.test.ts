@@ -1,6 +1,7 @@
 import { check, Recorder, report } from "@quorate/jepsen-style";
 import { expect, it } from "vitest";
 import { Browser, browserProgram } from "../console/browser.js";
+import { eventuallyPasses } from "../eventually.js";
 
 const program = browserProgram();
 
@@ -23,7 +24,7 @@ it.runIf(program !== undefined)(
     const page = await browser.open("about:blank", { colorScheme: "light" });
     await page.evaluate(RECORD_BACKGROUNDS);
     await page.setContent(report(recorder, check(recorder, "register")));
-    await expect.poll(() => page.evaluate("backgrounds[1]")).toBe("255,255,255,255");
+    await eventuallyPasses(async () => expect(await page.evaluate("backgrounds[1]")).toBe("255,255,255,255"));
     expect(browser.complaints).toEqual([]);
   },
 );

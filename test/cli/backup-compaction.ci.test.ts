@@ -56,7 +56,10 @@ async function compacted(cluster: LocalCluster, index: number): Promise<number> 
  * from the leader.
  */
 async function disturb(further: number): Promise<void> {
-  await using cluster = await LocalCluster.start({ flags: ["--history-revisions-kept", "100"] });
+  await using cluster = await LocalCluster.start({
+    flags: ["--history-revisions-kept", "100"],
+    defaultTimeouts: true,
+  });
   await using client = await cluster.connect();
   const values = await fill(client);
   const { revision } = await client.list("/", { limit: 1 });

@@ -6,6 +6,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import type * as Authority from "../../cli/src/commands/cert/authority.js";
 import type { runCli } from "../../cli/src/program.js";
 import type { memoryTerminal } from "../../cli/test-support/memory-terminal.js";
+import { commandTimeoutsFor } from "../cluster/long-timeouts.js";
 import { eventually } from "../eventually.js";
 
 /** The repository root. Works from both test/cli and its compiled copy. */
@@ -42,7 +43,9 @@ function environmentOf({ endpoints, env }: CliOptions): NodeJS.ProcessEnv {
     ...process.env,
     // Isolates the tests from any contexts configured on this machine.
     QUORATE_CONTEXTS: join(root, "no-contexts.json"),
-    ...(endpoints === undefined ? {} : { QUORATE_ENDPOINTS: endpoints.join(",") }),
+    ...(endpoints === undefined
+      ? {}
+      : { QUORATE_ENDPOINTS: endpoints.join(","), ...commandTimeoutsFor(endpoints) }),
     ...env,
   };
 }
@@ -102,9 +105,7 @@ export class CliProcess implements AsyncDisposable {
   }
 
   async #waitFor(holds: () => boolean, what: string): Promise<void> {
-    await eventually(holds, what).catch((cause: Error) => {
-      throw new Error(`${cause.message}; stdout: ${this.#stdout}; stderr: ${this.#stderr}`, { cause });
-    });
+    await eventually(holds, () => `${what}; stdout: ${this.#stdout}; stderr: ${this.#stderr}`);
   }
 
   signal(signal: NodeJS.Signals): void {

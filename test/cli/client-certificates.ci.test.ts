@@ -182,4 +182,4 @@ it("a registration follows a new history with the last usable certificate", asyn
   await using operator = await cluster.connect();
   await registration.update({ load: 1 });
   expect(await operator.get(registration.path)).toBeDefined();
-}, 60_000);
+});

@@ -5,7 +5,7 @@ import { cli } from "./cli-run.js";
 
 it("does not confuse a member with a different node that responds at its advertised address", async () => {
   // In every container of compose.yaml, q1's advertised address points to that container's own node.
-  await using cluster = await LocalCluster.start({ nodes: 3 });
+  await using cluster = await LocalCluster.start({ nodes: 3, defaultTimeouts: true });
   const [first = ""] = cluster.endpoints;
   await cluster.kill(1);
   cluster.launch(1, ["--client-advertise", first]);

@@ -12,7 +12,7 @@ let client: Quorate;
 let writing: NodeJS.Timeout;
 
 beforeAll(async () => {
-  cluster = await LocalCluster.start();
+  cluster = await LocalCluster.start({ defaultTimeouts: true });
   client = await cluster.connect();
   let written = 0;
   writing = setInterval(() => void client.put(`/jobs/${written++ % 50}`, "x").catch(() => undefined), 10);

@@ -12,7 +12,7 @@ let client: Quorate;
 let dir: string;
 
 beforeAll(async () => {
-  cluster = await LocalCluster.start();
+  cluster = await LocalCluster.start({ defaultTimeouts: true });
   client = await cluster.connect();
 });
 

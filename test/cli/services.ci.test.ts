@@ -76,7 +76,7 @@ it("excludes an instance while its health check fails, and runs a command for ea
   await using watching = start("service", "watch", "/services/web", "--", "sh", "-c", script);
   await watching.prints(/"status":"up"/);
   rmSync(health);
-  await eventually(() => /"status":"unhealthy"/.test(watching.stdout), "the check to fail", 15_000);
+  await eventually(() => /"status":"unhealthy"/.test(watching.stdout), "the check to fail");
   registered.signal("SIGINT");
   await watching.prints(/none/);
 });

@@ -33,7 +33,7 @@ const failure = (code: number, text: string): CliEnd => ({
 });
 
 beforeAll(async () => {
-  cluster = await LocalCluster.start({ flags: ["--audit-log", auditLog] });
+  cluster = await LocalCluster.start({ flags: ["--audit-log", auditLog], defaultTimeouts: true });
   await using anybody = await cluster.connect();
   rootToken = (await anybody.auth.enable()).token;
   root = await cluster.connect({ token: rootToken });
@@ -68,7 +68,7 @@ it("snapshot save writes an owner-only file that includes the last acknowledged 
 });
 
 it("restores keys, leases, quotas and users into a new cluster, which can grow", async () => {
-  await using fresh = await LocalCluster.start({ nodes: 1 });
+  await using fresh = await LocalCluster.start({ nodes: 1, defaultTimeouts: true });
   await fresh.kill(0);
   const to = join(fresh.dir, "restored");
   expect(await cli(restoring(file, to, fresh.peerAddress(0)))).toMatchObject({ code: 0, stderr: "" });

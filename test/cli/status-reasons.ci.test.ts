@@ -13,8 +13,8 @@ beforeAll(async () => {
   certificates = await CertificateFolder.make(["n1"], ["ann"]);
   others = await CertificateFolder.make([], ["ann"]);
   const tls = certificates.clientTls("ann");
-  secured = await LocalCluster.start({ nodes: 1, flags: certificates.flagsOf, tls });
-  plain = await LocalCluster.start({ nodes: 1 });
+  secured = await LocalCluster.start({ nodes: 1, flags: certificates.flagsOf, tls, defaultTimeouts: true });
+  plain = await LocalCluster.start({ nodes: 1, defaultTimeouts: true });
 });
 
 afterAll(async () => {

@@ -80,7 +80,7 @@ it("permissions apply on every node, including to locks and watches, until they 
 });
 
 it("each version of a key shows its author to users who may read the key", async () => {
-  await using cluster = await LocalCluster.start();
+  await using cluster = await LocalCluster.start({ defaultTimeouts: true });
   await using anybody = await cluster.connect();
   await anybody.put("/shop/orders", "1");
   const { token } = await anybody.auth.enable();

@@ -35,6 +35,7 @@ it("the leader takes scheduled backups, which the command line can verify and re
     flags: (name) => [
       ...["--backup-dir", join(folder, name), "--backup-every-ms", "1000", "--backups-kept", "2"],
     ],
+    defaultTimeouts: true,
   });
   await using client = await cluster.connect();
   await Promise.all(Array.from({ length: 200 }, (_, i) => client.put(`/a/${i}`, Buffer.from([i, 0, 255]))));

@@ -14,7 +14,7 @@ const KEPT_BUSY_MS = 1.25 * KEPT_TTL_MS;
 
 let cluster: LocalCluster;
 beforeAll(async () => {
-  cluster = await LocalCluster.start({ nodes: 1 });
+  cluster = await LocalCluster.start({ nodes: 1, defaultTimeouts: true });
 });
 afterAll(() => cluster[Symbol.asyncDispose]());
 
@@ -87,7 +87,7 @@ describe("a process that blocks its event loop for longer than its session's TTL
   });
 
   it("the keepalive thread keeps the session after all original members have been replaced", async () => {
-    await using moving = await LocalCluster.start({ nodes: 1 });
+    await using moving = await LocalCluster.start({ nodes: 1, defaultTimeouts: true });
     await using client = await moving.connect({ sessionTtlMs: KEPT_TTL_MS, busyForMs: 10 * KEPT_BUSY_MS });
     const index = await moving.newNode();
     const { name } = moving.node(index);

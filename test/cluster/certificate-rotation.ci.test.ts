@@ -17,7 +17,11 @@ let cluster: LocalCluster;
 beforeAll(async () => {
   old = await CertificateFolder.make(nodes, ["ann", "eve"]);
   next = await CertificateFolder.make(nodes, ["bob", "eve"]);
-  cluster = await LocalCluster.start({ flags: old.flagsOf, tls: trustingBoth("ann", old) });
+  cluster = await LocalCluster.start({
+    flags: old.flagsOf,
+    tls: trustingBoth("ann", old),
+    defaultTimeouts: true,
+  });
 });
 
 afterAll(async () => {

@@ -13,9 +13,9 @@ const logs = (cluster: LocalCluster, index: number, text: string) =>
   eventually(() => cluster.log(index).includes(text), text);
 
 it("keeps serving when a node of an identically configured cluster takes a member's address, and doctor reports it", async () => {
-  await using twin = await LocalCluster.start({ nodes: 2 });
+  await using twin = await LocalCluster.start({ nodes: 2, defaultTimeouts: true });
   await Promise.all([twin.shutDown(0), twin.shutDown(1)]);
-  await using cluster = await LocalCluster.start({ nodes: 2 });
+  await using cluster = await LocalCluster.start({ nodes: 2, defaultTimeouts: true });
   await cluster.shutDown(1);
   {
     await using _ = new ServerRun(withFlags(twin.flags(1), { "peer-listen": cluster.peerAddress(1) }));
@@ -28,7 +28,11 @@ it("keeps serving when a node of an identically configured cluster takes a membe
 });
 
 it("survives calls from the added member of an installation with another scope", async () => {
-  await using twin = await LocalCluster.start({ nodes: 1, flags: ["--cluster-scope", "twin"] });
+  await using twin = await LocalCluster.start({
+    nodes: 1,
+    flags: ["--cluster-scope", "twin"],
+    defaultTimeouts: true,
+  });
   const added = await twin.newNode();
   await run(twin, "member", "add", "n2", twin.peerAddress(added));
   twin.launch(added);
@@ -49,7 +53,7 @@ it("survives calls from the added member of an installation with another scope",
 });
 
 it("replaces a stopped member on request, and its node rejoins as the new member", async () => {
-  await using cluster = await LocalCluster.start({ flags: ["--auto-replace", "on"] });
+  await using cluster = await LocalCluster.start({ flags: ["--auto-replace", "on"], defaultTimeouts: true });
   expect(await run(cluster, "member", "replace", "n3")).toMatchObject({
     code: 1,
     stderr: expect.stringContaining("is running"),
@@ -65,7 +69,11 @@ it("replaces a stopped member on request, and its node rejoins as the new member
 });
 
 it("a removed member keeps its data, and does not rejoin automatically", async () => {
-  await using cluster = await LocalCluster.start({ nodes: 2, flags: ["--auto-replace", "on"] });
+  await using cluster = await LocalCluster.start({
+    nodes: 2,
+    flags: ["--auto-replace", "on"],
+    defaultTimeouts: true,
+  });
   await Promise.all([cluster.waitForEnd(1), run(cluster, "member", "remove", "n2", "--yes")]);
   cluster.launch(1);
   await logs(cluster, 1, "is not a member that can join");
@@ -93,7 +101,7 @@ it("creates the first administrator from a file, once", async () => {
 });
 
 it("joins a cluster that has TLS without client certificates", async () => {
-  await using cluster = await LocalCluster.start({ nodes: 1 });
+  await using cluster = await LocalCluster.start({ nodes: 1, defaultTimeouts: true });
   const added = await cluster.newNode();
   await run(cluster, "member", "add", "n2", cluster.peerAddress(added));
   await cluster.shutDown(0);

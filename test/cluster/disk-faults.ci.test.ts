@@ -24,7 +24,12 @@ describe.runIf(process.platform === "linux")("with faults in its real files", ()
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   it("a node survives a power loss after rewriting its state database, and after each log truncation", async () => {
-    await using cluster = await LocalCluster.start({ nodes: 1, env, flags: ["--log-entries-kept", "100"] });
+    await using cluster = await LocalCluster.start({
+      nodes: 1,
+      env,
+      flags: ["--log-entries-kept", "100"],
+      defaultTimeouts: true,
+    });
     const disk = new FaultyDisk(cluster.node(0));
     let written = 0;
     const writeUntilCut = async (): Promise<void> => {
@@ -61,7 +66,7 @@ describe.runIf(process.platform === "linux")("with faults in its real files", ()
   });
 
   it("a leader whose state writes stall transfers leadership, is reported to operators, and recovers", async () => {
-    await using cluster = await LocalCluster.start({ env });
+    await using cluster = await LocalCluster.start({ env, defaultTimeouts: true });
     const leader = await cluster.waitForLeader();
     await using client = await cluster.connect({
       ...CLIENT,
@@ -90,6 +95,7 @@ describe.runIf(process.platform === "linux")("with faults in its real files", ()
       env,
       etcd: true,
       flags: ["--election-timeout-ms", "3000"],
+      defaultTimeouts: true,
     });
     const leader = await cluster.waitForLeader();
     const client = new EtcdClient(cluster.etcdEndpoint(leader));
@@ -104,7 +110,7 @@ describe.runIf(process.platform === "linux")("with faults in its real files", ()
   });
 
   it("a disk read error is reported as a device failure, not as corruption", async () => {
-    await using cluster = await LocalCluster.start({ nodes: 1, env });
+    await using cluster = await LocalCluster.start({ nodes: 1, env, defaultTimeouts: true });
     await using client = await cluster.connect(CLIENT);
     for (let key = 0; key < 40; key += 1) await client.put(`/k/${key}`, LARGE);
     const ended = cluster.waitForEnd(0);
@@ -115,7 +121,7 @@ describe.runIf(process.platform === "linux")("with faults in its real files", ()
   });
 
   it("a node exits with code 3 when its disk fills while it copies the state for a snapshot", async () => {
-    await using cluster = await LocalCluster.start({ nodes: 1, env });
+    await using cluster = await LocalCluster.start({ nodes: 1, env, defaultTimeouts: true });
     await using client = await cluster.connect(CLIENT);
     const disk = new FaultyDisk(cluster.node(0));
     const resume = disk.inject("write-hangs", "backup.db");

@@ -46,7 +46,7 @@ function metaChecksum(db: Database.Database): number {
 }
 
 it("a node whose state diverges stops with an error, and refuses to restart on that data", async () => {
-  await using cluster = await LocalCluster.start();
+  await using cluster = await LocalCluster.start({ defaultTimeouts: true });
   await using client = await cluster.connect({ requestTimeoutMs: 15_000 });
   for (let i = 0; i < 20; i++) await client.put(`/a/${i}`, "value");
   await cluster.waitForAgreement();

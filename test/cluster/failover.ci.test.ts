@@ -1,12 +1,12 @@
 import { NoQuorum, type Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { eventually } from "../eventually.js";
+import { eventually, eventuallyPasses } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 describe("three nodes", () => {
   let cluster: LocalCluster;
   beforeAll(async () => {
-    cluster = await LocalCluster.start();
+    cluster = await LocalCluster.start({ defaultTimeouts: true });
   });
   afterAll(async () => {
     await cluster[Symbol.asyncDispose]();
@@ -93,7 +93,7 @@ describe("three nodes", () => {
 
 describe("five nodes", () => {
   it("five nodes tolerate two failures, and report a lost quorum immediately after three", async () => {
-    await using cluster = await LocalCluster.start({ nodes: 5 });
+    await using cluster = await LocalCluster.start({ nodes: 5, defaultTimeouts: true });
     const dead = [await cluster.killLeader()];
     dead.push(await cluster.killLeader());
     const survivors = [0, 1, 2, 3, 4].filter((i) => !dead.includes(i));
@@ -150,7 +150,10 @@ async function readAll(quorate: Quorate, path: string): Promise<Map<string, stri
 
 it("the first election and a failover both finish well within an election timeout", async () => {
   // The election timeout is longer than any wait in this test.
-  await using cluster = await LocalCluster.start({ flags: ["--election-timeout-ms", "30000"] });
+  await using cluster = await LocalCluster.start({
+    flags: ["--election-timeout-ms", "30000"],
+    defaultTimeouts: true,
+  });
   await using quorate = await cluster.connect();
   await quorate.put("/failover", "before", { timeoutMs: 20_000 });
   await cluster.waitForAgreement();
@@ -160,13 +163,13 @@ it("the first election and a failover both finish well within an election timeou
 });
 
 it("a node's leadership history reports a period without a leader as leaderless", async () => {
-  await using cluster = await LocalCluster.start();
+  await using cluster = await LocalCluster.start({ defaultTimeouts: true });
   const leader = await cluster.waitForLeader();
   const survivor = (leader + 1) % cluster.size;
   await using client = await cluster.connectTo(survivor, { session: false, requestTimeoutMs: 30_000 });
   await cluster.kill((leader + 2) % cluster.size);
   await cluster.kill(leader);
   const latest = async () => (await client.report(cluster.endpoints[survivor])).leaderships[0];
-  await expect.poll(latest, { timeout: 60_000 }).toMatchObject({ leader: undefined });
+  await eventuallyPasses(async () => expect(await latest()).toMatchObject({ leader: undefined }));
   expect((await latest())?.cause).toMatch(/^[a-z]+$/);
 });

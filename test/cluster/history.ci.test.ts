@@ -65,7 +65,7 @@ it("clients get HistoryChanged instead of resuming after a cluster loses its dat
   expect(another).not.toBe(history);
   for (let i = 0; i < 30; i++) await anew.put(`/a/${i}`, "new");
 
-  await eventually(() => watches.every(({ error }) => error !== undefined), "the end of the watches", 60_000);
+  await eventually(() => watches.every(({ error }) => error !== undefined), "the end of the watches");
   for (const { error, events } of watches) {
     expect(error).toBeInstanceOf(HistoryChanged);
     expect(events.filter(({ entry }) => entry?.text() !== "old")).toEqual([]);

@@ -2,6 +2,7 @@ import { get, type RequestOptions } from "node:https";
 import { text } from "node:stream/consumers";
 import { connect as openTls, type SecureVersion } from "node:tls";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { cliProcess } from "../cli/cli-run.js";
 import { eventually } from "../eventually.js";
 import { CertificateFolder } from "./certificate-folder.js";
 import { LocalCluster } from "./local-cluster.js";
@@ -56,6 +57,18 @@ it("liveness and readiness are public, but metrics and reasons require a client 
     expect(Number(seconds) / 86_400).toBeCloseTo(20, 1);
   }
   await expect(fetch(`http://127.0.0.1:${cluster.node(0).httpPort}/livez`)).rejects.toThrow();
+});
+
+it("doctor verifies a server name that is an IP address, without a warning from Node.js", async () => {
+  const doctor = (name: string) =>
+    cliProcess([
+      ...["doctor", `https://127.0.0.1:${cluster.node(0).httpPort}`],
+      ...["--tls-ca", certificates.file("ca.crt"), "--tls-server-name", name],
+    ]);
+  const [matching, other] = await Promise.all([doctor("127.0.0.1"), doctor("127.0.0.9")]);
+  expect(matching.stderr + other.stderr).not.toContain("Warning");
+  expect(matching.stdout).not.toContain("does not respond");
+  expect(other.stdout).toMatch(/127\.0\.0\.9 is not in the cert's list/);
 });
 
 it("warns in the log of certificates that expire soon", async () => {

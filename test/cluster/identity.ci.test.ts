@@ -37,7 +37,7 @@ async function roleOf(quorate: Quorate, name: string): Promise<string | undefine
 
 describe("an initial member that lost its disk", () => {
   it("an initial member that lost its disk cannot rejoin, either as itself or as a duplicate member", async () => {
-    await using cluster = await LocalCluster.start();
+    await using cluster = await LocalCluster.start({ defaultTimeouts: true });
     await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
     const lost = await loseDisk(cluster);
     const { name, dataDir } = cluster.node(lost);
@@ -56,7 +56,7 @@ describe("an initial member that lost its disk", () => {
 
 describe("the sole founder of a cluster that has grown", () => {
   it("a cluster's only initial member, once wiped, is rejected at startup with --join, or else on first peer contact", async () => {
-    await using cluster = await LocalCluster.start({ nodes: 1 });
+    await using cluster = await LocalCluster.start({ nodes: 1, defaultTimeouts: true });
     await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
     for (let added = 0; added < 2; added++) {
       const index = await cluster.newNode();
@@ -99,7 +99,7 @@ describe("the sole founder of a cluster that has grown", () => {
 });
 
 it("a node that missed its removal is unready while it reaches no member, and exits once it does", async () => {
-  await using cluster = await LocalCluster.start();
+  await using cluster = await LocalCluster.start({ defaultTimeouts: true });
   await cluster.waitForAgreement();
   await cluster.shutDown(2);
   {
@@ -126,7 +126,7 @@ it("a node that missed its removal is unready while it reaches no member, and ex
 
 describe("the old command line of a member that was removed", () => {
   it("starting with a removed member's flags leaves the data directory empty, so that its replacement can use it", async () => {
-    await using cluster = await LocalCluster.start();
+    await using cluster = await LocalCluster.start({ defaultTimeouts: true });
     await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
     const lost = await loseDisk(cluster);
     const { name, dataDir } = cluster.node(lost);
@@ -147,7 +147,7 @@ describe("the old command line of a member that was removed", () => {
   });
 
   it("a joining node discards a stored identity that never joined the cluster", async () => {
-    await using cluster = await LocalCluster.start();
+    await using cluster = await LocalCluster.start({ defaultTimeouts: true });
     await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
     const lost = await loseDisk(cluster);
     const { name, dataDir } = cluster.node(lost);
@@ -172,7 +172,7 @@ describe("the old command line of a member that was removed", () => {
 
 describe("a node started with --join", () => {
   it("a rejected join leaves no files, and succeeds once the member is added", async () => {
-    await using cluster = await LocalCluster.start({ nodes: 1 });
+    await using cluster = await LocalCluster.start({ nodes: 1, defaultTimeouts: true });
     await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
     const index = await cluster.newNode();
     const { name, dataDir } = cluster.node(index);
@@ -225,7 +225,7 @@ function identityOf(dataDir: string): { memberId: number; starts: number; standi
 
 describe("a copy of a data directory", () => {
   it("a copied data directory cannot run alongside its original, however often it is started", async () => {
-    await using cluster = await LocalCluster.start();
+    await using cluster = await LocalCluster.start({ defaultTimeouts: true });
     await cluster.kill(1);
     const copy = join(cluster.dir, "copy");
     cpSync(cluster.node(1).dataDir, copy, { recursive: true });
@@ -245,7 +245,7 @@ describe("a copy of a data directory", () => {
   });
 
   it("a stale copy cannot replace a newer data directory, even after the other nodes restart", async () => {
-    await using cluster = await LocalCluster.start();
+    await using cluster = await LocalCluster.start({ defaultTimeouts: true });
     await cluster.kill(2);
     const copy = join(cluster.dir, "copy");
     const { dataDir } = cluster.node(2);

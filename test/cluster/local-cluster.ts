@@ -2,10 +2,11 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { connect as connectTo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { connect, type NodeStatus, type Quorate, type TlsOptions } from "@quorate/sdk";
-import { eventually, sleep, WAIT_TIMEOUT_MS } from "../eventually.js";
+import { type ConnectOptions, connect, type NodeStatus, type Quorate, type TlsOptions } from "@quorate/sdk";
+import { eventually, WAIT_TIMEOUT_MS } from "../eventually.js";
 import { freePorts } from "./free-ports.js";
 import { LocalNode } from "./local-node.js";
+import { longClientTimeouts, longNodeFlags, longTimeoutEndpoints } from "./long-timeouts.js";
 import { PeerProxy } from "./peer-proxy.js";
 import { SERVER } from "./server-run.js";
 import { Statuses } from "./statuses.js";
@@ -17,6 +18,11 @@ export interface LocalClusterOptions {
   /** Additional flags for every node, or a function that returns them for a node name. */
   readonly flags?: readonly string[] | ((name: string) => readonly string[]);
   readonly env?: NodeJS.ProcessEnv;
+  /**
+   * Whether the nodes and their clients keep the product's default timeouts, as a benchmark and a test of
+   * faults or timing must. Otherwise they get those of `long-timeouts.ts`.
+   */
+  readonly defaultTimeouts?: boolean;
   /** Whether the nodes serve etcd's API too. */
   readonly etcd?: boolean;
   /** Client TLS options, if the nodes require TLS. */
@@ -32,6 +38,8 @@ export interface LocalClusterOptions {
 /** Maximum attempts to start a cluster when another process takes a port that was free. */
 const STARTS_MAX = 3;
 const PORTS_PER_NODE = 4;
+/** The connect timeout in a test with default timeouts, in milliseconds. It allows for a node that starts. */
+const CONNECT_TIMEOUT_MS = 15_000;
 
 /**
  * Real server processes on free ports of this machine, in a temporary folder. Disposing of the cluster
@@ -58,7 +66,12 @@ export class LocalCluster implements AsyncDisposable {
     this.#options = options;
     this.program = options.program ?? SERVER;
     this.#statuses = new Statuses((index) =>
-      this.connectTo(index, { session: false, requestTimeoutMs: 500, token: this.statusToken }),
+      this.connectTo(index, {
+        session: false,
+        connectTimeoutMs: CONNECT_TIMEOUT_MS,
+        requestTimeoutMs: 500,
+        token: this.statusToken,
+      }),
     );
     process.on("exit", this.#killAtExit);
   }
@@ -196,6 +209,7 @@ export class LocalCluster implements AsyncDisposable {
       ...["--peer-listen", `127.0.0.1:${node.peerPort}`],
       ...["--http-listen", `127.0.0.1:${node.httpPort}`],
       ...(this.#options.etcd === true ? ["--etcd-listen", this.etcdEndpoint(index)] : []),
+      ...(this.#options.defaultTimeouts === true ? [] : longNodeFlags),
       ...(typeof given === "function" ? given(node.name) : given),
     ];
   }
@@ -205,6 +219,7 @@ export class LocalCluster implements AsyncDisposable {
    * to the node's log file.
    */
   launch(index: number, flags: readonly string[] = []): void {
+    if (this.#options.defaultTimeouts !== true) longTimeoutEndpoints.add(this.endpoints[index] ?? "");
     this.node(index).start(this.program, [...this.flags(index), ...flags], this.#options.env);
   }
 
@@ -242,12 +257,14 @@ export class LocalCluster implements AsyncDisposable {
 
   /** Returns the status of a running node, retrying if it is slow to respond on a busy machine. */
   async answer(index: number): Promise<NodeStatus> {
-    for (;;) {
-      const status = await this.status(index);
-      if (status !== undefined) return status;
-      this.throwIfCrashed();
-      await sleep(50);
-    }
+    return await eventually(
+      async () => {
+        const status = await this.status(index);
+        if (status === undefined) this.throwIfCrashed();
+        return status;
+      },
+      `the status of ${this.node(index).name}`,
+    );
   }
 
   /** Returns the index of the running leader with the highest term, or -1 if there is no leader. */
@@ -349,15 +366,19 @@ export class LocalCluster implements AsyncDisposable {
   }
 
   /** Connects a client to node `index` only. The client does not follow the leader. */
-  async connectTo(index: number, options?: Parameters<typeof connect>[1]): Promise<Quorate> {
+  async connectTo(index: number, options?: ConnectOptions): Promise<Quorate> {
     const endpoint = this.endpoints[index] ?? "";
-    const usual = { connectTimeoutMs: 15_000, followLeader: false, tls: this.#options.tls };
-    return await connect(endpoint, { ...usual, ...options });
+    return await connect(endpoint, { ...this.#clientOptions, followLeader: false, ...options });
   }
 
   /** Connects a client with the endpoints of all nodes. */
-  async connect(options?: Parameters<typeof connect>[1]): Promise<Quorate> {
-    return await connect(this.endpoints, { connectTimeoutMs: 15_000, tls: this.#options.tls, ...options });
+  async connect(options?: ConnectOptions): Promise<Quorate> {
+    return await connect(this.endpoints, { ...this.#clientOptions, ...options });
+  }
+
+  get #clientOptions(): ConnectOptions {
+    const { defaultTimeouts, tls } = this.#options;
+    return { connectTimeoutMs: CONNECT_TIMEOUT_MS, tls, ...(defaultTimeouts !== true && longClientTimeouts) };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -365,6 +386,7 @@ export class LocalCluster implements AsyncDisposable {
     for (let i = 0; i < this.size; i++) this.signal(i, "SIGCONT");
     await Promise.all(this.#nodes.map((_, i) => this.kill(i)));
     for (const proxy of this.#proxies.values()) proxy[Symbol.dispose]();
+    for (const endpoint of this.endpoints) longTimeoutEndpoints.delete(endpoint);
     process.off("exit", this.#killAtExit);
     rmSync(this.dir, { recursive: true, force: true });
   }

@@ -6,7 +6,7 @@ import { LocalCluster } from "./local-cluster.js";
 let cluster: LocalCluster;
 
 beforeAll(async () => {
-  cluster = await LocalCluster.start({ flags: ["--slow-request-ms", "1"] });
+  cluster = await LocalCluster.start({ flags: ["--slow-request-ms", "1"], defaultTimeouts: true });
 });
 
 afterAll(async () => {

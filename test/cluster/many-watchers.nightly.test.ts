@@ -13,7 +13,7 @@ describe.runIf(process.platform === "linux")("a node with 512 MiB", () => {
   it.each(transports)(
     "delivers ten puts of 1 MB to 1,000 watchers, and grants locks: %s",
     async (transport) => {
-      await using cluster = await LocalCluster.start({ nodes: 1, etcd: true });
+      await using cluster = await LocalCluster.start({ nodes: 1, etcd: true, defaultTimeouts: true });
       await using client = await cluster.connect({
         requestTimeoutMs: WAIT_TIMEOUT_MS,
         sessionTtlMs: WAIT_TIMEOUT_MS,
@@ -34,7 +34,7 @@ describe.runIf(process.platform === "linux")("a node with 512 MiB", () => {
 });
 
 it("paused watchers delay no small response, and lose their streams and memory, unlike slow ones", async () => {
-  await using cluster = await LocalCluster.start({ nodes: 1, etcd: true });
+  await using cluster = await LocalCluster.start({ nodes: 1, etcd: true, defaultTimeouts: true });
   await using client = await cluster.connect({ requestTimeoutMs: WAIT_TIMEOUT_MS });
   const etcd = new EtcdClient(cluster.etcdEndpoint(0));
   const fill = async (path: string, count: number, bytes: number): Promise<void> => {
@@ -81,7 +81,7 @@ it("paused watchers delay no small response, and lose their streams and memory, 
 });
 
 it("a watcher keeps its stream while its backlog is below the limit, however slowly it reads", async () => {
-  await using cluster = await LocalCluster.start({ nodes: 1, etcd: true });
+  await using cluster = await LocalCluster.start({ nodes: 1, etcd: true, defaultTimeouts: true });
   await using client = await cluster.connect({ requestTimeoutMs: WAIT_TIMEOUT_MS });
   const watchers = await Promise.all(transports.map((each) => rawWatcher(cluster, each, "/a")));
   onTestFinished(() => {

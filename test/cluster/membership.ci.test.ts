@@ -26,7 +26,7 @@ async function voters(quorate: Quorate): Promise<string[]> {
 
 describe("a cluster under load", () => {
   it("a cluster grows from three nodes to five and shrinks to a different three, without losing an acknowledged write", async () => {
-    await using cluster = await LocalCluster.start();
+    await using cluster = await LocalCluster.start({ defaultTimeouts: true });
     await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
     await using load = await underLoad(cluster);
     await grow(cluster, quorate);
@@ -58,7 +58,10 @@ describe("a cluster under load", () => {
   it("leadership transfers on request and at shutdown, without waiting for an election timeout", async () => {
     // The election timeout is longer than any wait in this test.
     const ELECTION_MS = 60_000;
-    await using cluster = await LocalCluster.start({ flags: ["--election-timeout-ms", `${ELECTION_MS}`] });
+    await using cluster = await LocalCluster.start({
+      flags: ["--election-timeout-ms", `${ELECTION_MS}`],
+      defaultTimeouts: true,
+    });
     await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
     await using load = await underLoad(cluster);
     for (let round = 0; round < 3; round++) {
@@ -81,7 +84,7 @@ describe("a cluster under load", () => {
 
 describe("a node that was away", () => {
   it("a node rejoins after all other members were replaced while it was down", async () => {
-    await using cluster = await LocalCluster.start();
+    await using cluster = await LocalCluster.start({ defaultTimeouts: true });
     await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
     await cluster.waitForAgreement();
     await cluster.kill(2);
@@ -106,7 +109,7 @@ describe("a node that was away", () => {
 
 describe("a node that lost its disk", () => {
   it("a node that lost its disk is rejected with advice, and can be replaced by a new member", async () => {
-    await using cluster = await LocalCluster.start();
+    await using cluster = await LocalCluster.start({ defaultTimeouts: true });
     await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
     await using load = await underLoad(cluster);
     await eventually(() => load.count > 20, "some increments");
@@ -133,7 +136,7 @@ describe("a node that lost its disk", () => {
   });
 
   it("a node that joined later is also rejected after losing its disk", async () => {
-    await using cluster = await LocalCluster.start({ nodes: 1 });
+    await using cluster = await LocalCluster.start({ nodes: 1, defaultTimeouts: true });
     await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
     const index = await cluster.newNode();
     const { name, dataDir } = cluster.node(index);
@@ -155,7 +158,7 @@ describe("a node that lost its disk", () => {
 
 describe("a learner", () => {
   it("a learner serves reads and forwards writes, but counts towards the quorum only after promotion", async () => {
-    await using cluster = await LocalCluster.start({ nodes: 1 });
+    await using cluster = await LocalCluster.start({ nodes: 1, defaultTimeouts: true });
     await using quorate = await cluster.connect({ requestTimeoutMs: 20_000 });
     await quorate.put("/before", "1");
     const index = await cluster.newNode();
@@ -197,7 +200,7 @@ describe("a learner", () => {
 
 describe("a new cluster", () => {
   it("a new cluster waits for all initial members, and logs which are missing", async () => {
-    await using cluster = await LocalCluster.start({ nodes: 2 });
+    await using cluster = await LocalCluster.start({ nodes: 2, defaultTimeouts: true });
     await cluster.kill(0);
     await cluster.kill(1);
     for (const i of [0, 1]) rmSync(cluster.node(i).dataDir, { recursive: true });

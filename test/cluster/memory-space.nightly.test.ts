@@ -21,7 +21,7 @@ const PARTS = 8;
 
 it("a node with a full heap rejects puts instead of crashing, can restart, and recovers after deletes", async () => {
   const env = { NODE_OPTIONS: `--max-old-space-size=${HEAP_MB}` };
-  await using cluster = await LocalCluster.start({ nodes: 1, env });
+  await using cluster = await LocalCluster.start({ nodes: 1, env, defaultTimeouts: true });
   await using client = await cluster.connect({ requestTimeoutMs: 30_000 });
   let refusal: unknown;
   let written = 0;
@@ -50,6 +50,5 @@ it("a node with a full heap rejects puts instead of crashing, can restart, and r
         () => false,
       ),
     "puts to be taken again",
-    60_000,
   );
 });

@@ -43,7 +43,7 @@ async function caughtUp(cluster: LocalCluster, index: number): Promise<void> {
 }
 
 it("moves a follower and the leader to new addresses under load, without losing an acknowledged write", async () => {
-  await using cluster = await LocalCluster.start();
+  await using cluster = await LocalCluster.start({ defaultTimeouts: true });
   await using quorate = await cluster.connect(OPTIONS);
   const clients = Array.from({ length: CLIENTS }, () => cluster.connect(OPTIONS));
   await using load = new Load(await Promise.all(clients));
@@ -81,7 +81,7 @@ it("moves a follower and the leader to new addresses under load, without losing 
 });
 
 it("a node rejoins after all its peers changed addresses while it was down", async () => {
-  await using cluster = await LocalCluster.start();
+  await using cluster = await LocalCluster.start({ defaultTimeouts: true });
   await using quorate = await cluster.connect(OPTIONS);
   const away = await cluster.newNode();
   await quorate.addMember(cluster.node(away).name, cluster.peerAddress(away));

@@ -9,11 +9,9 @@ import { LocalCluster } from "./local-cluster.js";
 
 const schemas = { url: v.optional(v.string(), "default") };
 const patient = { requestTimeoutMs: 20_000, onStateChange: () => undefined };
-const soon = (condition: () => boolean) => eventually(async () => condition(), String(condition), 60_000);
 
 it.concurrent.for(["token", "password"])(
   "an application with a %s follows a restore, and returns when its first cluster does",
-  { timeout: 240_000 },
   async (credential, { expect }) => {
     await using cluster = await LocalCluster.start({ nodes: 1 });
     await using anonymous = await cluster.connect({ ...patient, session: false });
@@ -48,7 +46,7 @@ it.concurrent.for(["token", "password"])(
     cluster.launch(0);
     await using restored = await administer();
     const service = await restored.discover("/app/service");
-    await soon(() => service.instances.length === 1 && config.stale);
+    await eventually(() => service.instances.length === 1 && config.stale);
     expect(lock.signal.aborted).toBe(true);
     await expect(app.put("/app/key", "1")).rejects.toBeInstanceOf(HistoryChanged);
     {
@@ -57,7 +55,7 @@ it.concurrent.for(["token", "password"])(
       expect(await cli(["backup", "restore", file], cluster)).toMatchObject({ code: 1 });
     }
     expect(await cli(["backup", "restore", file], cluster)).toMatchObject({ code: 0 });
-    await soon(() => config.history === restored.historyId && !config.stale);
+    await eventually(() => config.history === restored.historyId && !config.stale);
     // The restore turns authentication on. An earlier session is anonymous until the node closes it.
     await eventually(async () => {
       try {
@@ -68,12 +66,12 @@ it.concurrent.for(["token", "password"])(
         throw error;
       }
     }, "the registration to use its credentials");
-    await soon(() => service.pick()?.load === 1);
+    await eventually(() => service.pick()?.load === 1);
 
     await cluster.kill(0);
     cluster.launch(0, ["--data-dir", `${dataDir}.old`]);
     const first = await admin.discover("/app/service");
-    await soon(() => config.history === app.historyId && first.pick()?.load === 1);
+    await eventually(() => config.history === app.historyId && first.pick()?.load === 1);
     expect(new Set(seen)).toEqual(new Set(["published"]));
     watching.signal("SIGINT");
     expect((await watching.end()).stdout).not.toContain("{}");

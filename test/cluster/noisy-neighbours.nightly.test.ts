@@ -92,7 +92,7 @@ async function resumeAfterRestart(cluster: LocalCluster): Promise<void> {
 }
 
 it("a client takes locks without a failure while others read and watch a lot on small nodes", async () => {
-  await using cluster = await LocalCluster.start({ etcd: true, env });
+  await using cluster = await LocalCluster.start({ etcd: true, env, defaultTimeouts: true });
   let peakMib = 0;
   const sampling = setInterval(() => {
     for (const index of numbers(cluster.size)) {
@@ -130,4 +130,4 @@ it("a client takes locks without a failure while others read and watch a lot on 
   expect(peakMib).toBeLessThan(LIMIT_MIB);
   const { retainedResultBytes } = await client.report();
   expect(retainedResultBytes).toBeLessThan(CONFIGURATION.length);
-}, 900_000);
+});

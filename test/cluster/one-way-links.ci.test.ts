@@ -27,7 +27,7 @@ async function observerAt(cluster: LocalCluster, index: number, path: string): P
 it.each(["cut", "freeze"] as const)(
   "a follower detects that its outgoing connection to the leader failed (%s), and leaves no watch or lock request hanging",
   async (how) => {
-    await using cluster = await LocalCluster.start({ proxied: true });
+    await using cluster = await LocalCluster.start({ proxied: true, defaultTimeouts: true });
     const leader = await cluster.waitForLeader();
     const follower = (leader + 1) % cluster.size;
     await using atLeader = await cluster.connectTo(leader, { sessionTtlMs: 60_000 });
@@ -74,7 +74,7 @@ it.each(["cut", "freeze"] as const)(
 );
 
 it("a leader whose messages reach no follower steps down and is replaced", async () => {
-  await using cluster = await LocalCluster.start({ proxied: true });
+  await using cluster = await LocalCluster.start({ proxied: true, defaultTimeouts: true });
   const leader = await cluster.waitForLeader();
   const others = [0, 1, 2].filter((i) => i !== leader);
   await using client = await cluster.connect({ requestTimeoutMs: 20_000 });

@@ -6,7 +6,7 @@ import { LocalCluster } from "./local-cluster.js";
 const PUTS = 40;
 
 it("reports a final, correct outcome for every write that timed out during a failure", async () => {
-  await using cluster = await LocalCluster.start();
+  await using cluster = await LocalCluster.start({ defaultTimeouts: true });
   await using quorate = await cluster.connect({ sessionTtlMs: 60_000 });
   const given: { readonly path: string; readonly mutation: MutationId }[] = [];
   const certain = new Map<string, boolean>();

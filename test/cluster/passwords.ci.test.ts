@@ -26,7 +26,10 @@ function bytesIn(dir: string): Buffer[] {
 }
 
 it("a password works on every node until it is changed, and is never stored in plaintext", async () => {
-  await using cluster = await LocalCluster.start({ flags: ["--audit-log", "-", "--log-level", "trace"] });
+  await using cluster = await LocalCluster.start({
+    flags: ["--audit-log", "-", "--log-level", "trace"],
+    defaultTimeouts: true,
+  });
   await using root = await withAnna(cluster);
   let current = secret;
   await using anna = await cluster.connect({ ...longTimeout, user: "anna", password: () => current });

@@ -19,7 +19,11 @@ beforeAll(async () => {
     copyFileSync(certificates.file(`peer-ca.${ending}`), join(folder, `ca.${ending}`));
   }
   expect(await cli(["cert", "client", "n3", "--dir", folder])).toMatchObject({ code: 0 });
-  cluster = await LocalCluster.start({ flags: certificates.flagsOf, tls: certificates.clientTls("ann") });
+  cluster = await LocalCluster.start({
+    flags: certificates.flagsOf,
+    tls: certificates.clientTls("ann"),
+    defaultTimeouts: true,
+  });
 });
 
 afterAll(async () => {

@@ -39,17 +39,18 @@ async function bytesOf(pieces: AsyncIterable<SnapshotPiece>): Promise<number> {
 }
 
 beforeAll(async () => {
-  cluster = await LocalCluster.start({ nodes: 1 });
+  cluster = await LocalCluster.start({ nodes: 1, defaultTimeouts: true });
   await using writer = await cluster.connect();
   for (let i = 0; i < MEGABYTES; i++) await writer.put(`/large/${i}`, new Uint8Array(1_000_000));
 });
 beforeEach(async () => {
   client = await cluster.connect({ session: false });
 });
+/** Less than the node's stalled-reader timeout, which would also remove the snapshot's temporary copy. */
+const REMOVAL_MS_MAX = 30_000;
+
 afterEach(async () => {
-  // Wait for less than the node's stalled-reader timeout, which would also remove the snapshot's temporary
-  // copy.
-  await eventually(() => !hasCopy(), "the copy to be removed", 30_000);
+  await eventually(() => !hasCopy(), "the copy to be removed", REMOVAL_MS_MAX);
   await client.close();
 });
 afterAll(() => cluster?.[Symbol.asyncDispose]());

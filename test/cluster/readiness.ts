@@ -1,4 +1,4 @@
-import { sleep } from "../eventually.js";
+import { eventually, WAIT_TIMEOUT_MS } from "../eventually.js";
 import type { LocalCluster } from "./local-cluster.js";
 
 /**
@@ -7,23 +7,21 @@ import type { LocalCluster } from "./local-cluster.js";
 export async function waitForReadiness(
   cluster: LocalCluster,
   index: number,
-  timeoutMs = 20_000,
+  timeoutMs = WAIT_TIMEOUT_MS,
 ): Promise<void> {
   const { httpPort, name } = cluster.node(index);
-  const untilMs = performance.now() + timeoutMs;
-  for (let said = "nothing"; ; await sleep(50)) {
-    const leftMs = Math.max(1, Math.ceil(untilMs - performance.now()));
+  const signal = AbortSignal.timeout(timeoutMs);
+  let report = "nothing";
+  const isReady = async (): Promise<boolean> => {
     try {
-      const answer = await fetch(`http://127.0.0.1:${httpPort}/readyz`, {
-        signal: AbortSignal.timeout(leftMs),
-      });
-      said = await answer.text();
-      if (answer.ok) return;
+      const response = await fetch(`http://127.0.0.1:${httpPort}/readyz`, { signal });
+      report = await response.text();
+      if (response.ok) return true;
     } catch (error) {
-      said = String((error as Error).cause ?? error);
+      if (!signal.aborted) report = String((error as Error).cause ?? error);
     }
     cluster.throwIfCrashed();
-    if (performance.now() < untilMs) continue;
-    throw new Error(`${name} was not ready within ${timeoutMs} ms; it said: ${said}\n${cluster.logEnds()}`);
-  }
+    return false;
+  };
+  await eventually(isReady, () => `${name}, which was not ready: ${report}\n${cluster.logEnds()}`, timeoutMs);
 }

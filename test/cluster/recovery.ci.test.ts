@@ -64,7 +64,7 @@ function contentOf(directory: string): Map<string, string> {
 }
 
 it("recovery from one survivor keeps acknowledged writes, notifies old clients, and excludes old members", async () => {
-  await using cluster = await LocalCluster.start();
+  await using cluster = await LocalCluster.start({ defaultTimeouts: true });
   await using session = await cluster.connect({ requestTimeoutMs: 12_000, sessionTtlMs: 15_000 });
   await session.put("/services/a", "here", { lease: "session" });
   // A single-endpoint client gets HistoryChanged immediately. Others would try their remaining endpoints for

@@ -11,6 +11,7 @@ const BATCH_PUTS = 4;
 it("a watch that missed compacted history converges on the current state without a relist by the application", async () => {
   await using cluster = await LocalCluster.start({
     flags: ["--history-revisions-kept", `${KEPT_REVISIONS}`, "--log-entries-kept", `${KEPT_LOG_ENTRIES}`],
+    defaultTimeouts: true,
   });
   await using quorate = await cluster.connect({ requestTimeoutMs: 20_000, sessionTtlMs: 60_000 });
   for (let i = 0; i < 20; i++) await quorate.put(`/w/${i}`, "0");

@@ -15,7 +15,7 @@ async function loseVolumes(cluster: LocalCluster, indexes: readonly number[]): P
 }
 
 it("replaces a leader that has lost its volume with a new voter", async () => {
-  await using cluster = await LocalCluster.start({ flags });
+  await using cluster = await LocalCluster.start({ flags, defaultTimeouts: true });
   await using quorate = await cluster.connect();
   await quorate.put("/kept", "value");
   const lost = await cluster.waitForLeader();
@@ -25,10 +25,10 @@ it("replaces a leader that has lost its volume with a new voter", async () => {
   const after = await cluster.answer(lost);
   expect(after).toMatchObject({ role: "follower", historyId: before.historyId, keyCount: before.keyCount });
   expect(after.memberId).not.toBe(before.memberId);
-}, 150_000);
+});
 
 it("no second cluster forms when all initial members lose their volumes while a later member survives", async () => {
-  await using cluster = await LocalCluster.start({ flags });
+  await using cluster = await LocalCluster.start({ flags, defaultTimeouts: true });
   await using quorate = await cluster.connect({ session: false });
   const added = await cluster.newNode();
   await quorate.addMember("n4", cluster.peerAddress(added));
@@ -43,4 +43,4 @@ it("no second cluster forms when all initial members lose their volumes while a 
   }
   await expect(waitForReadiness(cluster, 0, 12_000)).rejects.toThrow("was not ready");
   for (const index of [0, 1, 2]) expect(readdirSync(cluster.node(index).dataDir)).toEqual([]);
-}, 150_000);
+});

@@ -106,7 +106,11 @@ it("restarts three nodes one by one under steady puts, as docs/operations.md say
 });
 
 it("transfers snapshots with large values to an upgraded node, and from that node to an older one", async () => {
-  await using cluster = await LocalCluster.start({ program: before, flags: ["--log-entries-kept", "100"] });
+  await using cluster = await LocalCluster.start({
+    program: before,
+    flags: ["--log-entries-kept", "100"],
+    defaultTimeouts: true,
+  });
   await using client = await cluster.connect({ requestTimeoutMs: 30_000, sessionTtlMs: 60_000 });
   const written = new Map<string, string>();
   const catchUp = async (absent: number, program: string, leader: number): Promise<void> => {

@@ -8,4 +8,4 @@ it("the traffic of a burst on a semaphore grows linearly with its callers", asyn
   // How many changes a waiter follows depends on timing. Quadratic growth would be a hundredfold.
   expect(large.totalBytes).toBeLessThanOrEqual(20 * small.totalBytes);
   expect(large.holdersMax).toBe(100);
-}, 600_000);
+});

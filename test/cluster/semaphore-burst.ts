@@ -14,7 +14,7 @@ interface Burst {
 
 /** Sends a burst of callers to a semaphore. They keep their permits until the whole queue has settled. */
 export async function semaphoreBurst(callers: number, permits: number): Promise<Burst> {
-  await using cluster = await LocalCluster.start({ nodes: 1 });
+  await using cluster = await LocalCluster.start({ nodes: 1, defaultTimeouts: true });
   using proxy = await TcpProxy.open(Number(cluster.endpoints[0]?.split(":")[1]));
   let [bytes, placed, holders, holdersMax] = [0, 0, 0, 0];
   proxy.disturb({

@@ -1,4 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
+import { appendFileSync, mkdirSync } from "node:fs";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { eventually } from "../eventually.js";
 
@@ -48,7 +50,9 @@ export class ServerRun implements AsyncDisposable {
       limit === undefined ? command : ["sh", "-c", `ulimit ${limit}; exec "$@"`, "sh", ...command];
     // The server's stdin is a pipe that closes when this process exits for any reason.
     this.#child = spawn(file, args, { stdio: ["pipe", "ignore", "pipe"], env });
+    const logFile = logFileOf(flags, this.#child.pid);
     this.#child.stderr?.setEncoding("utf8").on("data", (text: string) => {
+      if (logFile !== undefined) appendFileSync(logFile, text);
       if (onStderr === undefined) this.#stderr += text;
       else onStderr(text);
     });
@@ -92,6 +96,15 @@ export class ServerRun implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.end("SIGKILL");
   }
+}
+
+/** Returns the file for a copy of a server's log, which a failed test keeps. Undefined outside tests. */
+function logFileOf(flags: readonly string[], pid: number | undefined): string | undefined {
+  const folder = process.env.TEST_NODE_LOGS;
+  if (folder === undefined) return undefined;
+  mkdirSync(folder, { recursive: true });
+  const name = /--name[ =](\w{1,30})/.exec(flags.join(" "))?.[1] ?? "server";
+  return join(folder, `${name}-${pid}.log`);
 }
 
 /** Runs a server that is expected to exit on its own, and returns its exit code and output. */

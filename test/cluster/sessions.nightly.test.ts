@@ -7,7 +7,7 @@ const LONGER_MS = 2 * TTL_MS;
 
 it("a session and its lock survive a burst of the client's own writes that takes longer than the TTL", async () => {
   const PENDING = 10_000;
-  await using cluster = await LocalCluster.start({ nodes: 1 });
+  await using cluster = await LocalCluster.start({ nodes: 1, defaultTimeouts: true });
   await using client = await cluster.connect({ sessionTtlMs: TTL_MS });
   const lock = await client.lock("/lock");
   const value = new Uint8Array(4_096);
@@ -34,7 +34,7 @@ it("a session and its lock survive a burst of the client's own writes that takes
 
 it("a session and its lock survive a flood of writes from other sessions", async () => {
   const PENDING = 2_000;
-  await using cluster = await LocalCluster.start();
+  await using cluster = await LocalCluster.start({ defaultTimeouts: true });
   await using client = await cluster.connect({ sessionTtlMs: TTL_MS });
   const lock = await client.lock("/lock");
   const others = await Promise.all([1, 2].map(() => cluster.connect({ sessionTtlMs: 60_000 })));

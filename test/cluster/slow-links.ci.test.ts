@@ -15,7 +15,7 @@ const patient = {
 
 let cluster: LocalCluster;
 beforeAll(async () => {
-  cluster = await LocalCluster.start({ nodes: 1 });
+  cluster = await LocalCluster.start({ nodes: 1, defaultTimeouts: true });
 });
 afterAll(() => cluster[Symbol.asyncDispose]());
 

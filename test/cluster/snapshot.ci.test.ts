@@ -10,7 +10,10 @@ const LARGE_VALUES = 40;
 const SMALL_WRITES = 500;
 
 it("a node that missed truncated log entries catches up by snapshot, with full history, and stays consistent after restarts", async () => {
-  await using cluster = await LocalCluster.start({ flags: ["--log-entries-kept", String(LOG_ENTRIES_KEPT)] });
+  await using cluster = await LocalCluster.start({
+    flags: ["--log-entries-kept", String(LOG_ENTRIES_KEPT)],
+    defaultTimeouts: true,
+  });
   await using quorate = await cluster.connect({ requestTimeoutMs: 15_000, sessionTtlMs: 60_000 });
   const lease = await quorate.lease(60_000);
   await quorate.put("/kept", "from before", { lease });

@@ -18,6 +18,7 @@ it("a follower that gets heartbeats but no entries stops serving, and a leader w
   await using cluster = await LocalCluster.start({
     proxied: true,
     flags: (name) => ["--election-timeout-ms", "1500", "--peer-frames", name === "n1" ? "off" : "on"],
+    defaultTimeouts: true,
   });
   const leader = await cluster.waitForLeader();
   const [one, other] = [(leader + 1) % 3, (leader + 2) % 3];
@@ -42,4 +43,4 @@ it("a follower that gets heartbeats but no entries stops serving, and a leader w
   await atOther.put("/w", `${LARGE}!`, { timeoutMs: WAIT_TIMEOUT_MS });
   expect(await cluster.waitForLeader()).not.toBe(leader);
   await eventually(async () => (await page(cluster, one, "/readyz")).startsWith("200"), "the follower");
-}, 180_000);
+});

@@ -20,6 +20,7 @@ const STALLING = `
 it("a leader whose fsync stalls transfers leadership, is reported to operators, and recovers", async () => {
   await using cluster = await LocalCluster.start({
     env: { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(STALLING)}` },
+    defaultTimeouts: true,
   });
   await using client = await cluster.connect({ sessionTtlMs: 2 * WAIT_TIMEOUT_MS });
   const stalled = await cluster.waitForLeader();

@@ -9,7 +9,7 @@ import { LocalCluster } from "./local-cluster.js";
 const flags = ["--promotion", "automatic", "--remove-dead-after-ms", "10000"];
 
 it.concurrent("a newly added node automatically replaces a dead member", async () => {
-  await using cluster = await LocalCluster.start({ flags });
+  await using cluster = await LocalCluster.start({ flags, defaultTimeouts: true });
   await using client = await cluster.connect({ requestTimeoutMs: 20_000 });
   const lost = ((await cluster.waitForLeader()) + 1) % 3;
   await cluster.kill(lost);
@@ -20,16 +20,12 @@ it.concurrent("a newly added node automatically replaces a dead member", async (
   const expected = [0, 1, 2, added]
     .filter((index) => index !== lost)
     .map((index) => cluster.node(index).name);
-  await eventually(
-    async () => {
-      const members = await client.members();
-      return (
-        members.every(({ learner }) => !learner) && members.map(({ name }) => name).join() === expected.join()
-      );
-    },
-    `${expected.join()} to be the members`,
-    90_000,
-  );
+  await eventually(async () => {
+    const members = await client.members();
+    return (
+      members.every(({ learner }) => !learner) && members.map(({ name }) => name).join() === expected.join()
+    );
+  }, `${expected.join()} to be the members`);
   const log = (): string => [0, 1, 2, added].map((index) => cluster.log(index)).join("");
   await eventually(() => /promoted a learner/.test(log()), "the log to tell of the vote");
   await eventually(
@@ -39,14 +35,14 @@ it.concurrent("a newly added node automatically replaces a dead member", async (
 });
 
 it.concurrent("an added member is promoted to voter automatically", async () => {
-  await using growing = await LocalCluster.start({ nodes: 1 });
+  await using growing = await LocalCluster.start({ nodes: 1, defaultTimeouts: true });
   const index = await growing.newNode();
   const { name } = growing.node(index);
   const grow = (...args: string[]) => cli(["member", ...args], { endpoints: growing.endpoints.slice(0, 1) });
   const added = await grow("add", name, growing.peerAddress(index), "--promote");
   expect(added.stdout).toMatch(/--promotion automatic\n\nIt is promoted automatically/);
   growing.launch(index, ["--promotion", "automatic"]);
-  await eventually(async () => / voter /.test((await grow("list")).stdout), `${name} to vote`, 60_000);
+  await eventually(async () => / voter /.test((await grow("list")).stdout), `${name} to vote`);
   await eventually(() => /promoted a learner/.test(growing.log(0)), "the log to tell of it");
 });
 
@@ -57,8 +53,11 @@ const placements: Readonly<Record<string, readonly string[]>> = {
 };
 
 it.concurrent("the preferred node becomes leader, and a zone whose loss would break the quorum is reported", async () => {
-  await using cluster = await LocalCluster.start({ flags: (name) => placements[name] ?? [] });
-  await eventually(async () => (await cluster.leader()) === 2, "n3 to lead", 60_000);
+  await using cluster = await LocalCluster.start({
+    flags: (name) => placements[name] ?? [],
+    defaultTimeouts: true,
+  });
+  await eventually(async () => (await cluster.leader()) === 2, "n3 to lead");
 
   const told = () => cli(["member", "list"], { endpoints: cluster.endpoints });
   // The node may be leader from the start, before every node has announced its zone and priority.

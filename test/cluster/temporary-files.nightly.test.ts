@@ -60,6 +60,7 @@ it("a node needs no temporary files: for large deletes, compactions, snapshots, 
       ...["--log-entries-kept", "100", "--history-revisions-kept", "100"],
       ...["--backup-dir", backups, "--backup-every-ms", "1000", "--backups-kept", "1"],
     ],
+    defaultTimeouts: true,
   });
   await using client = await cluster.connect({ requestTimeoutMs: 60_000 });
   const folder = `/large/${"k".repeat(1_000)}`;
@@ -88,7 +89,7 @@ it("a node needs no temporary files: for large deletes, compactions, snapshots, 
   cluster.launch(joining);
   await cluster.answer(joining);
   const isInstalled = (): boolean => cluster.log(joining).includes("installed a snapshot");
-  await eventually(isInstalled, "a snapshot", 60_000);
+  await eventually(isInstalled, "a snapshot");
   await cluster.waitForAgreement();
   await eventually(() => readdirSync(backups).some((name) => name.endsWith(".quorate")), "a backup");
   expect((await client.get("/small"))?.text()).toBe("again");

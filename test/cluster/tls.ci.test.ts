@@ -18,7 +18,11 @@ beforeAll(async () => {
   await certificate("init");
   const flags = await certificate("node", "n1");
   await certificate("client", "ann");
-  cluster = await LocalCluster.start({ flags: flags.split(/[\s\\]+/).filter(Boolean), tls: ann() });
+  cluster = await LocalCluster.start({
+    flags: flags.split(/[\s\\]+/).filter(Boolean),
+    tls: ann(),
+    defaultTimeouts: true,
+  });
 });
 
 afterAll(async () => {
@@ -117,7 +121,7 @@ it("reloads replaced certificates without dropping existing connections", async 
     });
     return (await fingerprint()) === new X509Certificate(pem("n1.crt")).fingerprint256;
   };
-  await eventually(presented, "the new certificate to be shown", 20_000);
+  await eventually(presented, "the new certificate to be shown");
   expect(failures).toBe(0);
   await cluster.killLeader();
   await quorate.put("/a", "3");

@@ -48,7 +48,10 @@ it("a snapshot of a running member stops itself, and not the member", async () =
 });
 
 it("a follower that is restored from a snapshot stops for good, and only its data may be deleted", async () => {
-  await using cluster = await LocalCluster.start({ flags: ["--election-timeout-ms", "5000"] });
+  await using cluster = await LocalCluster.start({
+    flags: ["--election-timeout-ms", "5000"],
+    defaultTimeouts: true,
+  });
   const leader = await cluster.waitForLeader();
   const index = (leader + 1) % cluster.size;
   const copy = snapshot(cluster, index);
@@ -68,7 +71,7 @@ it("a follower that is restored from a snapshot stops for good, and only its dat
 });
 
 it("a node whose peers are restored from older snapshots keeps running, and doctor explains it", async () => {
-  await using cluster = await LocalCluster.start();
+  await using cluster = await LocalCluster.start({ defaultTimeouts: true });
   await write(cluster, 1);
   const copies = [0, 1].map((index) => snapshot(cluster, index));
   await write(cluster, 20);

@@ -7,7 +7,7 @@ import { LocalCluster } from "./local-cluster.js";
 import { Observer } from "./observer.js";
 
 it("a watch on a node without a quorum gets an error, and a retrying watch resumes without a gap", async () => {
-  await using cluster = await LocalCluster.start();
+  await using cluster = await LocalCluster.start({ defaultTimeouts: true });
   await using quorate = await cluster.connect({ requestTimeoutMs: 20_000, sessionTtlMs: 60_000 });
   const survivor = ((await cluster.waitForLeader()) + 1) % cluster.size;
   const others = [0, 1, 2].filter((i) => i !== survivor);

@@ -1,5 +1,6 @@
 import type { Quorate } from "@quorate/sdk";
-import { expect, it, vi } from "vitest";
+import { expect, it } from "vitest";
+import { eventuallyPasses } from "../eventually.js";
 import { LocalCluster } from "./local-cluster.js";
 
 const longTimeout = { requestTimeoutMs: 120_000 };
@@ -11,7 +12,7 @@ async function expectOrdered(
   meanwhile?: () => Promise<unknown>,
 ): Promise<void> {
   // The cluster has agreed on its feature level once it has a history ID.
-  await vi.waitFor(async () => expect((await client.status()).historyId).toBeTruthy(), 60_000);
+  await eventuallyPasses(async () => expect((await client.status()).historyId).toBeTruthy());
   const invalid: Promise<void>[] = [];
   const puts = Array.from({ length: count }, (_, n) => {
     if (n % 100 === 0) invalid.push(expect(client.put("/a//b", "")).rejects.toThrow("/a//b"));
@@ -35,7 +36,7 @@ it("pipelined writes keep their order under a rate limit", async () => {
 });
 
 it("pipelined writes keep their order when the leader is killed", async () => {
-  await using cluster = await LocalCluster.start();
+  await using cluster = await LocalCluster.start({ defaultTimeouts: true });
   await using client = await cluster.connect(longTimeout);
   const leader = await cluster.leader();
   await expectOrdered(client, 20_000, () => cluster.kill(leader));

@@ -12,7 +12,7 @@ interface Survey {
 
 it("the console queries members at their peer addresses, not their advertised client addresses", async () => {
   // Peers cannot reach the node at its advertised address, as happens in containers with mapped ports.
-  await using cluster = await LocalCluster.start({ nodes: 3 });
+  await using cluster = await LocalCluster.start({ nodes: 3, defaultTimeouts: true });
   const own = cluster.endpoints[0] ?? "";
   await cluster.kill(1);
   cluster.launch(1, ["--client-advertise", own]);

@@ -22,4 +22,4 @@ it("every recipe recovers after the cluster's leader is killed, and after a rest
 
 it("no request between applications fails while their cluster fails and is repaired", async () => {
   expect(await runTraffic({ ttlMs: 3_000, timeoutMs: WAIT_TIMEOUT_MS, say: () => undefined })).toEqual([]);
-}, 600_000);
+});

@@ -45,7 +45,7 @@ export class Day implements AsyncDisposable {
 
   /** Starts a cluster and the programs, and waits until every recipe has worked. */
   static async begin(options: DayOptions): Promise<Day> {
-    const day = new Day(await LocalCluster.start({ proxied: true }), options);
+    const day = new Day(await LocalCluster.start({ proxied: true, defaultTimeouts: true }), options);
     try {
       day.#startPrograms();
       await day.#recover("start");

@@ -23,7 +23,7 @@ export async function formAnew(cluster: LocalCluster): Promise<void> {
     await rm(cluster.node(index).dataDir, { recursive: true });
     cluster.launch(index);
   }
-  await eventually(async () => (await cli(["status"], cluster)).code === 0, "the new cluster", 60_000);
+  await eventually(async () => (await cli(["status"], cluster)).code === 0, "the new cluster");
 }
 
 export async function restore(cluster: LocalCluster, file: string): Promise<void> {
@@ -54,9 +54,5 @@ export async function addNode(cluster: LocalCluster): Promise<void> {
   const { name } = cluster.node(index);
   await quorate(cluster, "member", "add", name, cluster.peerAddress(index));
   cluster.launch(index);
-  await eventually(
-    async () => (await cli(["member", "promote", name], cluster)).code === 0,
-    "a promotion",
-    60_000,
-  );
+  await eventually(async () => (await cli(["member", "promote", name], cluster)).code === 0, "a promotion");
 }

@@ -15,7 +15,7 @@ let prometheus: PrometheusProcess;
 
 beforeAll(async () => {
   if (!installed) return;
-  cluster = await LocalCluster.start({ flags: ["--space-bytes-max", "1048576"] });
+  cluster = await LocalCluster.start({ flags: ["--space-bytes-max", "1048576"], defaultTimeouts: true });
   const targets = [0, 1, 2].map((index) => `127.0.0.1:${cluster.node(index).httpPort}`);
   // The shipped alerts with reduced durations and thresholds. alerts.test.yml tests the real values.
   const quick = alerts.replace(/for: \w+/g, "for: 1s").replace("> 10000", "> 100");
@@ -34,15 +34,11 @@ function needPrometheus(skip: TestContext["skip"]): void {
 /** Repeats `act` until the alert fires, and returns the alert's labels. */
 async function fires(alert: string, act = async () => {}): Promise<Readonly<Record<string, string>>> {
   let firing: Series | undefined;
-  await eventually(
-    async () => {
-      await act();
-      [firing] = await prometheus.query(`ALERTS{alertname="${alert}", alertstate="firing"}`);
-      return firing !== undefined;
-    },
-    alert,
-    60_000,
-  );
+  await eventually(async () => {
+    await act();
+    [firing] = await prometheus.query(`ALERTS{alertname="${alert}", alertstate="firing"}`);
+    return firing !== undefined;
+  }, alert);
   return firing?.metric ?? {};
 }
 

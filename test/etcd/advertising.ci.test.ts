@@ -1,8 +1,9 @@
 import { expect, it } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventuallyPasses } from "../eventually.js";
 
 it("does not advertise a wildcard address or a disabled etcd port", async () => {
-  await using cluster = await LocalCluster.start({ etcd: true });
+  await using cluster = await LocalCluster.start({ etcd: true, defaultTimeouts: true });
   const advertised = async (): Promise<string[]> => {
     const url = `http://${cluster.etcdEndpoint(0)}/v3/cluster/member/list`;
     const response = await fetch(url, { method: "POST", body: "{}" });
@@ -10,14 +11,13 @@ it("does not advertise a wildcard address or a disabled etcd port", async () => 
     return members.flatMap(({ clientURLs = [] }) => clientURLs).sort();
   };
   const urls = cluster.etcdEndpoints.map((endpoint) => `http://${endpoint}`);
-  const patience = { timeout: 120_000, interval: 200 };
-  await expect.poll(advertised, patience).toEqual(urls.toSorted());
+  await eventuallyPasses(async () => expect(await advertised()).toEqual(urls.toSorted()));
 
   await cluster.shutDown(2);
   cluster.launch(2, ["--etcd-listen="]);
-  await expect.poll(advertised, patience).toEqual(urls.slice(0, 2).sort());
+  await eventuallyPasses(async () => expect(await advertised()).toEqual(urls.slice(0, 2).sort()));
 
   await cluster.shutDown(2);
   cluster.launch(2, ["--etcd-advertise", cluster.etcdEndpoint(2).replace("127.0.0.1", "0.0.0.0")]);
-  await expect.poll(advertised, patience).toEqual(urls.toSorted());
+  await eventuallyPasses(async () => expect(await advertised()).toEqual(urls.toSorted()));
 });

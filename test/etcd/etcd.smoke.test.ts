@@ -1,7 +1,7 @@
 import { connect, type Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
-import { eventually } from "../eventually.js";
+import { eventually, eventuallyPasses } from "../eventually.js";
 import { EtcdClient } from "./etcd-client.js";
 
 const bytes = (text: string): Uint8Array => Buffer.from(text, "latin1");
@@ -137,13 +137,9 @@ describe("the API of etcd", () => {
 
   it("the etcd member list includes every member's address", async () => {
     const urls = cluster.etcdEndpoints.map((endpoint) => `http://${endpoint}`).sort();
-    await expect
-      .poll(async () => {
-        const { body } = await post("/v3/cluster/member/list", {});
-        return (body as { members: { clientURLs?: string[] }[] }).members
-          .flatMap(({ clientURLs }) => clientURLs ?? [])
-          .sort();
-      })
-      .toEqual(urls);
+    await eventuallyPasses(async () => {
+      const { body } = await post("/v3/cluster/member/list", {});
+      expect(body.members.flatMap(({ clientURLs }) => clientURLs ?? []).sort()).toEqual(urls);
+    });
   });
 });

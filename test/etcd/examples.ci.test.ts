@@ -7,6 +7,7 @@ import { connect } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { root } from "../cli/cli-run.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventuallyPasses } from "../eventually.js";
 import { goEnvironment, hasGoClient } from "./ecosystem/clients/clients.js";
 import { isInstalled } from "./ecosystem/programs.js";
 
@@ -62,7 +63,7 @@ it("the examples share a service, a fenced lock and an election", async () => {
     [...commands.values()].map(async ([program, ...args]) => (await run(program, args)).stdout),
   );
   const until = (read: () => unknown, expected: unknown) =>
-    Promise.race([outputs, expect.poll(read, { timeout: 120_000 }).toEqual(expected)]);
+    Promise.race([outputs, eventuallyPasses(async () => expect(await read()).toEqual(expected))]);
   const queued = (key: string) => async () => (await quorate.list(key)).nodes.length;
 
   await until(queued("/locks/counter"), names.length + 1);
@@ -81,5 +82,5 @@ it("the examples share a service, a fenced lock and an election", async () => {
   expect(counted.map(({ count }) => count)).toEqual(
     Array.from({ length: 5 * names.length }, (_, at) => at + 1),
   );
-  await expect.poll(() => service.instances.length, { timeout: 30_000 }).toBe(1);
+  await eventuallyPasses(() => expect(service.instances.length).toBe(1));
 });

@@ -54,7 +54,7 @@ async function run(): Promise<number> {
    * Servers mostly wait for disks and the network, so the seeds are split across several concurrent pairs.
    */
   const compareSome = async (_: unknown, pair: number): Promise<void> => {
-    await using cluster = await LocalCluster.start({ nodes, etcd: true });
+    await using cluster = await LocalCluster.start({ nodes, etcd: true, defaultTimeouts: true });
     await using process = await EtcdProcess.start();
     // Half of the pairs send their requests to the leader, and the other half to a follower.
     const leader = await cluster.waitForLeader();

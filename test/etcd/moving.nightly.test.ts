@@ -17,7 +17,10 @@ let etcd: EtcdClient;
 let quorate: Quorate;
 
 beforeEach(async () => {
-  [source, cluster] = await Promise.all([startSource(), LocalCluster.start({ nodes: 1 })]);
+  [source, cluster] = await Promise.all([
+    startSource(),
+    LocalCluster.start({ nodes: 1, defaultTimeouts: true }),
+  ]);
   etcd = new EtcdClient(source.endpoint);
   quorate = await connect(cluster.endpoints);
 });
@@ -138,7 +141,12 @@ describe("quorate import etcd", () => {
       using folder = await CertificateFolder.make(["n1"], ["ann"]);
       const [port = 0] = await freePorts(1);
       const flags = [...folder.flagsOf("n1"), "--etcd-listen", `127.0.0.2:${port}`];
-      await using _secured = await LocalCluster.start({ nodes: 1, flags, tls: folder.clientTls("ann") });
+      await using _secured = await LocalCluster.start({
+        nodes: 1,
+        flags,
+        tls: folder.clientTls("ann"),
+        defaultTimeouts: true,
+      });
       const env = {
         ETCDCTL_CACERT: folder.file("ca.crt"),
         ETCDCTL_CERT: folder.file("client-ann.crt"),
@@ -158,7 +166,7 @@ describe("quorate import etcd", () => {
   );
 
   it("both import and mirror refuse to copy a cluster into itself", async () => {
-    await using own = await LocalCluster.start({ nodes: 1, etcd: true });
+    await using own = await LocalCluster.start({ nodes: 1, etcd: true, defaultTimeouts: true });
     const from = own.etcdEndpoint(0);
     for (const command of [["import", "etcd", "--until-caught-up"], ["mirror"]]) {
       expect(await cliProcess([...command, "--from", from, "--force"], own)).toMatchObject({

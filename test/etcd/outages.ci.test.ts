@@ -1,12 +1,13 @@
 import { expect, it, onTestFinished } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventuallyPasses } from "../eventually.js";
 import { EtcdClient } from "./etcd-client.js";
 
 const key = Buffer.from("/k");
 const name = Buffer.from("/lock");
 
 it("losing the leader ends only streams that require a leader; other watches and lock requests continue", async () => {
-  await using cluster = await LocalCluster.start({ etcd: true });
+  await using cluster = await LocalCluster.start({ etcd: true, defaultTimeouts: true });
   await cluster.waitForLeader();
   const etcd = new EtcdClient(cluster.etcdEndpoint(0));
   onTestFinished(() => etcd.close());
@@ -21,7 +22,7 @@ it("losing the leader ends only streams that require a leader; other watches and
   const held = await etcd.call("lock", { name, lease: 1n });
   const waiter = etcd.call("lock", { name, lease: 2n }, 120_000);
   const queue = { key: Buffer.from("/lock/"), rangeEnd: Buffer.from("/lock0") };
-  await expect.poll(async () => (await etcd.call("range", queue)).count, { timeout: 30_000 }).toBe(2n);
+  await eventuallyPasses(async () => expect((await etcd.call("range", queue)).count).toBe(2n));
 
   for (const other of [1, 2]) await cluster.kill(other);
   await expect(requiring.until(() => false)).rejects.toThrow("etcdserver: no leader");

@@ -3,6 +3,7 @@ import { connect, Fenced, type Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventuallyPasses } from "../eventually.js";
 
 let cluster: LocalCluster;
 let quorate: Quorate;
@@ -48,7 +49,7 @@ async function etcdLock(name: string, lease?: string, signal?: AbortSignal) {
 
 async function queued(key: string, count: number): Promise<void> {
   const length = async () => (await quorate.list(key, { recursive: true })).nodes.length;
-  await expect.poll(length, { timeout: 60_000 }).toBe(count);
+  await eventuallyPasses(async () => expect(await length()).toBe(count));
 }
 
 /** Returns an `onWait` listener and a promise that resolves when it is called. */

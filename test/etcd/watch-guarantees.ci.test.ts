@@ -16,7 +16,7 @@ let cluster: LocalCluster;
 let clients: EtcdClient[];
 
 beforeAll(async () => {
-  cluster = await LocalCluster.start({ etcd: true });
+  cluster = await LocalCluster.start({ etcd: true, defaultTimeouts: true });
   clients = cluster.etcdEndpoints.map((endpoint) => new EtcdClient(endpoint));
 });
 

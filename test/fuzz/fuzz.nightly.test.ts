@@ -20,7 +20,7 @@ beforeAll(async () => {
   const { publicKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   writeFileSync(keys, JSON.stringify({ keys: [{ ...publicKey.export({ format: "jwk" }), kid: "k" }] }));
   const flags = ["--jwt-issuer", "https://login", "--jwt-audience", "quorate", "--jwt-keys", keys];
-  cluster = await LocalCluster.start({ flags });
+  cluster = await LocalCluster.start({ flags, defaultTimeouts: true });
   await cluster.waitForMembers();
 });
 

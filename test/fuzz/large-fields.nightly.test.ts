@@ -11,7 +11,11 @@ let holder: Quorate;
 let requests: LargeRequests;
 
 beforeAll(async () => {
-  cluster = await LocalCluster.start({ etcd: true, env: { NODE_OPTIONS: "--max-old-space-size=256" } });
+  cluster = await LocalCluster.start({
+    etcd: true,
+    env: { NODE_OPTIONS: "--max-old-space-size=256" },
+    defaultTimeouts: true,
+  });
   await cluster.waitForMembers();
   holder = await cluster.connect();
   requests = new LargeRequests((await holder.lease(3_600_000)).id);

@@ -29,7 +29,7 @@ const given = await yargs(hideBin(process.argv))
 process.exitCode = await run().catch((error: Error) => fail(undefined, error));
 
 async function run(): Promise<number> {
-  await using cluster = await LocalCluster.start();
+  await using cluster = await LocalCluster.start({ defaultTimeouts: true });
   await cluster.waitForMembers();
   for (const [name, surface] of Object.entries(surfaces)) {
     if (!given.surface.includes(name)) continue;

@@ -32,8 +32,8 @@ describe.runIf(programs !== undefined)("the manual's NestJS service on PostgreSQ
     await postgres.admin.query(
       `${fenceGate.table}; CREATE TABLE accounts (id INT PRIMARY KEY, balance BIGINT)`,
     );
-    cluster = await LocalCluster.start({ nodes: 1 });
-  }, 900_000);
+    cluster = await LocalCluster.start({ nodes: 1, defaultTimeouts: true });
+  });
 
   afterAll(async () => {
     await cluster?.[Symbol.asyncDispose]();

@@ -62,7 +62,7 @@ describe("quorate-jepsen", () => {
   });
 
   test("finds no violation when the non-core workloads run against an existing cluster", async () => {
-    await using cluster = await LocalCluster.start();
+    await using cluster = await LocalCluster.start({ defaultTimeouts: true });
     const told = join(cluster.dir, "told");
     const own = ["--endpoints", cluster.endpoints.join(","), "--nemesis-command", `>>${told} echo`];
     await using run = new JepsenRun(...CALM, ...own);
@@ -92,7 +92,7 @@ describe("quorate-jepsen", () => {
   });
 
   test("on an internal failure, stops its clients and exits with a distinct code", async () => {
-    await using cluster = await LocalCluster.start({ nodes: 1 });
+    await using cluster = await LocalCluster.start({ nodes: 1, defaultTimeouts: true });
     const own = ["--endpoints", cluster.endpoints.join(","), "--nemesis-command", "false"];
     await using run = new JepsenRun(
       "--nemesis",

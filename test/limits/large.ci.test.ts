@@ -17,7 +17,7 @@ let cluster: LocalCluster;
 let client: Quorate;
 
 beforeAll(async () => {
-  cluster = await LocalCluster.start({ flags: ["--log-level", "warn"] });
+  cluster = await LocalCluster.start({ flags: ["--log-level", "warn"], defaultTimeouts: true });
   client = await cluster.connect({ requestTimeoutMs: 20_000 });
   // Write concurrently through a follower, which must forward the puts although together they exceed one
   // message.

@@ -54,7 +54,7 @@ async function runTooOld(cluster: LocalCluster, index: number, program: string) 
 
 /** Runs `steps` under continuous writes, and checks that every node keeps its directory and those writes. */
 async function losesNothing(nodes: number, steps: (cluster: LocalCluster) => Promise<void>): Promise<void> {
-  await using cluster = await LocalCluster.start({ nodes });
+  await using cluster = await LocalCluster.start({ nodes, defaultTimeouts: true });
   await using writer = await cluster.connect({ session: false, requestTimeoutMs: 1_000 });
   const identities = () => everyNode(cluster).map((index) => identityOf(cluster.node(index).dataDir));
   const before = identities();

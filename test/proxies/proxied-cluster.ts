@@ -58,7 +58,11 @@ export async function startProxiedCluster(
   const [cert, key] = [fileOf("--client-tls-cert"), fileOf("--client-tls-key")];
   const flags = name === "haproxy" ? issued : ["--client-tls-cert", cert, "--client-tls-key", key];
   const tls = hasTls ? folder.clientTls("ann") : undefined;
-  const cluster = await LocalCluster.start({ program: server, ...(tls && { flags, tls }) });
+  const cluster = await LocalCluster.start({
+    program: server,
+    ...(tls && { flags, tls }),
+    defaultTimeouts: true,
+  });
   onTestFinished(() => cluster[Symbol.asyncDispose]());
 
   const front: TcpProxy[] = [];

@@ -54,7 +54,7 @@ it("an expired certificate: the node is rejected until the certificate is renewe
   await machines.follow(page, "Fix");
   await machines.expectHealthy();
   expect(machine.pid).toBe(pid);
-}, 240_000);
+});
 
 it("expired CAs: connections fail until the CAs are replaced, which needs no restart", async () => {
   await using machines = await Machines.start(options, issueAll);
@@ -75,4 +75,4 @@ it("expired CAs: connections fail until the CAs are replaced, which needs no res
     const keys = readdirSync(join(root, "etc/quorate")).filter((file) => file.endsWith(".key"));
     expect(keys.sort()).toEqual([`${name}-peer.key`, `${name}.key`]);
   }
-}, 240_000);
+});

@@ -332,7 +332,7 @@ export class Machines implements AsyncDisposable {
       missing = missing.filter((symptom) => !symptom.test(told));
       return missing.length === 0;
     };
-    await eventually(look, `the symptoms ${symptoms.join()}`, 60_000).catch((cause: unknown) => {
+    await eventually(look, `the symptoms ${symptoms.join()}`).catch((cause: unknown) => {
       throw new Error(`nothing says ${missing.join()}`, { cause });
     });
   }

@@ -45,14 +45,10 @@ it("a slow disk: write latency identifies it, and the node moves to another disk
     }
   })();
   let writes = new Map<string, number>();
-  await eventually(
-    async () => {
-      writes = logWrites((await machines.follow(page, "Check", { "10s": "4s" }))[0]);
-      return (writes.get("n3") ?? 0) > FAR_TOO_MUCH_MS;
-    },
-    "the slow disk to be found",
-    120_000,
-  );
+  await eventually(async () => {
+    writes = logWrites((await machines.follow(page, "Check", { "10s": "4s" }))[0]);
+    return (writes.get("n3") ?? 0) > FAR_TOO_MUCH_MS;
+  }, "the slow disk to be found");
   isBusy = false;
   await writing;
   expect(Math.max(writes.get("n1") ?? 0, writes.get("n2") ?? 0)).toBeLessThan(writes.get("n3") ?? 0);
@@ -62,7 +58,7 @@ it("a slow disk: write latency identifies it, and the node moves to another disk
   await machines.follow(page, "Afterwards");
   expect(readdirSync(machines.machine("n3").dataDir)).toEqual([]);
   await machines.expectHealthy();
-}, 240_000);
+});
 
 it("the slow-disk runbook stops before an unsafe disk move, and never empties a data directory in use", async () => {
   await using machines = await Machines.start();

@@ -3,7 +3,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
 import { ExistingCluster } from "./existing-cluster.js";
 
-test.each(["native", "etcd"])("the probe names an unusable %s endpoint", { timeout: 30_000 }, async (api) => {
+test.each(["native", "etcd"])("the probe names an unusable %s endpoint", async (api) => {
   const server = createServer((socket) => socket.destroy()).listen(0, "127.0.0.1");
   onTestFinished(() => void server.close());
   await once(server, "listening");

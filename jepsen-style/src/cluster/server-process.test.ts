@@ -1,7 +1,8 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { eventuallyPasses } from "../../../test/eventually.js";
 import { ServerProcess } from "./server-process.js";
 
 /** A fake server that refuses to run twice concurrently, and stops slowly. */
@@ -41,11 +42,11 @@ afterEach(async () => {
 
 test("a start requested during shutdown waits until the old process has exited", async () => {
   server.start();
-  await vi.waitFor(() => expect(log()).toBe("serving\n"), { timeout: 30_000 });
+  await eventuallyPasses(() => expect(log()).toBe("serving\n"));
   const stopped = server.stop();
   server.start();
   await stopped;
-  await vi.waitFor(() => expect(log()).toBe("serving\nserving\n"), { timeout: 30_000 });
+  await eventuallyPasses(() => expect(log()).toBe("serving\nserving\n"));
   expect(server.crashes).toEqual([]);
 });
 

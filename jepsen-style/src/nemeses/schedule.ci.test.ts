@@ -1,5 +1,6 @@
 import { setImmediate as turn } from "node:timers/promises";
-import { beforeEach, expect, test, vi } from "vitest";
+import { beforeEach, expect, test } from "vitest";
+import { eventuallyPasses } from "../../../test/eventually.js";
 import { ClientProcesses } from "../clients/client-processes.js";
 import type { Subject } from "../cluster/subject.js";
 import { seededRandom } from "../random/seeded-random.js";
@@ -65,7 +66,7 @@ test("a failure to heal a fault in the background also ends the run", async () =
     throw new Error("no end");
   });
   const run = runTwo(stuck, async () => {
-    await vi.waitFor(() => expect(healed).toEqual(["first"]));
+    await eventuallyPasses(() => expect(healed).toEqual(["first"]));
     await turn();
     return fault("second");
   });

@@ -1,6 +1,7 @@
 import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
-import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import { eventually } from "../../../test/eventually.js";
+import { fakeCluster } from "../../test-support/fake-cluster.js";
 import type { FakeNode } from "../../test-support/fake-node.js";
 import { FakeStore } from "../../test-support/fake-store.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
@@ -146,7 +147,7 @@ describe("keys", () => {
     await expect(lease.revoke({ signal: aborted })).rejects.toMatchObject({ code: "CANCELLED" });
     expect(lease.signal.aborted).toBe(false);
     const before = keepAlives(node, lease.id);
-    await until(() => keepAlives(node, lease.id) >= before + 4);
+    await eventually(() => keepAlives(node, lease.id) >= before + 4);
     expect(lease.signal.aborted).toBe(false);
     node.onOperation = () => ({ kind: "serve" });
     await lease.revoke();
@@ -164,7 +165,7 @@ describe("keys", () => {
     expect(lease.signal.aborted).toBe(true);
     // The other lease is renewed at the same rate, so its count separates in-flight keepalives from new ones.
     const [before, others] = [keepAlives(node, lease.id), keepAlives(node, other.id)];
-    await until(() => keepAlives(node, other.id) >= others + 4);
+    await eventually(() => keepAlives(node, other.id) >= others + 4);
     expect(keepAlives(node, lease.id) - before).toBeLessThanOrEqual(1);
     expect(node.store.leases.has(BigInt(lease.id))).toBe(true);
     node.onOperation = () => ({ kind: "serve" });
@@ -178,11 +179,11 @@ describe("keys", () => {
     const lease = await client.lease(100);
     await client.put("/a", "1", { lease });
     node.onOperation = () => ({ kind: "ignore" });
-    await until(() => lease.signal.aborted);
+    await eventually(() => lease.signal.aborted);
     node.onOperation = () => ({ kind: "serve" });
     const other = await client.lease(600);
     const [before, others] = [keepAlives(node, lease.id), keepAlives(node, other.id)];
-    await until(() => keepAlives(node, other.id) >= others + 3);
+    await eventually(() => keepAlives(node, other.id) >= others + 3);
     expect(keepAlives(node, lease.id)).toBeLessThanOrEqual(before + 1);
     expect(node.store.leases.has(BigInt(lease.id))).toBe(true);
     await lease.revoke();
@@ -198,7 +199,7 @@ describe("keys", () => {
     await expect(lease[Symbol.asyncDispose]()).rejects.toMatchObject({ code: "NO_QUORUM" });
     expect(lease.signal.aborted).toBe(true);
     const [before, others] = [keepAlives(node, lease.id), keepAlives(node, other.id)];
-    await until(() => keepAlives(node, other.id) >= others + 4);
+    await eventually(() => keepAlives(node, other.id) >= others + 4);
     expect(keepAlives(node, lease.id) - before).toBeLessThanOrEqual(1);
   });
 
@@ -235,7 +236,7 @@ describe("keys", () => {
     const client = await open(node.endpoint);
     const lease = await client.lease(100);
     node.store.endLease(BigInt(lease.id));
-    await until(() => lease.signal.aborted);
+    await eventually(() => lease.signal.aborted);
     expect(lease.signal.reason).toMatchObject({ code: "LEASE_NOT_FOUND" });
   });
 
@@ -259,7 +260,7 @@ describe("keys", () => {
     for (const node of [first, second]) node.refuseHello = ErrorCode.NO_QUORUM;
     first.breakSessions();
     second.breakSessions();
-    await until(() => client.state === "suspended");
+    await eventually(() => client.state === "suspended");
     expect((await client.get("/a", { consistency: "serializable" }))?.text()).toBe("1");
     await expect(client.get("/a", { timeoutMs: 150 })).rejects.toMatchObject({ code: "NO_QUORUM" });
   });
@@ -330,7 +331,7 @@ describe("a client without a session", () => {
     given.memberEndpoints = [given.endpoint, added.endpoint];
     const client = await open(given.endpoint, { session: false });
     await client.put("/a", "1");
-    await until(() => given.memberListRequests > 0);
+    await eventually(() => given.memberListRequests > 0);
     await client.get("/a");
     given.stop();
     expect((await client.get("/a"))?.text()).toBe("1");
@@ -343,9 +344,9 @@ describe("a client without a session", () => {
     given.memberEndpoints = [given.endpoint, added.endpoint];
     const client = await open(given.endpoint, { session: false });
     const watch = client.watch("/a");
-    await until(() => given.memberListRequests > 0 && given.watches.creates.length > 0);
+    await eventually(() => given.memberListRequests > 0 && given.watches.creates.length > 0);
     given.stop();
-    await until(() => added.watches.creates.length > 0);
+    await eventually(() => added.watches.creates.length > 0);
     const other = await open(added.endpoint, { session: false });
     await other.put("/a", "2");
     expect((await watch.next()).value).toMatchObject({ kind: "put", path: "/a" });

@@ -1,6 +1,7 @@
 import * as v from "valibot";
 import { expect, it, vi } from "vitest";
-import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import { eventually } from "../../../test/eventually.js";
+import { fakeCluster } from "../../test-support/fake-cluster.js";
 import { HistoryChanged, Unavailable } from "../errors/quorate-error.js";
 
 const { startNode, open } = fakeCluster();
@@ -26,7 +27,7 @@ it("readers keep their state until a new history has a whole one, and registrati
   const backup = (await client.cache("/c")).entries().sort((x, y) => (x.path < y.path ? -1 : 1));
   node.stop();
   const operator = await open(await startNode(undefined, { historyId: later, port: node.port }));
-  await until(() => config.stale && service.stale);
+  await eventually(() => config.stale && service.stale);
   expect(service.pick()?.id).toBe("one");
   await expect(client.config("/c", schemas)).rejects.toBeInstanceOf(HistoryChanged);
   const restarted = await operator.config("/c", schemas, { fallback: config.snapshot });
@@ -35,16 +36,16 @@ it("readers keep their state until a new history has a whole one, and registrati
     for (const each of [config, restarted]) expect([each.stale, each.documents]).toEqual([true, published]);
     await progress.reach((await operator.put(path, value)).revision);
   }
-  await until(() => config.history === later && restarted.history === later);
+  await eventually(() => config.history === later && restarted.history === later);
   expect([config.stale, (await client.config("/c", schemas)).documents]).toEqual([false, published]);
   await expect(config.publish({ b: "x" })).rejects.toBeInstanceOf(HistoryChanged);
 
   await registration.update({ load: 1 });
   expect(await operator.get(registration.path)).toBeDefined();
   await client.register("/s", "two:1", { id: "two" });
-  await until(() => !service.stale);
+  await eventually(() => !service.stale);
   expect(service.instances.map(({ id }) => id)).toEqual(["two"]);
-}, 60_000);
+});
 
 it("a registration returns to a cluster that was recovered at one of its three endpoints", async () => {
   const survivor = await startNode(undefined, { historyId: old });
@@ -61,7 +62,7 @@ it("a registration returns to a cluster that was recovered at one of its three e
   const operator = await open(await startNode(undefined, { historyId: later, port: survivor.port }));
   await registration.update({ load: 1 });
   expect(await operator.get(registration.path)).toBeDefined();
-}, 60_000);
+});
 
 it("an application starts from snapshots during an outage, and catches up afterwards", async () => {
   const { node, client, ...saved } = await running();
@@ -82,7 +83,7 @@ it("an application starts from snapshots during an outage, and catches up afterw
   ]);
   await expect(config.publish({ b: "x" })).rejects.toBeInstanceOf(Unavailable);
   const operator = await open(await startNode(node.store, { historyId: old, port: node.port }));
-  await until(() => config.documents.b === "newer" && !service.stale);
+  await eventually(() => config.documents.b === "newer" && !service.stale);
   expect([config.stale, service.instances]).toEqual([false, []]);
   const { path } = await registering;
   expect(await operator.get(path)).toBeDefined();
@@ -109,7 +110,7 @@ it("a default replaces a deleted document with a warning, unless the removal was
   expect([config.documents.b, warn.mock.calls]).toEqual(["default", []]);
   await config.publish({ b: published.b });
   await client.delete("/c/b");
-  await until(() => config.documents.b === "default");
+  await eventually(() => config.documents.b === "default");
   expect((await client.config("/c", schemas)).documents).toEqual(config.documents);
   expect(warn).toHaveBeenCalledExactlyOnceWith(
     expect.stringContaining("key of b was deleted"),

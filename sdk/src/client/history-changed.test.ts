@@ -1,6 +1,7 @@
 import type { Operation } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { until } from "../../test-support/fake-cluster.js";
+import { eventually } from "../../../test/eventually.js";
+import { expectWarnings } from "../../../test/warnings.js";
 import { FakeNode } from "../../test-support/fake-node.js";
 import { FakeStore } from "../../test-support/fake-store.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
@@ -125,7 +126,7 @@ describe("a session", () => {
       node.onOperation = (operation) => ({ kind: isPut(operation) ? "ignore" : "serve" });
     }
     const sent = client.put("/a", "1").catch((error: unknown) => error);
-    await until(() => nodes.some(({ operations }) => operations.some(isPut)));
+    await eventually(() => nodes.some(({ operations }) => operations.some(isPut)));
     await formAnew();
     // The new cluster has another session with the same ID, which the client must not resume.
     const { store } = only();
@@ -152,12 +153,13 @@ describe("a session", () => {
   });
 
   it("ends the session after its TTL if all remaining nodes have another history ID", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
     const client = await open({ sessionTtlMs: 300 });
     const [down, ...others] = nodes;
     down?.stop();
     for (const node of others) node.historyId = b;
     for (const node of others) node.breakSessions();
-    await until(() => client.state === "expired");
+    await eventually(() => client.state === "expired");
     expect(client.sessionSignal.reason).toBeInstanceOf(HistoryChanged);
     // The call fails immediately, since no new session will follow.
     await expect(client.get("/a", { timeoutMs: 60_000 })).rejects.toBeInstanceOf(HistoryChanged);
@@ -172,7 +174,7 @@ describe("a session", () => {
     const before = strangers.flatMap(({ keepAlives }) => keepAlives).length;
     own.welcomeAfter = new Promise(() => undefined);
     own.onOperation = () => ({ kind: "ignore" });
-    await until(() => client.sessionSignal.aborted);
+    await eventually(() => client.sessionSignal.aborted);
     expect(strangers.flatMap(({ keepAlives }) => keepAlives)).toHaveLength(before);
     // Its own node still exists, so the client knows only that the session may have expired.
     expect(client.sessionSignal.reason).toMatchObject({
@@ -186,18 +188,19 @@ describe("a session", () => {
   it("opens a new session when the client's own cluster returns", async () => {
     const client = await open({ onStateChange: () => undefined });
     await formAnew();
-    await until(() => client.state === "expired");
+    await eventually(() => client.state === "expired");
     await expect(client.get("/a")).rejects.toBeInstanceOf(HistoryChanged);
     await formAnew(a);
-    await until(() => client.state === "connected");
+    await eventually(() => client.state === "connected");
     expect(await client.get("/a")).toBeUndefined();
   });
 
   it("a history change ends the client's leases along with its session", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
     const client = await open();
     const lease = await client.lease(3_000);
     await formAnew();
-    await until(() => lease.signal.aborted);
+    await eventually(() => lease.signal.aborted);
     expect(lease.signal.reason).toBeInstanceOf(HistoryChanged);
     await expect(client.keepLeaseAlive(lease.id)).rejects.toBeInstanceOf(HistoryChanged);
     expect(nodes.flatMap(({ keepAlives }) => keepAlives)).toEqual([]);
@@ -226,9 +229,9 @@ describe("a watch", () => {
       const seen: WatchEvent[] = [];
       const options = { recursive: true, onCompacted } as const;
       const ends = [1, 2, 3].map(() => endOf(client.watch("/a", options), seen));
-      await until(() => nodes.some(({ watches }) => watches.creates.length === 3));
+      await eventually(() => nodes.some(({ watches }) => watches.creates.length === 3));
       await client.put("/a/2", "old");
-      await until(() => seen.length === 3);
+      await eventually(() => seen.length === 3);
       await formAnew();
       const other = await open({ session: false });
       for (let i = 0; i < 9; i += 1) await other.put(`/a/${i}`, "new");
@@ -268,7 +271,7 @@ describe("a watch", () => {
     stranger.historyId = b;
     nodes = [await stranger.start()];
     const strangeAtMs = performance.now();
-    await until(() => stranger.watches.creates.length > 0);
+    await eventually(() => stranger.watches.creates.length > 0);
     while (!ended) await vi.advanceTimersByTimeAsync(1_000);
     expect(performance.now() - strangeAtMs).toBeGreaterThanOrEqual(30_000);
     expect(await end).toBeInstanceOf(HistoryChanged);
@@ -289,6 +292,7 @@ describe("a watch", () => {
 });
 
 it("does not query the outcome of a mutation from another history, whose ID may be reused", async () => {
+  expectWarnings("QUORATE_SESSION_EXPIRED");
   const first = await open({ requestTimeoutMs: 200 });
   for (const node of nodes) node.onOperation = () => ({ kind: "apply-silently" });
   const unknown = await first.put("/a", "1").catch((error: unknown) => error);

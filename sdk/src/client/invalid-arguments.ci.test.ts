@@ -335,7 +335,7 @@ describe("argument validation of public calls", () => {
       if (error instanceof QuorateError) expect(error.code, error.message).not.toBe("INVALID_ARGUMENT");
     }
     await expectWhole();
-  }, 60_000);
+  });
 
   it("every call rejects each invalid argument by name, sends nothing, and leaves the client usable", async () => {
     for (const call of calls) {
@@ -348,7 +348,7 @@ describe("argument validation of public calls", () => {
       }
     }
     await expectWhole();
-  }, 120_000);
+  });
 
   it("every call rejects a surplus argument, reports its position and fields, and sends nothing", async () => {
     for (const { name, parameters, method } of calls) {
@@ -368,7 +368,7 @@ describe("argument validation of public calls", () => {
       });
     }
     await expectWhole();
-  }, 60_000);
+  });
 
   it("every call tolerates randomly generated arguments", async () => {
     const places = calls.flatMap((call) => placesOf(call.parameters).map((place) => ({ call, place })));
@@ -390,7 +390,7 @@ describe("argument validation of public calls", () => {
       { numRuns: 1_000 },
     );
     await expectWhole();
-  }, 120_000);
+  });
 
   it("calls that return no promise throw synchronously on invalid arguments", () => {
     const lazy = ["walk", "history", "watch", "leases", "leaseKeys", "observe", "ids", "saveSnapshot"];
@@ -430,7 +430,7 @@ describe("argument validation of public calls", () => {
       }
     }
     expect(unhandled).toEqual([]);
-  }, 60_000);
+  });
 
   it("rejects invalid values in every field of a compare and of an operation", async () => {
     const conditions = [compare.value("/a").equals("1"), compare.lease("/a").lessThan(5)];

@@ -1,5 +1,6 @@
 import { ErrorCode } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { expectWarnings } from "../../../test/warnings.js";
 import { FakeNode } from "../../test-support/fake-node.js";
 import { standStill } from "../../test-support/standstill.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
@@ -75,6 +76,7 @@ describe("after a process pause longer than the session's TTL", () => {
     ["send", (client) => client.queue("/q").send("a")],
     ["lease", (client) => client.lease(5_000)],
   ])("%s succeeds on a new session as the first call after a long pause", async (_, call) => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
     const client = await connect(node.endpoint);
     const { sessionId } = client;
     node.store.endLease(BigInt(sessionId));

@@ -1,6 +1,7 @@
 import { ErrorCode } from "@quorate/proto";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import { eventually } from "../../../test/eventually.js";
+import { fakeCluster } from "../../test-support/fake-cluster.js";
 import type { FakeNode } from "../../test-support/fake-node.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import { DeadlineExceeded } from "../errors/quorate-error.js";
@@ -51,14 +52,14 @@ describe("a recipe blocked by a quota", () => {
       client.everyCron("/cron", "* * * * * *", work("cron"), { signal }),
       client.queue("/queue").consume(work("queue"), { signal, concurrency: 3 }),
     ];
-    await until(() => begun.size === calls.length);
+    await eventually(() => begun.size === calls.length);
     const warned = useUpQuota(node);
     begun.clear();
     node.store.endLease(BigInt(client.sessionId));
     node.breakSessions();
-    await until(() => warned().length >= 5);
+    await eventually(() => warned().length >= 5);
     node.onOperation = () => ({ kind: "serve" });
-    await until(() => begun.size === calls.length);
+    await eventually(() => begun.size === calls.length);
     stop.abort();
     await Promise.all(calls);
     expect(warned()).toEqual([
@@ -84,7 +85,7 @@ describe("a recipe blocked by a quota", () => {
     );
     await client.until("/ran", (entry) => entry !== undefined);
     const warned = useUpQuota(node);
-    await until(() => warned().includes("everyCron /cron"));
+    await eventually(() => warned().includes("everyCron /cron"));
     stop.abort();
     await job;
   });
@@ -99,10 +100,10 @@ describe("a recipe blocked by a quota", () => {
       const client = await open(node);
       const look = vi.spyOn(IdleWatch.prototype, "update");
       const worker = await client.partitions("/work", 3, abortOf, { settleMs: step === "taken" ? 1 : 500 });
-      if (step === "taken") await until(() => worker.owned.length === 3);
+      if (step === "taken") await eventually(() => worker.owned.length === 3);
       const warned = useUpQuota(node);
       for (const { path } of worker.owned) await client.delete(path);
-      await until(() => warned().length > 0);
+      await eventually(() => warned().length > 0);
       expect(warned()).toEqual([who]);
       expect(look.mock.lastCall?.[1]()).toMatchObject({ code: "QUOTA_EXCEEDED" });
     },

@@ -1,6 +1,6 @@
 import { getEventListeners } from "node:events";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { until } from "../../test-support/fake-cluster.js";
+import { eventually } from "../../../test/eventually.js";
 import { FakeNode } from "../../test-support/fake-node.js";
 import { breakerOptions } from "../endpoints/circuit-breaker.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
@@ -130,13 +130,13 @@ it.each<[string, () => string | Promise<string>]>([
   const watches = [client, plain].map((each) => each.watch("/a", { fromRevision: 1 }));
   const events = watches.map((watch) => watch.next());
   await plain.get("/a");
-  await until(() => creates.length === created + 2);
+  await eventually(() => creates.length === created + 2);
   token = failing;
   node.breakSessions();
   node.watches.breakStreams();
   const refused = { code: "UNAVAILABLE", message: expect.stringContaining("options.token: ") };
   await expect(plain.get("/a", { timeoutMs: 100 })).rejects.toMatchObject(refused);
-  await until(() => client.state === "suspended");
+  await eventually(() => client.state === "suspended");
   token = () => "secret";
   await client.put("/a", "1");
   expect(await Promise.all(events)).toMatchObject([{ done: false }, { done: false }]);

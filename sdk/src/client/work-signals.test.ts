@@ -1,5 +1,6 @@
 import { expect, it, vi } from "vitest";
-import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import { eventually } from "../../../test/eventually.js";
+import { fakeCluster } from "../../test-support/fake-cluster.js";
 import type { Quorate } from "./quorate.js";
 
 const { startNode, open } = fakeCluster();
@@ -26,7 +27,7 @@ it.each<[string, Begin]>([
     });
     // The recipe rejects when the client is closed.
     begun.catch(() => undefined);
-    await until(() => seen.length > 0);
+    await eventually(() => seen.length > 0);
     expect(seen).toEqual([false, true]);
   },
 );

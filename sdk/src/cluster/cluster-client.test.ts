@@ -10,6 +10,7 @@ import {
   UpdateMemberResponseSchema,
 } from "@quorate/proto";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { eventuallyPasses } from "../../../test/eventually.js";
 import { connect } from "../client/connect.js";
 import type { Quorate } from "../client/quorate.js";
 import { ConnectionHealth } from "../connection/connection-health.js";
@@ -119,6 +120,6 @@ it("does not count an automatic refresh of the members as the application's acti
   await client.removeMember("n4");
   // Only a ping's response, which a slow machine may add, names the next deadline.
   const responses = () => served.mock.calls.filter(([nextMs]) => nextMs === undefined);
-  await vi.waitFor(() => expect(responses()).toHaveLength(2), 30_000);
+  await eventuallyPasses(() => expect(responses()).toHaveLength(2));
   expect(responses().map(([, isIdle = false]) => isIdle)).toEqual([false, true]);
 });

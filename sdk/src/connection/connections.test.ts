@@ -1,6 +1,7 @@
 import { ErrorCode } from "@quorate/proto";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import { eventually } from "../../../test/eventually.js";
+import { fakeCluster } from "../../test-support/fake-cluster.js";
 import { FakeLink } from "../../test-support/fake-link.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import type { Quorate } from "../client/quorate.js";
@@ -25,7 +26,7 @@ it.each(uses)("a %s dials again when its only connection attempt hangs", async (
   const link = await FakeLink.to(await startNode());
   link.darken();
   const used = open(link.endpoint, { ...patient, session }).then(use);
-  await until(() => link.connections === 1);
+  await eventually(() => link.connections === 1);
   link.forget();
   link.heal();
   await used;
@@ -55,7 +56,7 @@ it("a put without a session outlasts a long pause of its node, and its connectio
   link.darken();
   void pause(15_000).then(() => link.heal());
   await expect(client.put("/a", "1")).resolves.toHaveProperty("revision");
-  await until(() => link.closed === 1);
+  await eventually(() => link.closed === 1);
   expect(link.connections).toBe(1);
 });
 
@@ -96,7 +97,7 @@ it("rejected hellos leave no listeners on their connection", async () => {
   const [first, second] = [await startNode(), await startNode()];
   for (const node of [first, second]) node.refuseHello = ErrorCode.NO_QUORUM;
   const opened = open([first.endpoint, second.endpoint], { ...patient, backoff: { baseMs: 5, maxMs: 5 } });
-  await until(() => first.requests.length > 12);
+  await eventually(() => first.requests.length > 12);
   first.refuseHello = undefined;
   await opened;
   expect(warn).not.toHaveBeenCalled();

@@ -1,6 +1,7 @@
 import { promises as dns, type LookupAddress } from "node:dns";
 import { expect, it, vi } from "vitest";
-import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import { eventually } from "../../../test/eventually.js";
+import { fakeCluster } from "../../test-support/fake-cluster.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 
 steadyClock();
@@ -30,7 +31,7 @@ it("reconnects to the last known address while the name server is down", async (
   const client = await open(`down.test:${node.port}`);
   lookup.mockRejectedValue(Object.assign(new Error("getaddrinfo EAI_AGAIN"), { code: "EAI_AGAIN" }));
   node.breakSessions();
-  await until(() => lookup.mock.calls.length > 1);
+  await eventually(() => lookup.mock.calls.length > 1);
   expect(await client.get("/a")).toBeUndefined();
 });
 

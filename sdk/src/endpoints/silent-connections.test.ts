@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, Socket } from "node:net";
 import { credentials } from "@grpc/grpc-js";
-import { endingSilentConnections } from "@quorate/proto";
+import { endingSilentConnections, expectedServer } from "@quorate/proto";
 import { expect, it } from "vitest";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import { channelReady, openChannel } from "./channel.js";
@@ -18,7 +18,8 @@ it.each([
   await once(server.listen(0, "127.0.0.1"), "listening");
   try {
     const endpoint = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-    const channel = openChannel(endpoint, () => ({ credentials: make(), options: {} }), "calls", {
+    const { options } = expectedServer(endpoint);
+    const channel = openChannel(endpoint, () => ({ credentials: make(), options }), "calls", {
       roundTripMs: 0,
       onDistant: undefined,
     });

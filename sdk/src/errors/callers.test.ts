@@ -1,6 +1,7 @@
 import { ErrorCode } from "@quorate/proto";
 import { expect, it } from "vitest";
-import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import { eventually } from "../../../test/eventually.js";
+import { fakeCluster } from "../../test-support/fake-cluster.js";
 import { connect } from "../client/connect.js";
 
 const { startNode, open } = fakeCluster();
@@ -57,7 +58,7 @@ it("an error shared by several calls shows none of them in its stack", async () 
   }
   const calls = [first, second, third];
   const all = Promise.all(calls.map(toldOf));
-  await until(() => node.operations.length >= calls.length);
+  await eventually(() => node.operations.length >= calls.length);
   await client.close();
   const told = (await all).flat();
   for (const { name } of calls) expect(told).not.toContain(name);

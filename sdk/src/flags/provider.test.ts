@@ -1,5 +1,6 @@
 import { OpenFeature, ProviderEvents } from "@openfeature/server-sdk";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { eventually } from "../../../test/eventually.js";
 import { FakeNode } from "../../test-support/fake-node.js";
 import { connect } from "../client/connect.js";
 import type { Quorate } from "../client/quorate.js";
@@ -162,7 +163,7 @@ describe("feature flags", () => {
     const value = await client.getBooleanValue("dark", false, { targetingKey: "a" });
     expect([client.providerStatus, value]).toEqual(["STALE", true]);
     silence.mockRestore();
-    while (client.providerStatus !== "READY") await new Promise((resolve) => setTimeout(resolve, 20));
+    await eventually(() => client.providerStatus === "READY");
   });
 
   it("the provider rejects arguments other than a client and a path", () => {

@@ -9,7 +9,7 @@ import {
   status,
 } from "@grpc/grpc-js";
 import { afterEach, expect, it } from "vitest";
-import { until } from "../../test-support/fake-cluster.js";
+import { eventually } from "../../../test/eventually.js";
 import { FakeLink } from "../../test-support/fake-link.js";
 import { FakeNode } from "../../test-support/fake-node.js";
 import { connect } from "../client/connect.js";
@@ -82,11 +82,11 @@ function channelTo(target: string, serviceConfig?: object): Client {
 
 /** Sends requests until consecutive responses come from exactly these servers. */
 async function untilServedBy(client: Client, names: readonly string[]): Promise<void> {
-  for (;;) {
+  await eventually(async () => {
     const turns: (string | undefined)[] = [];
     for (let n = 0; n < 2 * names.length; n += 1) turns.push(await ask(client).catch(() => "failed"));
-    if ([...new Set(turns)].sort().join() === names.join()) return;
-  }
+    return [...new Set(turns)].sort().join() === names.join();
+  });
 }
 
 it("balances a gRPC channel round-robin over the instances that are up, and follows changes", async () => {
@@ -144,7 +144,7 @@ it("a channel that wakes during an outage uses its earlier instances", async () 
   );
   await serve(quorate, "one");
   expect(await ask(client)).toBe("one");
-  await until(() => client.getChannel().getConnectivityState(false) === connectivityState.IDLE);
+  await eventually(() => client.getChannel().getConnectivityState(false) === connectivityState.IDLE);
   node.stop();
   expect(await ask(client)).toBe("one");
 });
@@ -164,7 +164,7 @@ it("a channel that wakes after a deploy waits for a slow cluster", async () => {
   );
   const { registration } = await serve(quorate, "old");
   expect(await ask(client)).toBe("old");
-  await until(() => client.getChannel().getConnectivityState(false) === connectivityState.IDLE);
+  await eventually(() => client.getChannel().getConnectivityState(false) === connectivityState.IDLE);
   await serve(quorate, "new");
   await registration.leave();
   link.darken();
@@ -192,9 +192,9 @@ it("combines a burst of changes into few updates, without instances of weight 0"
     },
   };
   registerResolver(grpc, quorate);
-  await until(() => sizes[0] === 399);
+  await eventually(() => sizes[0] === 399);
   await Promise.all(keys.slice(300).map((key) => quorate.delete(key)));
-  await until(() => sizes.at(-1) === 299);
+  await eventually(() => sizes.at(-1) === 299);
   expect(sizes.length).toBeLessThan(20);
 });
 

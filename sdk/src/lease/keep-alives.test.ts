@@ -1,7 +1,8 @@
 import { createServer, type Server, type Socket } from "node:net";
 import { ErrorCode } from "@quorate/proto";
 import { afterEach, describe, expect, it } from "vitest";
-import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import { eventually } from "../../../test/eventually.js";
+import { fakeCluster } from "../../test-support/fake-cluster.js";
 import type { FakeNode } from "../../test-support/fake-node.js";
 import { FakeStore } from "../../test-support/fake-store.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
@@ -160,7 +161,7 @@ describe("a keepalive", () => {
     node.onOperation = () => ({ kind: "ignore" });
     const abort = new AbortController();
     const aborted = sent.renew(5, { timeoutMs: 60_000, hedgeDelayMs: 60_000, signal: abort.signal });
-    await until(() => node.keepAlives.length > 1);
+    await eventually(() => node.keepAlives.length > 1);
     abort.abort();
     await expect(aborted).rejects.toMatchObject({ code: "CANCELLED" });
   });
@@ -258,7 +259,7 @@ describe("a session", () => {
     const waiting = Promise.allSettled(
       Array.from({ length: 300 }, () => client.put("/a", new Uint8Array(10_000), { timeoutMs: 60_000 })),
     );
-    await until(() => node.keepAlives.length >= 4);
+    await eventually(() => node.keepAlives.length >= 4);
     expect(client.sessionSignal.aborted).toBe(false);
     expect(node.operations.some(({ operation }) => isKeepAlive(operation.case))).toBe(false);
     await client.close();

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import { eventually } from "../../../test/eventually.js";
+import { fakeCluster } from "../../test-support/fake-cluster.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 
 steadyClock();
@@ -12,15 +13,15 @@ it("stops renewing a lease once it has reported that the lease may have expired"
   node.onOperation = ({ operation }) => ({ kind: operation.case === "keepAlive" ? "ignore" : "serve" });
   const client = await open(node);
   const lease = await client.lease(TTL_MS);
-  await until(() => lease.signal.aborted);
+  await eventually(() => lease.signal.aborted);
   node.onOperation = () => ({ kind: "serve" });
 
   // Measure elapsed time by counting the keepalives of another lease.
   const other = await client.lease(10 * TTL_MS);
   const renewals = (id: number): number =>
     node.keepAlives.filter(({ leaseIds }) => leaseIds.includes(BigInt(id))).length;
-  await until(() => renewals(other.id) >= 1);
+  await eventually(() => renewals(other.id) >= 1);
   const before = renewals(lease.id);
-  await until(() => renewals(other.id) >= 2);
+  await eventually(() => renewals(other.id) >= 2);
   expect(renewals(lease.id)).toBe(before);
 });

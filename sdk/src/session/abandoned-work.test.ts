@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import { eventually } from "../../../test/eventually.js";
+import { fakeCluster } from "../../test-support/fake-cluster.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import type { Quorate } from "../client/quorate.js";
 
@@ -17,7 +18,7 @@ it.each<[string, (client: Quorate) => Promise<unknown>]>([
   const node = await startNode();
   const client = await open(node, { sessionTtlMs: 60_000, requestTimeoutMs: 20 });
   node.stop();
-  await until(() => client.state === "suspended");
+  await eventually(() => client.state === "suspended");
   await expect(acquire(client)).rejects.toMatchObject({ outcome: "did-not-happen" });
   await node.start();
   await client.put("/later", "1", { timeoutMs: 60_000 });

@@ -1,6 +1,7 @@
 import { ErrorCode } from "@quorate/proto";
 import { beforeEach, describe, expect, it, vi } from "vitest";
-import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import { eventually } from "../../../test/eventually.js";
+import { fakeCluster } from "../../test-support/fake-cluster.js";
 import { FakeLink } from "../../test-support/fake-link.js";
 import type { FakeNode } from "../../test-support/fake-node.js";
 import { FakeStore } from "../../test-support/fake-store.js";
@@ -48,7 +49,7 @@ async function waitingForPermit() {
   const holder = await open(second.node);
   await holder.semaphore("/permits", 1);
   const waiting = client.semaphore("/permits", 1);
-  await until(() => store.entries.size >= 2);
+  await eventually(() => store.entries.size >= 2);
   await pause(1_000);
   return { first, second, client, holder, waiting };
 }
@@ -99,7 +100,7 @@ describe.each(versions)(
     it("an idle watch receives the next event in time", async () => {
       const { first, second, client, store } = await sites({ session: false });
       const next = client.watch("/a").next();
-      await until(() => first.node.watches.count + second.node.watches.count === 1);
+      await eventually(() => first.node.watches.count + second.node.watches.count === 1);
       await pause(50);
       const site = first.node.watches.count === 1 ? first : second;
       fail(site);
@@ -188,7 +189,7 @@ it("a watch and a lock outlast another cluster that briefly responds at the only
   const client = await open(node, { followLeader: false });
   const lock = await client.lock("/lock");
   const next = client.watch("/a").next();
-  await until(() => node.watches.count === 2);
+  await eventually(() => node.watches.count === 2);
   node.refuseHello = ErrorCode.HISTORY_CHANGED;
   node.watches.rejection = ErrorCode.UNAUTHENTICATED;
   node.breakSessions();
@@ -238,8 +239,8 @@ describe("among nodes at different distances", () => {
     far.memberEndpoints = [endpoint, near.endpoint];
     const client = await open(endpoint, { session: false });
     await using _watch = client.watch("/a");
-    await until(() => far.watches.count === 1);
-    await until(() => near.watches.count === 1);
+    await eventually(() => far.watches.count === 1);
+    await eventually(() => near.watches.count === 1);
   });
 
   it.each([
@@ -264,7 +265,7 @@ it("an endpoint of another secured cluster fails no call and takes no lock away"
   const reader = await open(endpoints, { session: false, history: historyId });
   expect(await reader.get("/a").catch((error: unknown) => error)).toBeUndefined();
   const lock = await client.lock("/lock");
-  await until(() => foreign.watches.opened > 0 && first.node.watches.count === 1);
+  await eventually(() => foreign.watches.opened > 0 && first.node.watches.count === 1);
   expect(lock.signal.aborted).toBe(false);
 });
 
@@ -274,7 +275,7 @@ it("a session that waits for an election keeps its connection to the next node",
   second.node.refuseHello = ErrorCode.NO_QUORUM;
   first.link.darken();
   const put = client.put("/a", "1", { timeoutMs: 60_000 });
-  await until(() => second.node.requests.filter(({ hello }) => hello !== undefined).length >= 3);
+  await eventually(() => second.node.requests.filter(({ hello }) => hello !== undefined).length >= 3);
   second.node.refuseHello = undefined;
   await put;
   expect(second.link.connections - before).toBe(1);
@@ -284,7 +285,7 @@ it("a waiter for a permit moves its idle session before it needs it", async () =
   const { first, second, holder, waiting } = await waitingForPermit();
   expect([first.node.sessionStreams, first.node.watches.count]).toEqual([1, 0]);
   cutFromMajority(first);
-  expect(await elapsedMs(until(() => second.node.sessionStreams === 2))).toBeLessThan(PROMISED_MS);
+  expect(await elapsedMs(eventually(() => second.node.sessionStreams === 2))).toBeLessThan(PROMISED_MS);
   await holder.close();
   await waiting;
 });
@@ -297,7 +298,7 @@ it("a request that was sent to a failed node just before the session moved is re
   });
   first.link.darken();
   await expect(client.get("/a", { timeoutMs: 1_200 })).rejects.toThrow();
-  await until(() => second.node.requests.some(({ hello }) => hello !== undefined));
+  await eventually(() => second.node.requests.some(({ hello }) => hello !== undefined));
   const read = client.get("/a");
   await pause(20);
   welcome();

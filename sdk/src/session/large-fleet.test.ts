@@ -1,6 +1,7 @@
 import { ErrorCode } from "@quorate/proto";
 import { afterEach, expect, it, vi } from "vitest";
-import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import { eventually, eventuallyPasses } from "../../../test/eventually.js";
+import { fakeCluster } from "../../test-support/fake-cluster.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import { bounds } from "../bounds.js";
 import { FleetPacing } from "../endpoints/fleet-pacing.js";
@@ -61,21 +62,21 @@ it("with many sessions, a client waits for a slow session handshake on one conne
   node.sessions = 500n;
   const client = await open(node.endpoint, { sessionTtlMs: 60_000 });
   await using _watch = client.watch("/a");
-  await until(() => node.watches.creates.length === 1);
+  await eventually(() => node.watches.creates.length === 1);
   let welcome = (): void => undefined;
   node.welcomeAfter = new Promise((resolve) => {
     welcome = resolve;
   });
   const hellos = (): number => node.requests.filter(({ hello }) => hello !== undefined).length;
   await node.stop();
-  await until(() => client.state === "suspended");
+  await eventually(() => client.state === "suspended");
   await node.start();
-  await until(() => hellos() === 2);
+  await eventually(() => hellos() === 2);
   await pause(2_500);
   expect(hellos()).toBe(2);
   expect(node.watches.creates).toHaveLength(1);
   welcome();
-  await until(() => node.watches.creates.length === 2);
+  await eventually(() => node.watches.creates.length === 2);
 });
 
 it("with many sessions, a session migrates and stays valid when its node ignores keepalives", async () => {
@@ -86,7 +87,7 @@ it("with many sessions, a session migrates and stays valid when its node ignores
   );
   const [own, other] = nodes[0].sessionStreams === 1 ? nodes : ([nodes[1], nodes[0]] as const);
   own.onOperation = () => ({ kind: "ignore" });
-  await vi.waitFor(() => expect([own.sessionStreams, other.sessionStreams]).toEqual([0, 1]), 15_000);
+  await eventuallyPasses(() => expect([own.sessionStreams, other.sessionStreams]).toEqual([0, 1]));
   expect(client.sessionSignal.aborted).toBe(false);
   expect(client.state).toBe("connected");
 });
@@ -97,7 +98,7 @@ it.each([1n, 1_000n])("close() ends the pause before a reconnect, with %i sessio
   node.clusterSessions = sessions;
   const client = await open(node);
   node.breakSessions();
-  await until(() => client.state === "suspended");
+  await eventually(() => client.state === "suspended");
   await client.close();
   expect(node.store.sessions.size).toBe(0);
 });
@@ -108,7 +109,7 @@ it("a session whose stream breaks during close() reconnects without a pause", as
   const client = await open(node);
   node.onOperation = () => ({ kind: node.operations.length === 1 ? "ignore" : "serve" });
   const put = client.put("/a", "1");
-  await until(() => node.operations.length === 1);
+  await eventually(() => node.operations.length === 1);
   node.breakSessions();
   await Promise.all([client.close(), put]);
   expect(node.store.sessions.size).toBe(0);
@@ -133,7 +134,7 @@ it.each([
     draw.mockReturnValue(random);
     own.announceLeader(successor.endpoint);
     own.announceStop();
-    await until(() => own.sessionStreams === 0);
+    await eventually(() => own.sessionStreams === 0);
     expect(nodes.map(({ sessionStreams }) => sessionStreams)).toEqual(streams);
     expect(states).not.toContain("suspended");
   },
@@ -152,10 +153,10 @@ it.each([
   const waiter = await open(first);
   await holder.lock("/lock");
   const next = expect(waiter.lock("/lock")).rejects.toMatchObject({ code: "CLOSED" });
-  await until(() => first.watches.creates.some(({ notifyTurn }) => notifyTurn));
+  await eventually(() => first.watches.creates.some(({ notifyTurn }) => notifyTurn));
   second.leaderEndpoint = second.endpoint;
   first.announceLeader(second.endpoint);
-  await (follows ? until(() => second.watches.creates.length > 0) : pause(300));
+  await (follows ? eventually(() => second.watches.creates.length > 0) : pause(300));
   expect(second.watches.creates.length > 0).toBe(follows);
   await waiter.close();
   await next;

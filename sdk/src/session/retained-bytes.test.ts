@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import { eventually } from "../../../test/eventually.js";
+import { fakeCluster } from "../../test-support/fake-cluster.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import { op } from "../index.js";
 
@@ -13,6 +14,6 @@ it("a client that becomes idle acknowledges a large result without waiting for i
   const acknowledgements = () => node.requests.filter(({ hello, operations }) => !hello && !operations[0]);
   await client.put("/large", new Uint8Array(1_000_000));
   await client.txn({ then: [op.put("/a", "1"), op.get("/large")] });
-  await until(() => acknowledgements().length > 0);
+  await eventually(() => acknowledgements().length > 0);
   expect(acknowledgements().map(({ lowestPending }) => lowestPending)).toEqual([3n]);
 });

@@ -1,7 +1,9 @@
 import { ErrorCode, type Operation } from "@quorate/proto";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import { describe, expect, it } from "vitest";
-import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import { eventually } from "../../../test/eventually.js";
+import { expectWarnings } from "../../../test/warnings.js";
+import { fakeCluster } from "../../test-support/fake-cluster.js";
 import type { FakeNode } from "../../test-support/fake-node.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import type { Quorate } from "../client/quorate.js";
@@ -18,7 +20,7 @@ async function expire(node: FakeNode, client: Quorate): Promise<void> {
   const { sessionSignal } = client;
   node.store.endLease(BigInt(client.sessionId));
   node.breakSessions();
-  await until(() => sessionSignal.aborted);
+  await eventually(() => sessionSignal.aborted);
 }
 
 /** A schema that accepts any value. */
@@ -36,7 +38,9 @@ it("a session survives a brief period without a valid token", async () => {
   node.refuseHello = ErrorCode.UNAUTHENTICATED;
   node.breakSessions();
   // The second attempt to resume shows that the client has received the refusal of the first.
-  await until(() => node.requests.filter(({ hello }) => hello?.sessionId === BigInt(sessionId)).length >= 2);
+  await eventually(
+    () => node.requests.filter(({ hello }) => hello?.sessionId === BigInt(sessionId)).length >= 2,
+  );
   expect(client.state).toBe("suspended");
   await expect(client.put("/a", "1", { timeoutMs: 100 })).rejects.toMatchObject({ code: "UNAUTHENTICATED" });
   node.refuseHello = undefined;
@@ -54,7 +58,7 @@ describe("a client that opens its session again", () => {
       },
     });
     await expire(node, client);
-    await until(() => writes.length === 2);
+    await eventually(() => writes.length === 2);
     await Promise.all(writes);
     expect((await client.get("/a"))?.text()).toBe("connected");
   });
@@ -104,11 +108,12 @@ describe("a client that opens its session again", () => {
   });
 
   it("a mutation in flight at session expiry has an unknown outcome and is not resent", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
     const client = await reopening(node);
     node.onOperation = (operation) => (isPut(operation) ? { kind: "ignore" } : { kind: "serve" });
     const put = client.put("/a", "1").catch((error: unknown) => error);
-    await until(() => node.operations.some(isPut));
+    await eventually(() => node.operations.some(isPut));
     await expire(node, client);
     const unknown = await put;
     node.onOperation = () => ({ kind: "serve" });
@@ -120,12 +125,13 @@ describe("a client that opens its session again", () => {
   });
 
   it("locks do not carry over to a new session, but independent leases survive", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
     const client = await reopening(node);
     const lock = await client.lock("/l");
     const lease = await client.lease(60_000);
     const waits = client.campaign("/l", "waiting").catch((error: unknown) => error);
-    await until(() => node.store.entries.size === 2);
+    await eventually(() => node.store.entries.size === 2);
     await expire(node, client);
     expect(await waits).toMatchObject({ code: "SESSION_EXPIRED" });
     const again = await client.lock("/l");
@@ -139,6 +145,7 @@ describe("a client that opens its session again", () => {
   });
 
   it("watches continue without a gap across sessions", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
     const client = await reopening(node);
     const watch = client.watch("/a");
@@ -146,7 +153,7 @@ describe("a client that opens its session again", () => {
     const watched = (async () => {
       for await (const { entry } of watch) if (values.push(entry?.text()) === 3) return;
     })();
-    await until(() => node.watches.creates.length === 1);
+    await eventually(() => node.watches.creates.length === 1);
     await client.put("/a", "1");
     await expire(node, client);
     await client.put("/a", "2");
@@ -156,6 +163,7 @@ describe("a client that opens its session again", () => {
   });
 
   it("until() and observe() survive a session expiry during their read", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
     const client = await reopening(node);
     await client.put("/a", "1");
@@ -166,7 +174,7 @@ describe("a client that opens its session again", () => {
     const waits = client.until("/a", (entry) => entry?.text() === "1");
     const leaders = client.observe("/e");
     const leader = leaders.next();
-    await until(() => asked() === 2);
+    await eventually(() => asked() === 2);
     await expire(node, client);
     node.onOperation = () => ({ kind: "serve" });
     expect((await waits)?.text()).toBe("1");
@@ -175,6 +183,7 @@ describe("a client that opens its session again", () => {
   });
 
   it("close() ends a session that is still being opened", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
     const client = await reopening(node);
     let welcome = (): void => undefined;
@@ -183,18 +192,19 @@ describe("a client that opens its session again", () => {
     });
     const first = BigInt(client.sessionId);
     await expire(node, client);
-    await until(() => node.store.sessions.size === 1 && !node.store.sessions.has(first));
+    await eventually(() => node.store.sessions.size === 1 && !node.store.sessions.has(first));
     const waits = client.get("/a").catch((error: unknown) => error);
     const closed = client.close();
     welcome();
     await closed;
     expect(await waits).toMatchObject({ code: "CLOSED" });
     await expect(client.get("/a")).rejects.toMatchObject({ code: "CLOSED" });
-    await until(() => node.store.sessions.size === 0);
+    await eventually(() => node.store.sessions.size === 0);
     expect(client.state).toBe("closed");
   });
 
   it("does not open a new session under another history ID", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
     node.historyId = "0123456789abcdef";
     const client = await reopening(node);
@@ -202,12 +212,13 @@ describe("a client that opens its session again", () => {
     node.store.endLease(BigInt(client.sessionId));
     node.historyId = "fedcba9876543210";
     node.breakSessions();
-    await until(() => client.state === "expired");
+    await eventually(() => client.state === "expired");
     await expect(client.get("/a")).rejects.toMatchObject({ code: "HISTORY_CHANGED" });
     expect(node.store.sessions.size).toBe(0);
   });
 
   it("long-lived objects created earlier keep working on the new session", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
     const [ids, queue, config] = [await open(node), await open(node), await open(node)];
     const numbers = ids.ids("/ids", { block: 1 });
@@ -225,7 +236,7 @@ describe("a client that opens its session again", () => {
     const node = await startNode();
     const client = await open(node, { reopenSession: false });
     await expire(node, client);
-    await until(() => client.state === "expired");
+    await eventually(() => client.state === "expired");
     await expect(client.get("/a")).rejects.toMatchObject({ code: "SESSION_EXPIRED" });
     expect(node.store.sessions.size).toBe(0);
   });

@@ -2,7 +2,9 @@ import { promises as dns } from "node:dns";
 import { createServer as createHttpServer } from "node:http";
 import { ErrorCode, type Operation } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
-import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import { eventually } from "../../../test/eventually.js";
+import { expectWarnings } from "../../../test/warnings.js";
+import { fakeCluster } from "../../test-support/fake-cluster.js";
 import type { FakeNode, OperationVerdict } from "../../test-support/fake-node.js";
 import { FakeStore } from "../../test-support/fake-store.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
@@ -84,6 +86,7 @@ describe("the outcome of an abandoned mutation", () => {
   });
 
   it("a mutation's outcome is forgotten once its session ends", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
     node.onOperation = (operation) => (isPut(operation) ? { kind: "apply-silently" } : serve);
     const client = await open(node.endpoint);
@@ -92,7 +95,7 @@ describe("the outcome of an abandoned mutation", () => {
     const { sessionId } = client;
     node.store.endLease(BigInt(sessionId));
     node.breakSessions();
-    await until(() => client.sessionId !== sessionId);
+    await eventually(() => client.sessionId !== sessionId);
     expect(await client.outcome(mutation)).toEqual({ kind: "forgotten" });
   });
 
@@ -113,7 +116,7 @@ describe("the outcome of an abandoned mutation", () => {
     const client = await open(node.endpoint);
     const waiting = client.put("/a", "1", { timeoutMs: 300 });
     const fails = expect(waiting).rejects.toBeInstanceOf(OutcomeUnknown);
-    await until(() => puts(node).length === 1);
+    await eventually(() => puts(node).length === 1);
     const sequence = Number(puts(node)[0]?.sequence);
     for (const asked of [sequence, sequence + 1_000]) {
       await expect(client.outcome({ sessionId: client.sessionId, sequence: asked })).rejects.toMatchObject({
@@ -191,7 +194,7 @@ describe("a session", () => {
     const client = await open(node.endpoint, { onStateChange: (state) => states.push(state) });
     const { sessionId } = client;
     node.breakSessions();
-    await until(() => states.length === 3);
+    await eventually(() => states.length === 3);
     await client.put("/a", "1");
     expect(client.sessionId).toBe(sessionId);
     expect(client.sessionSignal.aborted).toBe(false);
@@ -240,7 +243,7 @@ describe("a session", () => {
     node.store.endLease(BigInt(client.sessionId));
     const late = client.put("/late", "1");
     // The client learns of the expiry from a keepalive, before the put's response arrives.
-    await until(() => client.state === "expired");
+    await eventually(() => client.state === "expired");
     answer();
     await expect(late).rejects.toMatchObject({ code: "SESSION_EXPIRED", outcome: "did-not-happen" });
   });
@@ -255,7 +258,7 @@ describe("a session", () => {
     node.onOperation = (operation) => (isPut(operation) ? { kind: "ignore" } : serve);
     const sent = client.put("/a", "1");
     const sentFails = expect(sent).rejects.toMatchObject({ code: "OUTCOME_UNKNOWN" });
-    await until(() => puts(node).length === 1);
+    await eventually(() => puts(node).length === 1);
     node.store.endLease(BigInt(client.sessionId));
     node.breakSessions();
     await sentFails;
@@ -284,7 +287,7 @@ describe("a session", () => {
     const node = await startNode();
     const client = await open(node.endpoint, { sessionTtlMs: 200 });
     node.stop();
-    await until(() => client.sessionSignal.aborted);
+    await eventually(() => client.sessionSignal.aborted);
     expect(client.sessionSignal.reason).toMatchObject({ code: "SESSION_EXPIRED" });
     expect(client.state).toBe("suspended");
     await node.start();
@@ -295,7 +298,7 @@ describe("a session", () => {
   it("keeps an idle session alive using only its stream", async () => {
     const node = await startNode();
     const client = await open(node.endpoint, { sessionTtlMs: 900 });
-    await until(() => node.operations.filter(isKeepAlive).length >= 6);
+    await eventually(() => node.operations.filter(isKeepAlive).length >= 6);
     expect(client.sessionSignal.aborted).toBe(false);
     expect(node.keepAlives).toHaveLength(0);
   });
@@ -305,7 +308,7 @@ describe("a session", () => {
     const onStream = (operation: Operation): boolean => operation.sequence > 0n;
     node.onOperation = (operation) => (onStream(operation) ? { kind: "ignore" } : serve);
     const client = await open(node.endpoint, { sessionTtlMs: 900 });
-    await until(() => node.keepAlives.length >= 6);
+    await eventually(() => node.keepAlives.length >= 6);
     expect(client.sessionSignal.aborted).toBe(false);
   });
 
@@ -325,7 +328,7 @@ describe("a session", () => {
       return serve;
     };
     // Wait until both the session and the lease have outlived a full TTL since the first rejection.
-    await until(() => Math.min(renewed.session, renewed.lease) >= 4);
+    await eventually(() => Math.min(renewed.session, renewed.lease) >= 4);
     expect([client.sessionSignal.aborted, lease.signal.aborted]).toEqual([false, false]);
     expect(client.state).toBe("connected");
   });
@@ -337,7 +340,7 @@ describe("a session", () => {
     const hellos = (): number => node.requests.filter(({ hello }) => hello !== undefined).length;
     node.refuseHello = ErrorCode.NO_QUORUM;
     node.breakSessions();
-    await until(() => hellos() >= 4);
+    await eventually(() => hellos() >= 4);
     expect(states).toEqual(["connected", "suspended"]);
     node.refuseHello = undefined;
     await client.put("/a", "1");
@@ -384,7 +387,7 @@ describe("a session", () => {
       expect(write).rejects.toMatchObject({ code: "OUTCOME_UNKNOWN" }),
       expect(read).rejects.toMatchObject({ code: "CANCELLED" }),
     ]);
-    await until(() => node.operations.length === 2);
+    await eventually(() => node.operations.length === 2);
     abort.abort();
     await fails;
     await expect(client.put("/b", "1", { signal: abort.signal })).rejects.toMatchObject({
@@ -399,7 +402,7 @@ describe("a session", () => {
     const [first, second] = [await startNode(store), await startNode(store)];
     const client = await open(first.endpoint);
     first.announceLeader(second.endpoint);
-    await until(() => second.sessionStreams === 1 && first.sessionStreams === 0);
+    await eventually(() => second.sessionStreams === 1 && first.sessionStreams === 0);
     await client.put("/a", "1");
     expect(puts(second)).toHaveLength(1);
     expect(second.requests[0]?.hello?.sessionId).toBe(BigInt(client.sessionId));
@@ -450,11 +453,11 @@ describe("a session", () => {
     const fails = expect(connecting).rejects.toMatchObject({
       code: how === "aborted" ? "CANCELLED" : "DEADLINE_EXCEEDED",
     });
-    await until(() => node.store.sessions.size === 1);
+    await eventually(() => node.store.sessions.size === 1);
     abort.abort();
     await fails;
     welcome();
-    await until(() => node.store.sessions.size === 0 && node.sessionStreams === 0);
+    await eventually(() => node.store.sessions.size === 0 && node.sessionStreams === 0);
   });
 
   it("a connect error lists each endpoint with a readable reason", async () => {

@@ -1,5 +1,6 @@
 import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
+import { eventually } from "../../../test/eventually.js";
 import { fakeCluster } from "../../test-support/fake-cluster.js";
 import type { FakeNode } from "../../test-support/fake-node.js";
 import { FakeStore } from "../../test-support/fake-store.js";
@@ -67,7 +68,7 @@ describe("a watch that relists", () => {
       await using watch = client.watch("/a", { ...relist, ...options });
       if (options.initial === true) expect(await take(watch, 3)).toHaveLength(3);
       const first = take(watch, 1);
-      while (node.watches.creates.length === 0) await new Promise((resolve) => setTimeout(resolve, 5));
+      await eventually(() => node.watches.creates.length > 0);
       await client.put("/a/seen", "1");
       expect(await first).toEqual([["put", "/a/seen", false]]);
       await missing(node, async () => {
@@ -119,7 +120,7 @@ describe("a watch that relists", () => {
     await using puts = client.watch("/a", { ...relist, events: ["put"], fromRevision: 2 });
     await using deletes = client.watch("/a", { ...relist, events: ["delete"], fromRevision: 2 });
     const [put, deleted] = [take(puts, 1), take(deletes, 1)];
-    while (node.watches.creates.length < 2) await new Promise((resolve) => setTimeout(resolve, 5));
+    await eventually(() => node.watches.creates.length >= 2);
     await missing(node, async () => {
       await client.put("/a/new", "1");
       await client.delete("/a/gone");

@@ -2,7 +2,8 @@ import { create } from "@bufbuild/protobuf";
 import { status } from "@grpc/grpc-js";
 import { ErrorCode, EventKind, TxnRequestSchema } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
-import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import { eventually } from "../../../test/eventually.js";
+import { fakeCluster } from "../../test-support/fake-cluster.js";
 import type { FakeNode } from "../../test-support/fake-node.js";
 import { FakeStore } from "../../test-support/fake-store.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
@@ -43,7 +44,7 @@ describe("a watch", () => {
     await using _watch = client.watch("/a");
     // On the ended stream, the watch would start only after the health check had given up on a healthy node.
     expect(send).not.toHaveBeenCalled();
-    await until(() => node.watches.count === 1);
+    await eventually(() => node.watches.count === 1);
   });
 
   it("delivers the changes of a subtree in order", async () => {
@@ -84,14 +85,14 @@ describe("a watch", () => {
     vi.spyOn(bounds, "connectionWatchesMax", "get").mockReturnValue(2);
     const { client, members } = await cluster(1);
     const watches = Array.from({ length: 5 }, () => client.watch("/a", { fromRevision: 1 }));
-    await until(() => members[0]?.watches.creates.length === 5);
+    await eventually(() => members[0]?.watches.creates.length === 5);
     expect(members[0]?.watches.streams).toBe(3);
     await client.put("/a", "1");
     for (const watch of watches) expect((await take(watch, 1))[0]?.revision).toBe(1);
     // The slot of an ended watch is reused.
     await watches[0]?.return();
     watches.push(client.watch("/a", { fromRevision: 1 }));
-    await until(() => members[0]?.watches.creates.length === 6);
+    await eventually(() => members[0]?.watches.creates.length === 6);
     expect(members[0]?.watches.streams).toBe(3);
     await Promise.all(watches.map((watch) => watch.return()));
   });
@@ -108,7 +109,7 @@ describe("a watch", () => {
     };
     await client.put("/a", "1");
     await watchOnce(plain);
-    await until(() => node.watches.streams === 0);
+    await eventually(() => node.watches.streams === 0);
     await watchOnce(client);
     await watchOnce(client);
     expect(node.watches.opened).toBe(2);
@@ -116,7 +117,7 @@ describe("a watch", () => {
     idle.mockReturnValue(1);
     const brief = await open(node);
     await watchOnce(brief);
-    await until(() => node.watches.opened === 3 && node.watches.streams === 1);
+    await eventually(() => node.watches.opened === 3 && node.watches.streams === 1);
   });
 
   it("idle timers from earlier watches do not close an active watch's stream", async () => {
@@ -136,7 +137,7 @@ describe("a watch", () => {
     const events = take(watch, 1).finally(() => {
       delivered = true;
     });
-    await until(() => delivered);
+    await eventually(() => delivered);
     expect(await events).toHaveLength(1);
   });
 
@@ -273,7 +274,7 @@ describe("a watch", () => {
     const beganMs = performance.now();
     await using watch = client.watch("/a", { fromRevision: 3 });
     const next = watch.next();
-    await until(() => creates.length === 5);
+    await eventually(() => creates.length === 5);
     // Each of the backoffs of 50, 100, 200 and 400 ms lasts at least half that long.
     expect(performance.now() - beganMs).toBeGreaterThan(370);
     for (const value of ["1", "2", "3"]) await client.put("/a", value);
@@ -298,7 +299,7 @@ describe("a watch", () => {
     await using patient = client.watch("/a", { fromRevision: 1 });
     const watch = client.watch("/a", { fromRevision: 1, unservedTimeoutMs: 200 });
     await client.put("/a", "1");
-    await until(() => members.some((node) => node.watches.creates.length >= 2));
+    await eventually(() => members.some((node) => node.watches.creates.length >= 2));
     for (const node of members) node.watches.refusal = ErrorCode.NO_QUORUM;
     for (const node of members) node.watches.end(ErrorCode.NO_QUORUM);
     expect(await take(watch, 1)).toMatchObject([{ revision: 1 }]);
@@ -317,7 +318,7 @@ describe("a watch", () => {
     gone.stop();
     await using watch = client.watch("/a", { fromRevision: 1 });
     // Long enough for the stopped node's circuit breaker to open.
-    await until(() => cutOff.reduce((sum, node) => sum + node.watches.creates.length, 0) >= 8);
+    await eventually(() => cutOff.reduce((sum, node) => sum + node.watches.creates.length, 0) >= 8);
     await client.put("/a", "1");
     await gone.start();
     expect(await take(watch, 1)).toMatchObject([{ revision: 1 }]);
@@ -354,7 +355,7 @@ describe("a watch", () => {
       await client.put("/a", "1");
       await using deletes = client.watch("/a", { initial: true, events: ["delete"], onCompacted });
       const taken = take(deletes, 1);
-      await until(() => deletes.revision === 1);
+      await eventually(() => deletes.revision === 1);
       await client.put("/a", "2");
       await client.delete("/a");
       expect(await taken).toMatchObject([{ kind: "delete", revision: 3 }]);
@@ -365,11 +366,11 @@ describe("a watch", () => {
     const { client, store, members } = await cluster(1);
     const watch = client.watch("/a", { fromRevision: 1, progress: true });
     await using silent = client.watch("/a", { fromRevision: 1 });
-    await until(() => members[0]?.watches.creates.length === 2);
+    await eventually(() => members[0]?.watches.creates.length === 2);
     store.apply(putOf("/a"));
     store.apply(putOf("/a"));
     store.apply(putOf("/b"));
-    await until(() => silent.revision === 0);
+    await eventually(() => silent.revision === 0);
     for (const node of members) for (let i = 0; i < 3; i++) node.watches.markProgress();
     expect(watch.revision).toBe(0);
     expect((await watch.next()).value).toMatchObject({ kind: "put", revision: 1 });
@@ -387,9 +388,9 @@ describe("a watch", () => {
       const { client, store, members } = await cluster(1);
       const watch = client.watch("/a", { fromRevision: 1, onCompacted });
       const first = take(watch, 1);
-      await until(() => members[0]?.watches.creates.length === 1);
+      await eventually(() => members[0]?.watches.creates.length === 1);
       await using later = client.watch("/a", { fromRevision: 1 });
-      await until(() => members[0]?.watches.creates.length === 2);
+      await eventually(() => members[0]?.watches.creates.length === 2);
       for (let i = 0; i < 3; i++) store.apply(putOf("/a"));
       expect(await first).toMatchObject([{ revision: 1 }]);
       // This watch started later on the same stream, so the other has received these events too.
@@ -405,7 +406,7 @@ describe("a watch", () => {
     const { client, store, members } = await cluster(1);
     await using watch = client.watch("/a", { fromRevision: 1, progress: true });
     await using second = client.watch("/a", { fromRevision: 1 });
-    await until(() => members[0]?.watches.creates.length === 2);
+    await eventually(() => members[0]?.watches.creates.length === 2);
     store.apply(putOf("/b"));
     members[0]?.watches.markProgress();
     store.apply(putOf("/a"));
@@ -423,7 +424,7 @@ describe("a watch", () => {
     await using lagging = client.watch("/a", { recursive: true, fromRevision: 1 });
     const count = bounds.watchBufferEventsMax + 500;
     for (let i = 0; i < count; i++) store.apply(putOf(`/a/${i}`));
-    await until(() => (members[0]?.watches.creates.length ?? 0) === 1);
+    await eventually(() => (members[0]?.watches.creates.length ?? 0) === 1);
     await using quick = client.watch("/b", { fromRevision: 1 });
     await client.put("/b", "1");
     expect(await take(quick, 1)).toHaveLength(1);
@@ -437,7 +438,7 @@ describe("a watch", () => {
     const { client, store, members } = await cluster(1);
     await using lagging = client.watch("/a", { recursive: true, fromRevision: 1 });
     for (let i = 0; i < 20; i++) store.apply(putOf(`/a/${i}`, 500));
-    await until(() => (members[0]?.watches.creates.length ?? 0) === 1);
+    await eventually(() => (members[0]?.watches.creates.length ?? 0) === 1);
     await using quick = client.watch("/b", { fromRevision: 1 });
     await client.put("/b", "1");
     expect(await take(quick, 1)).toHaveLength(1);

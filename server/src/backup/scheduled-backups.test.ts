@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { pino } from "pino";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { eventuallyPasses } from "../../../test/eventually.js";
 import { nextTurn } from "../node/next-turn.js";
 import { put, TestMachine } from "../state-machine/machine.test-support.js";
 import { ScheduledBackups, type ScheduledBackupsParts } from "./scheduled-backups.js";
@@ -65,11 +66,6 @@ function names(): string[] {
     .sort();
 }
 
-/** Waits for an assertion. The scheduler checks only once a second. */
-async function soon(holds: () => void): Promise<void> {
-  await vi.waitFor(holds, { timeout: 20_000, interval: 1 });
-}
-
 function linesOf(name: string): string[] {
   return gunzipSync(readFileSync(join(folder, "made", name)))
     .toString()
@@ -91,10 +87,10 @@ it("a scheduled backup is consistent at one revision despite concurrent writes",
   t.run(put("/zero", "\0\xff"));
   const { revision } = t.machine;
   start("n1", { everyMs: HOUR });
-  await soon(() => expect(held).toEqual([revision]));
+  await eventuallyPasses(() => expect(held).toEqual([revision]));
   t.run(put("/a/2999", "later"));
   t.run(put("/new"));
-  await soon(() => expect(names()).toHaveLength(1));
+  await eventuallyPasses(() => expect(names()).toHaveLength(1));
   const [head = "", ...lines] = linesOf(names()[0] ?? "");
   expect(lines).toHaveLength(3_003);
   expect(JSON.parse(head)).toMatchObject({ quorateBackup: 1, revision, history: HISTORY, quotas: [] });
@@ -104,22 +100,22 @@ it("a scheduled backup is consistent at one revision despite concurrent writes",
     { key: "/café", value: "café" },
     { key: "/zero", value: "AP8=", encoding: "base64" },
   ]);
-  await soon(() => expect(held).toEqual([]));
+  await eventuallyPasses(() => expect(held).toEqual([]));
 });
 
 it("makes a backup when the newest is too old, and keeps the configured number", async () => {
   const made = start("n1", { everyMs: HOUR });
-  await soon(() => expect(names()).toHaveLength(1));
+  await eventuallyPasses(() => expect(names()).toHaveLength(1));
   made.stop();
   rmSync(join(folder, "made", names()[0] ?? ""));
   const [a, b, c] = [older(5 * HOUR), older(4 * HOUR), older(3 * HOUR)];
   const stranger = older(9 * HOUR, "f".repeat(16));
   // Another leader that shares the folder.
   const next = start("n2", { everyMs: HOUR });
-  await soon(() => expect(names()).not.toContain(a));
+  await eventuallyPasses(() => expect(names()).not.toContain(a));
   expect(names()).toEqual(expect.arrayContaining([b, c, stranger]));
   expect(names()).toHaveLength(4);
-  await soon(() => expect(next.report.ageMs).toBeLessThan(10_000));
+  await eventuallyPasses(() => expect(next.report.ageMs).toBeLessThan(10_000));
   start("n3", { everyMs: HOUR });
   await new Promise((resolve) => setTimeout(resolve, 1_100));
   expect(names()).toHaveLength(4);
@@ -129,7 +125,7 @@ it("keeps a new backup even if a wrong clock dated all others in the future", as
   mkdirSync(join(folder, "made"));
   const future = [older(-50 * HOUR), older(-51 * HOUR), older(-52 * HOUR)];
   const made = start("n1", { everyMs: HOUR });
-  await soon(() => expect(names()).not.toContain(future[2]));
+  await eventuallyPasses(() => expect(names()).not.toContain(future[2]));
   expect(names()).toHaveLength(3);
   expect(names()).toEqual(expect.arrayContaining(future.slice(0, 2)));
   expect(made.report.ageMs).toBeLessThan(10_000);
@@ -142,9 +138,9 @@ it("only the leader makes scheduled backups, and losing leadership aborts one", 
   await new Promise((resolve) => setTimeout(resolve, 60));
   expect([readdirSync(folder), made.report.ageMs]).toEqual([[], undefined]);
   role = "leader";
-  await soon(() => expect(held).toHaveLength(1));
+  await eventuallyPasses(() => expect(held).toHaveLength(1));
   role = "follower";
-  await soon(() => expect(held).toHaveLength(0));
+  await eventuallyPasses(() => expect(held).toHaveLength(0));
   expect(readdirSync(join(folder, "made"))).toEqual([]);
   expect(made.report).toMatchObject({ failures: 0, isFailing: false });
 });
@@ -153,8 +149,8 @@ it("a failed backup is reported, cleaned up and retried", async () => {
   writeFileSync(join(folder, "file"), "");
   const nowhere = start("n1", { directory: join(folder, "file", "below") });
   const full = start("n2", { spareBytes: Number.MAX_SAFE_INTEGER });
-  await soon(() => expect(nowhere.report.failures).toBeGreaterThan(1));
-  await soon(() => expect(full.report.failures).toBeGreaterThan(1));
+  await eventuallyPasses(() => expect(nowhere.report.failures).toBeGreaterThan(1));
+  await eventuallyPasses(() => expect(full.report.failures).toBeGreaterThan(1));
   expect(full.report.isFailing).toBe(true);
   expect(readdirSync(join(folder, "made"))).toEqual([]);
 });
@@ -176,6 +172,6 @@ it("a backup never reads the state while an entry is partly applied", async () =
     return read(range);
   });
   start("n1", { everyMs: HOUR });
-  await soon(() => expect(names()).toHaveLength(1));
+  await eventuallyPasses(() => expect(names()).toHaveLength(1));
   expect([...wereWhole]).toEqual([true]);
 });

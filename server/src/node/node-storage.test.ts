@@ -4,6 +4,7 @@ import { crc32 } from "node:zlib";
 import { create } from "@bufbuild/protobuf";
 import { SendSnapshotRequestSchema } from "@quorate/proto";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { eventually } from "../../../test/eventually.js";
 import { bounds } from "../bounds.js";
 import { StateMachine, UNCOUNTED_VALUE_READS_MAX } from "../state-machine/index.js";
 import { put } from "../state-machine/machine.test-support.js";
@@ -23,7 +24,7 @@ beforeEach(async () => {
   fatal = [];
   node = await startSingleNode(temporaryDirectory(), fatal);
   await ready(node);
-  await vi.waitUntil(() => node.machine.historyId !== "", 20_000);
+  await eventually(() => node.machine.historyId !== "");
 });
 
 afterEach(async () => {
@@ -75,7 +76,7 @@ it("installs a snapshot only after the running sync of its log has ended", async
     commit.call(this, change, (error) => held.push(() => done(error)));
   });
   void submit(node, put("/a"));
-  await vi.waitUntil(() => held.length > 0, 20_000);
+  await eventually(() => held.length > 0);
   const prepare = vi.spyOn(StateKeeper.prototype, "prepareInstall");
   const reset = vi.spyOn(LogStore.prototype, "reset");
   await node.peerCalls.receiveSnapshot(2, create(SendSnapshotRequestSchema, announced));
@@ -83,7 +84,7 @@ it("installs a snapshot only after the running sync of its log has ended", async
     2,
     create(SendSnapshotRequestSchema, { ...announced, data, crc32: crc32(data) }),
   );
-  await vi.waitUntil(() => prepare.mock.settledResults[0]?.type === "fulfilled", 20_000);
+  await eventually(() => prepare.mock.settledResults[0]?.type === "fulfilled");
   for (let turn = 0; turn < 3; turn += 1) await nextTurn();
   expect(reset).not.toHaveBeenCalled();
   held[0]?.();

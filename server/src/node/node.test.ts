@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { eventually, eventuallyPasses } from "../../../test/eventually.js";
 import { bounds } from "../bounds.js";
 import type { CommandBody } from "../state-machine/index.js";
 import { del, put } from "../state-machine/machine.test-support.js";
@@ -42,7 +43,7 @@ function freshRead(node: Node): Promise<Failure | undefined> {
 
 it("a node that lacks its directory's feature level does not start, and names that level", async () => {
   const node = await start();
-  await expect.poll(() => node.memberList.recordedLevel, { timeout: 30_000 }).toBe(NEWEST_LEVEL);
+  await eventuallyPasses(() => expect(node.memberList.recordedLevel).toBe(NEWEST_LEVEL));
   await node.stop();
   const directory = openDataDirectory(folder);
   const before = directory.identityFile.read();
@@ -126,7 +127,7 @@ it("rejects only puts when disk space is low", async () => {
     const outcome = await submit(low, put("/a", "v"));
     return "code" in outcome && outcome.code === "SPACE_EXCEEDED";
   };
-  while (!(await isRefused())) await new Promise((resolve) => setTimeout(resolve, 20));
+  await eventually(isRefused);
   expect(await submit(low, del("/a"))).toMatchObject({ kind: "delete" });
   const session: CommandBody = { kind: "grant", ttlMs: 5_000, lease: 0, session: true };
   expect(await submit(low, session)).toMatchObject({ kind: "grant" });

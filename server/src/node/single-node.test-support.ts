@@ -1,5 +1,6 @@
 import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
 import { pino } from "pino";
+import { eventually } from "../../../test/eventually.js";
 import { readOptions } from "../options/read-options.js";
 import type { CommandBody, Result } from "../state-machine/index.js";
 import type { DataDirectory } from "../storage/data-directory.js";
@@ -62,5 +63,5 @@ export function submit(node: Node, body: CommandBody): Promise<Result | Failure>
 
 /** Resolves once the node is leader and ready to serve requests. */
 export async function ready(node: Node): Promise<void> {
-  while (!node.readiness.ready) await new Promise((resolve) => setTimeout(resolve, 5));
+  await eventually(() => node.readiness.ready);
 }

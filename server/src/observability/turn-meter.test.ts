@@ -1,4 +1,5 @@
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
+import { eventuallyPasses } from "../../../test/eventually.js";
 import { bounds } from "../bounds.js";
 import { during } from "../node/turn-shares.js";
 import { TurnMeter } from "./turn-meter.js";
@@ -70,14 +71,11 @@ describe("the event-loop meter", () => {
   it("a started meter measures iterations of the real event loop", async () => {
     const meter = new TurnMeter({ debug: () => undefined, warn: () => undefined });
     using _ = meter.start();
-    await vi.waitFor(
-      () => {
-        const until = performance.now() + 100;
-        while (performance.now() < until);
-        expect(meter.longest.get("other")).toBeGreaterThan(20);
-      },
-      { timeout: 15_000, interval: 20 },
-    );
+    await eventuallyPasses(() => {
+      const until = performance.now() + 100;
+      while (performance.now() < until);
+      expect(meter.longest.get("other")).toBeGreaterThan(20);
+    });
   });
 
   it("the longest iteration is forgotten after the retention period", () => {

@@ -1,4 +1,5 @@
-import { beforeEach, expect, it, vi } from "vitest";
+import { beforeEach, expect, it } from "vitest";
+import { eventuallyPasses } from "../../../test/eventually.js";
 import { bounds } from "../bounds.js";
 import { HeldHistory } from "../node/maintenance/held-history.js";
 import { authKey, authOnKey, authValue } from "../state-machine/index.js";
@@ -169,6 +170,6 @@ it("a keepalive overtakes queued writes, but closing their session does not", as
   expect(ended).toEqual(["keptAlive"]);
   expect(operations.state.sessionCount).toBe(1);
   operations.scheduler.settled(bounds.proposedCostMax);
-  await vi.waitFor(() => expect(ended).toEqual(["keptAlive", "put", "done"]));
+  await eventuallyPasses(() => expect(ended).toEqual(["keptAlive", "put", "done"]));
   expect(operations.state.sessionCount).toBe(0);
 });

@@ -3,6 +3,7 @@ import { Socket } from "node:net";
 import { TLSSocket } from "node:tls";
 import { pino } from "pino";
 import { expect, it, vi } from "vitest";
+import { eventuallyPasses } from "../../../test/eventually.js";
 import { Connections } from "./connections.js";
 import { RevocationLists } from "./revocation-lists.js";
 import { one } from "./revoked.test-support.js";
@@ -20,7 +21,7 @@ it("reads each connection's certificate once, and only when a list revokes somet
   expect(reads()).toEqual([0]);
   connections.recheck(new RevocationLists(one.list, []));
   connections.recheck(new RevocationLists(one.list, []));
-  await vi.waitFor(() =>
+  await eventuallyPasses(() =>
     expect(peers.map(({ socket }) => socket.destroyed)).toEqual(peers.map((_, at) => at % 2 === 0)),
   );
   expect(reads()).toEqual([1]);

@@ -5,6 +5,7 @@ import { Server } from "@grpc/grpc-js";
 import { PeerMessageSchema } from "@quorate/proto";
 import { pino } from "pino";
 import { afterEach, expect, it, vi } from "vitest";
+import { eventually } from "../../../test/eventually.js";
 import { bounds } from "../bounds.js";
 import { FramedCall } from "../transport/frames/framed-call.js";
 import { frameOf, PREFACE } from "../transport/frames/frames.js";
@@ -18,7 +19,6 @@ const logger = pino({ level: "silent" });
 const handshake = { clusterId: 9, from: 1, to: 2, incarnation: "aa", address: "", readdressed: false };
 const heartbeat = create(PeerMessageSchema, { message: { case: "heartbeat", value: {} } });
 const append = create(PeerMessageSchema, { message: { case: "appendEntries", value: {} } });
-const waitOptions = { timeout: 15_000 };
 const ends: (() => void)[] = [];
 
 afterEach(() => {
@@ -89,12 +89,12 @@ async function peerPort(proxy?: (frames: Socket) => void) {
 it("a link sends urgent and other messages as frames, on separate connections", async () => {
   const peer = await peerPort();
   const { link } = peer.link();
-  await vi.waitUntil(() => peer.seen.calls === 3, waitOptions);
+  await eventually(() => peer.seen.calls === 3);
   const before = peer.seen.framed.map(({ bytesRead }) => bytesRead);
-  await vi.waitUntil(() => {
+  await eventually(() => {
     link.send([heartbeat, append]);
     return peer.seen.framed.every(({ bytesRead }, at) => bytesRead > (before[at] ?? 0) + 8);
-  }, waitOptions);
+  });
   expect(peer.seen.framed).toHaveLength(2);
   expect(new Set(peer.seen.received)).toEqual(new Set(["heartbeat", "appendEntries"]));
 });
@@ -106,9 +106,9 @@ it.each<[string, (frames: Socket) => void]>([
 ])("a link falls back to gRPC on all streams if a proxy %s on framed connections", async (_, proxy) => {
   const peer = await peerPort(proxy);
   const { link, listener } = peer.link();
-  await vi.waitUntil(() => peer.seen.calls === 3, waitOptions);
+  await eventually(() => peer.seen.calls === 3);
   link.send([heartbeat, append]);
-  await vi.waitUntil(() => peer.seen.received.length === 2, waitOptions);
+  await eventually(() => peer.seen.received.length === 2);
   expect(listener.onLost).not.toHaveBeenCalled();
   expect(peer.seen.framed).toHaveLength(2);
 });
@@ -116,12 +116,12 @@ it.each<[string, (frames: Socket) => void]>([
 it("a removed member that sends frames is notified, and its messages are ignored", async () => {
   const peer = await peerPort();
   const { link, listener } = peer.link();
-  await vi.waitUntil(() => peer.seen.calls === 3, waitOptions);
+  await eventually(() => peer.seen.calls === 3);
   peer.seen.isRemoved = true;
-  await vi.waitUntil(() => {
+  await eventually(() => {
     link.send([heartbeat, append]);
     return listener.onRemoved.mock.calls.length > 0;
-  }, waitOptions);
+  });
   expect(peer.seen.received).toEqual([]);
 });
 
@@ -142,7 +142,7 @@ it.each([
   const socket = peer.dial();
   socket.resume().write(Buffer.concat(parts));
   await new Promise((resolve) => socket.once("close", resolve));
-  await vi.waitUntil(() => peer.seen.calls === 0, waitOptions);
+  await eventually(() => peer.seen.calls === 0);
   expect(peer.seen.received).toEqual([]);
 });
 

@@ -36,7 +36,7 @@ describe("safety under faults (paper, Figure 3)", () => {
     expect(total.lostWrites).toBeGreaterThan(SEEDS);
     expect(total.reads).toBeGreaterThan(SEEDS);
     expect(total.disconnections).toBeGreaterThan(SEEDS);
-  }, 600_000);
+  });
 });
 
 function run(seed: number): Chaos {

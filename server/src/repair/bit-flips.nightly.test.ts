@@ -2,6 +2,7 @@ import { closeSync, cpSync, openSync, readFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { snapshotPieces } from "@quorate/common/backup/snapshot-file";
 import { expect, it, vi } from "vitest";
+import { eventually } from "../../../test/eventually.js";
 import { bounds } from "../bounds.js";
 import type { Node } from "../node/node.js";
 import { ready, startSingleNode, submit } from "../node/single-node.test-support.js";
@@ -28,10 +29,7 @@ const REGIONS = ["row count", "header", "row pointers", "content", "content", "c
 async function fill(directory: DataDirectory): Promise<void> {
   const node = await startSingleNode(directory, [], FLAGS);
   await ready(node);
-  await vi.waitUntil(
-    () => sql(directory.stateFile, "SELECT 1 FROM sqlite_schema WHERE name = 'large_value'"),
-    60_000,
-  );
+  await eventually(() => sql(directory.stateFile, "SELECT 1 FROM sqlite_schema WHERE name = 'large_value'"));
   await submit(
     node,
     txn(
@@ -142,7 +140,7 @@ async function trial(template: DataDirectory, damage: (file: string) => void) {
     await ready(node);
     const isWritten = () =>
       sql(directory.stateFile, "SELECT applied_index FROM meta") === node.status.lastIndex;
-    await vi.waitUntil(isWritten, 60_000);
+    await eventually(isWritten);
     damage(directory.stateFile);
     observe(node, seen);
     await node.stateCopies.copyTo(directory.outgoingFile);
@@ -182,4 +180,4 @@ it("a flipped bit in any table or index of a running node is harmless, or stops 
   }
   console.info(`${detected} of ${kinds.length * REGIONS.length} flips were detected`);
   expect(detected).toBeGreaterThan(2 * kinds.length);
-}, 900_000);
+});

@@ -10,6 +10,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
+import { eventuallyPasses } from "../../../test/eventually.js";
 import { freeingInBackground } from "./background-freeing.js";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "quorate-freeing-")));
@@ -41,7 +42,7 @@ it.runIf(existsSync(DESCRIPTORS))(
       expect(openFiles()).toEqual([`${file} (deleted)`]);
     });
     expect(existsSync(file)).toBe(false);
-    await expect.poll(openFiles, { timeout: 10_000 }).toEqual([]);
+    await eventuallyPasses(async () => expect(await openFiles()).toEqual([]));
   },
 );
 
@@ -54,6 +55,6 @@ it.runIf(existsSync(DESCRIPTORS))(
       throw new Error("read-only");
     };
     expect(() => freeingInBackground([file], refuse)).toThrow("read-only");
-    await expect.poll(openFiles, { timeout: 10_000 }).toEqual([]);
+    await eventuallyPasses(async () => expect(await openFiles()).toEqual([]));
   },
 );

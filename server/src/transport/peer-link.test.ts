@@ -14,6 +14,7 @@ import {
 } from "@quorate/proto";
 import { pino } from "pino";
 import { expect, it, onTestFinished, vi } from "vitest";
+import { eventually, eventuallyPasses } from "../../../test/eventually.js";
 import { bounds } from "../bounds.js";
 import { type Lookup, plainDialling } from "./dialling.js";
 import { FRAMES_KEY, HEARD } from "./frames/frames.js";
@@ -127,7 +128,7 @@ it("a link skips an unresponsive address when the peer is known to be alive", as
     await gone.connected;
     // Wake the link several times, as repeated calls from the peer would.
     for (let n = 0; n < 3; n++) link.wake();
-    await vi.waitUntil(() => link.isConnected, { timeout: 10_000 });
+    await eventually(() => link.isConnected);
     expect(link.reachedAt).toBe(there);
   } finally {
     link.close();
@@ -145,7 +146,7 @@ it("a link ignores proxy environment variables", async () => {
   const address = `127.0.0.1:${await peer.listen(0)}`;
   const link = new PeerLink([address], handshake, pino({ level: "silent" }), unheard, longTimeout);
   try {
-    await vi.waitUntil(() => link.isConnected || proxied > 0, { timeout: 10_000 });
+    await eventually(() => link.isConnected || proxied > 0);
     expect([link.isConnected, proxied]).toEqual([true, 0]);
   } finally {
     vi.unstubAllEnvs();
@@ -162,10 +163,10 @@ it("a link reports that the peer ended its call, until the peer accepts another"
   const listener = { ...unheard, onEnded: () => ends.push(link.hasEnded) };
   const link = new PeerLink([address], handshake, pino({ level: "silent" }), listener, longTimeout);
   try {
-    await vi.waitUntil(() => link.isConnected, { timeout: 10_000 });
+    await eventually(() => link.isConnected);
     expect(link.hasEnded).toBe(false);
     peer.endCall();
-    await vi.waitUntil(() => peer.calls === 2 && link.isConnected, { timeout: 10_000 });
+    await eventually(() => peer.calls === 2 && link.isConnected);
     expect([ends, link.hasEnded]).toEqual([[true], false]);
   } finally {
     link.close();
@@ -185,9 +186,9 @@ it("a link redials the peer's last address before trying others", async () => {
     longTimeout,
   );
   try {
-    await vi.waitUntil(() => link.isConnected);
+    await eventually(() => link.isConnected);
     peer.endCall();
-    await vi.waitUntil(() => peer.calls === 2, { timeout: 10_000 });
+    await eventually(() => peer.calls === 2);
     expect(link.reachedAt).toBe(there);
   } finally {
     link.close();
@@ -203,19 +204,19 @@ it("a link keeps an accepted call when addresses change, and tries old and new a
   const [old, moved] = [`127.0.0.1:${port}`, `127.0.0.1:${elsewhere}`] as const;
   const link = new PeerLink([old], handshake, pino({ level: "silent" }), unheard);
   try {
-    await vi.waitUntil(() => link.isConnected);
+    await eventually(() => link.isConnected);
     link.mayBeAt([moved]);
     expect([link.isConnected, link.address, link.reachedAt]).toEqual([true, old, old]);
     first.end();
     await second.called;
-    await vi.waitUntil(() => link.isConnected);
+    await eventually(() => link.isConnected);
     expect([link.address, link.reachedAt]).toEqual([moved, moved]);
     // Nothing listens at the new address, so the last working one must still be tried.
     link.mayBeAt(["127.0.0.1:1"]);
     second.end();
     await third.listen(elsewhere);
     await third.called;
-    await vi.waitUntil(() => link.isConnected);
+    await eventually(() => link.isConnected);
     expect(link.address).toBe(moved);
   } finally {
     link.close();
@@ -306,7 +307,7 @@ it("heartbeats and keepalives overtake queued messages, and are not dropped with
   const listener = { ...unheard, onLost: () => lost++ };
   const link = new PeerLink([address], handshake, pino({ level: "silent" }), listener, longTimeout);
   try {
-    await vi.waitUntil(() => link.isConnected, { timeout: 10_000 });
+    await eventually(() => link.isConnected);
     // The peer does not read, so data beyond its flow control window is queued.
     const batches = [new Uint8Array(1_048_576)];
     for (let n = 0; n < 20; n++) link.send([messageOf({ case: "propose", value: { batches } })]);
@@ -316,7 +317,7 @@ it("heartbeats and keepalives overtake queued messages, and are not dropped with
     link.send([messageOf({ case: "heartbeat", value: { term: 1n } })]);
     expect(lost).toBe(dropped);
     peer.read();
-    await vi.waitUntil(() => peer.received.length === 20 - dropped + 2, { timeout: 10_000 });
+    await eventually(() => peer.received.length === 20 - dropped + 2);
     const before = peer.received.indexOf("renewLeases");
     expect(before).toBeLessThan(4);
     expect(peer.received[before + 1]).toBe("heartbeat");
@@ -334,13 +335,10 @@ it("urgent messages use a separate connection, bypassing megabytes of unread dat
   const heartbeat = messageOf({ case: "heartbeat", value: { term: 1n } });
   try {
     // The urgent connection opens only after the peer has accepted the main one.
-    await vi.waitFor(
-      () => {
-        if (link.isConnected) link.send([messageOf({ case: "renewLeasesResult", value: { context: 1n } })]);
-        expect(peer.urgent).not.toEqual([]);
-      },
-      { timeout: 10_000 },
-    );
+    await eventuallyPasses(() => {
+      if (link.isConnected) link.send([messageOf({ case: "renewLeasesResult", value: { context: 1n } })]);
+      expect(peer.urgent).not.toEqual([]);
+    });
     const batches = [new Uint8Array(1_048_576)];
     for (let n = 0; n < 20; n++) link.send([messageOf({ case: "propose", value: { batches } })]);
     const urgent = [
@@ -353,18 +351,15 @@ it("urgent messages use a separate connection, bypassing megabytes of unread dat
       messageOf({ case: "renewLeases", value: { context: 1n, leaseIds: [7n] } }),
     ];
     link.send([...urgent, messageOf({ case: "appendEntries", value: { term: 1n } })]);
-    await expect.poll(() => peer.urgent, { timeout: 10_000 }).toContain("renewLeases");
+    await eventuallyPasses(() => expect(peer.urgent).toContain("renewLeases"));
     expect(peer.urgent.filter((each) => each !== "renewLeasesResult")).toEqual(urgent.map(caseOf));
     // Without the urgent connection, these messages use the main one.
     peer.endUrgent();
     peer.read();
-    await vi.waitUntil(
-      () => {
-        link.send([heartbeat]);
-        return peer.received.includes("heartbeat");
-      },
-      { timeout: 10_000 },
-    );
+    await eventually(() => {
+      link.send([heartbeat]);
+      return peer.received.includes("heartbeat");
+    });
     expect([link.isConnected, peer.calls]).toEqual([true, 1]);
   } finally {
     link.close();
@@ -377,7 +372,7 @@ it("a link sends all messages queued in an event-loop iteration, however slow th
   const address = `127.0.0.1:${await peer.listen(0)}`;
   const link = new PeerLink([address], handshake, pino({ level: "silent" }), unheard, longTimeout);
   try {
-    await vi.waitUntil(() => link.isConnected, { timeout: 10_000 });
+    await eventually(() => link.isConnected);
     peer.read();
     const turns = 100;
     for (let turn = 0; turn < turns; turn += 1) {
@@ -414,16 +409,14 @@ async function linkByName(lookup: Lookup, options: LinkOptions = {}): Promise<Pe
   return link;
 }
 
-const soon = { timeout: 10_000 };
-
 it("resolves the name again after each failure, and names DNS in the problem", async () => {
   let lookup: Lookup = () => Promise.reject(Object.assign(new Error(), { code: "ENOTFOUND" }));
   const link = await linkByName(() => lookup());
-  await expect.poll(() => link.problem, soon).toBe("the DNS lookup of n2.test failed: unknown host");
+  await eventuallyPasses(() => expect(link.problem).toBe("the DNS lookup of n2.test failed: unknown host"));
   lookup = async () => ["::1"];
-  await expect.poll(() => link.problem, soon).toContain("(DNS returned ::1)");
+  await eventuallyPasses(() => expect(link.problem).toContain("(DNS returned ::1)"));
   lookup = async () => ["::1", "127.0.0.1"];
-  await vi.waitUntil(() => link.isConnected, soon);
+  await eventually(() => link.isConnected);
   expect(link.problem).toBeUndefined();
 });
 
@@ -432,19 +425,19 @@ it("uses a DNS result that arrives after the dial has timed out", async () => {
   const link = await linkByName(() => new Promise((resolve) => pending.push(resolve)), {
     dialTimeoutMs: 300,
   });
-  await expect.poll(() => link.problem, soon).toBe("the DNS lookup of n2.test has not finished");
+  await eventuallyPasses(() => expect(link.problem).toBe("the DNS lookup of n2.test has not finished"));
   expect(pending).toHaveLength(1);
   pending[0]?.(["127.0.0.1"]);
-  await vi.waitUntil(() => link.isConnected, soon);
+  await eventually(() => link.isConnected);
 });
 
 it("with stale DNS, connects to the source IP of the peer's call or to its last known IP", async () => {
   const seen: string[] = [];
   const link = await linkByName(async () => ["::1"], { onSeen: (ip) => seen.push(ip) });
   link.calledFrom("127.0.0.1");
-  await expect.poll(() => seen, soon).toEqual(["127.0.0.1"]);
+  await eventuallyPasses(() => expect(seen).toEqual(["127.0.0.1"]));
   const restarted = await linkByName(async () => ["::1"], { recall: async () => seen[0] });
-  await vi.waitUntil(() => restarted.isConnected, soon);
+  await eventually(() => restarted.isConnected);
 });
 
 it("does not suspect TLS when the port of a stopped container accepts and closes connections", async () => {
@@ -454,7 +447,7 @@ it("does not suspect TLS when the port of a stopped container accepts and closes
   const reached = `127.0.0.1:${typeof bound === "object" ? bound?.port : 0}`;
   const link = new PeerLink([reached], handshake, pino({ level: "silent" }), unheard, { reached });
   try {
-    await expect.poll(() => link.problem, soon).toMatch(/the node is stopped or restarting$/);
+    await eventuallyPasses(() => expect(link.problem).toMatch(/the node is stopped or restarting$/));
   } finally {
     link.close();
     proxy.close();
@@ -497,11 +490,11 @@ it("entries do not overtake a backlog on the main stream when the framed stream 
   const append = (bytes: number): PeerMessage =>
     messageOf({ case: "appendEntries", value: { entries: [{ data: new Uint8Array(bytes) }] } });
   link.send(Array.from({ length: 30 }, () => append(1_000_000)));
-  await vi.waitUntil(() => sockets.length === 2, soon);
+  await eventually(() => sockets.length === 2);
   for (const socket of sockets) socket.emit("data", Buffer.of(HEARD));
   link.send([append(0)]);
   peer.read();
-  await expect.poll(() => peer.received.length, soon).toBe(31);
+  await eventuallyPasses(() => expect(peer.received.length).toBe(31));
   const before = framedWrites;
   link.send([append(0)]);
   expect(framedWrites).toBe(before + 1);

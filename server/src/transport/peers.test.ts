@@ -1,5 +1,6 @@
 import { pino } from "pino";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { eventually } from "../../../test/eventually.js";
 import { plainDialling } from "./dialling.js";
 import { PeerLink } from "./peer-link.js";
 import { Peers } from "./peers.js";
@@ -142,7 +143,7 @@ it("remembers a member's last working address across address changes of either n
   peers.update([member(2, nowhere(22))], "h:11", true);
   // Nothing listens at the new address, so the link falls back to the old one.
   expect([peers.link(2) === link, link.address]).toEqual([true, nowhere(22)]);
-  await vi.waitUntil(() => link.address === nowhere(2), { timeout: 10_000 });
+  await eventually(() => link.address === nowhere(2));
 });
 
 it("reports possible message loss when a link is replaced", () => {

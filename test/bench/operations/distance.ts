@@ -39,6 +39,7 @@ async function measuredOver(delayMs: number): Promise<Map<string, number>> {
     proxied: true,
     delayMs,
     flags: ["--log-bytes-kept", String(LOG_BYTES_KEPT)],
+    defaultTimeouts: true,
   });
   const leader = await cluster.waitForLeader();
   const { term } = await cluster.answer(leader);

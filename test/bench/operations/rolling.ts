@@ -58,7 +58,7 @@ class SteadyRate {
 
 /** Performs a rolling restart of three nodes, leader last, as described in docs/operations.md. */
 export async function rolling(perSecond: number, from: string): Promise<string> {
-  await using cluster = await LocalCluster.start({ program: from });
+  await using cluster = await LocalCluster.start({ program: from, defaultTimeouts: true });
   const clients = await Promise.all(Array.from({ length: CLIENTS }, () => cluster.connect()));
   const puts = new SteadyRate(clients, perSecond);
   const stop = new AbortController();

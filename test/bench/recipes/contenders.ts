@@ -17,7 +17,7 @@ const UNDISTURBED_MS_MAX = 1_000;
  * Runs 200 contenders for one lock while killing leaders and clients. Fencing tokens must strictly increase.
  */
 export async function contenders(seconds: number): Promise<string> {
-  await using cluster = await LocalCluster.start();
+  await using cluster = await LocalCluster.start({ defaultTimeouts: true });
   const grants: Grant[] = [];
   const failures = new Map<string, number>();
   const start = (): Child =>

@@ -12,7 +12,7 @@ const KNOWN_MS_MAX = 60_000;
 
 /** Runs 100 clients that watch 1,000 service instances, and kills a fifth of the instances at once. */
 export async function discovery(): Promise<string> {
-  await using cluster = await LocalCluster.start();
+  await using cluster = await LocalCluster.start({ defaultTimeouts: true });
   const service = "/services/bench";
   const part = { kind: "register", clients: CLIENTS_EACH, each: INSTANCES_EACH, service } as const;
   const programs = Array.from({ length: PROGRAMS }, () => new Child(cluster.endpoints, part));

@@ -37,7 +37,7 @@ class Ownership {
 
 /** Runs 50 workers that share 1,000 partitions, while workers alternately leave and join. */
 export async function partitions(seconds: number): Promise<string> {
-  await using cluster = await LocalCluster.start();
+  await using cluster = await LocalCluster.start({ defaultTimeouts: true });
   const ownership = new Ownership();
   let names = 0;
   const join = async (): Promise<Worker> => {
@@ -49,7 +49,7 @@ export async function partitions(seconds: number): Promise<string> {
     return { client, worker };
   };
   const workers = await Promise.all(Array.from({ length: WORKERS }, join));
-  const settled = (): Promise<void> =>
+  const settled = (): Promise<unknown> =>
     eventually(
       () => {
         const shares = workers.map(({ worker }) => worker.owned.length);

@@ -11,7 +11,7 @@ const PHASE_MS = 5_000;
 
 /** Runs a gRPC client that resolves three servers by service name, and kills one of the servers. */
 export async function resolver(): Promise<string> {
-  await using cluster = await LocalCluster.start();
+  await using cluster = await LocalCluster.start({ defaultTimeouts: true });
   const part = { kind: "greet", service: "/services/greeting" } as const;
   const servers = Array.from({ length: SERVERS }, () => new Child(cluster.endpoints, part));
   await Promise.all(servers.map(({ ready }) => ready));

@@ -35,7 +35,7 @@ export class QuorateSystem implements System {
 
   /** Starts the cluster. The default options also enable the etcd API. */
   static async start(options = DEFAULTS, sdk?: string): Promise<QuorateSystem> {
-    return new QuorateSystem(await LocalCluster.start(options), sdk);
+    return new QuorateSystem(await LocalCluster.start({ ...options, defaultTimeouts: true }), sdk);
   }
 
   get etcdEndpoints(): string[] {
@@ -68,7 +68,7 @@ export class QuorateSystem implements System {
   }
 
   async whole(): Promise<void> {
-    await this.cluster.waitForAgreement(60_000);
+    await this.cluster.waitForAgreement();
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -21,6 +21,7 @@ export async function filledCluster(store: Store): Promise<LocalCluster> {
     // At this level, every long event-loop iteration is logged.
     flags: ["--log-level", "debug", "--log-entries-kept", String(LOG_ENTRIES_KEPT)],
     env: { NODE_OPTIONS: "--max-old-space-size=4096" },
+    defaultTimeouts: true,
   });
   try {
     await cluster.waitForAgreement();

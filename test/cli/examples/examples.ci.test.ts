@@ -30,7 +30,7 @@ const startedIn = process.cwd();
 
 beforeAll(async () => {
   [cluster, newCluster, stopped, etcd, moved] = await Promise.all([
-    LocalCluster.start(),
+    LocalCluster.start({ defaultTimeouts: true }),
     LocalCluster.start({ nodes: 1 }),
     LocalCluster.start({ nodes: 1 }),
     LocalCluster.start({ nodes: 1, etcd: true }),

@@ -15,7 +15,7 @@ const nodes = [0, 1, 2];
  */
 export async function runTraffic(options: DayOptions): Promise<readonly string[]> {
   const { ttlMs } = options;
-  await using cluster = await LocalCluster.start();
+  await using cluster = await LocalCluster.start({ defaultTimeouts: true });
   const links = () => Promise.all(nodes.map((index) => PeerProxy.start(cluster.node(index).clientPort)));
   const [backendLinks, callerLinks] = [await links(), await links()];
   await using shop = new Shop(cluster, backendLinks, callerLinks, options);

@@ -17,7 +17,7 @@ describe.runIf(hasGoClient())("the driver on etcd's Go client", () => {
     expect(names.filter((name) => !sources.includes(`.${name}(`))).toEqual([]);
   });
 
-  it("finds no violation during kills, pauses and partitions", { timeout: 600_000 }, async () => {
+  it("finds no violation during kills, pauses and partitions", async () => {
     expect((await driveQuorate({ seed: 1, durationMs: 60_000 }, true)).violations()).toEqual([]);
   });
 });

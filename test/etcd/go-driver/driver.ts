@@ -54,6 +54,7 @@ export async function driveQuorate(
     etcd: true,
     proxied: hasFaults,
     program: serverOf(checkout),
+    defaultTimeouts: true,
   });
   const { connect } = await sdkOf(checkout);
   await using client = await connect(cluster.endpoints, {

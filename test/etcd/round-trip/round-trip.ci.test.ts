@@ -53,6 +53,7 @@ it.each(seeds)(
       nodes: 3,
       etcd: true,
       flags: ["--log-entries-kept", "100"],
+      defaultTimeouts: true,
     });
     const leader = await source.waitForLeader();
     const late = (leader + 1) % 3;
@@ -75,10 +76,10 @@ it.each(seeds)(
 
     for (const index of [leader, (leader + 2) % 3]) {
       const isCut = async () => (await source.answer(index)).logFirstIndex > appliedIndex + 20;
-      await eventually(isCut, "the log to be cut", 60_000);
+      await eventually(isCut, "the log to be cut");
     }
     source.launch(late);
-    await eventually(() => source.log(late).includes("installed a snapshot"), "a snapshot", 60_000);
+    await eventually(() => source.log(late).includes("installed a snapshot"), "a snapshot");
     expect(await withClients(source, late, token, contentsOf)).toEqual(written);
 
     await source.shutDown(late);

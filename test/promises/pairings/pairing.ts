@@ -76,7 +76,7 @@ export async function resultsOf(
 
 /** Starts one node of a checkout, with the etcd API. */
 export function startNode(checkout: string): Promise<LocalCluster> {
-  return LocalCluster.start({ nodes: 1, etcd: true, program: serverOf(checkout) });
+  return LocalCluster.start({ nodes: 1, etcd: true, program: serverOf(checkout), defaultTimeouts: true });
 }
 
 /** Calls the JSON gateway of the etcd API. */

@@ -54,7 +54,7 @@ export const loadMutations: readonly Mutation[] = [
   tested(
     "unrenewed-session-stays",
     "a session stays on a node that does not renew it",
-    "sdk/src/session/session-connection.isolated.test.ts",
+    "sdk/src/session/session-connection.test.ts",
     {
       file: "sdk/src/session/session-connection.ts",
       find: "this.#unrenewedAtMs = Math.max(this.#renewedAtMs + thirdMs, performance.now()) + thirdMs;",

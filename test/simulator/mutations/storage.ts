@@ -26,7 +26,7 @@ export const storageMutations: readonly Mutation[] = [
     wrong: "the entries after one that a new leader replaced are there again after a restart",
     violates: ["DUR"],
     caughtBy: "unit tests",
-    tests: ["server/src/storage/log/log-commit.isolated.test.ts"],
+    tests: ["server/src/storage/log/log-commit.test.ts"],
     edits: [
       {
         file: "server/src/storage/log/entry-index.ts",
@@ -115,7 +115,7 @@ export const storageMutations: readonly Mutation[] = [
     wrong: "what a killed process left in the log is acted upon before it is synced",
     violates: ["DUR", "ES", "LC", "MONO"],
     caughtBy: "storage tests",
-    tests: ["test/simulator/disk/log-store.isolated.test.ts"],
+    tests: ["test/simulator/disk/log-store.test.ts"],
     edits: [{ file: segmentWriter, find: "    writeAgain(folder, file, lastGroup);\n", replace: "" }],
   },
   {
@@ -197,7 +197,7 @@ export const storageMutations: readonly Mutation[] = [
     wrong: "the rewritten state replaces the old one before it is durable",
     violates: ["DUR"],
     caughtBy: "unit tests",
-    tests: ["server/src/storage/state/state-rebuild.isolated.test.ts"],
+    tests: ["server/src/storage/state/state-rebuild-syncs.test.ts"],
     edits: [
       {
         file: "server/src/storage/state/state-rebuild.ts",

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { eventually } from "../../../../test/eventually.js";
 import { type HeldCommand, type HeldOutcome, runHeldCommand as run } from "./held-command.js";
 
 let directory: string;
@@ -85,7 +86,7 @@ describe("a command run under a lock", () => {
     expect(runs(pid)).toBe(true);
     ownership.abort();
     expect(await running).toEqual({ kind: "lost" });
-    while (runs(pid)) await new Promise((resolve) => setTimeout(resolve, 10));
+    await eventually(() => !runs(pid));
   });
 
   it.each([
@@ -101,7 +102,7 @@ describe("a command run under a lock", () => {
     const pid = Number(await written(file));
     ownership.abort();
     expect(await running).toEqual({ kind: "lost" });
-    while (runs(pid)) await new Promise((resolve) => setTimeout(resolve, 10));
+    await eventually(() => !runs(pid));
   });
 
   it("kills a command that ignores SIGTERM", async () => {

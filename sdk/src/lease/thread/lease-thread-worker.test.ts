@@ -1,6 +1,7 @@
 import { MessageChannel } from "node:worker_threads";
 import { afterEach, expect, it, onTestFinished, vi } from "vitest";
-import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+import { eventually } from "../../../../test/eventually.js";
+import { fakeCluster } from "../../../test-support/fake-cluster.js";
 import type { LeaseThreadData, LeaseThreadMessage } from "./lease-thread.js";
 import { SharedLease } from "./shared-lease.js";
 
@@ -42,7 +43,7 @@ it("the lease thread sends its slow first keepalive early, regardless of its clo
   // Fake setInterval, because the worker's polling timer would outlive the test.
   vi.useFakeTimers({ toFake: ["setInterval"] });
   await import("./lease-thread-worker.js");
-  await until(() => lease.validUntilMs > beforeMs);
+  await eventually(() => lease.validUntilMs > beforeMs);
   expect(lease.validUntilMs - beforeMs).toBeGreaterThan(0.05 * ttlMs);
   expect(lease.validUntilMs).toBeLessThanOrEqual(clockMs() + ttlMs);
 });

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+import { eventually } from "../../../../test/eventually.js";
+import { fakeCluster } from "../../../test-support/fake-cluster.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 
 steadyClock();
@@ -24,10 +25,10 @@ it("a party that gives up and retries never has two entries at the barrier", asy
     return { kind: "serve" };
   };
   await failed;
-  await until(() => entryCounts.length === 3);
+  await eventually(() => entryCounts.length === 3);
   // The entry counts before the first put, before its delete, and before the second put.
   expect(entryCounts).toEqual([0, 1, 0]);
   second.abort();
   await retry;
-  await until(() => node.store.entries.size === 0);
+  await eventually(() => node.store.entries.size === 0);
 });

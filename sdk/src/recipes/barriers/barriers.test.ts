@@ -1,7 +1,8 @@
 import { create } from "@bufbuild/protobuf";
 import { DeleteRequestSchema, ErrorCode } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { until } from "../../../test-support/fake-cluster.js";
+import { eventually } from "../../../../test/eventually.js";
+import { expectWarnings } from "../../../../test/warnings.js";
 import { FakeNode } from "../../../test-support/fake-node.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { connect } from "../../client/connect.js";
@@ -90,7 +91,7 @@ describe("until", () => {
     const client = await one();
     await client.put("/gate", "");
     const waiting = client.until("/gate", (entry) => entry === undefined);
-    await until(() => node.watches.count > 0);
+    await eventually(() => node.watches.count > 0);
     node.store.apply({ case: "delete", value: create(DeleteRequestSchema, { path: "/gate" }) });
     node.watches.end(ErrorCode.COMPACTED);
     await waiting;
@@ -118,7 +119,7 @@ describe("until", () => {
       throw reason;
     };
     await expect(client.until("/gate", wrong)).rejects.toBe(reason);
-    await until(() => node.watches.count === 0);
+    await eventually(() => node.watches.count === 0);
   });
 });
 
@@ -132,7 +133,7 @@ describe("a barrier", () => {
     await aMoment();
     expect(states.map(({ done }) => done)).toEqual([false, false]);
     const last = third?.barrier("/b", 3);
-    await until(() => states.every(({ done }) => done));
+    await eventually(() => states.every(({ done }) => done));
     const rounds = await Promise.all([...entering, last]);
     expect(new Set(rounds.map((each) => each?.round)).size).toBe(1);
   });
@@ -141,7 +142,7 @@ describe("a barrier", () => {
     const parties = await open(5);
     const entered: Barrier[] = [];
     const entering = parties.map((each) => each.barrier("/b", 2).then((round) => entered.push(round)));
-    await until(() => entered.length === 4);
+    await eventually(() => entered.length === 4);
     await aMoment();
     expect(entered).toHaveLength(4);
     const rounds = entered.map(({ round }) => round);
@@ -156,7 +157,7 @@ describe("a barrier", () => {
     await expect(first?.barrier("/b", 2, { timeoutMs: 50 })).rejects.toMatchObject({
       code: "DEADLINE_EXCEEDED",
     });
-    await until(() => entries("/b").length === 0);
+    await eventually(() => entries("/b").length === 0);
     const waiting = second?.barrier("/b", 2) ?? Promise.reject(new Error("no client"));
     const seen = state(waiting);
     await aMoment();
@@ -168,11 +169,11 @@ describe("a barrier", () => {
     const [blocker, opener] = [await one(), await one()];
     // This party is first in the queue and waits for nine parties, so no round starts until it leaves.
     state(blocker.barrier("/b", 9));
-    await until(() => entries("/b").length === 1);
+    await eventually(() => entries("/b").length === 1);
     const entering = opener.barrier("/b", 2);
-    await until(() => entries("/b").length === 2);
+    await eventually(() => entries("/b").length === 2);
     for (const other of await open(2)) state(other.barrier("/b", 9));
-    await until(() => entries("/b").length === 4);
+    await eventually(() => entries("/b").length === 4);
     await blocker.close();
     const { round } = await entering;
     const waiting = await Promise.all(entries("/b").map((path) => opener.get(path)));
@@ -182,7 +183,7 @@ describe("a barrier", () => {
   it("a barrier does not start a round with a party that leaves just as the round starts", async () => {
     const [opener, leaver] = [await one(), await one()];
     state(opener.barrier("/b", 2));
-    await until(() => entries("/b").length === 1);
+    await eventually(() => entries("/b").length === 1);
     let hasLeft = false;
     node.onOperation = ({ operation }) => {
       const [, path] = entries("/b");
@@ -193,16 +194,17 @@ describe("a barrier", () => {
       return { kind: "serve" };
     };
     state(leaver.barrier("/b", 2));
-    await until(() => hasLeft);
+    await eventually(() => hasLeft);
     const waiting = await Promise.all(entries("/b").map((path) => opener.get(path)));
     expect(waiting.map((entry) => entry?.text())).toEqual([""]);
   });
 
   it("a barrier opens even if the first party dies before opening it", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
     const [first, second, third] = await open(3);
     const given = first?.barrier("/b", 2);
     given?.catch(() => undefined);
-    await until(() => entries("/b").length === 1);
+    await eventually(() => entries("/b").length === 1);
     const dead = first?.sessionId ?? 0;
     const entering = [second, third].map((each) => each?.barrier("/b", 2));
     node.store.endLease(BigInt(dead));

@@ -1,6 +1,7 @@
 import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
-import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+import { eventually } from "../../../../test/eventually.js";
+import { fakeCluster } from "../../../test-support/fake-cluster.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { Cancelled, Closed, DeadlineExceeded, HistoryChanged, TooLarge } from "../../errors/quorate-error.js";
 import { op } from "../../kv/op.js";
@@ -85,7 +86,7 @@ describe("a cache", () => {
     node.watches.refusal = ErrorCode.PERMISSION_DENIED;
     node.watches.end(ErrorCode.PERMISSION_DENIED);
     const { revision } = await client.put("/a/1", "1");
-    await until(() => node.watches.creates.length > 2);
+    await eventually(() => node.watches.creates.length > 2);
     node.watches.refusal = undefined;
     await cache.reach(revision);
     expect(contents(cache)).toEqual({ "/a/1": "1" });

@@ -1,7 +1,8 @@
 import { ErrorCode } from "@quorate/proto";
 import * as v from "valibot";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { configBounds } from "#common/recipes/configurations";
+import { eventuallyPasses } from "../../../../test/eventually.js";
 import { FakeNode } from "../../../test-support/fake-node.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { connect } from "../../client/connect.js";
@@ -285,7 +286,7 @@ describe("a configuration", () => {
     await expect(other.publish({ limits: { requests: 1 } })).rejects.toBeInstanceOf(CompareFailed);
     await told;
     await client.put("/c/limits", '{"requests":12}');
-    await vi.waitFor(() => expect(config.documents.limits.requests).toBe(12), { timeout: 20_000 });
+    await eventuallyPasses(() => expect(config.documents.limits.requests).toBe(12));
     await expect(config.keepSchema(schema)).rejects.toBeInstanceOf(InvalidDocument);
   });
 

@@ -1,7 +1,9 @@
 import { create } from "@bufbuild/protobuf";
 import { DeleteRequestSchema, ErrorCode, type Operation, PutRequestSchema } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
-import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+import { eventually } from "../../../../test/eventually.js";
+import { expectWarnings } from "../../../../test/warnings.js";
+import { fakeCluster } from "../../../test-support/fake-cluster.js";
 import type { FakeNode } from "../../../test-support/fake-node.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import type { Quorate } from "../../client/quorate.js";
@@ -50,6 +52,7 @@ describe("a registration", () => {
   });
 
   it("a registration takes over its own key from a previous session that still exists", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
     const client = await open(node);
     await using registration = await client.register(service, "a:80", { id: "1" });
@@ -57,7 +60,7 @@ describe("a registration", () => {
     expire(node, client);
     // Simulates a session that has ended for the client, but not yet on the servers.
     if (entry !== undefined) node.store.entries.set(registration.path, entry);
-    await until(() => node.store.entries.get(registration.path)?.leaseId === BigInt(client.sessionId));
+    await eventually(() => node.store.entries.get(registration.path)?.leaseId === BigInt(client.sessionId));
     expect(registration.signal.aborted).toBe(false);
   });
 
@@ -65,16 +68,17 @@ describe("a registration", () => {
     const node = await startNode();
     const client = await open(node);
     await using registration = await client.register(service, "a:80", { id: "1" });
-    await until(() => node.watches.count === 1);
+    await eventually(() => node.watches.count === 1);
     node.watches.refusal = ErrorCode.PERMISSION_DENIED;
     node.watches.end(ErrorCode.PERMISSION_DENIED);
-    await until(() => node.watches.creates.length > 2);
+    await eventually(() => node.watches.creates.length > 2);
     node.watches.refusal = undefined;
     await client.delete(registration.path);
-    await until(() => registered(node).length === 1);
+    await eventually(() => registered(node).length === 1);
   });
 
   it("a registration is restored with its latest details after its session expires", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
     const client = await open(node);
     await using registration = await client.register(service, "a:80", { id: "1" });
@@ -82,7 +86,7 @@ describe("a registration", () => {
       await registration.update({ load });
       expire(node, client);
       expect(registered(node)).toEqual([]);
-      await until(() => registered(node).length === 1);
+      await eventually(() => registered(node).length === 1);
       expect(details(node)).toMatchObject({ address: "a:80", load });
       expect(node.store.entries.get(registration.path)?.leaseId).toBe(BigInt(client.sessionId));
     }
@@ -94,10 +98,10 @@ describe("a registration", () => {
     await using registration = await (await open(node)).register(service, "a:80");
     const { path } = registration;
     for (const forgotten of [false, true]) {
-      await until(() => node.watches.streams === 1);
+      await eventually(() => node.watches.streams === 1);
       if (forgotten) node.watches.end(ErrorCode.COMPACTED);
       node.store.apply({ case: "delete", value: create(DeleteRequestSchema, { path }) });
-      await until(() => registered(node).length === 1);
+      await eventually(() => registered(node).length === 1);
     }
   });
 
@@ -116,14 +120,14 @@ describe("a registration", () => {
     node.answersAfter = new Promise((resolve) => {
       answer = resolve;
     });
-    await until(() => registered(node).length === 1);
+    await eventually(() => registered(node).length === 1);
     const next = register(1);
-    await until(() => checks[1] === 1);
+    await eventually(() => checks[1] === 1);
     answer();
     expect((await first).signal.aborted).toBe(true);
     await using _next = await next;
     const [checked] = checks;
-    await until(() => checks[1] >= 5);
+    await eventually(() => checks[1] >= 5);
     expect(checks[0]).toBe(checked);
   });
 
@@ -137,21 +141,22 @@ describe("a registration", () => {
     });
     node.answersAfter = answered;
     const updated = registration.update({ load: 1 });
-    await until(() => details(node)?.load === 1);
+    await eventually(() => details(node)?.load === 1);
     node.store.apply({ case: "delete", value: create(DeleteRequestSchema, { path: registration.path }) });
     await new Promise((resolve) => setTimeout(resolve, 50));
     node.answersAfter = undefined;
     answer();
     await updated;
-    await until(() => details(node)?.load === 1);
+    await eventually(() => details(node)?.load === 1);
   });
 
   it("a registration ends and is notified when another client registers its ID", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
     const [before, after] = [await open(node), await open(node)];
     const replaced = await before.register(service, "old:80", { id: "1" });
     await using registration = await after.register(service, "new:80", { id: "1" });
-    await until(() => replaced.signal.aborted);
+    await eventually(() => replaced.signal.aborted);
     expect(replaced.signal.reason).toMatchObject({ code: "FENCED" });
     await replaced.leave();
     expire(node, before);
@@ -174,6 +179,7 @@ describe("a registration", () => {
   });
 
   it("a replaced registration does not reclaim its ID after its session expires", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
     const [before, after] = [await open(node), await open(node)];
     const replaced = await before.register(service, "old:80", { id: "1" });
@@ -184,7 +190,7 @@ describe("a registration", () => {
     const put = create(PutRequestSchema, { path: `${service}/1`, value, leaseId });
     node.store.apply({ case: "put", value: put });
     node.refuseHello = undefined;
-    await until(() => replaced.signal.aborted);
+    await eventually(() => replaced.signal.aborted);
     expect(details(node)?.address).toBe("new:80");
   });
 
@@ -202,7 +208,7 @@ describe("a registration", () => {
     });
     const stop = new AbortController();
     const aborted = client.register(service, "b:80", { signal: stop.signal });
-    await until(() => held.length === 2);
+    await eventually(() => held.length === 2);
     stop.abort();
     await expect(aborted).rejects.toMatchObject({ code: "CANCELLED" });
     // Let the node serve the puts when the client resends them.
@@ -210,7 +216,7 @@ describe("a registration", () => {
     for (const operation of held) node.store.run(BigInt(client.sessionId), operation);
     expect(registered(node)).toHaveLength(2);
     node.breakSessions();
-    await until(() => registered(node).length === 0);
+    await eventually(() => registered(node).length === 0);
     await client.put("/after", "1");
     expect(registered(node)).toEqual(["/after"]);
   });
@@ -226,18 +232,19 @@ describe("a registration", () => {
   });
 
   it("closing the client ends a registration, even while a new session is being opened", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
     const [first, second] = [await open(node), await open(node)];
     const one = await first.register(service, "a:80");
     const two = await second.register(service, "b:80");
     await first.close();
-    await until(() => one.signal.aborted);
+    await eventually(() => one.signal.aborted);
     expect(one.signal.reason).toMatchObject({ code: "CLOSED" });
     node.store.endLease(BigInt(second.sessionId));
     node.breakSessions();
     await second.close();
-    await until(() => two.signal.aborted);
-    await until(() => node.store.sessions.size === 0);
+    await eventually(() => two.signal.aborted);
+    await eventually(() => node.store.sessions.size === 0);
     expect(registered(node)).toEqual([]);
     await two.leave();
   });
@@ -253,7 +260,7 @@ describe("a registration", () => {
     };
     const first = new AbortController();
     const failed = client.register(service, "a:1", { id: "1", signal: first.signal });
-    await until(() => puts > 0);
+    await eventually(() => puts > 0);
     first.abort();
     await expect(failed).rejects.toMatchObject({ code: "CANCELLED" });
     const retry = client.register(service, "a:1", { id: "1", timeoutMs: 20 });
@@ -261,7 +268,7 @@ describe("a registration", () => {
     expect(registered(node)).toEqual([`${service}/1`]);
     node.onOperation = () => ({ kind: "serve" });
     node.breakSessions();
-    await until(() => registered(node).length === 0);
+    await eventually(() => registered(node).length === 0);
   });
 
   it("no instance stays registered when a second register() with the same ID is rejected", async () => {
@@ -272,7 +279,7 @@ describe("a registration", () => {
       operation.case === "put" ? { kind: "answer", code: ErrorCode.TOO_LARGE } : { kind: "serve" };
     await expect(client.register(service, "a:2", { id: "1" })).rejects.toMatchObject({ code: "TOO_LARGE" });
     expect(replaced.signal.aborted).toBe(true);
-    await until(() => registered(node).length === 0);
+    await eventually(() => registered(node).length === 0);
   });
 
   it("marks an instance unhealthy when its check returns false, throws or hangs", async () => {
@@ -301,10 +308,10 @@ describe("a registration", () => {
       ["hangs", "nothing"],
     ] as const) {
       answer = answers[well];
-      await until(() => details(node)?.status === "up");
+      await eventually(() => details(node)?.status === "up");
       expect(details(node)?.reason).toBeUndefined();
       answer = answers[kind];
-      await until(() => details(node)?.status === "unhealthy");
+      await eventually(() => details(node)?.status === "unhealthy");
     }
   });
 
@@ -334,7 +341,7 @@ describe("a registration", () => {
     const refused = expect(registration.update({ metadata: { much: "x" } })).rejects;
     await refused.toMatchObject({ code: "QUOTA_EXCEEDED" });
     node.onOperation = () => ({ kind: "serve" });
-    await until(() => node.store.revision > revision);
+    await eventually(() => node.store.revision > revision);
     expect(details(node)?.metadata).toEqual({});
     code = ErrorCode.TOO_LARGE;
     node.onOperation = (operation) => (isPut(operation) ? { kind: "answer", code } : { kind: "serve" });
@@ -361,7 +368,7 @@ describe("a registration", () => {
     const check = (signal: AbortSignal): unknown => told.push(signal) === 1 || new Promise(() => undefined);
     const options = { check, checkIntervalMs: 1, checkTimeoutMs: 60_000 };
     const registration = await client.register(service, "a:80", options);
-    await until(() => told.length > 1);
+    await eventually(() => told.length > 1);
     await registration.leave();
     expect(told.at(-1)?.aborted).toBe(true);
   });
@@ -375,7 +382,7 @@ describe("a registration", () => {
       drainMs: 60_000,
     });
     const leaves = registration.leave({ drainMs: 50 });
-    await until(() => details(node)?.status === "draining");
+    await eventually(() => details(node)?.status === "draining");
     await leaves;
     expect(registered(node)).toEqual([]);
     // A closed client does not wait for the drain time.

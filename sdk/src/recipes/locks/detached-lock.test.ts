@@ -1,6 +1,7 @@
 import { ErrorCode } from "@quorate/proto";
 import { expect, it } from "vitest";
-import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+import { eventually } from "../../../../test/eventually.js";
+import { fakeCluster } from "../../../test-support/fake-cluster.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import type { DetachedLock } from "./detached-lock.js";
 
@@ -28,7 +29,7 @@ it("a detached lock waits in the same queue as other locks, and can be tried", a
   const held = await client.lock("/l");
   expect(await client.tryLockDetached("/l", 5_000)).toBeUndefined();
   const waiting = client.lockDetached("/l", 5_000);
-  await until(() => node.store.entries.size === 2);
+  await eventually(() => node.store.entries.size === 2);
   // A waiter that dies must not block the queue for the lock's TTL.
   expect([...node.store.entries.values()].map(({ leaseId }) => Number(leaseId))).toEqual([
     client.sessionId,

@@ -2,7 +2,9 @@ import { inspect } from "node:util";
 import { create } from "@bufbuild/protobuf";
 import { DeleteRequestSchema, ErrorCode, PutRequestSchema } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
-import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+import { eventually } from "../../../../test/eventually.js";
+import { expectWarnings } from "../../../../test/warnings.js";
+import { fakeCluster } from "../../../test-support/fake-cluster.js";
 import type { FakeNode } from "../../../test-support/fake-node.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { bounds } from "../../bounds.js";
@@ -29,7 +31,7 @@ async function releaseUnanswered(node: FakeNode, lock: Lock): Promise<{ promise:
     return { kind: "ignore" };
   };
   const promise = lock.release();
-  await until(() => deletes > 0);
+  await eventually(() => deletes > 0);
   return { promise };
 }
 
@@ -45,7 +47,7 @@ function replaceUnseen(node: FakeNode, path: string): void {
  * renew its TTL.
  */
 async function withoutResuming(node: Awaited<ReturnType<typeof startNode>>, condition: () => boolean) {
-  node.welcomeAfter = until(condition);
+  node.welcomeAfter = eventually(condition);
   await node.welcomeAfter;
   node.welcomeAfter = undefined;
 }
@@ -77,7 +79,7 @@ describe("a lock", () => {
         await lock.release();
       });
       waiting.push(turn);
-      await until(() => queue(node).length === index + 2);
+      await eventually(() => queue(node).length === index + 2);
     }
     expect(order).toEqual([]);
     await first.release();
@@ -93,9 +95,9 @@ describe("a lock", () => {
     const [owner, second, third] = await Promise.all([open(node), open(node), open(node)]);
     const lock = await owner.lock("/l");
     const waits = second.lock("/l");
-    await until(() => queue(node).length === 2);
+    await eventually(() => queue(node).length === 2);
     const waitsLonger = third.lock("/l");
-    await until(() => node.watches.creates.length === 5);
+    await eventually(() => node.watches.creates.length === 5);
     const [first, middle, last] = queue(node);
     expect(node.watches.creates.map((create) => create.path).sort()).toEqual([
       first,
@@ -118,15 +120,15 @@ describe("a lock", () => {
     const quits = expect(quitter.lock("/l", { signal: abort.signal })).rejects.toMatchObject({
       code: "CANCELLED",
     });
-    await until(() => queue(node).length === 2);
+    await eventually(() => queue(node).length === 2);
     let acquired: Lock | undefined;
     const waits = patient.lock("/l").then((won) => {
       acquired = won;
     });
-    await until(() => node.watches.creates.length === 5);
+    await eventually(() => node.watches.creates.length === 5);
     abort.abort();
     await quits;
-    await until(() => queue(node).length === 2 && node.watches.creates.length === 6);
+    await eventually(() => queue(node).length === 2 && node.watches.creates.length === 6);
     expect(acquired).toBeUndefined();
     await lock.release();
     await waits;
@@ -139,28 +141,30 @@ describe("a lock", () => {
     const [owner, waiter, operator] = await Promise.all([open(node), open(node), open(node)]);
     await using lock = await owner.lock("/l");
     const waits = expect(waiter.lock("/l")).rejects.toMatchObject({ code: "FENCED" });
-    await until(() => queue(node).length === 2);
+    await eventually(() => queue(node).length === 2);
     await operator.delete(queue(node)[1] ?? "");
     await waits;
     expect(queue(node)).toEqual([lock.path]);
   });
 
   it("a waiter whose session is revoked gets a session error, not a deleted-entry error", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
     const [owner, waiter] = await Promise.all([open(node), open(node)]);
     await using _ = await owner.lock("/l");
     const waits = expect(waiter.lock("/l")).rejects.toMatchObject({ code: "SESSION_EXPIRED" });
-    await until(() => node.watches.creates.length === 3);
+    await eventually(() => node.watches.creates.length === 3);
     await owner.revokeLease(waiter.sessionId);
     await waits;
   });
 
   it("a waiter gets SESSION_EXPIRED when the session that it shares with the holder ends", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
     const client = await open(node);
     await client.lock("/l");
     const waits = expect(client.lock("/l")).rejects.toMatchObject({ code: "SESSION_EXPIRED" });
-    await until(() => node.watches.creates.length === 3);
+    await eventually(() => node.watches.creates.length === 3);
     node.store.endLease(BigInt(client.sessionId));
     await waits;
   });
@@ -170,7 +174,7 @@ describe("a lock", () => {
     const [owner, waiter] = await Promise.all([open(node), open(node)]);
     const lock = await owner.lock("/l");
     const waits = expect(waiter.lock("/l")).rejects.toMatchObject({ code: "FENCED" });
-    await until(() => node.watches.creates.length === 3);
+    await eventually(() => node.watches.creates.length === 3);
     const [, replaced = ""] = queue(node);
     replaceUnseen(node, replaced);
     await lock.release();
@@ -227,7 +231,7 @@ describe("a lock", () => {
     };
     const stop = new AbortController();
     const waits = expect(client.lock("/l", { signal: stop.signal })).rejects.toThrow("aborted");
-    await until(() => node.watches.creates.length === 2);
+    await eventually(() => node.watches.creates.length === 2);
     expect(node.watches.creates[1]?.path).toBe(before.at(-1));
     expect(nodesRead).toBeLessThan(50);
     stop.abort();
@@ -238,9 +242,9 @@ describe("a lock", () => {
     const node = await startNode();
     const owner = await open(node);
     const lock = await owner.lock("/l");
-    await until(() => node.watches.creates.length === 1);
+    await eventually(() => node.watches.creates.length === 1);
     replaceUnseen(node, lock.path);
-    await until(() => lock.signal.aborted);
+    await eventually(() => lock.signal.aborted);
     expect(lock.signal.reason).toMatchObject({ code: "FENCED" });
   });
 
@@ -250,7 +254,7 @@ describe("a lock", () => {
     const lost = await first.lock("/l");
     await first.put("/data", "1", { fence: lost });
     await second.delete(lost.path);
-    await until(() => lost.signal.aborted);
+    await eventually(() => lost.signal.aborted);
     expect(lost.signal.reason).toMatchObject({ code: "FENCED" });
     expect(lost.signal.reason).toBeInstanceOf(OwnershipLost);
     await using held = await second.lock("/l");
@@ -284,7 +288,6 @@ describe("a lock", () => {
       await expect(late).rejects.toMatchObject({ code: "FENCED" });
     expect((await client.get("/data"))?.text()).toBe("3");
     expect(inspect(writes)).toContain("FencedWrites");
-    // @ts-expect-error: it is no options, and said to be none.
     await expect(writes.put("/data", "5", 5)).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
   });
 
@@ -293,7 +296,7 @@ describe("a lock", () => {
     const [owner, waiter] = await Promise.all([open(node), open(node)]);
     await using lock = await owner.lock("/l");
     await expect(waiter.lock("/l", { timeoutMs: 100 })).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED" });
-    await until(() => queue(node).length === 1);
+    await eventually(() => queue(node).length === 1);
     expect(queue(node)).toEqual([lock.path]);
   });
 
@@ -315,19 +318,20 @@ describe("a lock", () => {
     node.onOperation = (operation) =>
       silent && operation.operation.case === "txn" ? { kind: "apply-silently" } : { kind: "serve" };
     await expect(client.lock("/l", { timeoutMs: 100 })).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED" });
-    await until(() => queue(node).length === 1);
+    await eventually(() => queue(node).length === 1);
     silent = false;
     node.breakSessions();
-    await until(() => queue(node).length === 0);
+    await eventually(() => queue(node).length === 0);
   });
 
   it("passes the lock on when the holder's session ends, and signals the possible loss to the holder", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
     const owner = await open(node, { sessionTtlMs: 200 });
     const waiter = await open(node);
     const lock = await owner.lock("/l");
     const waits = waiter.lock("/l");
-    await until(() => queue(node).length === 2);
+    await eventually(() => queue(node).length === 2);
     node.onOperation = (operation) =>
       operation.operation.case === "keepAlive" ? { kind: "ignore" } : { kind: "serve" };
     await withoutResuming(node, () => lock.signal.aborted);
@@ -346,7 +350,7 @@ describe("a lock", () => {
     const waiter = await open(node);
     const lock = await owner.lock("/l");
     const waits = waiter.lock("/l");
-    await until(() => queue(node).length === 2);
+    await eventually(() => queue(node).length === 2);
     node.onOperation = (operation) =>
       operation.operation.case === "keepAlive" ? { kind: "ignore" } : { kind: "serve" };
     await withoutResuming(node, () => lock.signal.aborted);
@@ -384,6 +388,7 @@ describe("a lock", () => {
   });
 
   it("a release without a response resolves once the session is known to have ended", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
     const owner = await open(node);
     const lock = await owner.lock("/l");
@@ -402,7 +407,7 @@ describe("a lock", () => {
     const lock = await owner.lock("/l");
     const stop = new AbortController();
     const waiting = waiter.lock("/l", { signal: stop.signal });
-    await until(() => queue(node).length === 2);
+    await eventually(() => queue(node).length === 2);
     node.onOperation = () => ({ kind: "ignore" });
     const puts = [owner, waiter].flatMap((client) => [1, 2, 3, 4, 5].map((n) => client.put(`/p/${n}`, "x")));
     expect(await Promise.race(puts.map((put) => put.catch((error: unknown) => error)))).toMatchObject({
@@ -415,7 +420,7 @@ describe("a lock", () => {
     node.breakSessions();
     await released;
     await Promise.allSettled(puts);
-    await until(() => queue(node).length === 0);
+    await eventually(() => queue(node).length === 0);
   });
 
   it("a release without a response resolves when the client is closed", async () => {
@@ -440,7 +445,7 @@ describe("a lock", () => {
     // Let the background release finish before the client is closed.
     node.onOperation = () => ({ kind: "serve" });
     node.breakSessions();
-    await until(() => queue(node).length === 0);
+    await eventually(() => queue(node).length === 0);
   });
 
   it("locks and other session-bound calls fail on a client without a session", async () => {
@@ -508,7 +513,7 @@ describe("an election", () => {
     const [first, second, observer] = await Promise.all([open(node), open(node), open(node)]);
     const leadership = await first.campaign("/e", "one");
     const campaigning = second.campaign("/e", "two").catch(() => undefined);
-    await until(() => node.store.entries.size === 2);
+    await eventually(() => node.store.entries.size === 2);
     const seen = observer.observe("/e");
     expect((await seen.next()).value).toEqual({ name: "one", token: leadership.token });
     await observer.delete("/e", { recursive: true });
@@ -522,14 +527,14 @@ describe("an election", () => {
     const seen = observer.observe("/e");
     await seen.next();
     const waiting = seen.next();
-    await until(() => node.watches.creates.length === 1);
+    await eventually(() => node.watches.creates.length === 1);
     await seen.return();
     expect(await waiting).toEqual({ done: true, value: undefined });
     const stop = new AbortController();
     const aborted = observer.observe("/e", { signal: stop.signal });
     await aborted.next();
     const news = expect(aborted.next()).rejects.toMatchObject({ code: "CANCELLED" });
-    await until(() => node.watches.creates.length === 2);
+    await eventually(() => node.watches.creates.length === 2);
     stop.abort();
     await news;
   });

@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { ErrorCode, PutRequestSchema } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { until } from "../../../test-support/fake-cluster.js";
+import { eventually } from "../../../../test/eventually.js";
 import { FakeNode } from "../../../test-support/fake-node.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { connect } from "../../client/connect.js";
@@ -47,7 +47,7 @@ describe("lockAll", () => {
         n % 2 === 0 ? take(client, ["/l/a", "/l/b"]) : take(other, ["/l/b", "/l/a"]),
       ),
     );
-    await until(() => queued().join() === "/written");
+    await eventually(() => queued().join() === "/written");
   });
 
   it("lockAll holds no lock if one of them times out", async () => {
@@ -56,15 +56,15 @@ describe("lockAll", () => {
       code: "DEADLINE_EXCEEDED",
       message: "/l/a, /l/b, /l/c: not acquired within 100 ms",
     });
-    await until(() => queued().join() === taken.path);
+    await eventually(() => queued().join() === taken.path);
   });
 
   it("lockAll starts over if one lock is lost while it waits for another", async () => {
     const taken = await other.lock("/l/b");
     const waiting = client.lockAll(["/l/a", "/l/b"]);
-    await until(() => queued().filter((path) => path.startsWith("/l/b/")).length === 2);
+    await eventually(() => queued().filter((path) => path.startsWith("/l/b/")).length === 2);
     await other.delete(there(queued().find((path) => path.startsWith("/l/a/"))));
-    await until(() => queued().some((path) => path.startsWith("/l/a/")));
+    await eventually(() => queued().some((path) => path.startsWith("/l/a/")));
     await taken.release();
     await using locks = await waiting;
     expect(locks.signal.aborted).toBe(false);
@@ -76,9 +76,9 @@ describe("lockAll", () => {
     expect(locks.locks.map(({ key }) => key)).toEqual(["/l/a", "/l/b"]);
     expect(locks.signal.aborted).toBe(false);
     await other.delete(locks.locks[1]?.path ?? "");
-    await until(() => locks.signal.aborted);
+    await eventually(() => locks.signal.aborted);
     expect(locks.signal.reason).toMatchObject({ code: "FENCED" });
-    await until(() => queued().length === 0);
+    await eventually(() => queued().length === 0);
   });
 
   it("lockAll rejects duplicate keys and an empty list", async () => {
@@ -96,7 +96,7 @@ describe("requestRelease", () => {
     const next = other.lock("/l/a");
     expect(lock.releaseRequested.aborted).toBe(false);
     expect(await other.requestRelease("/l/a", { note: "a release is due" })).toBe(true);
-    await until(() => lock.releaseRequested.aborted);
+    await eventually(() => lock.releaseRequested.aborted);
     expect(lock.releaseRequested.reason).toMatchObject({
       name: "AbortError",
       message: "/l/a: somebody asks for it: a release is due",
@@ -111,10 +111,10 @@ describe("requestRelease", () => {
   it("a release request is delivered even if its event was compacted", async () => {
     const lock = await client.lock("/l/a");
     const key = `${lock.path}/release`;
-    await until(() => node.watches.count > 0);
+    await eventually(() => node.watches.count > 0);
     node.watches.end(ErrorCode.COMPACTED);
     node.store.apply({ case: "put", value: create(PutRequestSchema, { path: key }) });
-    await until(() => lock.releaseRequested.aborted);
+    await eventually(() => lock.releaseRequested.aborted);
     await lock.release();
     expect(queued()).toEqual([]);
   });
@@ -123,7 +123,7 @@ describe("requestRelease", () => {
     expect(await other.requestRelease("/leader")).toBe(false);
     const leadership = await client.campaign("/leader", "one");
     await other.requestRelease("/leader");
-    await until(() => leadership.releaseRequested.aborted);
+    await eventually(() => leadership.releaseRequested.aborted);
     await leadership.resign();
   });
 });

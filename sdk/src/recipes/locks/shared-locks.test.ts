@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+import { eventually } from "../../../../test/eventually.js";
+import { fakeCluster } from "../../../test-support/fake-cluster.js";
 import type { FakeNode } from "../../../test-support/fake-node.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { connect } from "../../client/connect.js";
@@ -50,7 +51,7 @@ describe("a read-write lock", () => {
         order.push("writer");
         return lock;
       });
-    await until(() => below(node, "/rw/write").length === 1);
+    await eventually(() => below(node, "/rw/write").length === 1);
     const reads = at(clients, 3)
       .readLock("/rw")
       .then((lock) => {
@@ -58,7 +59,7 @@ describe("a read-write lock", () => {
         return lock;
       });
     const lateWrites = at(clients, 4).writeLock("/rw");
-    await until(() => below(node, "/rw/write").length === 2 && below(node, "/rw/read").length === 3);
+    await eventually(() => below(node, "/rw/write").length === 2 && below(node, "/rw/read").length === 3);
     // The writer waits for both readers, regardless of the order in which they release.
     await first.release();
     expect(await Promise.race([writes, second.signal.aborted])).toBe(false);
@@ -71,7 +72,7 @@ describe("a read-write lock", () => {
     expect(reader.token).toBeGreaterThan(writer.token);
     await reader.release();
     await (await lateWrites).release();
-    await until(() => below(node, "/rw").length === 0);
+    await eventually(() => below(node, "/rw").length === 0);
   });
 
   it("reports that a reader that requests the write lock is waiting for itself", async () => {
@@ -100,7 +101,7 @@ describe("a semaphore", () => {
   it("a semaphore never exceeds its permits, and serves waiters in order", async () => {
     const { node, clients } = await cluster(6);
     const held = [await at(clients, 0).semaphore("/s", 2), await at(clients, 1).semaphore("/s", 2)];
-    await until(() => below(node, "/s/turn").length === 0);
+    await eventually(() => below(node, "/s/turn").length === 0);
     const served: number[] = [];
     let most = 0;
     const waiting: Promise<void>[] = [];
@@ -113,7 +114,7 @@ describe("a semaphore", () => {
           await permit.release();
         });
       waiting.push(turn);
-      await until(() => below(node, "/s/turn").length === index - 1);
+      await eventually(() => below(node, "/s/turn").length === index - 1);
     }
     expect(served).toEqual([]);
     await held[1]?.release();
@@ -121,7 +122,7 @@ describe("a semaphore", () => {
     expect(served).toEqual([2, 3, 4, 5]);
     expect(most).toBe(2);
     await held[0]?.release();
-    await until(() => below(node, "/s").length === 0);
+    await eventually(() => below(node, "/s").length === 0);
   });
 
   it("grants free permits together, however slow an earlier waiter is", async () => {
@@ -148,7 +149,7 @@ describe("a semaphore", () => {
       await new Promise<void>((resolve) => gates.push(resolve));
     });
     for (let round = 0; round < tasks / permits; round += 1) {
-      await until(() => gates.length >= permits);
+      await eventually(() => gates.length >= permits);
       expect(below(node, "/s/held")).toHaveLength(permits);
       for (const finish of gates.splice(0)) finish();
     }
@@ -160,7 +161,7 @@ describe("a semaphore", () => {
     const { node, clients } = await cluster(1);
     const tries = await Promise.all(Array.from({ length: 10 }, () => at(clients, 0).trySemaphore("/s", 3)));
     expect(tries.filter((permit) => permit !== undefined)).toHaveLength(3);
-    await until(() => below(node, "/s/turn").length === 0);
+    await eventually(() => below(node, "/s/turn").length === 0);
     const { revision } = node.store;
     expect(await at(clients, 0).trySemaphore("/s", 3)).toBeUndefined();
     expect(node.store.revision).toBe(revision);
@@ -188,9 +189,9 @@ describe("a semaphore", () => {
       code: "DEADLINE_EXCEEDED",
       message: expect.stringContaining("/s"),
     });
-    await until(() => below(node, "/s/turn").length === 0);
+    await eventually(() => below(node, "/s/turn").length === 0);
     const next = at(clients, 2).semaphore("/s", 1);
-    await until(() => below(node, "/s/turn").length === 1);
+    await eventually(() => below(node, "/s/turn").length === 1);
     await permit.release();
     const taken = await next;
     expect(taken.signal.aborted).toBe(false);
@@ -200,15 +201,15 @@ describe("a semaphore", () => {
   it("a semaphore waiter keeps waiting after its session lapses and recovers", async () => {
     const { node, clients } = await cluster(1);
     const permit = await at(clients, 0).semaphore("/s", 1);
-    await until(() => below(node, "/s/turn").length === 0);
+    await eventually(() => below(node, "/s/turn").length === 0);
     const waiting = await connect(node.endpoint, { sessionTtlMs: 200 });
     clients.push(waiting);
     const next = waiting.semaphore("/s", 1);
-    await until(() => below(node, "/s/turn").length === 1);
+    await eventually(() => below(node, "/s/turn").length === 1);
     node.onOperation = (operation) =>
       operation.operation.case === "keepAlive" ? { kind: "ignore" } : { kind: "serve" };
     node.welcomeAfter = new Promise(() => undefined);
-    await until(() => waiting.sessionSignal.aborted);
+    await eventually(() => waiting.sessionSignal.aborted);
     node.onOperation = () => ({ kind: "serve" });
     await permit.release();
     const taken = await next;
@@ -219,9 +220,9 @@ describe("a semaphore", () => {
   it("takes no permit after another client deletes its queue entry", async () => {
     const { node, clients } = await cluster(2);
     const permit = await at(clients, 0).semaphore("/s", 1);
-    await until(() => below(node, "/s/turn").length === 0);
+    await eventually(() => below(node, "/s/turn").length === 0);
     const refused = expect(at(clients, 1).semaphore("/s", 1)).rejects.toMatchObject({ code: "FENCED" });
-    await until(() => below(node, "/s/turn").length === 1);
+    await eventually(() => below(node, "/s/turn").length === 1);
     await at(clients, 0).delete(below(node, "/s/turn")[0] ?? "");
     await refused;
     expect(below(node, "/s/held")).toEqual([permit.path]);
@@ -238,12 +239,14 @@ describe("requestRelease", () => {
     const writes = at(clients, 2).writeLock("/rw");
     const last = at(clients, 3).readLock("/rw");
     expect([await asking.requestRelease("/s"), await asking.requestRelease("/rw")]).toEqual([true, true]);
-    await until(() => [...permits, ...readers].every(({ releaseRequested }) => releaseRequested.aborted));
+    await eventually(() =>
+      [...permits, ...readers].every(({ releaseRequested }) => releaseRequested.aborted),
+    );
     for (const reader of readers) await reader.release();
     const writer = await writes;
     expect(writer.releaseRequested.aborted).toBe(false);
     await asking.requestRelease("/rw");
-    await until(() => writer.releaseRequested.aborted);
+    await eventually(() => writer.releaseRequested.aborted);
     await writer.release();
     expect((await last).releaseRequested.aborted).toBe(false);
   });

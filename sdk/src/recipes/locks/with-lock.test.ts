@@ -1,5 +1,7 @@
 import { describe, expect, it, vi } from "vitest";
-import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+import { eventually } from "../../../../test/eventually.js";
+import { expectWarnings } from "../../../../test/warnings.js";
+import { fakeCluster } from "../../../test-support/fake-cluster.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { OutcomeUnknown, OwnershipLost } from "../../errors/quorate-error.js";
 import { abortOf } from "../../process/abort-listeners.js";
@@ -26,7 +28,7 @@ describe("withLock", () => {
     const inner = vi.fn();
     const nested = client.withLock("/l", () => client.withLock("/l", inner));
     const rejected = expect(nested).rejects.toThrow(/within 30 s; this client already holds it/);
-    await until(() => node.store.entries.size === 2);
+    await eventually(() => node.store.entries.size === 2);
     // Advance in steps, so that the node's responses arrive in between.
     for (let ms = 0; ms < 30_000; ms += 100) await vi.advanceTimersByTimeAsync(100);
     await rejected;
@@ -34,6 +36,7 @@ describe("withLock", () => {
   });
 
   it("runs the work once and rejects if the session expired, although the work returned", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
     const client = await open(node);
     const work = vi.fn(async (signal: AbortSignal) => {
@@ -114,7 +117,7 @@ describe("holdMaxMs", () => {
       client.semaphore("/e", 2, options),
       client.lockAll(["/f", "/g"], options),
     ]);
-    await until(() => node.store.entries.size === 0);
+    await eventually(() => node.store.entries.size === 0);
     for (const each of held) expect(each?.signal.reason).toMatchObject(exceeded);
   });
 

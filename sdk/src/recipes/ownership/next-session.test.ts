@@ -1,5 +1,7 @@
 import { expect, it, vi } from "vitest";
-import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+import { eventually } from "../../../../test/eventually.js";
+import { expectWarnings } from "../../../../test/warnings.js";
+import { fakeCluster } from "../../../test-support/fake-cluster.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { bounds } from "../../bounds.js";
 import { Overloaded } from "../../errors/quorate-error.js";
@@ -11,6 +13,7 @@ steadyClock();
 const { startNode, open } = fakeCluster();
 
 it("long-running recipes resume after an outage in which too many calls waited for a session", async () => {
+  expectWarnings("QUORATE_SESSION_EXPIRED");
   const node = await startNode();
   const client = await open(node);
   const stop = new AbortController();
@@ -21,7 +24,7 @@ it("long-running recipes resume after an outage in which too many calls waited f
   const running = [leading, cron].map((recipe) => recipe.catch((error) => ended.push(error)));
   await using registration = await client.register("/services/api", "127.0.0.1:1");
   const sessionKeys = (): number => [...node.store.entries.keys()].filter((path) => path !== "/cron").length;
-  await until(() => sessionKeys() === 3);
+  await eventually(() => sessionKeys() === 3);
 
   const rejected = new Set<string>();
   const full = vi.spyOn(SessionSuccession.prototype, "ready").mockImplementation(async (action) => {
@@ -30,9 +33,9 @@ it("long-running recipes resume after an outage in which too many calls waited f
   });
   node.store.endLease(BigInt(client.sessionId));
   node.breakSessions();
-  await until(() => rejected.size === 3).finally(() => full.mockRestore());
+  await eventually(() => rejected.size === 3).finally(() => full.mockRestore());
 
-  await until(() => sessionKeys() === 3 || ended.length > 0 || registration.signal.aborted);
+  await eventually(() => sessionKeys() === 3 || ended.length > 0 || registration.signal.aborted);
   expect(ended).toEqual([]);
   expect(registration.signal.aborted).toBe(false);
   stop.abort();

@@ -1,6 +1,7 @@
 import { runInNewContext } from "node:vm";
 import { expect, it, vi } from "vitest";
-import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+import { eventually } from "../../../../test/eventually.js";
+import { fakeCluster } from "../../../test-support/fake-cluster.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { abortOf } from "../../process/abort-listeners.js";
 import type { Held } from "./held.js";
@@ -81,9 +82,9 @@ it("a worker survives any error from a partition that moves away, but not from i
     abortOf(signal).then(() => Promise.reject(reset));
   const options = { settleMs: 20, onFailure: (failure: RunFailure) => failures.push(failure) };
   const first = await (await open(node)).partitions("/work", 2, failsOnAbort, options);
-  await until(() => first.owned.length === 2);
+  await eventually(() => first.owned.length === 2);
   const second = await (await open(node)).partitions("/work", 2, abortOf, options);
-  await until(() => second.owned.length === 1 && failures.length === 1);
+  await eventually(() => second.owned.length === 1 && failures.length === 1);
   expect([first.signal.aborted, first.owned.length, failures[0]?.error.cause]).toEqual([false, 1, reset]);
   await expect(first.leave()).rejects.toBe(reset);
 });

@@ -1,6 +1,8 @@
 import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
-import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+import { eventually } from "../../../../test/eventually.js";
+import { expectWarnings } from "../../../../test/warnings.js";
+import { fakeCluster } from "../../../test-support/fake-cluster.js";
 import type { FakeNode } from "../../../test-support/fake-node.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import {
@@ -71,11 +73,12 @@ describe("runWhileLocked and runWhileLeading", () => {
   });
 
   it("a standby whose session expires retries until it can queue again", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
     const [owner, client] = [await open(node), await open(node)];
     const lock = await owner.lock("/l");
     const runs = client.runWhileLocked("/l", () => "led");
-    await until(() => queue(node).length === 2);
+    await eventually(() => queue(node).length === 2);
     let refusals = 0;
     node.onOperation = ({ operation }) => {
       if (operation.case !== "txn" || ++refusals > 2) return { kind: "serve" };
@@ -83,7 +86,7 @@ describe("runWhileLocked and runWhileLeading", () => {
     };
     node.store.endLease(BigInt(client.sessionId));
     node.breakSessions();
-    await until(() => queue(node).length === 2);
+    await eventually(() => queue(node).length === 2);
     expect(refusals).toBe(3);
     await lock.release();
     expect(await runs).toBe("led");
@@ -128,7 +131,7 @@ describe("runWhileLocked and runWhileLeading", () => {
       },
       { signal: stop.signal },
     );
-    await until(() => events.length === 1);
+    await eventually(() => events.length === 1);
     stop.abort();
     expect(await runs).toBeUndefined();
     expect(events).toEqual(["begun", "ended"]);
@@ -145,10 +148,10 @@ describe("runWhileLocked and runWhileLeading", () => {
       ran = true;
     };
     const runs = client.runWhileLocked("/l", work, { signal: stop.signal });
-    await until(() => queue(node).length === 2);
+    await eventually(() => queue(node).length === 2);
     stop.abort();
     expect(await runs).toBeUndefined();
-    await until(() => queue(node).length === 1);
+    await eventually(() => queue(node).length === 1);
     expect(ran).toBe(false);
   });
 
@@ -168,6 +171,7 @@ describe("runWhileLocked and runWhileLeading", () => {
   });
 
   it("restarts the work with a new token after session expiry, once the previous run has ended", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
     const client = await open(node);
     const stop = new AbortController();
@@ -187,11 +191,11 @@ describe("runWhileLocked and runWhileLeading", () => {
       { signal: stop.signal },
     );
     for (let session = 1; session <= 2; session += 1) {
-      await until(() => tokens.length === session);
+      await eventually(() => tokens.length === session);
       node.store.endLease(BigInt(client.sessionId));
       node.breakSessions();
     }
-    await until(() => tokens.length === 3);
+    await eventually(() => tokens.length === 3);
     stop.abort();
     await runs;
     expect(tokens).toEqual([...new Set(tokens)].sort((a, b) => a - b));
@@ -210,15 +214,15 @@ describe("runWhileLocked and runWhileLeading", () => {
       await client.put("/late", "1", { fence: { key: "/l", token: 1 } });
     };
     const done = client.runWhileLocked("/l", work, { signal: stop.signal });
-    await until(() => runs === 1);
+    await eventually(() => runs === 1);
     const lock = other.lock("/l");
-    await until(() => queue(node).length === 2);
+    await eventually(() => queue(node).length === 2);
     await other.delete(queue(node)[0] ?? "");
     await using held = await lock;
-    await until(() => queue(node).length === 2);
+    await eventually(() => queue(node).length === 2);
     await other.delete(queue(node).find((path) => path !== held.path) ?? "");
     await held.release();
-    await until(() => runs === 2);
+    await eventually(() => runs === 2);
     stop.abort();
     await done;
     expect(node.store.entries.has("/late")).toBe(false);
@@ -233,7 +237,7 @@ describe("runWhileLocked and runWhileLeading", () => {
       return aborted(signal);
     });
     const fails = expect(runs).rejects.toMatchObject({ code: "CLOSED" });
-    await until(() => begun.length === 1);
+    await eventually(() => begun.length === 1);
     await client.close();
     await fails;
   });

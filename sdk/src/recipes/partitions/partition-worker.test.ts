@@ -1,6 +1,8 @@
 import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
-import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+import { eventually } from "../../../../test/eventually.js";
+import { expectWarnings } from "../../../../test/warnings.js";
+import { fakeCluster } from "../../../test-support/fake-cluster.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import type { Quorate } from "../../client/quorate.js";
 import { Unavailable } from "../../errors/quorate-error.js";
@@ -14,7 +16,7 @@ steadyClock();
 const root = "/work/orders";
 const { startNode, open } = fakeCluster();
 
-const untilTold = (signal: AbortSignal): Promise<void> => until(() => signal.aborted);
+const untilTold = (signal: AbortSignal): Promise<void> => eventually(() => signal.aborted);
 
 /** Joins, and works on each partition until it is told to stop. */
 function join(client: Quorate, id: string, options: PartitionsOptions = {}): Promise<PartitionWorker> {
@@ -34,9 +36,9 @@ describe("workers of a group", () => {
     const node = await startNode();
     const [one, two] = [await open(node), await open(node)];
     const a = await join(one, "a");
-    await until(() => a.owned.length === 4);
+    await eventually(() => a.owned.length === 4);
     const b = await join(two, "b");
-    await until(() => a.owned.length === 2 && b.owned.length === 2);
+    await eventually(() => a.owned.length === 2 && b.owned.length === 2);
     expect([ids(a), ids(b)]).toEqual([
       [0, 1],
       [2, 3],
@@ -45,7 +47,7 @@ describe("workers of a group", () => {
     const mine = there(a.owned[0]);
     await one.put("/done", "1", { fence: mine });
     await a.leave();
-    await until(() => b.owned.length === 4);
+    await eventually(() => b.owned.length === 4);
     await expect(one.put("/done", "2", { fence: mine })).rejects.toMatchObject({ code: "FENCED" });
     expect([a.signal.aborted, b.signal.aborted]).toEqual([true, false]);
   });
@@ -59,7 +61,7 @@ describe("workers of a group", () => {
     };
     const onFailure = ({ error, key }: RunFailure): unknown => failures.push(`${key}: ${error.code}`);
     const worker = await client.partitions(root, 2, work, { settleMs: 20, onFailure });
-    await until(() => failures.length === 1 && worker.owned.length === 2);
+    await eventually(() => failures.length === 1 && worker.owned.length === 2);
     expect(failures).toEqual([`${root}/partitions/1: UNAVAILABLE`]);
     await worker.leave();
   });
@@ -69,14 +71,14 @@ describe("workers of a group", () => {
     let worker: PartitionWorker | undefined;
     const order: string[] = [];
     const work = async (signal: AbortSignal): Promise<void> => {
-      await until(() => worker !== undefined);
+      await eventually(() => worker !== undefined);
       await worker?.leave();
       order.push("told");
       await untilTold(signal);
       order.push("ended");
     };
     worker = await client.partitions(root, 1, work, { settleMs: 20, drainMs: 60_000 });
-    await until(() => order.length === 2);
+    await eventually(() => order.length === 2);
     await worker.leave();
     expect([order, worker.signal.aborted]).toEqual([["told", "ended"], true]);
   });
@@ -89,7 +91,7 @@ describe("workers of a group", () => {
       if (operation.case !== "txn" || ++refusals > 8) return { kind: "serve" };
       return { kind: "answer", code: ErrorCode.QUOTA_EXCEEDED };
     };
-    await until(() => worker.owned.length === 4);
+    await eventually(() => worker.owned.length === 4);
     expect(refusals).toBeGreaterThan(8);
     expect(worker.signal.aborted).toBe(false);
   });
@@ -112,12 +114,12 @@ describe("workers of a group", () => {
       answer = resolve;
     });
     const first = join(client, "a");
-    await until(() => node.store.entries.size === 1);
+    await eventually(() => node.store.entries.size === 1);
     const next = join(client, "a");
     answer();
     expect((await first).signal.aborted).toBe(true);
     const worker = await next;
-    await until(() => worker.owned.length === 4);
+    await eventually(() => worker.owned.length === 4);
   });
 
   it("a worker starts on a partition only after the previous owner has finished", async () => {
@@ -134,18 +136,18 @@ describe("workers of a group", () => {
       order.push(`finished ${id}`);
     };
     const a = await (await open(node)).partitions(root, 1, work, { id: "b", settleMs: 20 });
-    await until(() => a.owned.length === 1);
+    await eventually(() => a.owned.length === 1);
     const next = async (signal: AbortSignal, { id }: Partition): Promise<void> => {
       order.push(`begun ${id}`);
       await untilTold(signal);
     };
     const b = await (await open(node)).partitions(root, 1, next, { id: "a", settleMs: 20 });
     const left = a.leave();
-    await until(() => order.length === 1 && b.epoch > 0);
+    await eventually(() => order.length === 1 && b.epoch > 0);
     await new Promise((resolve) => setTimeout(resolve, 50));
     finish();
     await left;
-    await until(() => order.length === 3);
+    await eventually(() => order.length === 3);
     expect(order).toEqual(["told 0", "finished 0", "begun 0"]);
   });
 
@@ -158,10 +160,10 @@ describe("workers of a group", () => {
       return new Promise(() => undefined);
     };
     const a = await client.partitions(root, 1, hang, { id: "a", settleMs: 20, drainMs: 50 });
-    await until(() => a.owned.length === 1);
+    await eventually(() => a.owned.length === 1);
     const b = await (await open(node)).partitions(root, 1, untilTold, { id: "b", settleMs: 20 });
     await a.leave();
-    await until(() => b.owned.length === 1);
+    await eventually(() => b.owned.length === 1);
     expect(stuck?.signal.aborted).toBe(true);
     await expect(client.put("/late", "1", { fence: there(stuck) })).rejects.toMatchObject({ code: "FENCED" });
   });
@@ -170,7 +172,7 @@ describe("workers of a group", () => {
     const client = await open(await startNode());
     const hang = (): Promise<void> => new Promise(() => undefined);
     const worker = await client.partitions(root, 1, hang, { settleMs: 20, drainMs: 600_000 });
-    await until(() => worker.owned.length === 1);
+    await eventually(() => worker.owned.length === 1);
     await client.close();
     await worker.leave();
   });
@@ -180,7 +182,7 @@ describe("workers of a group", () => {
     const client = await open(node);
     const a = await join(client, "a", { drainMs: 600_000 });
     const b = await join(await open(node), "b");
-    await until(() => a.owned.length === 2 && b.owned.length === 2);
+    await eventually(() => a.owned.length === 2 && b.owned.length === 2);
     const left = a.leave();
     await client.close();
     await left;
@@ -190,13 +192,13 @@ describe("workers of a group", () => {
     const node = await startNode();
     const client = await open(node);
     const a = await join(client, "a", { settleMs: 1_500 });
-    await until(() => a.owned.length === 4);
+    await eventually(() => a.owned.length === 4);
     const before = a.epoch;
     const epochs = new Set<number>();
     // Connect all clients first, since connecting may take longer than the settle time.
     const ready = await Promise.all(["b", "c", "d"].map(async (id) => ({ id, by: await open(node) })));
     const others = await Promise.all(ready.map(({ id, by }) => join(by, id, { settleMs: 1_500 })));
-    await until(() => {
+    await eventually(() => {
       epochs.add(a.epoch);
       return [a, ...others].every(({ owned }) => owned.length === 1);
     });
@@ -206,23 +208,24 @@ describe("workers of a group", () => {
   it("the group adopts the partition count of the newest workers", async () => {
     const node = await startNode();
     const a = await join(await open(node), "a");
-    await until(() => a.owned.length === 4);
+    await eventually(() => a.owned.length === 4);
     const b = await (await open(node)).partitions(root, 6, untilTold, { id: "b", settleMs: 20 });
-    await until(() => a.owned.length === 3 && b.owned.length === 3);
+    await eventually(() => a.owned.length === 3 && b.owned.length === 3);
     expect(ids(a)).toEqual([0, 1, 2]);
   });
 
   it("workers take over from one whose session expired, which then rejoins automatically", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
     const client = await open(node);
     const a = await join(client, "a");
     const b = await join(await open(node), "b");
-    await until(() => a.owned.length === 2 && b.owned.length === 2);
+    await eventually(() => a.owned.length === 2 && b.owned.length === 2);
     const [lost] = a.owned;
     node.store.endLease(BigInt(client.sessionId));
     node.breakSessions();
-    await until(() => lost?.signal.aborted === true);
-    await until(() => a.owned.length === 2 && b.owned.length === 2);
+    await eventually(() => lost?.signal.aborted === true);
+    await eventually(() => a.owned.length === 2 && b.owned.length === 2);
     expect(a.owned[0]?.token).toBeGreaterThan(lost?.token ?? 0);
   });
 

@@ -1,7 +1,9 @@
 import { setImmediate } from "node:timers/promises";
 import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
-import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+import { eventually } from "../../../../test/eventually.js";
+import { expectWarnings } from "../../../../test/warnings.js";
+import { fakeCluster } from "../../../test-support/fake-cluster.js";
 import type { FakeNode } from "../../../test-support/fake-node.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { compare } from "../../kv/compare.js";
@@ -83,7 +85,7 @@ describe("a message queue", () => {
     const node = await startNode();
     const [one, two] = [(await open(node)).queue(path), (await open(node)).queue(path)];
     const both = [one.receive(), two.receive()];
-    await until(() => node.watches.creates.length === 2);
+    await eventually(() => node.watches.creates.length === 2);
     await one.send("a");
     const first = await Promise.race(both);
     await expect(two.receive({ timeoutMs: 50 })).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED" });
@@ -111,6 +113,7 @@ describe("a message queue", () => {
   });
 
   it("redelivers a message whose receiver died, and fences that receiver's writes", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
     const [client, other] = [await open(node), await open(node)];
     await other.queue(path).send("a");
@@ -121,7 +124,7 @@ describe("a message queue", () => {
     const again = await next;
     expect([again.text(), again.attempt]).toEqual(["a", 2]);
     expect(again.token).toBeGreaterThan(message.token);
-    await until(() => message.signal.aborted);
+    await eventually(() => message.signal.aborted);
     await expect(other.put("/late", "1", { fence: message })).rejects.toMatchObject({ code: "FENCED" });
     await other.put("/now", "1", { fence: again });
     await expect(message.done()).rejects.toThrow();
@@ -185,7 +188,7 @@ describe("a message queue", () => {
       void told.push(`${attempt} ${Buffer.from(value)} ${error}`);
     const failing = { retryDelayMs: 5, onFailure };
     const consuming = mail.consume(fail, { signal: stop.signal, concurrency: 2, ...failing });
-    await until(() => keys(node).some((key) => key.endsWith("/reason")));
+    await eventually(() => keys(node).some((key) => key.endsWith("/reason")));
     stop.abort();
     await consuming;
     expect(attempts).toEqual([1, 2]);
@@ -264,7 +267,7 @@ describe("a message queue", () => {
     const mail = (await open(node)).queue(path, { attemptsMax: 2 });
     const stop = new AbortController();
     const given = mail.receive({ signal: stop.signal }).catch((error: unknown) => error);
-    await until(() => keys(node).some((key) => key.includes("/dead/")) && keys(node).length === 2);
+    await eventually(() => keys(node).some((key) => key.includes("/dead/")) && keys(node).length === 2);
     stop.abort();
     expect(await given).toBeInstanceOf(Error);
     expect(keys(node)[0]).toMatch(/^\/queues\/mail\/dead\//);
@@ -306,7 +309,7 @@ describe("a message queue", () => {
       };
       await mail.consume(work, { signal: stop.signal, retryDelayMs: 60_000 });
       node.onOperation = () => ({ kind: "serve" });
-      await until(() => !keys(node).some((key) => key.includes("/claim/")));
+      await eventually(() => !keys(node).some((key) => key.includes("/claim/")));
       expect(await mail.count({ timeoutMs: 15_000 })).toMatchObject(left);
     },
   );
@@ -348,11 +351,11 @@ describe("a message queue", () => {
     const work = async (signal: AbortSignal, message: Message): Promise<void> => {
       if (message.text() === "first") return;
       running.add(message.text());
-      await until(() => signal.aborted);
+      await eventually(() => signal.aborted);
     };
     const consumed = mail.consume(work, { signal: stop.signal, concurrency: 2 });
     await mail.send("first");
-    await until(() => keys(node).length === 0);
+    await eventually(() => keys(node).length === 0);
     let refusals = 0;
     node.onOperation = ({ operation }) => {
       if (operation.case !== "txn") return { kind: "serve" };
@@ -360,9 +363,9 @@ describe("a message queue", () => {
       return { kind: "answer", code: ErrorCode.QUOTA_EXCEEDED };
     };
     await Promise.all([mail.send("2"), mail.send("3")]);
-    await until(() => refusals >= 4);
+    await eventually(() => refusals >= 4);
     node.onOperation = () => ({ kind: "serve" });
-    await until(() => running.size === 2);
+    await eventually(() => running.size === 2);
     stop.abort();
     await consumed;
   });
@@ -422,7 +425,7 @@ describe("a message queue", () => {
         return { kind: "serve" };
       };
       await expect(mail.receive({ signal: giveUp.signal })).rejects.toMatchObject({ code: "CANCELLED" });
-      await until(() => !keys(node).some((key) => key.includes("/claim/")));
+      await eventually(() => !keys(node).some((key) => key.includes("/claim/")));
     }
     const message = await mail.receive();
     expect([message.text(), message.attempt]).toEqual(["a", 1]);

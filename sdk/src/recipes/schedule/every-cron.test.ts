@@ -1,6 +1,7 @@
 import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
-import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+import { eventually } from "../../../../test/eventually.js";
+import { fakeCluster } from "../../../test-support/fake-cluster.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import type { Quorate } from "../../client/quorate.js";
 import { CronSchedule } from "./cron-schedule.js";
@@ -49,14 +50,14 @@ describe("everyCron", () => {
         runs.push(`${name} ${run.at.toISOString()}`);
       };
       client.everyCron("/jobs/report", everySecond, work).catch(() => undefined);
-      await until(() => [...node.store.entries.keys()].some((key) => key.startsWith("/jobs/report/")));
+      await eventually(() => [...node.store.entries.keys()].some((key) => key.startsWith("/jobs/report/")));
       return client;
     };
     const first = await begin("a");
     await begin("b");
-    await until(() => runs.length === 1);
+    await eventually(() => runs.length === 1);
     await first.close();
-    await until(() => runs.length === 3);
+    await eventually(() => runs.length === 3);
     expect(runs.map((run) => run.split(" ")[0])).toEqual(["a", "b", "b"]);
     expect(new Set(runs.map((run) => run.split(" ")[1])).size).toBe(3);
   });

@@ -1,6 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import { Watch } from "@quorate/proto/etcd";
 import { expect, it, vi } from "vitest";
+import { eventuallyPasses } from "../../../../test/eventually.js";
 import { nobody } from "../../operations/auth/callers.js";
 import { stream } from "../../operations/calls.js";
 import { RequestError } from "../../operations/errors.js";
@@ -44,7 +45,7 @@ it("losing the leader ends only the streams whose clients require a leader", asy
     if ("open" in method) method.open({ client, caller: nobody, needsLeader, ...calls });
     return calls.end;
   });
-  await vi.waitFor(() => expect(requiring).toHaveBeenCalledWith(etcdError("noLeader")), 20_000);
+  await eventuallyPasses(() => expect(requiring).toHaveBeenCalledWith(etcdError("noLeader")));
   expect(plain).not.toHaveBeenCalled();
   expect(handler.closed).toHaveBeenCalledOnce();
 });

@@ -3,6 +3,7 @@ import { connect, createServer } from "node:http2";
 import type { AddressInfo } from "node:net";
 import { PassThrough, Writable } from "node:stream";
 import { expect, it, onTestFinished, vi } from "vitest";
+import { eventuallyPasses } from "../../../../test/eventually.js";
 import { acceptEncodedMessages, pingClient } from "./direct-writes.js";
 import { EncodedMessage } from "./encoded-message.js";
 
@@ -14,7 +15,7 @@ it("drops the rest of a message at the call's deadline, even if the client keeps
   // The listener refers to the message.
   expect(stream.listenerCount("close")).toBe(1);
   stream.end().resume();
-  await vi.waitFor(() => expect(stream.listenerCount("close")).toBe(0), 60_000);
+  await eventuallyPasses(() => expect(stream.listenerCount("close")).toBe(0));
 });
 
 it("calls share a ping, which a client acknowledges while its requests are not read", async () => {

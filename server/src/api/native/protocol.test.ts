@@ -21,6 +21,7 @@ import {
   WatchService,
 } from "@quorate/proto";
 import { expect, it, vi } from "vitest";
+import { eventually } from "../../../../test/eventually.js";
 import { bounds } from "../../bounds.js";
 import { HeldHistory } from "../../node/maintenance/held-history.js";
 import { type Caller, type Callers, type IdentifyingNode, nobody } from "../../operations/auth/callers.js";
@@ -217,7 +218,7 @@ it("unread responses are limited per user, and other users are still served", as
     await begin(idler, "idler", "Get");
     expect(limiters.of("idler", "").isIdle(Number.POSITIVE_INFINITY)).toBe(false);
     idler.destroy();
-    await vi.waitUntil(() => limiters.of("idler", "").isIdle(Number.POSITIVE_INFINITY));
+    await eventually(() => limiters.of("idler", "").isIdle(Number.POSITIVE_INFINITY));
   } finally {
     idler.destroy();
     reader.destroy();

@@ -1,4 +1,5 @@
 import { expect, it, vi } from "vitest";
+import { eventuallyPasses } from "../../../../test/eventually.js";
 import { bounds } from "../../bounds.js";
 import { RequestError } from "../../operations/errors.js";
 import { UnsentBytes } from "../../operations/limits/unsent-bytes.js";
@@ -30,5 +31,5 @@ it("reads queued behind a slow client run over several event-loop iterations, ev
   expect(made).toBe(0);
   for (const written of sent) written();
   expect(made).toBe(2);
-  await vi.waitFor(() => expect(made).toBe(6));
+  await eventuallyPasses(() => expect(made).toBe(6));
 });

@@ -22,6 +22,7 @@ import {
 } from "@quorate/proto";
 import { pino } from "pino";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { eventually, eventuallyPasses } from "../../../../test/eventually.js";
 import { bounds } from "../../bounds.js";
 import { noQuorum } from "../../node/failure.js";
 import { HeldHistory } from "../../node/maintenance/held-history.js";
@@ -189,10 +190,6 @@ function creation(watchId: bigint, path: string, initial = false): WatchRequest 
   return request({ case: "create", value: { watchId, path, recursive: true, initial } });
 }
 
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await pause(5);
-}
-
 function pause(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }
@@ -211,9 +208,9 @@ it("reports the largest watch count among the open streams", async () => {
   const [one, two] = [openWatches(), openWatches()];
   one.write(creation(1n, "/a"));
   for (const id of [1n, 2n, 3n]) two.write(creation(id, "/a"));
-  await vi.waitFor(() => expect(streamWatches()).toBe(3));
+  await eventuallyPasses(() => expect(streamWatches()).toBe(3));
   two.end();
-  await vi.waitFor(() => expect(streamWatches()).toBe(1));
+  await eventuallyPasses(() => expect(streamWatches()).toBe(1));
   one.end();
 });
 
@@ -234,12 +231,12 @@ it("replies sent to several clients in one iteration are not mixed up", async ()
     call.write(creation(1n, `/d/${name}`));
     return call;
   });
-  await until(() => begun === names.length);
+  await eventually(() => begun === names.length);
   for (const name of names) {
     node.state.run(put(`/d/${name}`, name.repeat(100)));
     finish(node.watches.changed(node.state.applied.changes));
   }
-  await until(() => told.size === names.length);
+  await eventually(() => told.size === names.length);
   expect([...told].sort()).toEqual(names.map((name) => [name, name.repeat(100)]));
   for (const call of calls) call.cancel();
 });
@@ -253,16 +250,16 @@ describe("a watch stream", () => {
     call.write(creation(1n, "/first"));
     call.write(request({ case: "cancel", value: { watchId: 1n } }));
     call.write(creation(1n, "/second"));
-    await until(() => node.waiting?.length === 2);
+    await eventually(() => node.waiting?.length === 2);
     for (const fresh of node.waiting) fresh();
-    await until(() => replies.length === 2);
+    await eventually(() => replies.length === 2);
     expect(replies.map(({ reply }) => reply.case)).toEqual(["ended", "created"]);
     expect(node.watches.count).toBe(1);
     node.state.run(put("/first/a"));
     finish(node.watches.changed(node.state.applied.changes));
     node.state.run(put("/second/a"));
     finish(node.watches.changed(node.state.applied.changes));
-    await until(() => replies.length === 3);
+    await eventually(() => replies.length === 3);
     expect(replies.at(-1)?.reply).toMatchObject({
       case: "events",
       value: { events: [{ entry: { path: "/second/a" } }] },
@@ -282,11 +279,11 @@ describe("a watch stream", () => {
     });
     call.pause();
     for (const watchId of [1n, 2n, 3n]) call.write(creation(watchId, "/d", true));
-    await until(() => node.valuesRead > 0);
+    await eventually(() => node.valuesRead > 0);
     // Each page fetches 16 values and uses one.
     expect((await settled(() => node.valuesRead)) / 16).toBeLessThanOrEqual(UNREAD_MAX);
     call.resume();
-    await until(() => whole.size === 3);
+    await eventually(() => whole.size === 3);
     expect([...entries.values()]).toEqual([20, 20, 20]);
     call.cancel();
   });
@@ -301,7 +298,7 @@ describe("a watch stream", () => {
       call.on("data", ({ reply }: WatchReply) => (begun += reply.case === "initial" ? 1 : 0));
       call.write(creation(1n, "/d", true));
     }
-    await until(() => node.waiting?.length === STREAMS);
+    await eventually(() => node.waiting?.length === STREAMS);
     // Each page uses half of one iteration's read budget.
     const realNow = performance.now.bind(performance);
     vi.spyOn(performance, "now").mockImplementation(
@@ -311,7 +308,7 @@ describe("a watch stream", () => {
     await new Promise((resolve) => setImmediate(resolve));
     expect(node.valuesRead).toBeGreaterThan(0);
     expect(node.valuesRead).toBeLessThanOrEqual(2);
-    await until(() => begun === STREAMS);
+    await eventually(() => begun === STREAMS);
     for (const call of calls) call.cancel();
   });
 
@@ -323,11 +320,11 @@ describe("a watch stream", () => {
     const from = (watchId: bigint, historyId: string): WatchRequest =>
       request({ case: "create", value: { watchId, path: "/d", recursive: true, historyId } });
     call.write(from(1n, "aa"));
-    await until(() => replies.length === 1);
+    await eventually(() => replies.length === 1);
     node.state.run({ kind: "historyId", id: "aa" });
     call.write(from(2n, "bb"));
     call.write(from(3n, "aa"));
-    await until(() => replies.length === 3);
+    await eventually(() => replies.length === 3);
     const codes = replies.map(({ reply }) =>
       reply.case === "ended" ? ErrorCode[reply.value.error?.code ?? 0] : reply.case,
     );
@@ -335,7 +332,7 @@ describe("a watch stream", () => {
     expect(replies[2]?.historyId).toBe("aa");
     node.state.run(put("/d/b"));
     finish(node.watches.changed(node.state.applied.changes));
-    await until(() => replies.length === 4);
+    await eventually(() => replies.length === 4);
     expect(replies[3]).toMatchObject({ watchId: 3n, historyId: "aa" });
     call.cancel();
   });
@@ -355,17 +352,17 @@ describe("a watch stream", () => {
     for (const [at, watch] of watches.entries()) {
       call.write(request({ case: "create", value: { watchId: BigInt(at + 1), ...watch } }));
     }
-    await until(() => replies.length === watches.length);
+    await eventually(() => replies.length === watches.length);
     node.state.run(put("/d/a"));
     finish(node.watches.changed(node.state.applied.changes));
-    await until(() => replies.length >= watches.length + 3);
+    await eventually(() => replies.length >= watches.length + 3);
     const told = replies.slice(watches.length).map(({ watchId, alsoFor }) => [watchId, ...alsoFor]);
     expect(told).toEqual([[1n], [2n], [3n, 4n, 5n]]);
     // A cancelled watch receives its pending events before the cancellation.
     node.state.run(put("/d/a"));
     finish(node.watches.changed(node.state.applied.changes));
     call.write(request({ case: "cancel", value: { watchId: 4n } }));
-    await until(() => replies.length === watches.length + 7);
+    await eventually(() => replies.length === watches.length + 7);
     const ofOne = replies.filter(({ watchId, alsoFor }) => watchId === 4n || alsoFor.includes(4n));
     expect(ofOne.map(({ reply }) => reply.case)).toEqual(["created", "events", "events", "ended"]);
     call.cancel();
@@ -381,7 +378,7 @@ describe("a watch stream", () => {
     const from = (watchId: bigint, startRevision: bigint): WatchRequest =>
       request({ case: "create", value: { watchId, path: "/d/a", startRevision } });
     call.write(from(1n, 1n));
-    await until(() => node.waiting?.length === 1);
+    await eventually(() => node.waiting?.length === 1);
     node.isHeard = true;
     // One watch starts at a revision that this node has not reached, and another at the current revision.
     for (const [watchId, start] of [
@@ -392,7 +389,7 @@ describe("a watch stream", () => {
     ] as const) {
       call.write(from(watchId, start));
     }
-    await until(() => node.waiting?.length === 3 && replies.length === 3);
+    await eventually(() => node.waiting?.length === 3 && replies.length === 3);
     expect(replies.map(({ watchId, reply }) => `${watchId} ${reply.case}`).sort()).toEqual([
       "2 created",
       "2 events",
@@ -407,13 +404,13 @@ describe("a watch stream", () => {
     const call = openWatches();
     call.on("data", (reply: WatchReply) => replies.push(reply));
     call.write(creation(1n, "/d", true));
-    await until(() => node.waiting?.length === 1);
+    await eventually(() => node.waiting?.length === 1);
     // The write lands between the creation response and the first page, where revision 0 must not mean
     // "current".
     for (const fresh of node.waiting) fresh();
     node.state.run(put("/d/a"));
     finish(node.watches.changed(node.state.applied.changes));
-    await until(() => replies.length === 3);
+    await eventually(() => replies.length === 3);
     expect(replies.map(({ reply }) => [reply.case, reply.value])).toMatchObject([
       ["created", { revision: 0n }],
       ["initial", { entries: [], revision: 0n, more: false }],
@@ -428,7 +425,7 @@ describe("a watch stream", () => {
     const ended = new Promise<StatusObject>((resolve) => call.once("status", resolve));
     call.on("data", (reply: WatchReply) => replies.push(reply));
     call.write(creation(1n, "/d"));
-    await until(() => replies.length === 1);
+    await eventually(() => replies.length === 1);
     node.state.turnOn("root");
     node.state.by("root", put("/d/a"));
     finish(node.watches.changed(node.state.applied.changes));
@@ -445,10 +442,10 @@ describe("a watch stream", () => {
     let begun = 0;
     call.on("data", () => (begun += 1));
     for (const id of [1n, 2n, 3n]) call.write(creation(id, "/d"));
-    await until(() => begun === 3);
+    await eventually(() => begun === 3);
     const looked = async (): Promise<number> => {
       const before = looks.mock.calls.length;
-      await until(() => looks.mock.calls.length > before + 1);
+      await eventually(() => looks.mock.calls.length > before + 1);
       return held.mock.calls.length;
     };
     const before = await looked();
@@ -471,10 +468,10 @@ describe("a watch stream", () => {
     node.waiting = [];
     for (const id of [1n, 2n]) {
       // Wait until the periodic permission check has run several times.
-      await until(() => looks.mock.calls.length > 5);
+      await eventually(() => looks.mock.calls.length > 5);
       looks.mockClear();
       call.write(creation(id, "/d"));
-      await until(() => replies.length === Number(id));
+      await eventually(() => replies.length === Number(id));
     }
     expect(replies.map(({ reply }) => reply.case === "ended" && reply.value.error?.code)).toEqual([
       ErrorCode.PERMISSION_DENIED,
@@ -491,10 +488,10 @@ describe("a watch stream", () => {
     call.write(
       request({ case: "create", value: { watchId: 1n, path: "/d", recursive: true, previous: true } }),
     );
-    await until(() => replies.length === 1);
+    await eventually(() => replies.length === 1);
     node.state.run({ kind: "delete", key: "/d", end: undefined, subtree: true, returnPrevious: false });
     finish(node.watches.changed(node.state.applied.changes));
-    await until(() => {
+    await eventually(() => {
       const last = replies.at(-1)?.reply;
       return last?.case === "events" && !last.value.more;
     });
@@ -513,11 +510,11 @@ it("limits the watches per stream, and accepts another when one ends", async () 
     else replies.push([watchId, reply.case]);
   });
   for (const watchId of [1n, 2n, 3n]) call.write(creation(watchId, "/d"));
-  await until(() => replies.length === 3);
+  await eventually(() => replies.length === 3);
   expect(replies[2]).toEqual([3n, "ended", ErrorCode.OVERLOADED]);
   call.write(request({ case: "cancel", value: { watchId: 1n } }));
   call.write(creation(3n, "/d"));
-  await until(() => replies.length === 5);
+  await eventually(() => replies.length === 5);
   expect(replies.slice(3)).toEqual([
     [1n, "ended", ErrorCode.CANCELLED],
     [3n, "created"],
@@ -540,7 +537,7 @@ it("the rate limit applies to new sessions and watches with initial entries, but
     watches.write(creation(BigInt(id), "/d", true));
     watches.write(creation(BigInt(COUNT + id), "/d"));
   }
-  await until(() => ends.length + begun.length === 2 * COUNT);
+  await eventually(() => ends.length + begun.length === 2 * COUNT);
   expect(ends.length).toBeGreaterThan(0);
   expect(ends.every((id) => id <= COUNT)).toBe(true);
   watches.cancel();
@@ -568,18 +565,18 @@ describe("a watch stream whose client does not read", () => {
     // One live watch, plus watches whose initial entries fill the client's buffer.
     stalled.write(creation(4n, "/e"));
     for (const watchId of [1n, 2n, 3n]) stalled.write(creation(watchId, "/d", true));
-    await until(() => node.watches.count === 1);
+    await eventually(() => node.watches.count === 1);
     const other = openWatches();
     const replies: WatchReply[] = [];
     other.on("data", (reply: WatchReply) => replies.push(reply));
     other.write(creation(1n, "/e"));
-    await until(() => replies.length === 1);
+    await eventually(() => replies.length === 1);
     expect(node.watches.count).toBe(2);
     node.state.run(put("/e/a"));
     finish(node.watches.changed(node.state.applied.changes));
-    await until(() => replies.length === 2);
+    await eventually(() => replies.length === 2);
     stalled.cancel();
-    await until(() => node.watches.count === 1);
+    await eventually(() => node.watches.count === 1);
     other.cancel();
   });
 });
@@ -622,10 +619,10 @@ describe("a session stream", () => {
     // Send one large message and several after it. The first alone exceeds the limit.
     call.write(gets(1, 50));
     for (let sequence = 51; sequence <= COUNT; sequence++) call.write(gets(sequence, 1));
-    await until(() => node.valuesRead > 0);
+    await eventually(() => node.valuesRead > 0);
     expect(await settled(() => node.valuesRead)).toBeLessThanOrEqual(UNREAD_MAX);
     call.resume();
-    await until(() => answered.size === COUNT);
+    await eventually(() => answered.size === COUNT);
     call.cancel();
   });
 
@@ -640,7 +637,7 @@ describe("a session stream", () => {
     const operation = { case: "put", value: { path: "/a" } } as const;
     const operations = Array.from({ length: 30 }, (_, i) => ({ sequence: BigInt(i + 1), operation }));
     call.write(create(SessionRequestSchema, { operations }));
-    await until(() => node.submitted.length === 2);
+    await eventually(() => node.submitted.length === 2);
     const completeWriteAt = async (nowMs: number): Promise<number> => {
       now.mockReturnValue(nowMs);
       node.submitted.at(-1)?.done(noQuorum);
@@ -655,7 +652,7 @@ describe("a session stream", () => {
     expect(await completeWriteAt(8_000)).toBe(2);
     expect(ping).toHaveBeenCalledTimes(3);
     call.cancel();
-    await until(() => sessions.count === 0);
+    await eventually(() => sessions.count === 0);
     expect(await completeWriteAt(12_000)).toBe(2);
   });
 
@@ -672,14 +669,14 @@ describe("a session stream", () => {
     const waiting: Fresh[] = [];
     node.waiting = waiting;
     call.write(gets(1, 3));
-    await until(() => answers.length === 1);
+    await eventually(() => answers.length === 1);
     expect(answers).toEqual([[3n, "OVERLOADED"]]);
     for (const fresh of waiting.splice(0)) fresh();
-    await until(() => answers.length === 3);
+    await eventually(() => answers.length === 3);
     call.write(gets(4, 1));
-    await until(() => waiting.length === 1);
+    await eventually(() => waiting.length === 1);
     waiting[0]?.();
-    await until(() => answers.length === 4);
+    await eventually(() => answers.length === 4);
     expect(answers.slice(1)).toEqual([
       [1n, "get"],
       [2n, "get"],
@@ -696,13 +693,13 @@ describe("a session stream", () => {
     await settled(() => node.valuesRead);
     unread.cancel();
     const limiter = callers.limiters.of("", "127.0.0.1:1");
-    await until(() => limiter.isIdle(Number.POSITIVE_INFINITY));
+    await eventually(() => limiter.isIdle(Number.POSITIVE_INFINITY));
     expect(callers.limiters.refused.get("in flight")).toBeGreaterThan(0);
     // These reads complete only after the stream has ended.
     node.waiting = [];
     const call = await openSession();
     call.write(gets(1, 50));
-    await until(() => node.waiting?.length === 50);
+    await eventually(() => node.waiting?.length === 50);
     expect(limiter.isIdle(Number.POSITIVE_INFINITY)).toBe(false);
     call.cancel();
     await openSession();
@@ -716,7 +713,7 @@ describe("a session stream", () => {
     const call = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize);
     call.on("error", () => undefined);
     call.write(create(SessionRequestSchema, { hello: {} }));
-    await until(() => node.submitted.length === 1);
+    await eventually(() => node.submitted.length === 1);
     call.cancel();
     // A later call on the same connection proves that the server has seen the first one end.
     node.grants = true;
@@ -732,7 +729,7 @@ describe("a session stream", () => {
     call.on("data", () => undefined);
     node.grants = false;
     call.end(create(SessionRequestSchema, { close: true }));
-    await until(() => node.submitted.at(-1)?.body.kind === "revoke");
+    await eventually(() => node.submitted.at(-1)?.body.kind === "revoke");
     const revoke = node.submitted.at(-1);
     // A later call on the same connection proves that the server has seen the half-close.
     node.grants = true;
@@ -766,7 +763,7 @@ describe("a session stream", () => {
     call.on("data", ({ historyId }: SessionReply) => told.push(historyId));
     for (const sequence of [1, 2, 3]) {
       call.write(gets(sequence, 1));
-      await until(() => told.length === sequence);
+      await eventually(() => told.length === sequence);
       if (sequence === 1) node.state.run({ kind: "historyId", id: "aa" });
     }
     expect(told).toEqual(["", "aa", ""]);
@@ -812,7 +809,7 @@ describe("a session stream", () => {
     // A lagging node compares revisions only after it has caught up with the majority.
     node.waiting = [];
     const answer = answerTo(2n, 7n);
-    await vi.waitFor(() => expect(node.waiting).toHaveLength(1));
+    await eventuallyPasses(() => expect(node.waiting).toHaveLength(1));
     node.state.run(put("/a"));
     for (const fresh of node.waiting) fresh();
     expect(await answer).toBe("SESSION_EXPIRED");
@@ -836,7 +833,7 @@ describe("the end of a session stream", () => {
     const replies: SessionReply[] = [];
     call.on("error", () => undefined).on("data", (reply: SessionReply) => replies.push(reply));
     call.write(create(SessionRequestSchema, { hello: { ttlMs: 10_000n } }));
-    await until(() => replies.length > 0);
+    await eventually(() => replies.length > 0);
     return { call, replies };
   }
 
@@ -845,7 +842,7 @@ describe("the end of a session stream", () => {
     const gone = sessions.dismiss();
     const late = await welcomed();
     expect(late.replies).toMatchObject([{ stopping: true }]);
-    await until(() => early.replies.length === 2);
+    await eventually(() => early.replies.length === 2);
     expect(early.replies.map(({ stopping }) => stopping)).toEqual([undefined, true]);
     for (const { call } of [early, late]) call.cancel();
     await gone;
@@ -856,7 +853,7 @@ describe("the end of a session stream", () => {
     node.grants = false;
     for (let i = 0; i < 3; i++) call.write(create(SessionRequestSchema, { close: true }));
     call.write(create(SessionRequestSchema, { operations: [{ sequence: 0n }] }));
-    await until(() => replies.length === 2);
+    await eventually(() => replies.length === 2);
     expect(node.submitted.map(({ body }) => body.kind)).toEqual(["grant", "revoke"]);
     call.cancel();
   });

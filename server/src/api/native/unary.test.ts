@@ -2,6 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { Metadata, type ServerUnaryCall, type ServiceError } from "@grpc/grpc-js";
 import { GrantRequestSchema, ListRequestSchema, RevokeRequestSchema } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
+import { eventually } from "../../../../test/eventually.js";
 import { bounds } from "../../bounds.js";
 import { HeldHistory } from "../../node/maintenance/held-history.js";
 import { partialNode } from "../../operations/node.test-support.js";
@@ -107,7 +108,7 @@ it("a queued list is skipped if its client cancels, and the others still run", a
   expect(answers).toEqual([]);
   gone.cancelled = true;
   busy.mockReturnValue(Number.POSITIVE_INFINITY);
-  await vi.waitUntil(() => answers.length === 3);
+  await eventually(() => answers.length === 3);
   busy.mockRestore();
   expect(answers).toEqual(["first: ok", "gone: CANCELLED", "last: ok"]);
   expect(read).toHaveBeenCalledTimes(2);

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import { pino } from "pino";
 import { afterEach, beforeEach, expect, it } from "vitest";
+import { eventually } from "../../../../test/eventually.js";
 import { UnusableDataDirectory } from "../../storage/errors.js";
 import { KnownPeers } from "../../storage/identity/known-peers.js";
 import { addAcquaintanceService } from "../../transport/acquaint-call.js";
@@ -133,9 +134,9 @@ it("bootstrap waits for unresponsive members and reports their names", async () 
   });
   const says =
     "waiting for n3: a new cluster needs all its members at its first start; n3: connection refused";
-  await until(() => reasons.at(-1)?.startsWith(says) === true);
+  await eventually(() => reasons.at(-1)?.startsWith(says) === true);
   expect(formed).toBe(false);
-  await until(() => others[0]?.notes.incarnationOf(1) === "aa");
+  await eventually(() => others[0]?.notes.incarnationOf(1) === "aa");
   expect(formed).toBe(false);
   bootstrap?.stop();
   await Promise.race([forming, new Promise((resolve) => setTimeout(resolve, 50))]);
@@ -148,7 +149,3 @@ it("a single-node cluster bootstraps without contacting peers", async () => {
   await form("aa", reasons);
   expect(reasons).toEqual([]);
 });
-
-async function until(holds: () => boolean): Promise<void> {
-  while (!holds()) await new Promise((resolve) => setTimeout(resolve, 5));
-}

@@ -1,4 +1,5 @@
 import { describe, expect, it, vi } from "vitest";
+import { eventuallyPasses } from "../../../../test/eventually.js";
 import { bounds } from "../../bounds.js";
 import type { CommandBody, Result } from "../../state-machine/index.js";
 import { type Failure, leaderLost, noQuorum } from "../failure.js";
@@ -69,7 +70,7 @@ describe("proposals", () => {
     expect(outcomes.length).toBeLessThan(commands);
     const results = Array<Result>(bounds.batchCommandsMax).fill({ kind: "done", revision: 1 });
     proposals.applied({ batch: { origin: 1n, batchId: last }, results });
-    await vi.waitFor(() => expect(outcomes).toHaveLength(commands));
+    await eventuallyPasses(() => expect(outcomes).toHaveLength(commands));
     expect(outcomes.filter((kind) => kind === "done")).toHaveLength(bounds.batchCommandsMax);
     expect(proposals.pending).toBe(0);
   });

@@ -1,4 +1,5 @@
 import { expect, test, vi } from "vitest";
+import { eventuallyPasses } from "../../../../test/eventually.js";
 import { bounds } from "../../bounds.js";
 import type { Failure } from "../failure.js";
 import { Reads } from "./reads.js";
@@ -125,7 +126,7 @@ test("many pending reads are failed in chunks when the leader is lost, and all a
   begin();
   reads.leaderUnreachable();
   expect(failed).toHaveBeenCalledTimes(bounds.failedAtOnceMax);
-  await vi.waitFor(() => expect(failed).toHaveBeenCalledTimes(count));
+  await eventuallyPasses(() => expect(failed).toHaveBeenCalledTimes(count));
   for (let at = 0; at < count; at += 1) reads.collect(failed);
   reads.stop();
   expect(failed).toHaveBeenCalledTimes(2 * count);

@@ -5,6 +5,7 @@ import { Client, credentials, Server, ServerCredentials } from "@grpc/grpc-js";
 import { grpcServiceDefinition, PeerService, type SendSnapshotRequest } from "@quorate/proto";
 import { pino } from "pino";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { eventually } from "../../../../test/eventually.js";
 import { put } from "../../state-machine/machine.test-support.js";
 import { openDataDirectory } from "../../storage/data-directory.js";
 import { diskStorage } from "../../storage/disk-storage.js";
@@ -167,9 +168,7 @@ test("sends several pieces before the first is acknowledged", async () => {
   const target = { committedIndex: () => 0, install: async () => undefined };
   behind.disturb = (piece) =>
     piece.offset === 0n && piece.data.length > 0
-      ? vi
-          .waitUntil(() => written.mock.calls.length >= 4, 4_000)
-          .then(() => behind.receiver.receive(piece, target))
+      ? eventually(() => written.mock.calls.length >= 4).then(() => behind.receiver.receive(piece, target))
       : undefined;
   expect(await sender.send(behind.link, 3)).toBe(40);
 });

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { eventually } from "../../../../test/eventually.js";
 import { bounds } from "../../bounds.js";
 import type { Change, CommandBody } from "../../state-machine/index.js";
 import {
@@ -117,7 +118,7 @@ it.each([false, true])(
     await madeDurable(state);
     sink.blocked = false;
     hub.drained();
-    await vi.waitUntil(() => hub.count === 0 || events.length === KEYS, 20_000);
+    await eventually(() => hub.count === 0 || events.length === KEYS);
     expect(sink.end.mock.calls.map(([code]) => code)).toEqual(compacts ? ["COMPACTED"] : []);
     for (const { key, previous } of events)
       expect(textOf(previous?.value ?? "")).toBe(largeValue(Number(key.slice(3))));
@@ -132,7 +133,7 @@ it("loads only the watched values for a watch that catches up", async () => {
   const hub = new WatchHub(state);
   const wanted = { recursive: false, previous: false, puts: true, deletes: true, progress: false };
   hub.add({ kind: "path", key: "/k/7", ...wanted }, 1, sink);
-  await vi.waitUntil(() => sink.events.mock.calls.length > 0, 20_000);
+  await eventually(() => sink.events.mock.calls.length > 0);
   hub.stop();
   expect(textOf(sink.events.mock.lastCall?.[0][0].entry.value)).toBe(largeValue(7));
   expect(load).toHaveBeenCalledOnce();

@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import { bounds } from "../../bounds.js";
 import { type Change, finish } from "../../state-machine/index.js";
 import { nextTurn } from "../next-turn.js";
+import { stepUntil } from "./steps.test-support.js";
 import { WatchHub } from "./watch-hub.js";
 
 const SLICE = bounds.watchCatchUpChangesMax;
@@ -59,16 +60,11 @@ function store() {
   return { history, hub, write, watch, fill };
 }
 
-async function until(holds: () => boolean): Promise<void> {
-  for (let turn = 0; turn < 100_000 && !holds(); turn++) await nextTurn();
-  expect(holds(), String(holds)).toBe(true);
-}
-
 it("watches that resume from different revisions share the reading of the history", async () => {
   const { history, watch, fill } = store();
   fill(20_000, (at) => `/keys/${at % 2_000}`);
   const sinks = Array.from({ length: 2_000 }, (_, at) => watch(`/keys/${at}`, 20_000 - at * 10));
-  await until(() => sinks.every(({ isLive }) => isLive));
+  await stepUntil(() => sinks.every(({ isLive }) => isLive));
   expect(history.readCount).toBeLessThan(4 * history.revision);
   for (const sink of sinks.filter((_, at) => at % 50 === 0)) expect(sink.received).toEqual(sink.expected());
 });
@@ -82,22 +78,22 @@ it.each([
   for (let at = 0; at < backlog; at++)
     write(Array.from({ length: 20_000 / backlog }, (_, key) => `/a/${key}`));
   const fleet = Array.from({ length: 50 }, () => watch("/a", 1));
-  await until(() => history.readCount > 0);
+  await stepUntil(() => history.readCount > 0);
   write(["/lock"]);
   const current = watch("/lock", history.revision - lag);
-  await until(() => current.isLive);
+  await stepUntil(() => current.isLive);
   expect(current.received).toEqual(current.expected());
   expect(Math.max(...fleet.map(({ received }) => received.length))).toBeLessThan(2 * SLICE);
-  await until(() => fleet.every(({ isLive }) => isLive));
+  await stepUntil(() => fleet.every(({ isLive }) => isLive));
 });
 
 it("a watch that arrives behind a running scan misses nothing", async () => {
   const { history, watch, fill } = store();
   fill(10 * SLICE, () => "/a");
   const first = watch("/a", 1);
-  await until(() => history.readCount > 2 * SLICE);
+  await stepUntil(() => history.readCount > 2 * SLICE);
   const second = watch("/a", 2);
-  await until(() => first.isLive && second.isLive);
+  await stepUntil(() => first.isLive && second.isLive);
   expect([first.received, second.received]).toEqual([first.expected(), second.expected()]);
 });
 
@@ -106,9 +102,9 @@ it("a watch that arrives while a scan is within its first revision receives the 
   write(Array.from({ length: 5 * SLICE }, (_, at) => `/a/${at}`));
   fill(2 * bounds.watchRecentRevisions, () => "/b");
   const first = watch("/a", 1);
-  await until(() => history.readCount > 0);
+  await stepUntil(() => history.readCount > 0);
   const second = watch("/a", 1);
-  await until(() => first.isLive && second.isLive);
+  await stepUntil(() => first.isLive && second.isLive);
   expect(second.received).toEqual(second.expected());
 });
 
@@ -116,9 +112,9 @@ it("a compaction during a scan ends only the watches that still needed the revis
   const { history, watch, fill } = store();
   fill(20 * SLICE, () => "/a");
   const [early, late] = [watch("/a", 1), watch("/a", 10 * SLICE)];
-  await until(() => early.received.length > 0);
+  await stepUntil(() => early.received.length > 0);
   history.compactedRevision = 10 * SLICE;
-  await until(() => late.isLive);
+  await stepUntil(() => late.isLive);
   expect([early.ended, late.ended]).toEqual(["COMPACTED", ""]);
   expect(early.received).toEqual(early.expected().slice(0, early.received.length));
   expect(late.received).toEqual(late.expected());
@@ -129,9 +125,9 @@ it("an idle watch survives the compaction of revisions that its scan has passed"
   fill(20 * SLICE, () => "/other");
   write(["/a"]);
   const idle = watch("/a", 1);
-  await until(() => history.readCount > 5 * SLICE);
+  await stepUntil(() => history.readCount > 5 * SLICE);
   history.compactedRevision = 2 * SLICE;
-  await until(() => idle.isLive || idle.ended !== "");
+  await stepUntil(() => idle.isLive || idle.ended !== "");
   expect(idle).toMatchObject({ ended: "", received: idle.expected() });
 });
 
@@ -139,9 +135,9 @@ it("a watch that is slightly behind does not wait for a scan of the whole histor
   const { history, watch, fill } = store();
   fill(50 * SLICE, () => "/a");
   const old = watch("/b", 1);
-  await until(() => history.readCount > 0);
+  await stepUntil(() => history.readCount > 0);
   const recent = watch("/a", history.revision - 10);
-  await until(() => recent.isLive);
+  await stepUntil(() => recent.isLive);
   expect(old.isLive).toBe(false);
 });
 
@@ -149,9 +145,9 @@ it("a scan skips the revisions that only a blocked watch needed", async () => {
   const { history, watch, fill } = store();
   fill(50 * SLICE, () => "/a");
   const [slow, fast] = [watch("/a", 1), watch("/a", 40 * SLICE)];
-  await until(() => slow.received.length > 0);
+  await stepUntil(() => slow.received.length > 0);
   slow.blocked = true;
-  await until(() => fast.isLive);
+  await stepUntil(() => fast.isLive);
   expect(history.readCount).toBeLessThan(25 * SLICE);
 });
 

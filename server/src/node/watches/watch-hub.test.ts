@@ -2,6 +2,7 @@ import { describe, expect, it, vi } from "vitest";
 import { bounds } from "../../bounds.js";
 import { type Change, finish } from "../../state-machine/index.js";
 import type { WatchHistory } from "./history-scan.js";
+import { stepUntil } from "./steps.test-support.js";
 import type { WatchSink, WatchSpec } from "./watch.js";
 import { WatchHub } from "./watch-hub.js";
 
@@ -108,12 +109,6 @@ function hubOf(): { history: History; hub: WatchHub; apply: (changes: readonly C
   return { history, hub, apply };
 }
 
-async function until(condition: () => boolean): Promise<void> {
-  for (let turn = 0; turn < 100_000 && !condition(); turn++)
-    await new Promise((resolve) => setImmediate(resolve));
-  expect(condition(), `${condition}`).toBe(true);
-}
-
 /** Waits until the hub has finished any pending work. */
 async function turns(): Promise<void> {
   for (let i = 0; i < 50; i++) await new Promise((resolve) => setImmediate(resolve));
@@ -139,11 +134,11 @@ describe("an entry with very many changes", () => {
     expect([early, gone, one].flatMap(({ deliveries }) => deliveries)).toEqual([]);
     hub.remove(leaving);
     hub.add(everything, 1, resumed);
-    await until(() => resumed.keys.length > large.length);
+    await stepUntil(() => resumed.keys.length > large.length);
     finish(steps);
     apply(revisionOf(3, 1));
     const keys = [...large.map(({ key }) => key), "/3/0"];
-    await until(() => [early, resumed].every((sink) => sink.keys.at(-1) === "/3/0"));
+    await stepUntil(() => [early, resumed].every((sink) => sink.keys.at(-1) === "/3/0"));
     expect(early.keys).toEqual(keys);
     expect(resumed.keys).toEqual(["/1/0", "/1/1", "/1/2", ...keys]);
     expect(gone.keys).toEqual([]);
@@ -183,7 +178,7 @@ describe("a watch of a compacted history", () => {
     const [at, below] = [new Sink(), new Sink()];
     hub.add(everything, 2, at);
     hub.add(everything, 1, below);
-    await until(() => at.deliveries.at(-1)?.revision === 3 && below.ended !== undefined);
+    await stepUntil(() => at.deliveries.at(-1)?.revision === 3 && below.ended !== undefined);
     expect(at.keys).toEqual(["/2/0", "/2/1", "/3/0", "/3/1"]);
     expect(below.keys).toEqual([]);
     expect(below.ended).toEqual(["COMPACTED", expect.stringMatching(/oldest that can be watched is 2$/), 2]);
@@ -211,7 +206,7 @@ describe("a watch of a range of keys", () => {
       apply(keys.map((changed, i) => change(i + 1, changed, new Uint8Array(1))));
       expect(live.keys).toEqual(expected);
       hub.add(spec, 1, late);
-      await until(() => late.keys.length >= expected.length);
+      await stepUntil(() => late.keys.length >= expected.length);
       // Wait to check that no unexpected event follows.
       await new Promise((resolve) => setImmediate(resolve));
       expect(late.keys).toEqual(expected);
@@ -279,7 +274,7 @@ describe("a watch of large revisions", () => {
     expect(sink.deliveries.length).toBe(3);
     sink.capacity = Number.POSITIVE_INFINITY;
     hub.drained();
-    await until(() => sink.deliveries.at(-1)?.revision === 3);
+    await stepUntil(() => sink.deliveries.at(-1)?.revision === 3);
     apply(revisionOf(4, 1));
     const all = [...first, ...[2, 3].flatMap((revision) => revisionOf(revision, 3)), ...revisionOf(4, 1)];
     expect(sink.keys).toEqual(all.map(({ key }) => key));
@@ -297,7 +292,7 @@ describe("a watch of large revisions", () => {
     expect(watch.nextRevision).toBe(2);
     sink.capacity = Number.POSITIVE_INFINITY;
     hub.drained();
-    await until(() => sink.deliveries.at(-1)?.revision === 3);
+    await stepUntil(() => sink.deliveries.at(-1)?.revision === 3);
     expect(sink.keys).toEqual(history.changes.map(({ key }) => key));
   });
 
@@ -308,7 +303,7 @@ describe("a watch of large revisions", () => {
     apply([1, 2].flatMap((revision) => revisionOf(revision, 1)));
     history.changes.push(...revisionOf(3, 1));
     hub.installed();
-    await until(() => sink.deliveries.at(-1)?.revision === 3);
+    await stepUntil(() => sink.deliveries.at(-1)?.revision === 3);
     expect(sink.keys).toEqual(["/1/0", "/2/0", "/3/0"]);
   });
 
@@ -327,9 +322,9 @@ describe("a watch of large revisions", () => {
     hub.installed();
     behind.capacity = Number.POSITIVE_INFINITY;
     hub.drained();
-    await until(() => behind.ended !== undefined);
+    await stepUntil(() => behind.ended !== undefined);
     apply(revisionOf(1_001, 1));
-    await until(() => sink.deliveries.length === 2);
+    await stepUntil(() => sink.deliveries.length === 2);
     expect([sink.keys, sink.ended]).toEqual([["/1/0", "/1001/0"], undefined]);
     expect([behind.keys, behind.ended?.[0]]).toEqual([[], "COMPACTED"]);
   });
@@ -341,7 +336,7 @@ describe("a watch of large revisions", () => {
     const watch = hub.add(everything, 1, sink);
     // The client may lose its permission during a long catch-up.
     const told = vi.spyOn(sink, "events").mockImplementation(() => hub.remove(watch));
-    await until(() => watch.removed);
+    await stepUntil(() => watch.removed);
     apply(revisionOf(2, 1));
     expect(told).toHaveBeenCalledTimes(1);
   });
@@ -356,7 +351,7 @@ describe("a watch of large revisions", () => {
     expect(history.fetched.reduce((sum, count) => sum + count, 0)).toBeLessThanOrEqual(16);
     sink.capacity = Number.POSITIVE_INFINITY;
     hub.drained();
-    await until(() => sink.deliveries.at(-1)?.revision === 200);
+    await stepUntil(() => sink.deliveries.at(-1)?.revision === 200);
     expect(sink.keys).toEqual(history.changes.map(({ key }) => key));
     expectBounded(sink);
   });
@@ -370,6 +365,6 @@ it("a watch receives changes during catch-up even if each fetch exhausts the ite
   const sink = new Sink();
   sink.capacity = 1;
   hub.add(everything, 1, sink);
-  await until(() => sink.blocked);
+  await stepUntil(() => sink.blocked);
   expect(history.fetched).toEqual([16, 16]);
 });

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pino } from "pino";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { eventuallyPasses } from "../../../../test/eventually.js";
 import { bounds } from "../../bounds.js";
 import { IssuedTokens } from "./issued-tokens.js";
 import { type SigningKey, signedToken, signingKey } from "./signed-token.test-support.js";
@@ -123,7 +124,7 @@ describe("the keys of an issuer", () => {
     );
     const looked = async (): Promise<boolean[]> => {
       for (const look of isGood) look();
-      await vi.waitFor(() => expect(isGood[0]?.()).toBe(false));
+      await eventuallyPasses(() => expect(isGood[0]?.()).toBe(false));
       return isGood.map((look) => look());
     };
     expect(isGood.map((look) => look())).toEqual([true, true]);

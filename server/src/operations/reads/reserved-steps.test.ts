@@ -1,4 +1,5 @@
-import { expect, it, vi } from "vitest";
+import { expect, it } from "vitest";
+import { eventuallyPasses } from "../../../../test/eventually.js";
 import { bounds } from "../../bounds.js";
 import { nextTurn } from "../../node/next-turn.js";
 import type { RangeResult } from "../../state-machine/index.js";
@@ -36,7 +37,7 @@ it("only large ranges wait while unread responses take all the response memory",
         served.push(result.kind === "range" && result.entries.length === KEYS ? path : "error"),
     });
   }
-  await vi.waitFor(() => expect(served).toEqual(small), 60_000);
+  await eventuallyPasses(() => expect(served).toEqual(small));
   unread.release();
-  await vi.waitFor(() => expect(served).toEqual([...small, "/large"]), 60_000);
+  await eventuallyPasses(() => expect(served).toEqual([...small, "/large"]));
 });

@@ -1,6 +1,7 @@
 import { closeSync, mkdirSync, openSync, readdirSync, readSync, rmSync, statSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { eventuallyPasses } from "../../../../test/eventually.js";
 import type { LogEntry } from "../../raft/index.js";
 import { CorruptData } from "../errors.js";
 import { GroupWriter } from "./group.js";
@@ -124,7 +125,7 @@ describe("the log on disk", () => {
   it("preallocates the next log segment when possible", async () => {
     const log = open();
     for (let index = 1; index <= 4; index += 1) log.write(undefined, [entry(index, 1, 400)]);
-    await vi.waitFor(() => expect(readdirSync(join(dir, "log"))).toContain("000000000002.log"));
+    await eventuallyPasses(() => expect(readdirSync(join(dir, "log"))).toContain("000000000002.log"));
     for (let index = 5; index <= 9; index += 1) log.write(undefined, [entry(index, 1, 400)]);
     log.close();
     const again = open();

@@ -1,5 +1,6 @@
 import { gunzipSync, gzipSync } from "node:zlib";
 import { expect, it, vi } from "vitest";
+import { eventuallyPasses } from "../../../../../test/eventually.js";
 import { requestedBackups } from "../../../backup/requested-backup.js";
 import { bounds } from "../../../bounds.js";
 import { HeldHistory } from "../../../node/maintenance/held-history.js";
@@ -40,11 +41,9 @@ function snapshotAtLateFollower(isRead: boolean) {
   return { call, blobs, end, lease, held: () => node.heldHistory.own(performance.now()) };
 }
 
-const patiently = { timeout: 15_000 };
-
 it("an etcd snapshot includes state and leases that the node received from the leader while the call was waiting", async () => {
   const { blobs, end, lease } = snapshotAtLateFollower(true);
-  await vi.waitFor(() => expect(end).toHaveBeenCalledWith(), patiently);
+  await eventuallyPasses(() => expect(end).toHaveBeenCalledWith());
   const lines = gunzipSync(Buffer.concat(blobs)).toString().trimEnd().split("\n");
   expect(lines.map((line) => JSON.parse(line))).toMatchObject([
     { revision: 1, leases: [{ id: lease, ttlMs: 60_000, remainingMs: 1_500, user: "" }] },
@@ -55,18 +54,18 @@ it("an etcd snapshot includes state and leases that the node received from the l
 
 it("a snapshot releases its revision when the client disconnects", async () => {
   const { call, blobs, held } = snapshotAtLateFollower(false);
-  await vi.waitFor(() => expect(blobs).toHaveLength(1), patiently);
+  await eventuallyPasses(() => expect(blobs).toHaveLength(1));
   expect(held()).toBe(1);
   call.closed();
-  await vi.waitFor(() => expect(held()).toBe(Number.POSITIVE_INFINITY), patiently);
+  await eventuallyPasses(() => expect(held()).toBe(Number.POSITIVE_INFINITY));
 });
 
 it("a snapshot fails and releases its revision when the client stops reading", async () => {
   const timers = vi.spyOn(globalThis, "setTimeout");
   const { blobs, end, held } = snapshotAtLateFollower(false);
-  await vi.waitFor(() => expect(blobs).toHaveLength(1), patiently);
+  await eventuallyPasses(() => expect(blobs).toHaveLength(1));
   timers.mock.calls.findLast(([, ms]) => ms === bounds.historyHeldMs)?.[0]();
-  await vi.waitFor(() => expect(end).toHaveBeenCalledWith(expect.any(Error)), patiently);
+  await eventuallyPasses(() => expect(end).toHaveBeenCalledWith(expect.any(Error)));
   expect(held()).toBe(Number.POSITIVE_INFINITY);
 });
 

@@ -3,6 +3,7 @@ import type { Server } from "node:http";
 import { type AddressInfo, connect, type Socket } from "node:net";
 import { Auth, KV, Watch, type WatchRequest } from "@quorate/proto/etcd";
 import { afterEach, expect, it } from "vitest";
+import { eventuallyPasses } from "../../../../../test/eventually.js";
 import { bounds } from "../../../bounds.js";
 import { Guard } from "../../../operations/auth/guard.js";
 import type { Call } from "../../../operations/calls.js";
@@ -79,7 +80,7 @@ it("the gateway ends a stream only once when more data follows a malformed reque
   );
   to.write("POST /v3/watch HTTP/1.1\r\nhost: a\r\ntransfer-encoding: chunked\r\n\r\n");
   to.write(chunk('{"create_request":{}}'));
-  await expect.poll(() => requests.length).toBe(1);
+  await eventuallyPasses(() => expect(requests.length).toBe(1));
   to.write(chunk("{no}") + chunk("{no}") + chunk('{"create_request":{}}'));
   expect((await until(to, /\r\n0\r\n\r\n$/)).slice(-400)).toContain('"grpc_code":3');
   expect(requests.length).toBe(1);
@@ -94,7 +95,7 @@ it("the gateway's timeout applies to the request body, but not to the call", asy
     }),
   );
   to.write("POST /v3/kv/compaction HTTP/1.1\r\nhost: a\r\ncontent-length: 2\r\n\r\n{");
-  await expect.poll(() => served?.timeout).toBeGreaterThan(0);
+  await eventuallyPasses(() => expect(served?.timeout).toBeGreaterThan(0));
   to.write("}");
   await until(to, /\{\}$/);
   expect(timeoutMs).toBe(0);

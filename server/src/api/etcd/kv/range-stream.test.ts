@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { RangeRequestSchema } from "@quorate/proto/etcd";
 import { expect, it, vi } from "vitest";
+import { eventuallyPasses } from "../../../../../test/eventually.js";
 import { bounds } from "../../../bounds.js";
 import { UnsentBytes } from "../../../operations/limits/unsent-bytes.js";
 import type { Operations } from "../../../operations/operations.js";
@@ -21,7 +22,7 @@ it("a RangeStream with an unread chunk is reset only while the node has too many
   const stream = { client, write: vi.fn(), pause: vi.fn(), end: vi.fn(), tolerateStall: vi.fn() };
   const handler = method.open(stream as unknown as Parameters<StreamMethod["open"]>[0]);
   handler.request(create(RangeRequestSchema, { key: Buffer.from("/a") }));
-  await expect.poll(() => stream.write).toHaveBeenCalledOnce();
+  await eventuallyPasses(() => expect(stream.write).toHaveBeenCalledOnce());
   const holdsLittle = stream.tolerateStall.mock.calls[0]?.[0];
   expect(holdsLittle()).toBe(true);
   unsentBytes.add(bounds.streamsUnsentBytesMax - 1);

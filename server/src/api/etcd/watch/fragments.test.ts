@@ -1,4 +1,5 @@
-import { expect, it, vi } from "vitest";
+import { expect, it } from "vitest";
+import { eventuallyPasses } from "../../../../../test/eventually.js";
 import { del, put } from "../../../state-machine/machine.test-support.js";
 import { type Sent, watchedStore } from "./watch-stream.test-support.js";
 
@@ -29,13 +30,11 @@ function interruptions(sent: readonly Sent[]): Sent[] {
   return sent.filter(({ watchId }, at) => sent[at - 1]?.fragment && sent[at - 1]?.watchId !== watchId);
 }
 
-const waitFor = (check: () => void) => vi.waitFor(check, { timeout: 20_000 });
-
 it("sends no events, creation or progress between the fragments of a revision", async () => {
   const { sent, counts, watch, request } = withinRevision();
   watch("/other");
   request({ case: "progressRequest", value: {} });
-  await waitFor(() => expect(sent.at(-1)?.watchId).toBe(-1n));
+  await eventuallyPasses(() => expect(sent.at(-1)?.watchId).toBe(-1n));
   expect([counts(), interruptions(sent)]).toEqual([[KEYS, KEYS, 1], []]);
   expect(sent.filter(({ created }) => created)).toHaveLength(4);
 });
@@ -43,7 +42,7 @@ it("sends no events, creation or progress between the fragments of a revision", 
 it("cancels another watch only after the last fragment", async () => {
   const { sent, counts, deny } = withinRevision();
   deny((key) => key === "/d/c/");
-  await waitFor(() => expect(counts()).toEqual([KEYS, KEYS, 0]));
+  await eventuallyPasses(() => expect(counts()).toEqual([KEYS, KEYS, 0]));
   expect(interruptions(sent)).toEqual([]);
   expect(sent.filter(({ canceled }) => canceled)).toMatchObject([{ watchId: 2n }]);
 });
@@ -51,6 +50,6 @@ it("cancels another watch only after the last fragment", async () => {
 it("continues the other watches if the fragmented one ends", async () => {
   const { sent, counts, deny } = withinRevision();
   deny((key) => key === "/d/a/");
-  await waitFor(() => expect(counts().slice(1)).toEqual([KEYS, 1]));
+  await eventuallyPasses(() => expect(counts().slice(1)).toEqual([KEYS, 1]));
   expect(interruptions(sent)).toEqual([]);
 });

@@ -1,7 +1,8 @@
 import { create } from "@bufbuild/protobuf";
 import type { Written } from "@quorate/proto";
 import { WatchCreateRequestSchema, type WatchRequest, type WatchResponse } from "@quorate/proto/etcd";
-import { expect, it, vi } from "vitest";
+import { expect, it } from "vitest";
+import { eventuallyPasses } from "../../../../../test/eventually.js";
 import { Sweeps } from "../../../node/watches/sweeps.js";
 import type { WatchSink, WatchSpec } from "../../../node/watches/watch.js";
 import { unlimited } from "../../../operations/limits/limiters.js";
@@ -96,7 +97,7 @@ it("a request for progress is answered once no watch of the stream lags", async 
   await new Promise((resolve) => setTimeout(resolve, 60));
   expect(sent).toHaveLength(1);
   synced.revision = 5;
-  await vi.waitFor(() => expect(sent).toHaveLength(2));
+  await eventuallyPasses(() => expect(sent).toHaveLength(2));
   expect(sent[1]).toMatchObject({ watchId: -1n, header: { revision: 5 }, events: [] });
   stream.closed();
 });

@@ -1,0 +1,16 @@
+import { expect, onTestFinished, vi } from "vitest";
+
+/**
+ * Asserts that the current test causes process warnings with each of these codes and with no other, and keeps
+ * Node.js from printing them. Call it before the first warning.
+ */
+export function expectWarnings(...codes: string[]): void {
+  const emitted = new Set<unknown>();
+  const spy = vi.spyOn(process, "emitWarning").mockImplementation((warning, options) => {
+    emitted.add(options?.code ?? String(warning));
+  });
+  onTestFinished(() => {
+    spy.mockRestore();
+    expect([...emitted].sort(), "the codes of the warnings").toEqual(codes.toSorted());
+  });
+}
