@@ -6,18 +6,19 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, wri
 import { basename, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { rolldown } from "rolldown";
+import { commonJsExternals } from "./commonjs-externals.mjs";
 import { noticesOf } from "./notices.mjs";
 
-const script = fileURLToPath(import.meta.url);
-const root = join(dirname(script), "..");
+const root = join(dirname(fileURLToPath(import.meta.url)), "..");
+const scripts = ["commonjs.mjs", "commonjs-externals.mjs"].map((name) => join(root, "scripts", name));
 
 const packages = [
   {
     folder: "sdk",
     /** Loaded by file name, so it must be next to the code that starts it. */
     workers: ["dist/lease/thread/lease-thread-worker.js"],
-    /** Dependencies that exist only as ES modules, and are therefore bundled. */
-    bundled: ["@quorate/proto", "leven"],
+    /** Dependencies that the application also loads, as it does the peer dependencies. */
+    shared: [],
     /** The compiled folders that make up the package, and where their declarations go. */
     declarations: { "sdk/dist": "types", "proto/dist": "types/proto" },
     /** Imports in the declarations that must resolve to the copies. */
@@ -26,7 +27,7 @@ const packages = [
   {
     folder: "sdk/testing",
     workers: [],
-    bundled: [],
+    shared: ["@quorate/sdk"],
     declarations: { "sdk/testing/dist": "types" },
     aliases: {},
   },
@@ -41,7 +42,7 @@ async function buildOutdated() {
     const dir = join(root, each.folder, "commonjs");
     const marker = join(dir, "package.json");
     const compiled = Object.keys(each.declarations).flatMap((folder) => filesIn(join(root, folder)));
-    const newestMs = Math.max(...[script, ...compiled].map((path) => statSync(path).mtimeMs));
+    const newestMs = Math.max(...[...scripts, ...compiled].map((path) => statSync(path).mtimeMs));
     if (existsSync(marker) && statSync(marker).mtimeMs >= newestMs) continue;
     rmSync(dir, { recursive: true, force: true });
     await writeCode(each, dir);
@@ -51,22 +52,28 @@ async function buildOutdated() {
   }
 }
 
-async function writeCode({ folder, workers, bundled }, dir) {
+async function writeCode({ folder, workers, shared }, dir) {
   const manifest = JSON.parse(readFileSync(join(root, folder, "package.json"), "utf8"));
   const entries = [...Object.values(manifest.exports).map((entry) => entry.default), ...workers];
-  const external = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies }).filter(
-    (name) => !bundled.includes(name),
-  );
   const bundle = await rolldown({
     input: Object.fromEntries(entries.map((path) => [basename(path, ".js"), join(root, folder, path)])),
     platform: "node",
-    external: (id) => external.some((name) => id === name || id.startsWith(`${name}/`)),
+    plugins: [commonJsExternals([...shared, ...Object.keys(manifest.peerDependencies ?? {})])],
     logLevel: "warn",
   });
-  const { output } = await bundle.write({ dir, format: "cjs", esModule: true, keepNames: true });
+  const { output } = await bundle.write({
+    dir,
+    format: "cjs",
+    esModule: true,
+    keepNames: true,
+    // Jest rejects `import()` without a flag.
+    dynamicImportInCjs: false,
+  });
   await bundle.close();
   const moduleIds = output.flatMap((chunk) => chunk.moduleIds ?? []);
-  if (bundled.length > 0) writeFileSync(join(dir, "THIRD-PARTY.txt"), noticesOf(moduleIds));
+  if (moduleIds.some((id) => id.includes("node_modules"))) {
+    writeFileSync(join(dir, "THIRD-PARTY.txt"), noticesOf(moduleIds));
+  }
 }
 
 /** Copies the declarations. TypeScript takes their module format from the nearest package.json. */

@@ -98,6 +98,17 @@ describe("the SDK in a project of its own", () => {
     expect(stdout).toBe("true UNAVAILABLE true\n");
   });
 
+  it.each(["sdk", "testing"])("every entry point of @quorate/%s loads without require(esm)", async (name) => {
+    const { exports } = JSON.parse(
+      readFileSync(join(folder, "node_modules/@quorate", name, "package.json"), "utf8"),
+    );
+    const program = Object.keys(exports).map((path) => `require("@quorate/${name}${path.slice(1)}");`);
+    // The optional peers come from the checkout.
+    const env = { ...process.env, NODE_PATH: join(root, "node_modules") };
+    const args = ["--no-experimental-require-module", "-e", program.join("")];
+    expect(await run(process.execPath, args, { cwd: folder, env })).toEqual({ stdout: "", stderr: "" });
+  });
+
   it("require() loads the file that a tracer without require(esm) deploys", async () => {
     const resolved = async (...flags: string[]): Promise<string> =>
       (await run(process.execPath, [...flags, "-p", 'require.resolve("@quorate/sdk")'], { cwd: folder }))
