@@ -1,0 +1,65 @@
+// `main.js import|require ENDPOINT`: calls every function of the package `quorate` that is installed in the
+// current folder, on a new cluster of one node. Prints the name of each function that it did not call.
+import { readFileSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import type * as Sdk from "@quorate/sdk";
+import { authentication, cluster } from "./administration.js";
+import { CallTracker } from "./call-tracker.js";
+import { models, recordedHistories } from "./checker.js";
+import { LONG_MS, patient } from "./context.js";
+import { grpcResolver, openFeature, openTelemetry, testCluster } from "./integrations.js";
+import { errors, keys, leases, transactions } from "./keys.js";
+import { barriers, elections, gate, locks, queues, work } from "./ownership.js";
+import { caches, configurations, discovery } from "./readers.js";
+
+/** Members that applications do not call. Every other function needs a call in one of the parts. */
+const ignored = [
+  // The checker calls a model's methods, `config` calls a schema's, and `console.log` calls the last.
+  /^\w+Model(?:From)?(?:\(\))?\./,
+  /^flagSchemas\./,
+  /\.nodejs\.util\.inspect\.custom$/,
+  // Objects of OpenFeature and of the application.
+  /^QuorateProvider\.events$/,
+  /^fenceGate\.transaction\(callback\)/,
+  // Members that only other parts of the SDK use.
+  /^QuorateClient\.(?:routes|histories)$/,
+  /^(?:CacheIndex\.take|Held\.giveUp|Lease\.end|Transaction\.(?:end|spec))$/,
+  /^Watcher\.(?:beginsAgain|created?|end|events|initial|progress|setHistory|turn|unserved)$/,
+];
+
+const [keyword, endpoint = ""] = process.argv.slice(2);
+const { exports }: { exports: Record<string, { require?: unknown }> } = JSON.parse(
+  readFileSync("node_modules/quorate/package.json", "utf8"),
+);
+
+// Names must resolve from the project, not from this file.
+writeFileSync("import.mjs", "export default (name) => import(name);");
+const loadInProject =
+  keyword === "import"
+    ? (await import(pathToFileURL("import.mjs").href)).default
+    : createRequire(resolve("require.cjs"));
+
+const tracker = new CallTracker(ignored);
+const entryPoints = new Map<string, unknown>();
+for (const [path, { require }] of Object.entries(exports)) {
+  const name = path.replace(".", "quorate");
+  const isLoadable = keyword === "import" || require !== undefined || process.features.require_module;
+  if (isLoadable) entryPoints.set(name, tracker.track(await loadInProject(name)));
+}
+
+const load = async <Exports>(name: string): Promise<Exports> => entryPoints.get(name) ?? loadInProject(name);
+const sdk = await load<typeof Sdk>("quorate");
+// `busyForMs` starts a thread from a file of the package.
+const quorate = await sdk.connect(endpoint, { ...patient, busyForMs: 2 * LONG_MS });
+const parts = [
+  ...[keys, transactions, leases, errors, locks, gate, elections, barriers, work, queues],
+  ...[caches, configurations, discovery, grpcResolver, openFeature, openTelemetry, testCluster],
+  ...(entryPoints.has("quorate/checker") ? [recordedHistories, models] : []),
+  // These come last, because they end watches and reject clients without a token.
+  ...[cluster, authentication],
+];
+for (const part of parts) await part({ load, sdk, endpoint, quorate });
+await quorate.close();
+for (const name of tracker.uncalled) console.log(`not called: ${name}`);

@@ -1,0 +1,151 @@
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { delimiter, join } from "node:path";
+import { promisify } from "node:util";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { root } from "../cli/cli-run.js";
+import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventually } from "../eventually.js";
+import { releasedVersions, unpack } from "../promises/released.js";
+import { expectCommandsToWork, HANG_MS } from "../readme/commands.js";
+import {
+  compileExamples,
+  expectExampleToWork,
+  readmeExample,
+  recipesExample,
+  tourExample,
+  writeExample,
+} from "../readme/examples.js";
+import { loaders } from "./loaders.js";
+import { installQuorate } from "./quorate-package.js";
+
+// Uses the packed package `quorate` in one project, in every way that it can be loaded. The servers come from
+// that package too.
+
+const run = promisify(execFile);
+const project = mkdtempSync(join(tmpdir(), "quorate-installed-"));
+const installed = join(project, "node_modules/quorate");
+const startNode = () =>
+  LocalCluster.start({ nodes: 1, program: join(installed, "packages/server/bundle/main.js") });
+
+beforeAll(async () => {
+  await installQuorate(project, [
+    ...["@types/node", "valibot", "@opentelemetry/api", "@opentelemetry/sdk-trace-base"],
+    ...["@openfeature/core", "@openfeature/flagd-core", "@openfeature/server-sdk"],
+  ]);
+  symlinkSync(join(root, "node_modules/better-sqlite3"), join(project, "node_modules/better-sqlite3"));
+  writeFileSync(join(project, "package.json"), '{ "private": true }');
+  // This creates the links in `node_modules/.bin`.
+  await run("npm", ["rebuild", "quorate", "--ignore-scripts", "--offline"], { cwd: project });
+});
+
+afterAll(() => {
+  rmSync(project, { recursive: true, force: true });
+});
+
+it("README's cluster starts in a project, and its commands work there", async () => {
+  const readme = join(installed, "README.md");
+  expect(readFileSync(readme, "utf8")).toMatch(/^npx quorate dev +#/m);
+  // npm has put the commands of the checkout on PATH, and npx must not download a missing one.
+  const folders = process.env.PATH?.split(delimiter).filter(
+    (folder) => !folder.endsWith("node_modules/.bin"),
+  );
+  const env = { ...process.env, PATH: folders?.join(delimiter), npm_config_offline: "true" };
+  const dev = spawn("npx", ["quorate", "dev", "--port", "0"], { cwd: project, env, detached: true });
+  const closed = once(dev, "close");
+  onTestFinished(async () => {
+    // Like Ctrl-C, this reaches npx and the command that it started.
+    if (dev.pid !== undefined && dev.exitCode === null) process.kill(-dev.pid, "SIGINT");
+    await closed;
+  });
+  let printed = "";
+  for (const stream of [dev.stdout, dev.stderr]) {
+    stream.setEncoding("utf8").on("data", (text) => {
+      printed += text;
+    });
+  }
+  const ready = /^ready: (\S+).*\n/m;
+  await eventually(() => ready.test(printed) || dev.exitCode !== null, "the cluster");
+  expect(printed).toMatch(ready);
+  await expectCommandsToWork(readme, project, { ...env, QUORATE_ENDPOINTS: ready.exec(printed)?.[1] });
+});
+
+it("the CommonJS builds never call import(), which Jest rejects", () => {
+  const files = ["sdk/commonjs", "testing/commonjs", "testing/bundle"].flatMap((name) => {
+    const folder = join(installed, "packages", name);
+    return readdirSync(folder).flatMap((file) => (file.endsWith(".js") ? join(folder, file) : []));
+  });
+  // A comment, or a method with that name, is no such call.
+  const call = /^(?!\s*(?:\/?\*|\/\/)).*(?<![.\w])import\((?!.*\) \{$).*/gm;
+  expect(files.flatMap((file) => readFileSync(file, "utf8").match(call) ?? [])).toEqual([]);
+});
+
+it.each(loaders)(
+  "a program calls every function of every entry point, with $name",
+  async ({ keyword, flags }) => {
+    await using node = await startNode();
+    const args = [...flags, join(root, "test/dist/packages/calls/main.js"), keyword, ...node.endpoints];
+    // If this names a function that is not called, add a call to a file in `calls`.
+    expect(await run(process.execPath, args, { cwd: project, timeout: HANG_MS })).toEqual({
+      stdout: "",
+      stderr: "",
+    });
+  },
+);
+
+describe("the manuals' examples", () => {
+  /** The releases before 0.3.0, of which only the recipes run. Those of the first were fragments. */
+  const early = ["057742e", "019a62ce", "c312833f", "eb7a5f3c", "ca53b418"];
+  const programsOf = (readme: string, docs: string) =>
+    [
+      readmeExample(readme),
+      tourExample(join(docs, "sdk.md")),
+      recipesExample(join(docs, "recipes.md")),
+    ].flatMap((example) => loaders.map((loader) => ({ example, loader })));
+  const released = releasedVersions().flatMap(({ version, folder }) => {
+    if (version === early[0]) return [];
+    unpack(join(folder, "interface.tar.gz"), join(project, version));
+    const docs = join(project, version, "docs");
+    if (!early.includes(version)) return { version, programs: programsOf(join(docs, "README.md"), docs) };
+    // This release had no package `quorate`, so its recipes get the checkout's workspaces.
+    const isScoped = version === "019a62ce";
+    if (isScoped) symlinkSync(join(root, "node_modules"), join(project, version, "node_modules"));
+    const example = recipesExample(join(docs, "recipes.md"), isScoped ? "@quorate/sdk" : "quorate");
+    return { version, programs: loaders.slice(0, 1).map((loader) => ({ example, loader })) };
+  });
+  const current = { version: "today", programs: programsOf(join(root, "README.md"), join(root, "docs")) };
+  const cases = [current, ...released].flatMap(({ version, programs }) =>
+    programs.map(({ example, loader }) => ({
+      example,
+      loader,
+      title: `${example.name} of ${version}, with ${loader.name}`,
+      folder: join(project, version, example.name, loader.name),
+    })),
+  );
+
+  let node: LocalCluster;
+  let compilerErrors: string;
+
+  beforeAll(async () => {
+    for (const { example, folder, loader } of cases) writeExample(example, folder, loader.keyword);
+    compilerErrors = await compileExamples(
+      project,
+      cases.map(({ folder }) => folder),
+    );
+    node = await startNode();
+    return () => node[Symbol.asyncDispose]();
+  });
+
+  it("the examples compile in strict mode", () => {
+    expect(compilerErrors).toBe("");
+  });
+
+  it.each(cases.map((each) => [each.title, each] as const))("%s", async (_, { example, folder, loader }) => {
+    // All manuals use the same keys.
+    await using quorate = await node.connect({ session: false });
+    await quorate.delete("/", { recursive: true });
+    await expectExampleToWork(example, folder, node.endpoints, loader.flags);
+  });
+});

@@ -1,0 +1,138 @@
+import { execFile } from "node:child_process";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { expect } from "vitest";
+import { root } from "../cli/cli-run.js";
+import { codeBlocks } from "./code-block.js";
+import { HANG_MS } from "./commands.js";
+
+const run = promisify(execFile);
+
+/** The endpoints of a local cluster, as they appear in README's program. */
+const PRINTED_ENDPOINTS = '"127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420"';
+
+/** The output of the SDK's tour, since 0.3.0. */
+const tourOutput = [
+  "postgres://db1 true",
+  "1",
+  "true",
+  "put /config/db postgres://db2",
+  "put /config/previous postgres://db1",
+  "[ '/services/api/1' ]",
+  "/services/api/1",
+  "hello",
+  "no work under the lock from here on",
+  expect.stringMatching(/^worker-1 \d+$/),
+  "refused: the lock is not held under that token",
+];
+
+/** The code blocks of a page in one language. Fragments, marked `ts no-run`, do not count as `ts`. */
+function examplesOf(page: string, language: "js" | "ts"): string[] {
+  return codeBlocks(readFileSync(page, "utf8")).flatMap((block) =>
+    block.language === language ? block.code : [],
+  );
+}
+
+/** A program that is made of a page's examples. It connects to `QUORATE_ENDPOINTS`. */
+export interface Example {
+  readonly name: string;
+  /** The source of `main.ts`, which may use `await` at its top level. */
+  readonly main: string;
+  /** The sources of the other modules, by name. */
+  readonly modules?: Readonly<Record<string, string>>;
+  /** The lines that it prints. */
+  readonly output: readonly unknown[];
+}
+
+const ENDPOINTS = 'process.env.QUORATE_ENDPOINTS ?? ""';
+
+/** README's program. */
+export function readmeExample(page: string): Example {
+  const code = examplesOf(page, "js").join("\n");
+  if (!code.includes(PRINTED_ENDPOINTS)) throw new Error(`${page} does not connect to ${PRINTED_ENDPOINTS}`);
+  return {
+    name: "README",
+    main: code.replace(PRINTED_ENDPOINTS, ENDPOINTS),
+    output: ["postgres://db1", "worker-1"],
+  };
+}
+
+/** The SDK's tour, whose blocks form one program. */
+export function tourExample(page: string): Example {
+  return { name: "tour", main: examplesOf(page, "ts").join("\n"), output: tourOutput };
+}
+
+/**
+ * The recipes, which run one after the other with one client of the package `sdk`. They show their output in
+ * trailing comments: `console.log(a, b); // 1 2`.
+ */
+export function recipesExample(page: string, sdk = "quorate"): Example {
+  const recipes = examplesOf(page, "ts");
+  if (recipes.length === 0) throw new Error(`${page} has no recipes`);
+  const modules = recipes.map((code, at) => {
+    const { imports, body } = split(code);
+    const start = `export async function run(quorate: import("${sdk}").Quorate) {`;
+    return [`recipe-${at}`, `${imports}\n${start}\n${body}\n}`];
+  });
+  const main = [
+    `import { connect } from "${sdk}";`,
+    ...recipes.map((_, at) => `import { run as run${at} } from "./recipe-${at}.js";`),
+    `const quorate = await connect(${ENDPOINTS}, { requestTimeoutMs: 120_000, sessionTtlMs: 120_000 });`,
+    ...recipes.map((_, at) => `await run${at}(quorate);`),
+    "await quorate.close();",
+  ];
+  const comments = [...recipes.join("\n").matchAll(/console\.log\(.*\); \/\/ (.+)$/gm)];
+  const output = comments.map(([, line]) => line);
+  return { name: "recipes", main: main.join("\n"), modules: Object.fromEntries(modules), output };
+}
+
+/** Writes an example into a new folder, where the compiler turns its imports into `keyword`. */
+export function writeExample(
+  { main, modules }: Example,
+  folder: string,
+  keyword: "import" | "require",
+): void {
+  mkdirSync(folder, { recursive: true });
+  const type = keyword === "import" ? "module" : "commonjs";
+  writeFileSync(join(folder, "package.json"), JSON.stringify({ type }));
+  const { imports, body } = split(main);
+  // CommonJS has no top-level `await`.
+  const source = keyword === "import" ? main : `${imports}\nvoid (async () => {\n${body}\n})();`;
+  for (const [name, text] of Object.entries({ ...modules, main: source })) {
+    writeFileSync(join(folder, `${name}.ts`), text);
+  }
+}
+
+/** Compiles the examples in these folders of a project, and returns the compiler's errors. */
+export async function compileExamples(project: string, folders: readonly string[]): Promise<string> {
+  const options = "--strict --target ES2022 --lib ES2023,ESNext.Disposable --module NodeNext --types node";
+  const tsc = join(root, "node_modules/typescript/bin/tsc");
+  const args = [tsc, ...options.split(" "), ...folders.map((folder) => join(folder, "main.ts"))];
+  return run(process.execPath, args, { cwd: project }).then(
+    ({ stdout }) => stdout,
+    (failure: Error & { stdout: string }) => failure.stdout || failure.message,
+  );
+}
+
+/** Runs the compiled example in `folder` with these flags of Node.js, and checks its output. */
+export async function expectExampleToWork(
+  { output }: Example,
+  folder: string,
+  endpoints: readonly string[],
+  flags: readonly string[] = [],
+): Promise<void> {
+  const env = { ...process.env, QUORATE_ENDPOINTS: endpoints.join() };
+  const { stdout, stderr } = await run(process.execPath, [...flags, "main.js"], {
+    cwd: folder,
+    env,
+    timeout: HANG_MS,
+  });
+  expect(stderr).toBe("");
+  expect(stdout.trimEnd().split("\n")).toEqual(output);
+}
+
+function split(code: string): { readonly imports: string; readonly body: string } {
+  const declaration = /^import [^;]*;/gm;
+  return { imports: code.match(declaration)?.join("\n") ?? "", body: code.replace(declaration, "") };
+}
