@@ -2,7 +2,7 @@
 // before packing, including for a git dependency. It also runs as `prepare` after each install in a checkout,
 // where it does nothing.
 import { spawnSync } from "node:child_process";
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { constants, cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parts } from "./parts.mjs";
@@ -12,9 +12,25 @@ const target = join(root, "packages");
 
 // npm sets this variable only when it installs the package as a dependency or packs it.
 if (process.env.npm_lifecycle_event !== "prepare" || process.env.npm_package_resolved !== undefined) {
+  announce("compiling, which usually takes less than a minute…");
   build();
   rmSync(target, { recursive: true, force: true });
   for (const [name, folder] of Object.entries(parts)) copy(join(root, folder), join(target, name));
+  announce("compiled. If SQLite has no prebuilt binary for this platform, npm needs a minute or two for it.");
+}
+
+/**
+ * Tells the user of `npm install git+…` what takes so long. npm hides the output of a dependency's scripts,
+ * so this writes to the terminal, if there is one.
+ */
+function announce(message) {
+  const { npm_package_resolved: source, npm_config_loglevel: level } = process.env;
+  if (source === undefined || level === "silent") return;
+  try {
+    writeFileSync("/dev/tty", `\rquorate: ${message}\n`, { flag: constants.O_WRONLY });
+  } catch {
+    // The installation does not depend on the message.
+  }
 }
 
 function build() {
