@@ -91,7 +91,10 @@ describe("a release", () => {
   });
 
   it("a release requires a tag that matches the version, and a finished changelog section", () => {
-    writeFileSync(join(copy, "CHANGELOG.md"), `# Changes\n\n## ${version}, not published yet\n`);
+    writeFileSync(
+      join(copy, "CHANGELOG.md"),
+      `# Changes\n\n## Unreleased\n\n## ${version}, not published yet\n`,
+    );
     expect(() => checkTag(copy, "v97.8.9")).toThrow(/the tag is v97\.8\.9/);
     expect(() => checkTag(copy, `v${version}`)).toThrow(/CHANGELOG\.md needs/);
     edit("CHANGELOG.md", ", not published yet", "");
@@ -116,7 +119,9 @@ describe("a release", () => {
   ])("publishes only the unpublished archives of version %s, with the dist-tag %s", (released, tag) => {
     fakeNpm(`case "$1 $2" in "view a@"*) echo ${released};; view*) exit 1;; esac`);
     const archives = new Map(["a", "b"].map((name) => [name, join(copy, `${name}.tgz`)]));
+    const log = vi.spyOn(console, "log").mockImplementation(() => undefined);
     publish(copy, archives, released);
+    expect(log.mock.calls).toEqual([[`a@${released} is published already`]]);
     expect(read("calls").match(/^publish.*/gm)).toEqual([`publish ${archives.get("b")} --tag ${tag}`]);
   });
 });
