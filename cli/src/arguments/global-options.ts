@@ -1,4 +1,10 @@
-import { existsSync } from "node:fs";
+import {
+  isToken,
+  normalizeVariable,
+  SYSTEM_CAS,
+  variableNameOf,
+  variableOf,
+} from "@quorate/common/variables";
 import type { TlsOptions } from "@quorate/sdk";
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
@@ -131,7 +137,7 @@ export interface Reserved extends Pick<GlobalOptions, "endpoints" | "token" | "t
 
 /** Returns the environment variable for an option, such as `QUORATE_TIMEOUT` for `timeout`. */
 export function environmentVariable(name: string): string {
-  return `QUORATE_${flagOf(name).replaceAll("-", "_").toUpperCase()}`;
+  return variableNameOf(flagOf(name));
 }
 
 /** The options that a context can set. */
@@ -175,11 +181,8 @@ export function readGlobalOptions(
   const named = typeof given.context === "string" ? given.context : undefined;
   const context = contextInUse(named, env);
   const inEnvironment = (name: string): Given[] => {
-    const file = name === "token" ? tokenFileOf(env) : undefined;
-    if (file !== undefined) return [{ text: file, from: " (from QUORATE_TOKEN_FILE)", isPath: true }];
-    const variable = environmentVariable(name);
-    const text = normalizeVariable(env[variable]);
-    return text === undefined ? [] : [{ text, from: ` (from ${variable})` }];
+    const variable = variableOf(flagOf(name), env);
+    return variable === undefined ? [] : [{ ...variable, from: ` (from ${variable.name})` }];
   };
   const inContext = (name: string): Given[] => {
     const text = context?.settings[flagOf(name)];
@@ -216,7 +219,7 @@ export function readGlobalOptions(
           tlsOf({
             ca: read(
               "tlsCa",
-              (text) => (text === "system" ? text : pem(text, "certificate", "--tls-ca: ")),
+              (text) => (text === SYSTEM_CAS ? text : pem(text, "certificate", "--tls-ca: ")),
               heeded,
             ),
             cert: read("tlsCert", (text) => pem(text, "certificate", "--tls-cert: "), heeded),
@@ -269,20 +272,11 @@ function tlsOf({
   if (cert !== undefined && key !== undefined && isOtherKey(cert, key)) {
     throw new CommandFailure(exitCode.usage, "--tls-key is not the key of the certificate in --tls-cert");
   }
-  return { ca: ca === "system" ? undefined : ca, cert, key, serverName };
-}
-
-/**
- * The token file, unless QUORATE_TOKEN overrides it. A container may have both from one secret, whose
- * rotation changes only the file. QUORATE_TOKEN_FILE_REPLACES tells that variable from one that a caller set.
- */
-function tokenFileOf(env: Terminal["env"]): string | undefined {
-  const isUsed = normalizeVariable(env.QUORATE_TOKEN) === normalizeVariable(env.QUORATE_TOKEN_FILE_REPLACES);
-  return isUsed ? normalizeVariable(env.QUORATE_TOKEN_FILE) : undefined;
+  return { ca: ca === SYSTEM_CAS ? undefined : ca, cert, key, serverName };
 }
 
 function tokenOf(text: string): string {
-  if (/^[\x21-\x7e]+$/.test(text)) return text;
+  if (isToken(text)) return text;
   throw new CommandFailure(
     exitCode.usage,
     "--token: a token consists of ASCII characters without spaces or line breaks, exactly as `quorate token create` prints it",
@@ -298,18 +292,6 @@ function isOtherKey(cert: string, key: string): boolean {
   } catch {
     return false;
   }
-}
-
-/**
- * Normalizes an environment variable; an empty one counts as unset. Env files are often passed on verbatim,
- * so quotes, whitespace and Windows line endings are stripped, unless the raw value is the name of an
- * existing file.
- */
-function normalizeVariable(text: string | undefined): string | undefined {
-  if (text === undefined) return undefined;
-  const trimmed = text.trim();
-  const plain = /^(["'])(.*)\1$/s.exec(trimmed)?.[2] ?? trimmed;
-  return (plain !== text && existsSync(text) ? text : plain) || undefined;
 }
 
 function contextInUse(

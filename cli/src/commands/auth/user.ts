@@ -1,10 +1,10 @@
+import { shellWord } from "@quorate/common/shell-word";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
 import { type CommandGroup, defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { noteRemoved } from "../../output/removal-note.js";
-import { shellWord } from "../../output/shell-word.js";
 import { tableLines } from "../../output/table.js";
 import { adviseOnPassword, passwordFile, readCurrentPassword, readNewPassword } from "./password.js";
 

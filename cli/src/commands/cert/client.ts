@@ -1,6 +1,6 @@
 import { join } from "node:path";
+import { shellWord } from "@quorate/common/shell-word";
 import { defineCommand } from "../../command.js";
-import { shellWord } from "../../output/shell-word.js";
 import { issue } from "./authority.js";
 import {
   authorities,

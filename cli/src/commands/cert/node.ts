@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { shellWord } from "@quorate/common/shell-word";
 import { defineCommand } from "../../command.js";
-import { shellWord } from "../../output/shell-word.js";
 import { issue } from "./authority.js";
 import { copyTo } from "./copying.js";
 import {

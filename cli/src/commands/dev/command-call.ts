@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { delimiter, dirname, join, relative } from "node:path";
-import { shellWord } from "../../output/shell-word.js";
+import { shellWord } from "@quorate/common/shell-word";
 import type { Terminal } from "../../terminal.js";
 
 /** Formats an option as the user must type it. npm consumes options that directly follow `npm start`. */

@@ -1,9 +1,9 @@
 import { makeDirectory } from "@quorate/common/make-directory";
+import { shellWord } from "@quorate/common/shell-word";
 import { fetchStatuses } from "../../cluster/cluster-status.js";
 import { type NodeLine, unreachableLine, viewOf } from "../../cluster/cluster-view.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { shellWord } from "../../output/shell-word.js";
 import { serverMainPath } from "../../server-main.js";
 import type { Display } from "./display.js";
 import type { ClusterPlan, NodePlan } from "./node-plan.js";

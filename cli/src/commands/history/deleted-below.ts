@@ -1,6 +1,6 @@
+import { shellWord } from "@quorate/common/shell-word";
 import type { Quorate, WatchEvent, WatchProgress } from "@quorate/sdk";
 import { count } from "../../output/quantity.js";
-import { shellWord } from "../../output/shell-word.js";
 
 /**
  * The timeout for finding a node that serves the history, in milliseconds. The history only adds a hint to

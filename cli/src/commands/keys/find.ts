@@ -1,3 +1,4 @@
+import { shellWord } from "@quorate/common/shell-word";
 import type { Entry } from "@quorate/sdk";
 import { Minimatch } from "minimatch";
 import { readOf, readOptions } from "../../arguments/read-options.js";
@@ -5,7 +6,6 @@ import { wholeNumber } from "../../arguments/whole-number.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { shellWord } from "../../output/shell-word.js";
 import { wholeStore } from "./foreign-names.js";
 import { listBelow, listingOptions } from "./ls.js";
 import { notFound } from "./not-found.js";

@@ -1,8 +1,8 @@
+import { shellWord } from "@quorate/common/shell-word";
 import type { Recovered } from "@quorate/server/repair";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { count } from "../../output/quantity.js";
-import { shellWord } from "../../output/shell-word.js";
 
 /** The options of a command that creates the data directory of a new cluster. */
 export const newClusterOptions = {
