@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import { describe, expect, test } from "vitest";
 import { seededRandom } from "../random/seeded-random.js";
 import { EtcdError } from "./call-error.js";
-import { Interruptions, interrupted } from "./interruptions.js";
+import { Interruptions, interrupted, isInterruption } from "./interruptions.js";
 import type { Limits } from "./limits.js";
 import type { Store } from "./store.js";
 
@@ -64,4 +64,15 @@ test("some calls get a short deadline, some are cancelled, and the others are le
   };
   expect(kindsOf(new Interruptions(seededRandom(1)))).toEqual(new Set(["none", "cancel", "deadline"]));
   expect(kindsOf(new Interruptions(undefined))).toEqual(new Set(["none"]));
+});
+
+test("only an error that an interruption explains counts as one", async () => {
+  const isBlamed = (code: status, conditions: (typeof condition)[], ...retry: (boolean | EtcdError)[]) =>
+    storeWith(new EtcdError(code, ""), ...retry)
+      .store.txn(conditions, [write], limits)
+      .catch(isInterruption);
+  expect(await isBlamed(status.CANCELLED, [])).toBe(true);
+  expect(await isBlamed(status.DEADLINE_EXCEEDED, [condition], false)).toBe(true);
+  expect(await isBlamed(status.DEADLINE_EXCEEDED, [condition], rejected)).toBe(false);
+  expect(await isBlamed(status.RESOURCE_EXHAUSTED, [])).toBe(false);
 });

@@ -36,10 +36,15 @@ export interface HistoryEvent {
   readonly time?: number | undefined;
 }
 
+/** The `note` of a `fail` or `info` that was caused on purpose. Reports do not chart it as an error. */
+export const EXPECTED = "expected";
+
 /** An event as the readers pass it on. The `value` of a completion is its `output`, if it has one. */
 export interface ParsedEvent extends HistoryEvent {
   /** The `value` in the file, if there is also an `output`. It must repeat the argument or the output. */
   readonly repeated?: unknown;
+  /** Whether its note is {@link EXPECTED}. */
+  readonly expected?: true;
 }
 
 /** An event and its one-based line number. */
@@ -101,7 +106,7 @@ export function eventOf(fields: Fields, line: number): ParsedEvent {
     throw new HistoryError(line, `expected the argument in "value" or "input", found different ones in both`);
   }
   const isOutput = type !== "invoke" && output !== undefined;
-  return {
+  const event = {
     process,
     type,
     f,
@@ -113,6 +118,7 @@ export function eventOf(fields: Fields, line: number): ParsedEvent {
     error,
     time,
   };
+  return fields.note === EXPECTED ? { ...event, expected: true } : event;
 }
 
 /** Whether the checker uses a field of an event, or the field is known to have no meaning for it. */

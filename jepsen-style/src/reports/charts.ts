@@ -14,6 +14,7 @@ interface Bucket {
   ok: number;
   fail: number;
   info: number;
+  errors: number;
   readonly latencies: number[];
 }
 
@@ -21,11 +22,15 @@ interface Bucket {
 export function drawCharts({ operations, faults, duration, isTimed }: RunRecord): Markup {
   if (!isTimed || duration === 0)
     return html`${drawFaults(faults, duration || 1, false)}<p>The history has no timestamps, so there are no rates to draw.</p>`;
-  const buckets = Array.from({ length: BUCKETS }, (): Bucket => ({ ok: 0, fail: 0, info: 0, latencies: [] }));
-  for (const { type, startedAt, endedAt } of operations) {
+  const buckets = Array.from(
+    { length: BUCKETS },
+    (): Bucket => ({ ok: 0, fail: 0, info: 0, errors: 0, latencies: [] }),
+  );
+  for (const { type, isError, startedAt, endedAt } of operations) {
     const bucket = buckets[Math.min(BUCKETS - 1, Math.floor((endedAt / duration) * BUCKETS))];
     if (bucket === undefined) continue;
     bucket[type] += 1;
+    if (isError) bucket.errors += 1;
     if (type === "ok") bucket.latencies.push(endedAt - startedAt);
   }
   const perSecond = 1_000 / (duration / BUCKETS);
@@ -33,7 +38,8 @@ export function drawCharts({ operations, faults, duration, isTimed }: RunRecord)
     buckets.map((bucket) => count(bucket) * perSecond);
   const latency = (share: number): (number | undefined)[] =>
     buckets.map(({ latencies }) => quantile(latencies, share));
-  const errors = buckets.map(({ ok, fail, info }) => (100 * (fail + info)) / Math.max(1, ok + fail + info));
+  const percent = (count: (bucket: Bucket) => number): number[] =>
+    buckets.map((bucket) => (100 * count(bucket)) / Math.max(1, bucket.ok + bucket.fail + bucket.info));
   const shading = shade(faults, duration);
   return html`${drawFaults(faults, duration, true)}
 ${drawLines("Operations per second", "/s", shading, [
@@ -45,7 +51,10 @@ ${drawLines("Latency of ok operations", " ms", shading, [
   { name: "median", values: latency(0.5) },
   { name: "p99", values: latency(0.99) },
 ])}
-${drawLines("Operations that did not succeed", " %", shading, [{ name: "errors", values: errors }])}
+${drawLines("Operations that did not succeed", " %", shading, [
+  { name: "expected", values: percent(({ fail, info, errors }) => fail + info - errors) },
+  { name: "errors", values: percent(({ errors }) => errors) },
+])}
 ${drawAxis(duration)}`;
 }
 

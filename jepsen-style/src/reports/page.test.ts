@@ -101,6 +101,23 @@ describe("the report of a run", () => {
     expect(medians.join()).not.toContain(",126.0");
   });
 
+  test.each([
+    [{ type: "ok", result: false }, false],
+    [{ type: "info", note: "expected" }, false],
+    [{ type: "info" }, true],
+    [{ type: "fail" }, true],
+  ])("the chart counts %j as an error: %s", (completion, isError) => {
+    const history = join(directory, "errors.jsonl");
+    const lines = [
+      { type: "invoke", time: 0 },
+      { ...completion, time: 1_000_000 },
+    ].map((event) => JSON.stringify({ process: 0, f: "write", value: 1, ...event }));
+    writeFileSync(history, lines.join("\n"));
+    const { html } = drawCharts(readRecord(history, undefined));
+    const reachesTop = (name: string) => new RegExp(`line ${name}" points="[^"]*,12\\.0`).test(html);
+    expect([reachesTop("errors"), reachesTop("expected")]).toEqual([isError, !isError]);
+  });
+
   test("the report works for a history without timestamps", () => {
     expect(render(false)).toContain("The history has no timestamps");
   });

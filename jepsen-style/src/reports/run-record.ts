@@ -27,6 +27,8 @@ export interface RecordedOperation {
   readonly value: string;
   /** How it ended; `info` if the outcome is unknown. */
   readonly type: Exclude<EventType, "invoke">;
+  /** Whether it failed or has an unknown outcome, other than by a refusal or on purpose. */
+  readonly isError: boolean;
   /**
    * The start time in milliseconds since the first event, or as an event count if the history has no
    * timestamps.
@@ -148,6 +150,7 @@ function recordOf(invocation: Invocation, startedAt: number, endedAt: number): R
     key: invoke.key === undefined ? "" : String(invoke.key),
     value: shortened(text),
     type: outcomeOf(answerOf(invocation)),
+    isError: completion?.event.type !== "ok" && completion?.event.expected !== true,
     startedAt,
     endedAt,
     line,

@@ -14,10 +14,15 @@ export interface ClientWait {
 /** The errors of operations that no node served. */
 const unserved = /^(NO_QUORUM|UNAVAILABLE|DEADLINE_EXCEEDED|CANCELLED|SESSION_EXPIRED|OVERLOADED)\b/;
 
-/** Measures a client's waits. A wait lasts through timeouts and reconnects, until an operation is served. */
+/**
+ * Measures a client's waits. A wait lasts through timeouts and reconnects, until an operation is served. Time
+ * that an operation then waits on purpose, as for a held lock, does not count.
+ */
 export class WaitMeter {
   #sinceMs: number | undefined;
   #longestMs = 0;
+  #hasFailed = false;
+  #carriedMs = 0;
 
   /** The longest wait so far, in milliseconds, including one that has not ended. */
   get longestMs(): number {
@@ -26,14 +31,21 @@ export class WaitMeter {
 
   /** Records that the client starts an operation, or starts to connect for one. */
   began(nowMs: number): void {
-    this.#sinceMs ??= nowMs;
+    this.#sinceMs ??= nowMs - this.#carriedMs;
   }
 
   /** Records the end of an operation, or with undefined that the client could not connect. */
   ended(completion: Completion | undefined, nowMs: number): void {
-    this.#longestMs = Math.max(this.#longestMs, nowMs - (this.#sinceMs ?? nowMs));
+    const waitedMs = nowMs - (this.#sinceMs ?? nowMs) - (completion?.ownWaitMs ?? 0);
+    this.#longestMs = Math.max(this.#longestMs, waitedMs);
     const isRejected = completion?.type === "fail" && !unserved.test(String(completion.error));
-    if (completion?.type === "ok" || isRejected) this.#sinceMs = undefined;
+    const isServed = completion?.type === "ok" || isRejected || completion?.ownWaitMs !== undefined;
+    const isInterrupted = !isServed && completion?.expected === true;
+    if (!isInterrupted) this.#hasFailed = !isServed;
+    if (this.#hasFailed) return;
+    // An interrupted wait continues with the next operation, without the client's pause until then.
+    this.#carriedMs = isInterrupted ? waitedMs : 0;
+    this.#sinceMs = undefined;
   }
 }
 

@@ -2,6 +2,7 @@ import { QuorateError } from "@quorate/sdk";
 import type { Api } from "../apis/api.js";
 import type { Client, ClientOptions } from "../clients/client.js";
 import type { Credentials } from "../cluster/security.js";
+import { EXPECTED } from "../history/event.js";
 import type { HistoryWriter } from "../history/writer.js";
 import { pauseFor } from "../processes/pause-for.js";
 import { type Random, seededRandom } from "../random/seeded-random.js";
@@ -53,9 +54,11 @@ export async function recordOperation(
       break;
     }
     case "fail":
-    case "info":
-      history.append({ process, type: completion.type, f, ...object, error: completion.error });
+    case "info": {
+      const { type, error, expected } = completion;
+      history.append({ process, type, f, ...object, error, ...(expected && { note: EXPECTED }) });
       break;
+    }
   }
   return completion;
 }

@@ -71,7 +71,9 @@ async function transfer(
     },
     { timeoutMs },
   );
-  return succeeded ? { type: "ok", value } : { type: "fail", error: "another client changed an account" };
+  return succeeded
+    ? { type: "ok", value }
+    : { type: "fail", error: "another client changed an account", expected: true };
 }
 
 /**

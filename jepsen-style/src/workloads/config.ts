@@ -47,7 +47,7 @@ async function publish(quorate: Quorate, key: string, value: string, timeoutMs: 
     return { type: "ok", value };
   } catch (error) {
     if (!(error instanceof CompareFailed)) throw error;
-    return { type: "fail", error: "another client published first" };
+    return { type: "fail", error: "another client published first", expected: true };
   }
 }
 

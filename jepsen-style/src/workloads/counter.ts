@@ -1,5 +1,5 @@
 import { OutcomeUnknown, type Quorate } from "@quorate/sdk";
-import { STORE_ODDS } from "../apis/interruptions.js";
+import { isInterruption, STORE_ODDS } from "../apis/interruptions.js";
 import { putTwice } from "../apis/repeated-put.js";
 import { noted } from "./situation.js";
 import type { Completion, NativeContext, Workload } from "./workload.js";
@@ -27,14 +27,14 @@ async function add(quorate: Quorate, path: string, context: NativeContext): Prom
   if (random.chance(REPEATED_SHARE))
     return { type: "ok", value: 1, ...((await putTwice(grpc(), path, limits)) && { note: REPEATED }) };
   try {
-    await quorate.put(path, "", interruptions.draw(STORE_ODDS, limits) ?? limits);
+    await interruptions.once(STORE_ODDS, limits, (own) => quorate.put(path, "", own));
   } catch (error) {
     if (!(error instanceof OutcomeUnknown) || error.mutation === undefined) throw error;
     const { kind } = await quorate
       .outcome(error.mutation, { timeoutMs })
       .catch(() => ({ kind: "forgotten" }));
     if (kind === "forgotten") throw error;
-    if (kind === "not-applied") return { type: "fail", error: NOT_APPLIED };
+    if (kind === "not-applied") return { type: "fail", error: NOT_APPLIED, expected: isInterruption(error) };
     return { type: "ok", value: 1, note: QUERIED };
   }
   return { type: "ok", value: 1 };

@@ -1,5 +1,4 @@
-import { status } from "@grpc/grpc-js";
-import { EtcdError, ignoreCallError } from "../apis/call-error.js";
+import { ignoreCallError } from "../apis/call-error.js";
 import type { Contender, Granted, QueueProtocol } from "../apis/etcd-queue-protocols.js";
 import type { EtcdSession } from "../apis/etcd-session.js";
 import type { Limits } from "../apis/limits.js";
@@ -62,7 +61,7 @@ export function etcdOwnership(name: string, protocols: readonly QueueProtocol[])
     chosen.set(session, next);
     return next;
   };
-  return clientOf([], async (session, invoke, context): Promise<Completion> => {
+  return clientOf([], async (session, invoke, context, onWait): Promise<Completion> => {
     const { f, key = "", value } = invoke;
     const paths = ownershipPaths(name, key);
     const limits: Limits = { timeoutMs: context.timeoutMs };
@@ -73,6 +72,9 @@ export function etcdOwnership(name: string, protocols: readonly QueueProtocol[])
       const protocol = await protocolOf(session, context);
       return await abandoningOnFailure(session, async () => {
         const lease = await session.lease(limits);
+        // The services do not tell a client that it is queued. After a failure it needs a new lease, so an
+        // outage shows at its next acquisition.
+        onWait();
         const { granted, isRetry } = await acquire(protocol, { session, name: paths.queue, lease }, context);
         // A lock may be granted without a queue entry only if the lease has expired. If the lease is still
         // alive, token 0 is recorded, which the checker rejects after any other token.
@@ -83,7 +85,7 @@ export function etcdOwnership(name: string, protocols: readonly QueueProtocol[])
       });
     }
     const held = holdings.get(session);
-    if (held === undefined) throw new EtcdError(status.NOT_FOUND, "it was lost with its session");
+    if (held === undefined) return { type: "fail", error: "it was lost with its session", expected: true };
     switch (f) {
       case "write": {
         const fence = { kind: "createRevision", path: held.path, revision: Number(value) } as const;

@@ -64,7 +64,8 @@ export const leaseWorkload: Workload = {
       }
       case "read": {
         let living = mine.get(key);
-        if (living === undefined) return { type: "fail", error: "nothing is known of its lease" };
+        if (living === undefined)
+          return { type: "fail", error: "nothing is known of its lease", expected: true };
         if (invoke.renews) {
           // If a renewal reports the lease as expired, the following read detects whether it expired too
           // early.
@@ -75,7 +76,7 @@ export const leaseWorkload: Workload = {
         mine.set(key, living);
         const entry = await store.get(path, limits);
         const leftMs = living.untilMs - performance.now();
-        if (leftMs <= 0) return { type: "fail", error: "its lease may have ended" };
+        if (leftMs <= 0) return { type: "fail", error: "its lease may have ended", expected: true };
         return { type: "ok", value: entry?.text ?? null, ...(leftMs < TTL_MS / 3 && { note: LATE }) };
       }
       default:

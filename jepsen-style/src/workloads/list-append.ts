@@ -44,7 +44,9 @@ async function transact(store: Store, steps: readonly Step[], limits: Limits): P
     [...changed].map((name) => ({ kind: "put", path: PREFIX + name, text: JSON.stringify(lists.get(name)) })),
     limits,
   );
-  return succeeded ? { type: "ok", value } : { type: "fail", error: "another client changed a list" };
+  return succeeded
+    ? { type: "ok", value }
+    : { type: "fail", error: "another client changed a list", expected: true };
 }
 
 /**

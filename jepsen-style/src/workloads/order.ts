@@ -44,11 +44,13 @@ export const orderWorkload: Workload = {
   functions: ["read"],
   situations: () => [callsOf("read", "bursts of writes", "all in order")],
   weight: SMALL_BURST,
-  client: clientOf(["read"], async (quorate, { key }, { timeoutMs, random }) => {
+  client: clientOf(["read"], async (quorate, { key }, { timeoutMs, random }, onWait) => {
     const counter = `${PREFIX}/overtaken/${key}`;
     const writes = Array.from({ length: random.chance(LARGE_SHARE) ? LARGE_BURST : SMALL_BURST }, () =>
       numberedWrite(quorate, counter, random.chance(ABANDONED_SHARE) ? 1 : timeoutMs),
     );
+    // The rest of a burst waits behind the client's own writes.
+    await Promise.any(writes).then(onWait, () => undefined);
     const applied = (await Promise.allSettled(writes)).filter(({ status }) => status === "fulfilled").length;
     if (applied === 0) return { type: "fail", error: "no write of the burst succeeded" };
     const entry = await quorate.get(counter, { timeoutMs });

@@ -42,14 +42,17 @@ export interface Owned {
   readonly release: () => Promise<void>;
 }
 
+/** The limits of an acquisition, and the listener for the start of its wait. */
+export type AcquireLimits = Limits & { readonly onWait: () => void };
+
 /** An SDK recipe that grants ownership of a key, such as a lock or an election. */
 export interface Recipe {
   readonly name: string;
   /**
    * Waits until the client owns the key. Rejects with the SDK's error when that takes longer than the
-   * timeout.
+   * timeout. Calls `onWait` once the cluster has queued it behind another client.
    */
-  readonly acquire: (quorate: Quorate, key: string, limits: Limits) => Promise<Owned>;
+  readonly acquire: (quorate: Quorate, key: string, options: AcquireLimits) => Promise<Owned>;
   /**
    * The etcd API client. If set, additional checks run through both APIs: acquisitions are interrupted and
    * retried, and owners confirm their leases.
@@ -112,13 +115,14 @@ export function ownershipWorkload({
       ...(confirms ? [callsOf("confirm", "owners with a live lease", "none replaced")] : []),
     ],
     etcdClient,
-    client: clientOf([], async (quorate, invoke, { timeoutMs, interruptions }) => {
+    client: clientOf([], async (quorate, invoke, { timeoutMs, interruptions }, onWait) => {
       const { f, key = "" } = invoke;
       const paths = ownershipPaths(name, key);
       const mine = owned.get(quorate) ?? new Map<string, Owned>();
       owned.set(quorate, mine);
       if (f === "acquire") {
-        const attempt = (limits: Limits): Promise<Owned> => acquire(quorate, paths.queue, limits);
+        const attempt = (limits: Limits): Promise<Owned> =>
+          acquire(quorate, paths.queue, { ...limits, onWait });
         const got = await (confirms
           ? interruptions.retrying(ACQUIRE_ODDS, { timeoutMs }, attempt)
           : attempt({ timeoutMs }));
@@ -142,7 +146,8 @@ export function ownershipWorkload({
           await quorate.put(paths.confirmed, "", { lease: "session", timeoutMs });
           // The SDK reports an ownership as lost when it cannot tell whether its session is alive.
           const lost = mine.get(key)?.lost;
-          if (lost === undefined) return { type: "fail", error: "it was lost with its session" };
+          if (lost === undefined)
+            return { type: "fail", error: "it was lost with its session", expected: true };
           return lost.aborted
             ? { type: "fail", error: `reported as lost: ${lost.reason}` }
             : { type: "ok", value };
@@ -150,7 +155,8 @@ export function ownershipWorkload({
         case "release": {
           const present = mine.get(key);
           // The session that acquired the key has ended, and the worker now has a new client.
-          if (present === undefined) return { type: "fail", error: "it was lost with its session" };
+          if (present === undefined)
+            return { type: "fail", error: "it was lost with its session", expected: true };
           mine.delete(key);
           await present.release();
           // The servers may end the session, and with it the ownership, later than the client.

@@ -1,8 +1,7 @@
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { DeadlineExceeded, type Partition, type Quorate } from "@quorate/sdk";
-import type { Limits } from "../apis/limits.js";
-import { type Owned, ownershipWorkload } from "./ownership.js";
+import { type AcquireLimits, type Owned, ownershipWorkload } from "./ownership.js";
 
 /**
  * How long a group's membership must be stable before its partition is reassigned, in milliseconds. It is
@@ -14,7 +13,7 @@ const SETTLE_MS = 100;
 const DRAIN_MS = 1_000;
 
 /** Joins the workers of a group and waits for its partition. */
-async function acquire(quorate: Quorate, key: string, { timeoutMs }: Limits): Promise<Owned> {
+async function acquire(quorate: Quorate, key: string, { timeoutMs, onWait }: AcquireLimits): Promise<Owned> {
   const startedAt = performance.now();
   let own: (partition: Partition) => void = () => undefined;
   const owned = new Promise<Partition>((resolve) => {
@@ -26,6 +25,7 @@ async function acquire(quorate: Quorate, key: string, { timeoutMs }: Limits): Pr
   };
   const options = { settleMs: SETTLE_MS, drainMs: DRAIN_MS, timeoutMs };
   const worker = await quorate.partitions(key, 1, holdOn, options);
+  onWait();
   const patience = new AbortController();
   const leftMs = Math.max(0, startedAt + timeoutMs - performance.now());
   const end = sleep(leftMs, undefined, { signal: patience.signal }).catch(() => undefined);

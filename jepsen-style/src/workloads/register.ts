@@ -1,4 +1,5 @@
 import { KVService } from "@quorate/proto";
+import { blame } from "../apis/interruptions.js";
 import type { Limits } from "../apis/limits.js";
 import type { Store } from "../apis/store.js";
 import type { Random } from "../random/seeded-random.js";
@@ -56,7 +57,12 @@ const clients = storeClients(["read"], perform);
 const readAtNextNode: NativePerform = clientOf(["read"], async (_, { key }, { grpc, random, timeoutMs }) => {
   const connection = grpc();
   const limits = random.chance(NODE_READS.patientShare) ? { timeoutMs } : NODE_READS;
-  const { entry } = await connection.call(KVService.method.get, { path: PREFIX + key }, limits);
+  const { entry } = await connection
+    .call(KVService.method.get, { path: PREFIX + key }, limits)
+    .catch((error: unknown) => {
+      blame(error, limits === NODE_READS ? limits : undefined);
+      throw error;
+    });
   // After a timeout, the connection has moved on by itself.
   connection.rotate();
   return { type: "ok", value: entry === undefined ? null : Buffer.from(entry.value).toString() };

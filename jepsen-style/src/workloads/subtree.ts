@@ -66,7 +66,7 @@ async function list(store: Store, key: string, limits: Limits): Promise<string |
  * Repeats a read-only transaction that holds only in the middle of a delete. That lasts for a few
  * milliseconds, and a list, which reads at the revision of its first page, rarely begins in them.
  */
-async function poll(store: Store, key: string, limits: Limits): Promise<string | null> {
+async function poll(store: Store, key: string, limits: Limits, onWait: () => void): Promise<string | null> {
   const { tree, version } = pathsOf(key);
   const remaining = countDown(limits);
   const current = (await store.get(version, remaining()))?.text ?? null;
@@ -80,6 +80,7 @@ async function poll(store: Store, key: string, limits: Limits): Promise<string |
   do {
     if (await store.txn(isPartlyDeleted, [], remaining()))
       return `only the last keys after version ${current}`;
+    onWait();
   } while (performance.now() < endMs);
   return current;
 }
@@ -88,7 +89,7 @@ async function poll(store: Store, key: string, limits: Limits): Promise<string |
  * Replays the changes since the last delete, and counts the keys after each transaction. If another delete is
  * imminent, keeps watching in order to observe it while it is being applied.
  */
-async function watch(store: Store, key: string, limits: Limits): Promise<string | null> {
+async function watch(store: Store, key: string, limits: Limits, onWait: () => void): Promise<string | null> {
   const paths = pathsOf(key);
   const deleted = await store.get(paths.deleted, limits);
   const current = await store.get(paths.version, limits);
@@ -111,6 +112,7 @@ async function watch(store: Store, key: string, limits: Limits): Promise<string 
       if (revision < current.modRevision) continue;
       latest = text;
       if (size < NEARLY_FULL_KEYS) break;
+      onWait();
       timer ??= setTimeout(() => waiting.abort(), DELETE_WAIT_MS);
     }
   } catch (error) {
@@ -123,15 +125,20 @@ async function watch(store: Store, key: string, limits: Limits): Promise<string 
 }
 
 /** Performs one operation of the workload. */
-export async function performOnSubtree(store: Store, invoke: Invoke, limits: Limits): Promise<Completion> {
+export async function performOnSubtree(
+  store: Store,
+  invoke: Invoke,
+  limits: Limits,
+  onWait: () => void = () => undefined,
+): Promise<Completion> {
   const { f, key = "", value } = invoke;
   const { tree, deleted, version } = pathsOf(key);
   const put = (path: string, text: string): Write => ({ kind: "put", path, text });
   switch (f) {
     case "read":
       if (value === "list") return { type: "ok", value: await list(store, key, limits) };
-      if (value === "poll") return { type: "ok", value: await poll(store, key, limits) };
-      if (value === "watch") return { type: "ok", value: await watch(store, key, limits) };
+      if (value === "poll") return { type: "ok", value: await poll(store, key, limits, onWait) };
+      if (value === "watch") return { type: "ok", value: await watch(store, key, limits, onWait) };
       return { type: "ok", value: (await store.get(version, limits))?.text ?? null };
     case "cas": {
       const [from, to] = pairOf(value);

@@ -1,12 +1,20 @@
 import { isCallError } from "../apis/call-error.js";
-import { interrupted } from "../apis/interruptions.js";
+import { interrupted, isInterruption } from "../apis/interruptions.js";
 import type { Limits } from "../apis/limits.js";
 import { nativeStore } from "../apis/native-store.js";
 import type { Store } from "../apis/store.js";
 import type { CallContext, Completion, EtcdPerform, Invoke, NativePerform } from "./workload.js";
 
-/** Performs one operation; rejects with the API's error if it did not succeed. */
-type Perform<Client, Context> = (client: Client, invoke: Invoke, context: Context) => Promise<Completion>;
+/**
+ * Performs one operation; rejects with the API's error if it did not succeed. Calls `onWait` when it starts
+ * to wait on purpose, as for a held lock: neither that time nor a timeout says anything about the cluster.
+ */
+type Perform<Client, Context> = (
+  client: Client,
+  invoke: Invoke,
+  context: Context,
+  onWait: () => void,
+) => Promise<Completion>;
 
 /**
  * Creates the client function of a workload. Any error other than an unknown outcome is recorded as "did not
@@ -16,14 +24,22 @@ type Perform<Client, Context> = (client: Client, invoke: Invoke, context: Contex
 export function clientOf<Client, Context>(
   reads: readonly string[],
   perform: Perform<Client, Context>,
-): Perform<Client, Context> {
+): (client: Client, invoke: Invoke, context: Context) => Promise<Completion> {
   return async (client, invoke, context) => {
+    let waitsSinceMs: number | undefined;
+    const onWait = (): void => {
+      waitsSinceMs ??= performance.now();
+    };
+    const ownWait = () => waitsSinceMs !== undefined && { ownWaitMs: performance.now() - waitsSinceMs };
     try {
-      return await perform(client, invoke, context);
+      return { ...(await perform(client, invoke, context, onWait)), ...ownWait() };
     } catch (error) {
       if (!isCallError(error)) throw error;
       const unknown = error.outcome === "unknown" && !reads.includes(invoke.f);
-      return { type: unknown ? "info" : "fail", error: `${error.code}: ${error.message}` };
+      const failure = { type: unknown ? "info" : "fail", error: `${error.code}: ${error.message}` } as const;
+      if (isInterruption(error)) return { ...failure, expected: true };
+      const wait = error.code === "DEADLINE_EXCEEDED" && ownWait();
+      return wait ? { ...failure, ...wait, expected: true } : failure;
     }
   };
 }

@@ -18,7 +18,10 @@ export interface Invoke {
 }
 
 /** How an operation ended, as recorded in the history. */
-export type Completion =
+export type Completion = {
+  /** For how many milliseconds before its end it waited on purpose, as for a held lock. Not recorded. */
+  readonly ownWaitMs?: number;
+} & (
   | {
       readonly type: "ok";
       readonly value: unknown;
@@ -26,7 +29,13 @@ export type Completion =
       readonly result?: boolean;
       readonly note?: string;
     }
-  | { readonly type: "fail" | "info"; readonly error: unknown };
+  | {
+      readonly type: "fail" | "info";
+      readonly error: unknown;
+      /** Whether the run caused it on purpose, so that it also occurs on a healthy cluster. */
+      readonly expected?: boolean;
+    }
+);
 
 /** A kind of operation that puts a promise to the test. A run reports how often each occurred. */
 export interface Situation {

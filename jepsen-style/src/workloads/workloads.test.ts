@@ -1,4 +1,4 @@
-import type { ListOptions, Quorate } from "@quorate/sdk";
+import { DeadlineExceeded, type ListOptions, type LockOptions, type Quorate } from "@quorate/sdk";
 import { describe, expect, test } from "vitest";
 import { Interruptions } from "../apis/interruptions.js";
 import { seededRandom } from "../random/seeded-random.js";
@@ -40,6 +40,28 @@ test("a worker that lost its lock keeps writing, and releases before it acquires
   completed(call, { type: "fail", error: "gone" });
   expect(next().f).toBe("acquire");
 });
+
+test.each([true, false])(
+  "an acquisition's timeout is expected only if it was queued: %s",
+  async (isQueued) => {
+    const lock = async (_: string, { onWait }: LockOptions) => {
+      if (isQueued) onWait?.();
+      throw new DeadlineExceeded("not acquired");
+    };
+    const completion = await lockWorkload.client(
+      { lock } as unknown as Quorate,
+      { f: "acquire", key: "x", value: null },
+      {
+        timeoutMs: 1,
+        interruptions: new Interruptions(undefined),
+        random: seededRandom(1),
+        openAs: () => expect.unreachable(),
+        grpc: () => expect.unreachable(),
+      },
+    );
+    expect(["expected" in completion, "ownWaitMs" in completion]).toEqual([isQueued, isQueued]);
+  },
+);
 
 test("a set that grows while it is read is read as of one revision", async () => {
   let revision = 350;
