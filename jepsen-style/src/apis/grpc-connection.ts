@@ -154,9 +154,9 @@ function isServiceError(error: unknown): error is ServiceError {
 function clientOf(endpoint: string, tls: GrpcCredentials["tls"]): Client {
   if (tls === undefined || tls === false)
     return new Client(endpoint, credentials.createInsecure(), CHANNEL_OPTIONS);
-  const { verify, options } = expectedServer(endpoint);
   const pem = (text: string | Uint8Array | undefined) => (text === undefined ? null : Buffer.from(text));
-  const { ca, key, cert } = tls === true ? {} : tls;
+  const { ca, key, cert, serverName } = tls === true ? {} : tls;
+  const { verify, options } = expectedServer(endpoint, serverName);
   const secured = credentials.createSsl(pem(ca), pem(key), pem(cert), verify);
   return new Client(endpoint, secured, { ...CHANNEL_OPTIONS, ...options });
 }

@@ -1,33 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { KV } from "@quorate/proto/etcd";
-import {
-  connect,
-  InvalidArgument,
-  type NodeStatus,
-  PermissionDenied,
-  type Quorate,
-  QuorateError,
-  Unauthenticated,
-} from "@quorate/sdk";
+import { connect, InvalidArgument, type NodeStatus, type Quorate } from "@quorate/sdk";
 import type { Api } from "../apis/api.js";
-import { EtcdError } from "../apis/call-error.js";
-import { GrpcConnection } from "../apis/grpc-connection.js";
 import { InputError } from "../checks/input-error.js";
 import { ClientProcesses } from "../clients/client-processes.js";
+import { type Endpoints, PROBE_TIMEOUT_MS, problemsAt, READY_POLL_MS } from "./admission.js";
 import type { Credentials } from "./security.js";
 import type { Subject } from "./subject.js";
-
-/** Timeout of a status request in milliseconds, allowing for a remote node. */
-const STATUS_TIMEOUT_MS = 2_000;
-
-/** A key that clients of the built-in workloads must be able to read. */
-const READY_KEY = "/jepsen/ready";
-
-/** Interval between polls of a cluster that is not ready, in milliseconds. */
-const READY_POLL_MS = 500;
-
-/** The endpoints of each API, in the same order of nodes; empty for an API that the run does not use. */
-export type Endpoints = Readonly<Record<Api, readonly string[]>>;
 
 /** An existing cluster. The suite only connects to it, and does not start or stop its nodes. */
 export class ExistingCluster implements Subject {
@@ -66,37 +44,19 @@ export class ExistingCluster implements Subject {
     return endpoint;
   }
 
-  /**
-   * Tries each endpoint as a client would, and reports those that fail, since they may still be starting.
-   * Rejects with InputError if a native endpoint rejects the credentials.
-   */
-  async probe(report: (line: string) => void, hasBuiltInWorkload = true): Promise<void> {
-    const options = { ...this.credentials, followLeader: false, connectTimeoutMs: STATUS_TIMEOUT_MS };
-    const native = this.#endpoints.native.map(async (endpoint) => {
-      try {
-        await using client = await connect([endpoint], options);
-        if (hasBuiltInWorkload) await client.get(READY_KEY, { timeoutMs: STATUS_TIMEOUT_MS });
-      } catch (error) {
-        if (!(error instanceof QuorateError)) throw error;
-        const problem = `cannot use ${endpoint}: ${error.message}`;
-        if (error instanceof Unauthenticated || error instanceof PermissionDenied)
-          throw new InputError(problem);
-        report(problem);
-      }
-    });
-    const [etcdProblems] = await Promise.all([this.#etcdProblems(), ...native]);
-    for (const problem of etcdProblems) report(problem);
-  }
-
   restart(): void {}
 
   async waitUntilReady(timeoutMs: number, signal: AbortSignal): Promise<boolean> {
     const deadline = performance.now() + timeoutMs;
     for (;;) {
-      const [statuses, etcdProblems] = await Promise.all([this.statuses(), this.#etcdProblems()]);
+      const [statuses, etcdProblems] = await Promise.all([
+        this.statuses(),
+        problemsAt({ ...this.#endpoints, native: [] }, this.credentials, false),
+      ]);
       if (statuses.length === this.#endpoints.native.length && etcdProblems.length === 0) return true;
       if (performance.now() > deadline) {
-        await this.probe((problem) => this.problems.push(problem), false);
+        for (const { message } of await problemsAt(this.#endpoints, this.credentials, false))
+          this.problems.push(message);
         return false;
       }
       await sleep(READY_POLL_MS, undefined, { signal });
@@ -106,7 +66,7 @@ export class ExistingCluster implements Subject {
   async statuses(): Promise<NodeStatus[]> {
     const observer = this.#observer;
     if (observer === undefined) return [];
-    const asked = this.names.map((endpoint) => observer.status(endpoint, { timeoutMs: STATUS_TIMEOUT_MS }));
+    const asked = this.names.map((endpoint) => observer.status(endpoint, { timeoutMs: PROBE_TIMEOUT_MS }));
     return (await Promise.allSettled(asked)).flatMap((result) =>
       result.status === "fulfilled" ? result.value : [],
     );
@@ -114,27 +74,5 @@ export class ExistingCluster implements Subject {
 
   async close(): Promise<void> {
     await this.#observer?.close();
-  }
-
-  /** Tries a linearizable read at the etcd endpoints, and returns the failures. */
-  async #etcdProblems(): Promise<string[]> {
-    const problems = this.#endpoints.etcd.map(async (endpoint) => {
-      const connection = new GrpcConnection([endpoint], this.credentials);
-      try {
-        await connection.call(
-          KV.method.range,
-          { key: Buffer.from(READY_KEY) },
-          { timeoutMs: STATUS_TIMEOUT_MS },
-          false,
-        );
-        return [];
-      } catch (error) {
-        if (!(error instanceof EtcdError)) throw error;
-        return [`${endpoint} does not serve the etcd API: ${error.code}: ${error.message}`];
-      } finally {
-        connection.close();
-      }
-    });
-    return (await Promise.all(problems)).flat();
   }
 }

@@ -20,11 +20,12 @@ const parser = yargs(argv)
 if (argv[0] !== "check") {
   parser
     .command((await import("./run.js")).runCommand)
+    .command((await import("./clean.js")).cleanCommand)
     .command((await import("./matrix.js")).matrixCommand)
     .command((await import("./soundness.js")).soundnessCommand);
 }
 await parser
-  .demandCommand(1, "expected a command: check, run, matrix or soundness")
+  .demandCommand(1, "expected a command: check, run, clean, matrix or soundness")
   .strict()
   .recommendCommands()
   .fail((message, error, failed) => {

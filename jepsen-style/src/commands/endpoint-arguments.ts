@@ -1,6 +1,6 @@
 import type { ApiChoice } from "../apis/api.js";
 import { InputError } from "../checks/input-error.js";
-import type { Endpoints } from "../cluster/existing-cluster.js";
+import type { Endpoints } from "../cluster/admission.js";
 import { partsOf } from "./run-arguments.js";
 
 /**

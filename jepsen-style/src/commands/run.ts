@@ -1,16 +1,26 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { CommandModule } from "yargs";
 import { API_CHOICES, type ApiChoice } from "../apis/api.js";
 import { InputError } from "../checks/input-error.js";
-import type { Credentials } from "../cluster/security.js";
+import type { Endpoints } from "../cluster/admission.js";
+import { drawRunId } from "../cluster/run-keys.js";
 import { NEMESES } from "../nemeses/nemeses.js";
 import { describeTested } from "../runs/coverage.js";
-import type { RunResults } from "../runs/results.js";
+import { hadFaults, type RunResults } from "../runs/results.js";
 import type { RunOptions } from "../runs/run.js";
+import type { RunningCluster } from "../runs/visit.js";
 import { describeWaits } from "../runs/wait-meter.js";
+import { OWN_PATH } from "../workloads/forbidden.js";
 import type { Workload } from "../workloads/workload.js";
 import { WORKLOADS } from "../workloads/workloads.js";
+import { cleanAdviceOf } from "./clean.js";
+import {
+  type CredentialArguments,
+  credentialsOf,
+  TLS_FLAGS,
+  withCredentialOptions,
+} from "./credential-arguments.js";
 import { endpointsOf } from "./endpoint-arguments.js";
 import { directoryOf, drawSeed, execute } from "./execution.js";
 import {
@@ -25,17 +35,13 @@ import {
   withLoadOptions,
 } from "./run-arguments.js";
 
-interface RunArguments extends LoadArguments {
+interface RunArguments extends LoadArguments, CredentialArguments {
   readonly workload: string | undefined;
   readonly api: ApiChoice;
   readonly interruptions: boolean;
   readonly "etcd-endpoints": string | undefined;
   readonly nemesis: string | undefined;
   readonly endpoints: string | undefined;
-  readonly "tls-ca": string | undefined;
-  readonly "tls-cert": string | undefined;
-  readonly "tls-key": string | undefined;
-  readonly token: string | undefined;
   readonly "nemesis-command": string | undefined;
   readonly "unsafe-test": "skip-read-index" | undefined;
   readonly server: string | undefined;
@@ -53,7 +59,7 @@ export const runCommand: CommandModule<object, RunArguments> = {
   command: "run",
   describe: "Run real servers under faults and check the clients' history",
   builder: (yargs) =>
-    withLoadOptions(yargs)
+    withCredentialOptions(withLoadOptions(yargs))
       .option("workload", {
         type: "string",
         describe: `Workloads to run concurrently: ${namesOf(WORKLOADS)}; all; or the path of your own module (default: ${WORKLOADS_STANDARD.native}, without counter for the etcd API)`,
@@ -76,21 +82,11 @@ export const runCommand: CommandModule<object, RunArguments> = {
       .option("endpoints", {
         type: "string",
         describe:
-          "Test an existing cluster at these client endpoints; with --api etcd, any store that serves the etcd v3 API",
+          "Test an existing cluster at these client endpoints; with --api etcd, any store that serves the etcd v3 API. QUORATE_ENDPOINTS and contexts are not used",
       })
       .option("etcd-endpoints", {
         type: "string",
         describe: "etcd endpoints of the nodes in --endpoints; required for --api mixed",
-      })
-      .option("tls-ca", {
-        type: "string",
-        describe: "File with the CA certificates of the cluster at --endpoints",
-      })
-      .option("tls-cert", { type: "string", describe: "With --endpoints: the clients' certificate, a file" })
-      .option("tls-key", { type: "string", describe: "With --endpoints: its key, a file" })
-      .option("token", {
-        type: "string",
-        describe: "Token for the cluster at --endpoints; prefer QUORATE_TOKEN, which other users cannot see",
       })
       .option("nemesis-command", {
         type: "string",
@@ -137,7 +133,7 @@ export const runCommand: CommandModule<object, RunArguments> = {
         "Enable a stale-read bug, which must be reported as illegal",
       )
       .epilogue(
-        "Everything that clients write is below /jepsen; `quorate del /jepsen --recursive` removes it from an existing cluster.\nExit codes: 0 ok, 1 illegal, 2 unknown (undecided, or the run proves nothing), 3 input error, 4 the experiment failed.",
+        "In an existing cluster, the built-in workloads write below /jepsen, which uses up revisions. The run removes its keys if the verdict is ok, and otherwise prints the `clean` command that does.\nExit codes: 0 ok, 1 illegal, 2 unknown (undecided, or the run proves nothing), 3 input error, 4 the experiment failed.",
       ),
   handler: async (args) => {
     const code = await execute([optionsOf(args, await importWorkloads(args.workload ?? ""))], (results) =>
@@ -154,7 +150,7 @@ function optionsOf(args: RunArguments, custom: readonly Workload[]): RunOptions 
       "--nemesis-command requires --endpoints; use --nemesis for servers that the run starts",
     );
   }
-  for (const flag of ["token", "tls-ca", "tls-cert", "tls-key"] as const) {
+  for (const flag of ["token", ...TLS_FLAGS] as const) {
     if (args[flag] === undefined || endpoints !== undefined) continue;
     throw new InputError(
       `--${flag}: requires --endpoints; servers that the run starts are configured automatically`,
@@ -214,7 +210,7 @@ function optionsOf(args: RunArguments, custom: readonly Workload[]): RunOptions 
       secure: args.secure,
       inContainers,
     }),
-    cluster: isOwn ? ownClusterOf(args) : { endpoints: running, credentials: credentialsOf(args) },
+    cluster: isOwn ? ownClusterOf(args) : runningClusterOf(running, args, custom),
     timeLimitS: args["time-limit"],
     rate: args.rate,
     keys: args.keys,
@@ -227,17 +223,19 @@ function optionsOf(args: RunArguments, custom: readonly Workload[]): RunOptions 
   };
 }
 
-/** The credentials for a running cluster. */
-function credentialsOf(args: RunArguments): Credentials {
-  const read = (flag: "tls-ca" | "tls-cert" | "tls-key"): string | undefined => {
-    const path = args[flag];
-    if (path === undefined) return undefined;
-    if (!existsSync(path)) throw new InputError(`--${flag}: ${path} does not exist`);
-    return readFileSync(path, "utf8");
+function runningClusterOf(
+  endpoints: Endpoints,
+  args: RunArguments,
+  custom: readonly Workload[],
+): RunningCluster {
+  // A user's workload may write anywhere.
+  const runKeys = { id: drawRunId(), below: custom.length > 0 ? "/" : OWN_PATH };
+  return {
+    endpoints,
+    ...credentialsOf(args, process.env, console.error),
+    runKeys,
+    cleanAdvice: cleanAdviceOf(runKeys, endpoints, args),
   };
-  const tls = { ca: read("tls-ca"), cert: read("tls-cert"), key: read("tls-key") };
-  const isPlain = Object.values(tls).every((file) => file === undefined);
-  return { tls: isPlain ? undefined : tls, token: args.token ?? process.env.QUORATE_TOKEN };
 }
 
 function summary(results: RunResults): string {
@@ -247,6 +245,7 @@ function summary(results: RunResults): string {
     ),
   );
   const faults = Object.entries(results.faults).map(([name, count]) => `${count} ${name}`);
+  const recovery = results.recoveryMs === null ? "none" : `${results.recoveryMs} ms`;
   const zones = results.zoneRoundTripMs === 0 ? "" : ` in zones ${results.zoneRoundTripMs} ms apart`;
   return [
     `${results.workloads.join(", ")} on ${results.nodes} nodes${zones}, ${results.timeLimitS} s, seed ${results.seed}${results.api === "native" ? "" : `, API ${results.api}`}`,
@@ -254,7 +253,7 @@ function summary(results: RunResults): string {
     ...results.tested.map((each) => `  ${each.workload}: ${describeTested(each)}`),
     `  faults: ${faults.join(", ") || "none"}`,
     `  longest wait of each client: ${describeWaits(results.waits)}`,
-    `  recovery: ${results.recoveryMs === null ? "none" : `${results.recoveryMs} ms`}, states: ${results.convergence.kind}`,
+    `  ${hadFaults(results.faults) ? `recovery: ${recovery}, ` : ""}states: ${results.convergence.kind}`,
     `  check: ${results.checkMs} ms`,
     ...results.workloads.map((workload) => `  report: ${results.directory}/${workload}.html`),
     `verdict: ${results.verdict}`,

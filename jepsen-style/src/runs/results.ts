@@ -32,4 +32,11 @@ export interface RunResults extends Judgement {
   /** How long the check of the slowest history took. */
   readonly checkMs: number;
   readonly directory: string;
+  /** The ID in the paths of the run's keys in an existing cluster; null if it started its own. */
+  readonly runId: string | null;
+}
+
+/** Whether any fault was injected. */
+export function hadFaults(faults: RunResults["faults"]): boolean {
+  return Object.values(faults).some((count) => count > 0);
 }

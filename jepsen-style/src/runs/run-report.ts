@@ -4,7 +4,7 @@ import type { CheckReport } from "../checks/report.js";
 import { renderReport } from "../reports/page.js";
 import { readRecord } from "../reports/run-record.js";
 import { describeTested } from "./coverage.js";
-import type { RunResults } from "./results.js";
+import { hadFaults, type RunResults } from "./results.js";
 import { describeWaits } from "./wait-meter.js";
 
 /** Writes the HTML report for one workload from the files in the run's directory. */
@@ -25,7 +25,9 @@ export function writeReport(results: RunResults, workload: string, check: CheckR
         : { "Round trip between zones": `${results.zoneRoundTripMs} ms` }),
       Load: `${results.concurrency} clients, ${results.rate} operations per second, ${results.keys} keys`,
       "Longest wait of each client": describeWaits(results.waits),
-      Recovery: recoveryMs === null ? "none" : `${recoveryMs} ms after the last fault`,
+      ...(hadFaults(results.faults) && {
+        Recovery: recoveryMs === null ? "none" : `${recoveryMs} ms after the last fault`,
+      }),
       States: results.convergence.kind,
       ...(unsafeTest === null ? {} : { "Deliberate defect": unsafeTest }),
       Files: directory,

@@ -5,11 +5,11 @@ import { apisOf } from "../apis/api.js";
 import { checkFile } from "../checks/check-file.js";
 import { InputError } from "../checks/input-error.js";
 import type { CheckReport } from "../checks/report.js";
+import { admit } from "../cluster/admission.js";
 import { Cluster } from "../cluster/cluster.js";
 import { ContainerCluster } from "../cluster/container-cluster.js";
 import type { ContainerOptions } from "../cluster/container-factory.js";
-import { type Endpoints, ExistingCluster } from "../cluster/existing-cluster.js";
-import type { Credentials } from "../cluster/security.js";
+import { ExistingCluster } from "../cluster/existing-cluster.js";
 import type { Subject } from "../cluster/subject.js";
 import { clientFaults } from "../nemeses/clients.js";
 import { clock } from "../nemeses/clock.js";
@@ -27,8 +27,9 @@ import { finalReads } from "./final-reads.js";
 import { type Activity, judge, vacuities, type WorkloadEvidence } from "./judgement.js";
 import { type Experiment, type LoadOptions, runLoadAndFaults } from "./load.js";
 import { Recording } from "./recording.js";
-import type { RunResults } from "./results.js";
+import { hadFaults, type RunResults } from "./results.js";
 import { writeReport } from "./run-report.js";
+import { beginVisit, type RunningCluster } from "./visit.js";
 import type { ClientWait } from "./wait-meter.js";
 
 /** A cluster that a run starts. */
@@ -40,13 +41,6 @@ export interface OwnCluster {
   readonly zoneRoundTripMs?: number;
   /** The containers for its servers; by default they are processes on this machine. */
   readonly containers?: ContainerOptions;
-}
-
-/** An existing cluster. */
-export interface RunningCluster {
-  readonly endpoints: Endpoints;
-  /** The credentials of clients. */
-  readonly credentials: Credentials;
 }
 
 /** Options of a run. */
@@ -72,7 +66,8 @@ export interface RunOptions extends LoadOptions {
 /**
  * Runs one test: starts a cluster, applies load and faults, heals it, performs final reads on every node, and
  * checks the histories. Writes a history and a report per workload, nemesis.jsonl, results.json and the logs
- * to the directory, and keeps the nodes' data unless the verdict is `ok`. Leaves no processes running.
+ * to the directory, and keeps the nodes' data, or its keys in an existing cluster, unless the verdict is
+ * `ok`. Leaves no processes running.
  * Rejects if the signal is aborted (with its reason) or if the harness fails.
  */
 export async function run(
@@ -89,10 +84,13 @@ export async function run(
     ...others.map((workload) => new Recording(workload, directory)),
   ];
   const own = options.nemesisCommand === undefined ? [] : [commandNemesis(options.nemesisCommand)];
-  const { subject, injectFaults } = await subjectOf(options, own);
+  const { subject, injectFaults } = await subjectOf(options, own, report, signal);
   const names = [...nemeses, ...own].map(({ name }) => name);
   const faults: Record<string, number> = Object.fromEntries(names.map((name) => [name, 0]));
-  const keys = Array.from({ length: keyCount }, (_, key) => `${keyPrefix(options)}${key}`);
+  const running = "endpoints" in options.cluster ? options.cluster : undefined;
+  // Models assume an empty store, so the keys in an existing cluster must be new.
+  const keyPrefix = running === undefined ? "r" : `${running.runKeys.id}-`;
+  const keys = Array.from({ length: keyCount }, (_, key) => `${keyPrefix}${key}`);
   const activity: Activity = {
     workloads: recordings.map(({ workload: { name, functions, weight }, tally, byApi }) => ({
       byApi: api === "mixed" ? byApi : undefined,
@@ -110,18 +108,15 @@ export async function run(
   let waits: readonly ClientWait[] = [];
   let recoveryMs: number | null = null;
   let convergence: Convergence = { kind: "unsettled", reason: "the cluster did not recover" };
+  let cleanUp: ((signal: AbortSignal) => Promise<void>) | undefined;
   try {
-    if (subject instanceof ExistingCluster)
-      await subject.probe(
-        report,
-        workloads.some(({ module }) => module === undefined),
-      );
     if (!(await subject.waitUntilReady(START_TIMEOUT_MS, signal))) {
       const [reason = `the cluster was not ready within ${START_TIMEOUT_MS} ms`] = subject.problems;
       throw new Error(reason);
     }
     signal.throwIfAborted();
     report(`${subject.names.length} nodes ready, seed ${seed}`);
+    cleanUp = running && beginVisit(running, subject.credentials, report);
     const nemesisLog = join(directory, "nemesis.jsonl");
     const random = seededRandom(seed);
     const clientProcesses = nemeses.some(({ targetsClients }) => targetsClients);
@@ -144,7 +139,8 @@ export async function run(
     const healedAt = performance.now();
     if (await subject.waitUntilReady(RECOVERY_TIMEOUT_MS, signal)) {
       recoveryMs = Math.round(performance.now() - healedAt);
-      report(`faults healed, cluster ready again after ${recoveryMs} ms; starting the final reads`);
+      const healed = hadFaults(faults) ? `faults healed, cluster ready again after ${recoveryMs} ms; ` : "";
+      report(`${healed}starting the final reads`);
       for (const recording of recordings) {
         const reads = apisOf(api).map((each) => finalReads(subject, each, recording, keys, signal));
         problems.push(...(await Promise.all(reads)).flat());
@@ -204,6 +200,7 @@ export async function run(
     tested,
     checkMs: Math.max(...evidence.map(({ check }) => check.durationMs)),
     directory,
+    runId: running?.runKeys.id ?? null,
   };
   for (const { name, check } of evidence) writeReport(results, name, check);
   // results.json is written last, so its existence implies that all other files are complete.
@@ -211,6 +208,7 @@ export async function run(
   // Delete the data of a successful run: it takes tens of megabytes per node, and a matrix starts hundreds of
   // nodes.
   if (results.verdict === "ok") rmSync(join(directory, "data"), { recursive: true, force: true });
+  if (results.verdict === "ok") await cleanUp?.(signal);
   return results;
 }
 
@@ -229,12 +227,16 @@ async function checkHistory({ model }: Workload, file: string): Promise<CheckRep
 async function subjectOf(
   options: RunOptions,
   own: readonly Nemesis<Subject>[],
+  report: (line: string) => void,
+  stop: AbortSignal,
 ): Promise<{ readonly subject: Subject; readonly injectFaults: Experiment["injectFaults"] }> {
   const wantedMs = Math.max(...options.workloads.map(({ calmMs = 0 }) => calmMs));
   // A short run must still have time for its faults.
   const calmMs = Math.min(wantedMs, (options.timeLimitS * 1_000) / 8);
   if ("endpoints" in options.cluster) {
-    const subject = await ExistingCluster.open(options.cluster.endpoints, options.cluster.credentials);
+    const reads = options.workloads.some(({ module }) => module === undefined);
+    const credentials = await admit(options.cluster, { reads, timeoutMs: START_TIMEOUT_MS }, report, stop);
+    const subject = await ExistingCluster.open(options.cluster.endpoints, credentials);
     const faults = [...own, ...clientFaults.filter((each) => options.nemeses.includes(each))];
     return {
       subject,
@@ -272,12 +274,4 @@ async function subjectOf(
     subject: cluster,
     injectFaults: (random, log, signal) => runNemeses(options.nemeses, cluster, random, log, signal, calmMs),
   };
-}
-
-/**
- * Returns the run's key prefix. It avoids keys left in an existing cluster by earlier runs, since models
- * assume an empty store.
- */
-function keyPrefix({ cluster }: RunOptions): string {
-  return "endpoints" in cluster ? `${Date.now().toString(36)}-` : "r";
 }

@@ -1,0 +1,62 @@
+import { connect as connectHttp2 } from "node:http2";
+import { connect as connectTcp, isIP } from "node:net";
+import { type ConnectionOptions, connect as connectTls } from "node:tls";
+import { expectedServer, hostOf } from "@quorate/proto";
+import type { Credentials } from "./security.js";
+
+/**
+ * Finds out whether a port accepts a client's TLS settings, or their absence. A failed call does not tell: a
+ * server that rejects a client may just close the connection, as a proxy does while the server is starting.
+ * The result is `unknown` if the port does not respond within `timeoutMs`. Sends no request and no token.
+ */
+export async function probeTls(
+  endpoint: string,
+  tls: Credentials["tls"],
+  timeoutMs: number,
+): Promise<"accepted" | "rejected" | "unknown"> {
+  const address = { host: hostOf(endpoint), port: Number(endpoint.split(":").at(-1)) };
+  // This comes first, so that a server that starts between the two connections does not seem to reject.
+  const protocol = await protocolAt(address, timeoutMs);
+  const secure = tls ? { ...address, ...optionsOf(endpoint, typeof tls === "object" ? tls : {}) } : undefined;
+  if (protocol === "plaintext" && secure !== undefined) return "rejected";
+  const socket = secure === undefined ? connectTcp(address) : connectTls(secure);
+  const session = connectHttp2("http://quorate", { createConnection: () => socket });
+  return await new Promise<"accepted" | "rejected" | "unknown">((resolve) => {
+    const closed = (): void => resolve(protocol === "tls" ? "rejected" : "unknown");
+    socket.on("error", closed).on("close", closed);
+    session.on("error", closed).on("remoteSettings", () => resolve("accepted"));
+    setTimeout(resolve, timeoutMs, "unknown").unref();
+  }).finally(() => {
+    session.destroy();
+    socket.destroy();
+  });
+}
+
+/** Whether a port speaks TLS, whatever its certificate; undefined if its response does not show that. */
+function protocolAt(address: ConnectionOptions, timeoutMs: number): Promise<"tls" | "plaintext" | undefined> {
+  const socket = connectTls({ ...address, rejectUnauthorized: false, ALPNProtocols: ["h2"] });
+  return new Promise<"tls" | "plaintext" | undefined>((resolve) => {
+    socket.on("secureConnect", () => resolve("tls"));
+    socket.on("error", ({ code = "" }: NodeJS.ErrnoException) => {
+      if (code === "ERR_SSL_WRONG_VERSION_NUMBER") resolve("plaintext");
+      else resolve(code.includes("_ALERT_") ? "tls" : undefined);
+    });
+    setTimeout(resolve, timeoutMs, undefined).unref();
+  }).finally(() => socket.destroy());
+}
+
+function optionsOf(
+  endpoint: string,
+  { ca, cert, key, serverName }: Extract<Credentials["tls"], object>,
+): ConnectionOptions {
+  const name = serverName ?? hostOf(endpoint);
+  const pem = (text: string | Uint8Array | undefined) => (text === undefined ? undefined : Buffer.from(text));
+  return {
+    ca: pem(ca),
+    cert: pem(cert),
+    key: pem(key),
+    ALPNProtocols: ["h2"],
+    ...(isIP(name) === 0 && { servername: name }),
+    ...expectedServer(endpoint, serverName).verify,
+  };
+}
