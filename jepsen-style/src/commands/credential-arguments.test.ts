@@ -36,9 +36,14 @@ test("QUORATE_TOKEN wins over the token file, unless the file replaces it", () =
   expect(read({}, { ...env, QUORATE_TOKEN_FILE_REPLACES: "old" }).credentials.token).toBe("new");
 });
 
+test("a shell that asks for TLS never sends a token without it", () => {
+  expect(read({}, { QUORATE_TLS_CA: "system", QUORATE_TOKEN: "t" }).fallback.credentials).toEqual({});
+  expect(read({ token: "t" }, { QUORATE_TLS_CA: "system" }).fallback.credentials).toEqual({});
+});
+
 test("an unusable variable is reported and ignored, but an unusable flag is an error", () => {
   expect(read({}, { QUORATE_TLS_CA: "missing", QUORATE_TOKEN: "t" })).toEqual({
-    credentials: { token: "t" },
+    credentials: {},
     lines: [expect.stringMatching(/^ignoring QUORATE_TLS_CA: .*missing does not exist/)],
   });
   expect(() => read({ "tls-ca": "missing" })).toThrow("--tls-ca: missing does not exist");

@@ -76,11 +76,16 @@ export function credentialsOf(
   }
   const flagged = new Map(settings);
   const token = args.token ?? normalizeVariable(env.QUORATE_TOKEN);
-  const withoutVariables = (): Credentials => ({ tls: tlsOf(flagged), token });
 
   const tlsVariables = TLS_FLAGS.flatMap((flag) => {
     const variable = args[flag] === undefined ? variableOf(flag, env) : undefined;
     return variable === undefined ? [] : [{ flag, ...variable }];
+  });
+  // A shell that asks for TLS never sends a token without it.
+  const isDowngrade = tlsVariables.length > 0 && flagged.size === 0;
+  const withoutVariables = (): Credentials => ({
+    tls: tlsOf(flagged),
+    token: isDowngrade ? undefined : token,
   });
   const tokenVariable = args.token === undefined ? variableOf("token", env) : undefined;
   const tokenFile = tokenVariable?.isPath ? tokenVariable : undefined;
