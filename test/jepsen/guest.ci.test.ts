@@ -1,7 +1,10 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import { connect } from "node:net";
 import { join } from "node:path";
+import { pipeline } from "node:stream";
+import { createServer } from "node:tls";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { root } from "../cli/cli-run.js";
 import { CertificateFolder } from "../cluster/certificate-folder.js";
@@ -191,6 +194,32 @@ test("a plain cluster can be tested from a shell that is set up for TLS", async 
   const { code, output } = await run([...at(plain), ...COUNTER], shell).end;
   expect(code, output).toBe(0);
   expect(output).toContain("ignoring QUORATE_TLS_CA");
+});
+
+test("a shell that is set up for TLS sends no token to a cluster without TLS", async () => {
+  await using open = await LocalCluster.start({ nodes: 1 });
+  await using nobody = await open.connect({ session: false });
+  const { token } = await nobody.auth.enable("root");
+  const { code, output } = await run([...at(open), "--token", token], shell).end;
+  expect(code, output).toBe(3);
+  expect(output).toMatch(/ignoring QUORATE_TLS_CA.*sending no token/);
+});
+
+test("a run waits for a cluster that starts behind a proxy that ends TLS", async () => {
+  let isStarted = false;
+  const identity = { cert: certificates.read("n1.crt"), key: certificates.read("n1.key") };
+  const proxy = createServer({ ...identity, ALPNProtocols: ["h2"] }, (client) => {
+    if (!isStarted) return void client.destroy();
+    pipeline(client, connect(plain.node(0).clientPort, "127.0.0.1"), client, () => client.destroy());
+  });
+  onTestFinished(() => void proxy.close());
+  await once(proxy.listen(0, "127.0.0.1"), "listening");
+  const endpoints = ["--endpoints", `127.0.0.1:${proxy.address().port}`];
+  const running = run([...endpoints, "--tls-ca", shell.QUORATE_TLS_CA, ...COUNTER]);
+  await eventually(() => running.output().includes("cannot use"));
+  isStarted = true;
+  const { code, output } = await running.end;
+  expect(code, output).toBe(0);
 });
 
 test("without --endpoints, a run starts its own cluster whatever the variables say", async () => {

@@ -10,7 +10,11 @@ test.each(["native", "etcd"])(
     onTestFinished(() => void server.close());
     await once(server, "listening");
     const endpoint = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-    const access = { endpoints: { native: [], etcd: [], [api]: [endpoint] }, credentials: {} };
+    const access = {
+      endpoints: { native: [], etcd: [], [api]: [endpoint] },
+      credentials: {},
+      tlsVariables: [],
+    };
     const stop = new AbortController();
     const lines: string[] = [];
     const report = (line: string) => {

@@ -24,8 +24,8 @@ export type Endpoints = Readonly<Record<Api, readonly string[]>>;
 export interface Access {
   readonly endpoints: Endpoints;
   readonly credentials: Credentials;
-  /** What to try if those do not work: the shell's variables may be meant for another cluster. */
-  readonly fallback?: { readonly credentials: Credentials; readonly without: readonly string[] };
+  /** The variables that turn TLS on, unless a flag does. The shell may be set up for another cluster. */
+  readonly tlsVariables: readonly string[];
 }
 
 /** Why a client cannot use an endpoint. */
@@ -36,21 +36,13 @@ interface Problem {
   readonly rejection?: Error;
 }
 
-/** What the endpoints of a cluster make of some credentials. */
-interface Reception {
-  readonly problems: readonly Problem[];
-  readonly rejection: Error | undefined;
-  /** Whether an endpoint takes connections, and none rejects the credentials. */
-  readonly isAdmitted: boolean;
-}
-
 /**
  * Waits until the cluster takes connections, and resolves with the credentials that it accepts. Reports the
  * endpoints that fail, since they may still be starting. Rejects at once if the cluster rejects the client:
  * with InputError for a token at a native endpoint. `reads`: whether the client must read `/jepsen`.
  */
 export async function admit(
-  { endpoints, credentials, fallback }: Access,
+  { endpoints, credentials, tlsVariables }: Access,
   { reads, timeoutMs }: { readonly reads: boolean; readonly timeoutMs: number },
   report: (line: string) => void,
   signal: AbortSignal,
@@ -59,41 +51,32 @@ export async function admit(
     throw new InputError("--endpoints: expected host:port");
   const deadline = performance.now() + timeoutMs;
   for (let isFirst = true; ; isFirst = false) {
-    const reception = await receptionOf(endpoints, credentials, reads);
-    const [problem] = reception.problems;
-    let other = reception;
-    if (!reception.isAdmitted && fallback !== undefined) {
-      other = await receptionOf(endpoints, fallback.credentials, reads);
-      if (other.isAdmitted) {
-        report(
-          `ignoring ${fallback.without.join(", ")}: ${reception.rejection?.message ?? problem?.message}`,
-        );
-        return fallback.credentials;
-      }
+    const problems = await problemsAt(endpoints, credentials, reads);
+    const rejection = problems.find((problem) => problem.rejection !== undefined)?.rejection;
+    if (rejection !== undefined) throw rejection;
+    const ports = await Promise.all(
+      problems.map(({ endpoint }) => probeTls(endpoint, credentials.tls, PROBE_TIMEOUT_MS)),
+    );
+    const isReached =
+      problems.length < endpoints.native.length + endpoints.etcd.length || ports.includes("accepted");
+    if (!isReached && ports.includes("plaintext") && tlsVariables.length > 0) {
+      // A shell that asks for TLS never sends a token without it.
+      const token = credentials.token === undefined ? "" : ", and sending no token; unset them to send it";
+      report(`the cluster does not use TLS: ignoring ${tlsVariables.join(", ")}${token}`);
+      return await admit(
+        { endpoints, credentials: {}, tlsVariables: [] },
+        { reads, timeoutMs },
+        report,
+        signal,
+      );
     }
-    if (reception.rejection !== undefined && other.rejection !== undefined) throw reception.rejection;
-    if (isFirst) for (const { message } of reception.problems) report(message);
-    if (reception.isAdmitted) return credentials;
-    if (performance.now() > deadline) throw new Error(problem?.message);
+    const mismatch = problems.find((_, at) => ports[at] === "rejected" || ports[at] === "plaintext");
+    if (mismatch !== undefined) throw new Error(mismatch.message);
+    if (isFirst) for (const { message } of problems) report(message);
+    if (isReached) return credentials;
+    if (performance.now() > deadline) throw new Error(problems[0]?.message);
     await sleep(READY_POLL_MS, undefined, { signal });
   }
-}
-
-async function receptionOf(
-  endpoints: Endpoints,
-  credentials: Credentials,
-  reads: boolean,
-): Promise<Reception> {
-  const problems = await problemsAt(endpoints, credentials, reads);
-  let isReached = problems.length < endpoints.native.length + endpoints.etcd.length;
-  const rejections = problems.map(async ({ endpoint, message, rejection }) => {
-    if (rejection !== undefined) return rejection;
-    const tls = await probeTls(endpoint, credentials.tls, PROBE_TIMEOUT_MS);
-    if (tls === "accepted") isReached = true;
-    return tls === "rejected" ? new Error(message) : undefined;
-  });
-  const rejection = (await Promise.all(rejections)).find((each) => each !== undefined);
-  return { problems, rejection, isAdmitted: isReached && rejection === undefined };
 }
 
 /** Tries each endpoint as a client would. Rejects with InputError for an invalid one. */

@@ -1,6 +1,7 @@
 import { execFile, spawnSync } from "node:child_process";
 import { promisify } from "node:util";
 import { InputError } from "../checks/input-error.js";
+import { reasonOf } from "../checks/reason.js";
 
 /** Container engines to try by default. Both support the commands used here. */
 const ENGINES = ["docker", "podman"];
@@ -74,7 +75,7 @@ export class ContainerEngine {
       const stderr = error instanceof Error && "stderr" in error ? String(error.stderr) : "";
       const reason = timeout.signal.aborted
         ? `timed out after ${timeoutMs / 1_000} s`
-        : lastLineOf(stderr) || (error instanceof Error ? error.message : String(error));
+        : lastLineOf(stderr) || reasonOf(error);
       throw new Error(`${this.#program} ${args.slice(0, 2).join(" ")}: ${reason}`, { cause: error });
     } finally {
       clearTimeout(timer);

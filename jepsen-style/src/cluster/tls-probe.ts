@@ -1,30 +1,37 @@
 import { connect as connectHttp2 } from "node:http2";
 import { connect as connectTcp, isIP } from "node:net";
-import { type ConnectionOptions, connect as connectTls } from "node:tls";
+import { type ConnectionOptions, connect as connectTls, TLSSocket } from "node:tls";
 import { expectedServer, hostOf } from "@quorate/proto";
 import type { Credentials } from "./security.js";
 
+/** What a port makes of a client's TLS settings; `plaintext` if the client uses TLS and the port does not. */
+type Reception = "accepted" | "rejected" | "plaintext" | "unknown";
+
 /**
- * Finds out whether a port accepts a client's TLS settings, or their absence. A failed call does not tell: a
- * server that rejects a client may just close the connection, as a proxy does while the server is starting.
- * The result is `unknown` if the port does not respond within `timeoutMs`. Sends no request and no token.
+ * Finds out whether a port accepts a client's TLS settings, or their absence. The result is `unknown` if the
+ * port does not respond within `timeoutMs`, or just closes the connection after the handshake: a server that
+ * rejects a certificate may do that, but so does a proxy whose server is starting. Sends no request or token.
  */
 export async function probeTls(
   endpoint: string,
   tls: Credentials["tls"],
   timeoutMs: number,
-): Promise<"accepted" | "rejected" | "unknown"> {
+): Promise<Reception> {
   const address = { host: hostOf(endpoint), port: Number(endpoint.split(":").at(-1)) };
   // This comes first, so that a server that starts between the two connections does not seem to reject.
   const protocol = await protocolAt(address, timeoutMs);
   const secure = tls ? { ...address, ...optionsOf(endpoint, typeof tls === "object" ? tls : {}) } : undefined;
-  if (protocol === "plaintext" && secure !== undefined) return "rejected";
+  if (protocol === "plaintext" && secure !== undefined) return "plaintext";
+  if (protocol === "tls" && secure === undefined) return "rejected";
   const socket = secure === undefined ? connectTcp(address) : connectTls(secure);
   const session = connectHttp2("http://quorate", { createConnection: () => socket });
-  return await new Promise<"accepted" | "rejected" | "unknown">((resolve) => {
-    const closed = (): void => resolve(protocol === "tls" ? "rejected" : "unknown");
-    socket.on("error", closed).on("close", closed);
-    session.on("error", closed).on("remoteSettings", () => resolve("accepted"));
+  return await new Promise<Reception>((resolve) => {
+    const failed = (error: NodeJS.ErrnoException): void => {
+      const isUntrusted = socket instanceof TLSSocket && Boolean(socket.authorizationError);
+      resolve(isUntrusted || isAlert(error) ? "rejected" : "unknown");
+    };
+    socket.on("error", failed).on("close", () => resolve("unknown"));
+    session.on("error", failed).on("remoteSettings", () => resolve("accepted"));
     setTimeout(resolve, timeoutMs, "unknown").unref();
   }).finally(() => {
     session.destroy();
@@ -37,12 +44,16 @@ function protocolAt(address: ConnectionOptions, timeoutMs: number): Promise<"tls
   const socket = connectTls({ ...address, rejectUnauthorized: false, ALPNProtocols: ["h2"] });
   return new Promise<"tls" | "plaintext" | undefined>((resolve) => {
     socket.on("secureConnect", () => resolve("tls"));
-    socket.on("error", ({ code = "" }: NodeJS.ErrnoException) => {
-      if (code === "ERR_SSL_WRONG_VERSION_NUMBER") resolve("plaintext");
-      else resolve(code.includes("_ALERT_") ? "tls" : undefined);
+    socket.on("error", (error: NodeJS.ErrnoException) => {
+      if (error.code === "ERR_SSL_WRONG_VERSION_NUMBER") resolve("plaintext");
+      else resolve(isAlert(error) ? "tls" : undefined);
     });
     setTimeout(resolve, timeoutMs, undefined).unref();
   }).finally(() => socket.destroy());
+}
+
+function isAlert({ code = "" }: NodeJS.ErrnoException): boolean {
+  return code.includes("_ALERT_");
 }
 
 function optionsOf(

@@ -16,6 +16,7 @@ import { checkFile, MEMORY_MIB } from "../checks/check-file.js";
 import { InputError } from "../checks/input-error.js";
 import { isModelName, MODELS, type ModelChoice } from "../checks/model-choice.js";
 import { type CheckRequest, type Progress, textsOf } from "../checks/reading.js";
+import { reasonOf } from "../checks/reason.js";
 import type { CheckReport } from "../checks/report.js";
 import { isModulePath } from "../checks/user-module.js";
 import type { DialectName } from "../history/dialect.js";
@@ -155,7 +156,7 @@ function requireWritable(path: string, history: string): void {
   try {
     report = openSync(path, "a");
   } catch (error) {
-    throw new InputError(`--report: ${error instanceof Error ? error.message : error}`);
+    throw new InputError(`--report: ${reasonOf(error)}`);
   }
   const { dev, ino } = fstatSync(report);
   closeSync(report);

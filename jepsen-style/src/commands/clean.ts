@@ -4,6 +4,7 @@ import { shellWord } from "#common/shell-word";
 import { SYSTEM_CAS } from "#common/variables";
 import type { Api } from "../apis/api.js";
 import { InputError } from "../checks/input-error.js";
+import { reasonOf } from "../checks/reason.js";
 import { admit, type Endpoints } from "../cluster/admission.js";
 import { isRunId, type RunKeys, removeKeys } from "../cluster/run-keys.js";
 import { START_TIMEOUT_MS } from "../runs/bounds.js";
@@ -59,16 +60,16 @@ export const cleanCommand: CommandModule<object, CleanArguments> = {
     const { id, below } = args;
     if (!isRunId(id))
       throw new InputError(`expected the ID of a run, such as run3f9a2c1b7d4e; found "${id}"`);
-    if (!below.startsWith("/"))
+    if (!/^\/$|^(\/[^/]+)+$/.test(below))
       throw new InputError(`--below: expected a path, such as ${OWN_PATH}; found "${below}"`);
     const endpoints = endpointsOf(args.api, args.endpoints, undefined) ?? { native: [], etcd: [] };
-    const access = { endpoints, ...credentialsOf(args, process.env, console.error) };
+    const access = { endpoints, ...credentialsOf(args, process.env) };
     try {
       const needs = { reads: below === OWN_PATH, timeoutMs: START_TIMEOUT_MS };
       const credentials = await admit(access, needs, console.error, new AbortController().signal);
       console.log(await removeKeys({ id, below }, endpoints, credentials));
     } catch (error) {
-      console.error(`the clean-up failed: ${error instanceof Error ? error.message : error}`);
+      console.error(`the clean-up failed: ${reasonOf(error)}`);
       process.exit(error instanceof InputError ? EXIT_CODES.input : EXIT_CODES.harness);
     }
     // A client closed while dialling a dead node would delay the exit.

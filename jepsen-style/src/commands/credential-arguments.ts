@@ -2,15 +2,9 @@ import { existsSync, readFileSync } from "node:fs";
 import { createSecureContext } from "node:tls";
 import type { Argv } from "yargs";
 import { type PemKind, pemOf } from "#common/pem";
-import {
-  type Environment,
-  isToken,
-  normalizeVariable,
-  SYSTEM_CAS,
-  tokenInFile,
-  variableOf,
-} from "#common/variables";
+import { type Environment, isToken, SYSTEM_CAS, tokenInFile, variableOf } from "#common/variables";
 import { InputError } from "../checks/input-error.js";
+import { reasonOf } from "../checks/reason.js";
 import type { Access } from "../cluster/admission.js";
 import type { Credentials } from "../cluster/security.js";
 
@@ -59,50 +53,22 @@ export function withCredentialOptions<Others>(yargs: Argv<Others>) {
 }
 
 /**
- * Returns the credentials that `quorate` would take from these flags and variables. The shell may be set up
- * for another cluster than `--endpoints`, so the fallback has only the flags and QUORATE_TOKEN, and unusable
- * variables are reported and ignored. Throws {@link InputError} for an unusable flag.
+ * Returns the credentials that `quorate` would take from these flags and variables. Throws
+ * {@link InputError} for an unusable one.
  */
-export function credentialsOf(
-  args: CredentialArguments,
-  env: Environment,
-  report: (line: string) => void,
-): Omit<Access, "endpoints"> {
-  // Each file is read once, because it may be a pipe.
+export function credentialsOf(args: CredentialArguments, env: Environment): Omit<Access, "endpoints"> {
   const settings = new Map<TlsFlag, string | undefined>();
+  const tlsVariables: string[] = [];
   for (const flag of TLS_FLAGS) {
     const text = args[flag];
+    const variable = text === undefined ? variableOf(flag, env) : undefined;
     if (text !== undefined) settings.set(flag, settingOf(flag, text, `--${flag}`));
+    if (variable === undefined) continue;
+    settings.set(flag, settingOf(flag, variable.text, variable.name));
+    tlsVariables.push(variable.name);
   }
-  const flagged = new Map(settings);
-  const token = args.token ?? normalizeVariable(env.QUORATE_TOKEN);
-
-  const tlsVariables = TLS_FLAGS.flatMap((flag) => {
-    const variable = args[flag] === undefined ? variableOf(flag, env) : undefined;
-    return variable === undefined ? [] : [{ flag, ...variable }];
-  });
-  // A shell that asks for TLS never sends a token without it.
-  const isDowngrade = tlsVariables.length > 0 && flagged.size === 0;
-  const withoutVariables = (): Credentials => ({
-    tls: tlsOf(flagged),
-    token: isDowngrade ? undefined : token,
-  });
-  const tokenVariable = args.token === undefined ? variableOf("token", env) : undefined;
-  const tokenFile = tokenVariable?.isPath ? tokenVariable : undefined;
-  const without = [...tlsVariables, ...(tokenFile === undefined ? [] : [tokenFile])].map(({ name }) => name);
-  if (without.length === 0) return { credentials: withoutVariables() };
-
-  let credentials: Credentials;
-  try {
-    for (const { flag, text, name } of tlsVariables) settings.set(flag, settingOf(flag, text, name));
-    credentials = { tls: tlsOf(settings), token: tokenFile === undefined ? token : tokenOf(tokenFile.text) };
-  } catch (error) {
-    report(`ignoring ${without.join(", ")}: ${reasonOf(error)}`);
-    return { credentials: withoutVariables() };
-  }
-  // A certificate without its key is no fallback.
-  if (flagged.has("tls-cert") !== flagged.has("tls-key")) return { credentials };
-  return { credentials, fallback: { credentials: withoutVariables(), without } };
+  const credentials = { tls: tlsOf(settings), token: args.token ?? tokenOf(env) };
+  return { credentials, tlsVariables: tlsVariables.length === settings.size ? tlsVariables : [] };
 }
 
 function settingOf(flag: TlsFlag, text: string, source: string): string | undefined {
@@ -130,12 +96,15 @@ function tlsOf(settings: ReadonlyMap<TlsFlag, string | undefined>): Credentials[
   return { ca, cert, key, serverName };
 }
 
-function tokenOf(path: string): string {
-  const token = tokenInFile(path);
-  if (!isToken(token)) throw new InputError(`${path} does not hold a token`);
+function tokenOf(env: Environment): string | undefined {
+  const variable = variableOf("token", env);
+  if (variable?.isPath !== true) return variable?.text;
+  let token: string;
+  try {
+    token = tokenInFile(variable.text);
+  } catch (error) {
+    throw new InputError(`${variable.name}: ${reasonOf(error)}`);
+  }
+  if (!isToken(token)) throw new InputError(`${variable.name}: ${variable.text} does not hold a token`);
   return token;
-}
-
-function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { InputError } from "../checks/input-error.js";
+import { reasonOf } from "../checks/reason.js";
 import type { RunResults } from "../runs/results.js";
 import { type RunOptions, run } from "../runs/run.js";
 import { EXIT_CODES } from "./exit-codes.js";
@@ -59,7 +60,7 @@ export async function execute(
         codes.push(EXIT_CODES.input);
         continue;
       }
-      const reason = error instanceof Error ? error.message : error;
+      const reason = reasonOf(error);
       console.error(`the experiment failed: ${reason}; see ${experiment.directory}`);
       codes.push(EXIT_CODES.harness);
     }

@@ -232,7 +232,7 @@ function runningClusterOf(
   const runKeys = { id: drawRunId(), below: custom.length > 0 ? "/" : OWN_PATH };
   return {
     endpoints,
-    ...credentialsOf(args, process.env, console.error),
+    ...credentialsOf(args, process.env),
     runKeys,
     cleanAdvice: cleanAdviceOf(runKeys, endpoints, args),
   };

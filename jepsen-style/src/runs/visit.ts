@@ -1,3 +1,4 @@
+import { reasonOf } from "../checks/reason.js";
 import type { Access } from "../cluster/admission.js";
 import { type RunKeys, removeKeys } from "../cluster/run-keys.js";
 import type { Credentials } from "../cluster/security.js";
@@ -34,7 +35,7 @@ export function beginVisit(
       process.off("exit", advise);
     } catch (error) {
       // The verdict stands.
-      report(`the clean-up failed: ${error instanceof Error ? error.message : error}`);
+      report(`the clean-up failed: ${reasonOf(error)}`);
     }
   };
 }

@@ -72,9 +72,9 @@ export function etcdOwnership(name: string, protocols: readonly QueueProtocol[])
       const protocol = await protocolOf(session, context);
       return await abandoningOnFailure(session, async () => {
         const lease = await session.lease(limits);
-        // The services do not tell a client that it is queued. After a failure it needs a new lease, so an
-        // outage shows at its next acquisition.
-        onWait();
+        // The services do not tell a client that it is queued, so a read shows that the cluster serves it.
+        // Waiting for the read would let a lagging node catch up, and hide a wrong grant.
+        void session.store.get(paths.confirmed, limits).then(onWait, ignoreCallError);
         const { granted, isRetry } = await acquire(protocol, { session, name: paths.queue, lease }, context);
         // A lock may be granted without a queue entry only if the lease has expired. If the lease is still
         // alive, token 0 is recorded, which the checker rejects after any other token.
