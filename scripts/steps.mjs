@@ -25,7 +25,8 @@ export async function step({ name, note }, work) {
   const succeeded = await work((command, args, options) => run(command, args, options, output));
   running.delete(name);
   process.stderr.write(clearLine);
-  if (!succeeded) process.stderr.write(Buffer.concat(output));
+  // The caller exits after a failure, which would drop whatever a slow pipe has not taken.
+  if (!succeeded) await new Promise((resolve) => process.stderr.write(Buffer.concat(output), resolve));
   return succeeded;
 }
 
