@@ -16,7 +16,7 @@ async function restart(cluster: LocalCluster, index: number, flags: readonly str
 }
 
 it("nodes low on disk space do not lead, and puts are rejected unless a majority has space", async () => {
-  await using cluster = await LocalCluster.start();
+  await using cluster = await LocalCluster.start({ defaultTimeouts: true });
   await using client = await cluster.connect({ requestTimeoutMs: 15_000 });
   const isTaken = (): Promise<boolean> =>
     client.put("/grows", "value").then(

@@ -87,7 +87,7 @@ it("clients get HistoryChanged instead of resuming after a cluster loses its dat
 });
 
 it("a cluster whose data directories were rolled back rejects a client that saw a later revision, and logs it", async () => {
-  await using cluster = await LocalCluster.start({ nodes: 1 });
+  await using cluster = await LocalCluster.start({ defaultTimeouts: true, nodes: 1 });
   await using session = await cluster.connect({ requestTimeoutMs: 20_000, sessionTtlMs: 60_000 });
   await historyOf(session);
   await session.put("/a", "copied");

@@ -13,7 +13,7 @@ const patient = { requestTimeoutMs: 20_000, onStateChange: () => undefined };
 it.concurrent.for(["token", "password"])(
   "an application with a %s follows a restore, and returns when its first cluster does",
   async (credential, { expect }) => {
-    await using cluster = await LocalCluster.start({ nodes: 1 });
+    await using cluster = await LocalCluster.start({ defaultTimeouts: true, nodes: 1 });
     await using anonymous = await cluster.connect({ ...patient, session: false });
     const { token } = await anonymous.auth.enable();
     const administer = () => cluster.connect({ ...patient, token, session: false });

@@ -18,7 +18,7 @@ async function confirmUntilAccepted(card: Locator, name: string): Promise<void> 
 }
 
 describe.runIf(program !== undefined)("the cluster page", () => {
-  const site = openConsole(3);
+  const site = openConsole(3, { defaultTimeouts: true });
 
   it("the cluster page keeps updating without a reload when the leader is killed", async () => {
     const leader = await site.cluster.waitForLeader();

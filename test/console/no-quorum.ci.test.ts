@@ -4,7 +4,7 @@ import { openConsole, program } from "./open-console.js";
 import { violations } from "./violations.js";
 
 describe.runIf(program !== undefined)("the page of a node without a quorum", () => {
-  const site = openConsole(3);
+  const site = openConsole(3, { defaultTimeouts: true });
 
   it("without a quorum, the console loads and shows the missing members and what to do", async () => {
     await site.cluster.waitForLeader();

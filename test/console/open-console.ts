@@ -1,6 +1,6 @@
 import type { Quorate } from "@quorate/sdk";
 import { afterAll, afterEach, beforeAll, expect } from "vitest";
-import { LocalCluster } from "../cluster/local-cluster.js";
+import { LocalCluster, type LocalClusterOptions } from "../cluster/local-cluster.js";
 import { Browser, browserProgram } from "./browser.js";
 
 export const program = browserProgram();
@@ -32,12 +32,12 @@ export function openBrowser(): Pick<Browser, "open"> {
 }
 
 /** Starts a cluster with the given number of nodes, and a browser, for the enclosing suite. */
-export function openConsole(nodes: number): OpenConsole {
+export function openConsole(nodes: number, options: LocalClusterOptions = {}): OpenConsole {
   let cluster: LocalCluster;
   let quorate: Quorate;
   const browser = openBrowser();
   beforeAll(async () => {
-    cluster = await LocalCluster.start({ nodes });
+    cluster = await LocalCluster.start({ nodes, ...options });
     quorate = await cluster.connect();
   });
   afterAll(async () => {

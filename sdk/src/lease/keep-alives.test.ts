@@ -2,6 +2,7 @@ import { createServer, type Server, type Socket } from "node:net";
 import { ErrorCode } from "@quorate/proto";
 import { afterEach, describe, expect, it } from "vitest";
 import { eventually } from "../../../test/eventually.js";
+import { expectWarnings } from "../../../test/warnings.js";
 import { fakeCluster } from "../../test-support/fake-cluster.js";
 import type { FakeNode } from "../../test-support/fake-node.js";
 import { FakeStore } from "../../test-support/fake-store.js";
@@ -281,6 +282,7 @@ describe("a session", () => {
   });
 
   it("a session ends at the first response that reports its expiry", async () => {
+    expectWarnings("QUORATE_SESSION_EXPIRED");
     const node = await startNode();
     const client = await open(node.endpoint, { sessionTtlMs: 60_000 });
     node.store.endLease(BigInt(client.sessionId));
