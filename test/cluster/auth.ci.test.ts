@@ -16,7 +16,8 @@ async function connectAs(cluster: LocalCluster, root: Quorate, name: string, pat
 }
 
 it("permissions apply on every node, including to locks and watches, until they are revoked", async () => {
-  await using cluster = await LocalCluster.start();
+  // A call with a revoked token fails at its deadline, which must come before the session expires.
+  await using cluster = await LocalCluster.start({ defaultTimeouts: true });
   await using anybody = await cluster.connect();
   await anybody.put("/shop/orders", "1");
   expect(await anybody.auth.whoAmI()).toMatchObject({ enabled: false, user: "", administrator: true });
