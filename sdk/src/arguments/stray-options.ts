@@ -1,3 +1,4 @@
+import { warn } from "../process/warning.js";
 import { nearest } from "./nearest.js";
 
 /**
@@ -32,8 +33,5 @@ export function warnOfStray(name: string, known: readonly string[]): void {
       : known.length === 0
         ? "this call has no options"
         : `the options are ${known.join(", ")}`;
-  process.emitWarning(`${said} is ignored because it is unknown: ${advice}`, {
-    type: "QuorateWarning",
-    code: "QUORATE_STRAY_OPTION",
-  });
+  warn("QUORATE_STRAY_OPTION", `${said} is ignored because it is unknown: ${advice}`);
 }

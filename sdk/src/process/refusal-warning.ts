@@ -1,5 +1,6 @@
 import { isRefusal } from "../errors/classification.js";
 import type { QuorateError } from "../errors/quorate-error.js";
+import { warn } from "./warning.js";
 
 /**
  * How long attempts must be rejected before a warning, in milliseconds. This gives compaction time to free
@@ -51,10 +52,6 @@ export class RefusalWarning {
     this.#sinceMs ??= performance.now();
     if (this.#hasWarned || performance.now() - this.#sinceMs < REFUSED_TO_WARN_MS) return;
     this.#hasWarned = true;
-    const { message, code } = refusal;
-    process.emitWarning(`${this.#stalled} until this is fixed: ${message}`, {
-      type: "QuorateWarning",
-      code,
-    });
+    warn(refusal.code, `${this.#stalled} until this is fixed: ${refusal.message}`);
   }
 }

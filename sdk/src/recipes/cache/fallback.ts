@@ -1,4 +1,5 @@
 import { parseSnapshot, type ReaderSnapshot } from "#common/recipes/reader-snapshots";
+import { warn } from "../../process/warning.js";
 import type { FallbackOptions } from "./cache-options.js";
 
 /** Reads the `fallback` of a reader of `path`. An empty one is no fallback. */
@@ -10,8 +11,5 @@ export function fallbackOf(path: string, { fallback }: FallbackOptions): ReaderS
 
 /** Only warns, because a damaged file must not keep an application from starting while the cluster works. */
 export function ignoreFallback(path: string, why: string): undefined {
-  process.emitWarning(`${path}: the fallback is ignored: ${why}`, {
-    type: "QuorateWarning",
-    code: "QUORATE_FALLBACK_IGNORED",
-  });
+  warn("QUORATE_FALLBACK_IGNORED", `${path}: the fallback is ignored: ${why}`);
 }
