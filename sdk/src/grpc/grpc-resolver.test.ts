@@ -107,6 +107,35 @@ it("balances a gRPC channel round-robin over the instances that are up, and foll
   await untilServedBy(client, ["two"]);
 });
 
+it.for([
+  [{}, "failed"],
+  [{ keepLastMs: 3_600_000 }, "one"],
+] as const)("with the options %j, a call for an expired instance ends as: %s", async ([options, result]) => {
+  const node = await new FakeNode().start();
+  const quorate = await connect(node.endpoint);
+  ended.push(
+    () => node.stop(),
+    () => quorate.close(),
+  );
+  let expired: Promise<unknown> | undefined;
+  const discover: Quorate["discover"] = async (...given) => {
+    const service = await quorate.discover(...given);
+    expired = new Promise((resolve) => service.onChange(resolve));
+    return service;
+  };
+  const { registration } = await serve(quorate, "one");
+  const { id: lease } = await quorate.grantLease(60_000);
+  await quorate.put("/services/expiring/one", (await quorate.get(registration.path))?.value ?? "", { lease });
+  registerResolver(experimental, { discover }, options);
+  const client = channelTo("quorate:///expiring");
+  expect(await ask(client)).toBe("one");
+  node.store.endLease(BigInt(lease));
+  await expired;
+  if (result === "failed")
+    await until(() => client.getChannel().getConnectivityState(false) !== connectivityState.READY);
+  expect(await ask(client).catch(() => "failed")).toBe(result);
+});
+
 it("resolves again after a channel was idle, and supports a custom root", async () => {
   const quorate = await open();
   registerResolver(experimental, quorate, { root: "/" });

@@ -6,6 +6,7 @@ import type { Quorate } from "../client/quorate.js";
 import { isFinal } from "../errors/classification.js";
 import { onAbort } from "../process/abort-listeners.js";
 import { pause, pauseUnlessAborted } from "../process/retry.js";
+import { keepLastMs } from "../recipes/discovery/arguments.js";
 import type { DiscoveredService } from "../recipes/discovery/discovered-service.js";
 import { serviceConfigFor } from "./grpc-balancing.js";
 
@@ -47,6 +48,11 @@ export interface ResolverOptions {
    * to `/services/orders`.
    */
   readonly root?: string | undefined;
+  /**
+   * While no instance is up, calls go to those whose registration expired within this many milliseconds, as
+   * with `discover`. Another service may have got such an address. Default 0.
+   */
+  readonly keepLastMs?: number | undefined;
 }
 
 /** gRPC's status code UNAVAILABLE. */
@@ -60,8 +66,6 @@ const RETRY_MS = 1_000;
  * Those may be gone, so the wait is short only if the client knows that it has lost its connection.
  */
 const WAKE_TIMEOUT_MS = { usual: 2_000, disconnected: 500 };
-/** The `keepLastMs` of a channel: time for an operator to repair a partition. */
-const KEEP_LAST_MS = 3_600_000;
 /**
  * How long changes are collected into one update, for each instance and at most. gRPC rebuilds its balancer
  * for each update, at a cost that grows with the number of instances.
@@ -96,13 +100,13 @@ const registerCall = call(
   "registerResolver",
   argument("grpc", experimental),
   argument("quorate", client),
-  options(optionsOf<ResolverOptions>({ root: text })),
+  options(optionsOf<ResolverOptions>({ root: text, keepLastMs })),
 );
 
 /**
  * Registers a gRPC resolver that finds and follows the instances of a service by name, for example
- * `quorate:///orders`. A channel connects to every available instance, with a `keepLastMs` of one hour, and
- * uses them round-robin. A `loadBalancingConfig` in the channel's own `grpc.service_config` overrides this.
+ * `quorate:///orders`. A channel connects to every available instance, and uses them round-robin. A
+ * `loadBalancingConfig` in the channel's own `grpc.service_config` overrides this.
  * Call this once, before the first channel is created, and keep the client open. To change the options of
  * `discover`, pass an object with your own `discover` function instead of the client. An instance's address
  * must be "host:port". Throws InvalidArgument.
@@ -115,14 +119,14 @@ const registerCall = call(
 export function registerResolver(
   ...given: [grpc: GrpcExperimental, quorate: Discoverer, options?: ResolverOptions]
 ): void {
-  const [grpc, quorate, { root = "/services" }] = registerCall(...given);
+  const [grpc, quorate, { root = "/services", keepLastMs = 0 }] = registerCall(...given);
   const parent = root.replace(/\/+$/, "");
   grpc.registerResolver(
     "quorate",
     class extends ServiceResolver {
       constructor({ path }: Target, onResult: Listener["onResult"], channelOptions: object) {
         const config = serviceConfigFor(Reflect.get(channelOptions, "grpc.service_config"));
-        super(grpc, quorate, `${parent}/${path.replace(/^\/+/, "")}`, (endpoints, note) => {
+        super(grpc, quorate, keepLastMs, `${parent}/${path.replace(/^\/+/, "")}`, (endpoints, note) => {
           onResult(endpoints, {}, config === undefined ? null : { ok: true, value: config }, note);
         });
       }
@@ -143,6 +147,7 @@ export function registerResolver(
 class ServiceResolver implements Resolver {
   readonly #grpc: GrpcExperimental;
   readonly #quorate: Discoverer;
+  readonly #keepLastMs: number;
   readonly #service: string;
   readonly #report: (endpoints: object, note: string) => void;
   #following: AbortController | undefined;
@@ -153,11 +158,13 @@ class ServiceResolver implements Resolver {
   constructor(
     grpc: GrpcExperimental,
     quorate: Discoverer,
+    keepLastMs: number,
     service: string,
     report: (endpoints: object, note: string) => void,
   ) {
     this.#grpc = grpc;
     this.#quorate = quorate;
+    this.#keepLastMs = keepLastMs;
     this.#service = service;
     this.#report = report;
   }
@@ -181,7 +188,7 @@ class ServiceResolver implements Resolver {
       try {
         const service = await this.#quorate.discover(this.#service, {
           signal,
-          keepLastMs: KEEP_LAST_MS,
+          keepLastMs: this.#keepLastMs,
           unservedTimeoutMs: this.#snapshot === undefined ? UNSERVED_TIMEOUT_MS : wakeMs,
           ...(this.#snapshot !== undefined && { fallback: this.#snapshot }),
         });
@@ -233,8 +240,9 @@ class ServiceResolver implements Resolver {
 
 /** Resolves when the available instances may have changed, or the service is closed. */
 function nextChange(service: DiscoveredService): Promise<void> {
-  // The instances that `keepLastMs` retains expire without a notification.
-  const mayExpire = service.available.length > 0 && !service.instances.some(({ status }) => status === "up");
+  // Available instances that are not registered expire without a notification.
+  const registered = new Set(service.instances);
+  const mayExpire = service.available.some((instance) => !registered.has(instance));
   return new Promise((resolve) => {
     const end = (): void => {
       clearTimeout(timer);

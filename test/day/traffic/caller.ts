@@ -11,6 +11,8 @@ import { method, type Round, schemas } from "./shop.js";
 /** The timeout of a request, allowing for a busy machine, and the pause between requests. */
 const REQUEST_MAX_MS = 10_000;
 const PAUSE_MS = 50;
+/** The backends keep their addresses, so they may be called while they are cut off from the cluster. */
+const keepLastMs = 3_600_000;
 
 const [endpoints = "", directory = ""] = process.argv.slice(2);
 process.once("disconnect", () => process.exit(1));
@@ -27,12 +29,7 @@ async function discover(path: string, options?: DiscoverOptions) {
   const file = encodeURIComponent(path);
   const fallback = load(file);
   const unservedTimeoutMs = fallback ? 500 : 30_000;
-  const service = await app.discover(path, {
-    ...options,
-    keepLastMs: 3_600_000,
-    fallback,
-    unservedTimeoutMs,
-  });
+  const service = await app.discover(path, { ...options, fallback, unservedTimeoutMs });
   save(file, service);
   service.onChange(() => save(file, service));
   return service;
@@ -45,8 +42,8 @@ const provider = new QuorateProvider(app, "/flags/shop", { fallback: load("flags
 await OpenFeature.setProviderAndWait(provider);
 save("flags", provider);
 OpenFeature.addHandler(ProviderEvents.ConfigurationChanged, () => save("flags", provider));
-const web = await discover("/services/web");
-registerResolver(experimental, { discover });
+const web = await discover("/services/web", { keepLastMs });
+registerResolver(experimental, { discover }, { keepLastMs });
 const rpc = new Client("quorate:///rpc", credentials.createInsecure(), { "grpc.enable_http_proxy": 0 });
 
 async function request(): Promise<void> {

@@ -39,11 +39,9 @@ export const registerOptions = optionsOf<RegisterOptions>({
   checkTimeoutMs: duration,
   drainMs: durationOrZero,
 });
-export const discoverOptions = optionsOf<DiscoverOptions>({
-  ...cacheOptions.readers,
-  fallback,
-  keepLastMs: (value) => (value === 0 ? 0 : durationOrInfinity(value)),
-});
+/** Validates the option of `discover` and of the gRPC resolver. */
+export const keepLastMs = (value: unknown): number => (value === 0 ? 0 : durationOrInfinity(value));
+export const discoverOptions = optionsOf<DiscoverOptions>({ ...cacheOptions.readers, fallback, keepLastMs });
 
 const pickedInstance = fieldsOf<Pick<ServiceInstance, "id" | "address">>({
   id: nonEmptyText,

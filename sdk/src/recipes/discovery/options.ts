@@ -44,7 +44,8 @@ export interface LeaveOptions {
 export interface DiscoverOptions extends CacheOptions, FallbackOptions {
   /**
    * While no instance is up, `pick` uses those whose registration expired within this many milliseconds: they
-   * may only have lost contact with the cluster. It never uses one that left or was unhealthy. Default 0.
+   * may only have lost contact with the cluster. It never uses one that left or was unhealthy. Another
+   * service may have got the address of one that crashed. Default 0.
    */
   readonly keepLastMs?: number | undefined;
 }
