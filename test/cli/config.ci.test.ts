@@ -176,15 +176,36 @@ it("edit publishes a document by the rules of its configuration", async () => {
   expect(JSON.parse(await output("get", "/edited"))).toEqual({ limit: 2 });
 });
 
-it("rejects flags that providers would ignore", async () => {
+it("protects flags that providers use, and otherwise only warns", async () => {
   const flags = { dark: { state: "ENABLED", variants: { on: true }, defaultVariant: "on" } };
   const flagd = JSON.stringify({ $schema: "flags.json", flags });
-  const rejected = { code: 1, stderr: expect.stringContaining("a whole flagd file") };
+  const rejected = { code: 2, stderr: expect.stringContaining("a whole flagd file") };
   expect(await config("publish", "/flagd", file("flagd.json", flagd))).toMatchObject(rejected);
   await output("set", "/flagd", "flags", flagd);
   expect((await config("set", "/flagd", "flags", flagd.replace("ENABLED", "ON"))).code).toBe(1);
   await cli(["put", "/flagd/flags", JSON.stringify(flags)], cluster);
-  expect(await config("validate", "/flagd")).toMatchObject(rejected);
+  const warned = { code: 0, stderr: expect.stringContaining("provider would ignore") };
+  expect(await config("validate", "/flagd")).toMatchObject(warned);
+  await output("set", "/own", "flags", '{"flags": {}}');
+  expect(await config("set", "/own", "flags", '{"flags": {"dark": true}}')).toMatchObject(warned);
+  await output("set", "/own", "flags", '{"checkout": {"state": "on", "variants": ["a", "b"]}}');
+});
+
+it("a key of plain text beside the documents blocks no publication", async () => {
+  const edit = (name: string, text: string) =>
+    cli(["edit", `/mixed/${name}`], {
+      endpoints: cluster.endpoints,
+      env: { VISUAL: `cp ${file("text", text)}` },
+    });
+  const noted = { code: 0, stderr: expect.stringContaining("motd is not JSON") };
+  await cli(["put", "/mixed/motd", "Welcome"], cluster);
+  expect(await config("set", "/mixed", "limit", "1")).toMatchObject(noted);
+  expect(await edit("limit", "2")).toMatchObject(noted);
+  expect((await edit("motd", "Closed today")).code).toBe(0);
+  expect((await cli(["get", "/mixed/motd"], cluster)).stdout).toBe("Closed today");
+  expect((await cli(["get", "/mixed/limit"], cluster)).stdout).toBe("2\n");
+  await cli(["put", "/mixed/limit", "{"], cluster);
+  expect((await config("set", "/mixed", "other", "1")).code).toBe(1);
 });
 
 it("config set repairs invalid JSON that has no earlier version", async () => {

@@ -37,6 +37,11 @@ export interface StoredState {
   readonly documents: ReadonlyMap<string, StoredDocument>;
   /** The issues of documents that are not valid JSON. */
   readonly issues: readonly SchemaIssue[];
+  /**
+   * The names of those that the last version lacks. They may be plain text that no reader has a schema for,
+   * so they block no publication.
+   */
+  readonly textKeys: readonly string[];
   /** The retained versions, newest first. */
   readonly versions: readonly ConfigVersion[];
   /** The path of each retained version, by revision. */
@@ -78,7 +83,10 @@ export function readStoredState(paths: Readonly<ConfigPaths>, entries: readonly 
   versions.sort((a, b) => order.indexOf(a.revision) - order.indexOf(b.revision));
   const [newest = ""] = revisions.keys();
   const nextNumber = Math.max(revision, (paths.versionNumber(newest) ?? -1) + 1);
-  return { revision, nextNumber, documents, issues, versions, versionPaths, schema };
+  const textKeys = issues.flatMap(({ document }) =>
+    document in (versions[0]?.documents ?? {}) ? [] : document,
+  );
+  return { revision, nextNumber, documents, issues, textKeys, versions, versionPaths, schema };
 }
 
 /**

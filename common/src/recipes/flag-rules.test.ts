@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { flagsProblem } from "./flag-rules.js";
+import { flagsProblem, hasValidFlags } from "./flag-rules.js";
 
 function problemOf(version: unknown): string | undefined {
   const targeting = { if: [{ sem_ver: [{ var: "version" }, ">=", version] }, "on", null] };
@@ -14,4 +14,18 @@ it.each(["1.2.3", "1.1", "v1.0.0", "V2", 3])("accepts the version %s, which flag
 
 it.each(["latest", "2.0.0.0"])("rejects the version %s", (version) => {
   expect(problemOf(version)).toMatch(/invalid/);
+});
+
+it("only a valid document with a flag is evidence that providers read it", () => {
+  const dark = { state: "ENABLED", variants: { on: true }, defaultVariant: "on" };
+  expect(hasValidFlags({ flags: { dark } })).toBe(true);
+  for (const other of [
+    undefined,
+    null,
+    { flags: {} },
+    { flags: ["-O2"] },
+    { flags: { dark: true } },
+    { dark },
+  ])
+    expect(hasValidFlags(other)).toBe(false);
 });

@@ -25,6 +25,11 @@ export function flagsProblem(document: unknown): string | undefined {
   }
 }
 
+/** Whether a document is evidence that providers read it, so that only another valid one may replace it. */
+export function hasValidFlags(document: unknown): boolean {
+  return Object.keys(Object(Object(document).flags)).length > 0 && flagsProblem(document) === undefined;
+}
+
 /** flagd evaluates versions such as "v1.0.0" and "1.1", but its JSON Schema accepts only the full form. */
 function withFullVersions(name: string, value: unknown): unknown {
   if (name !== "sem_ver" || !Array.isArray(value)) return value;

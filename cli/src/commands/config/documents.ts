@@ -1,3 +1,4 @@
+import { readStoredState, type StoredState } from "@quorate/common/recipes/config-state";
 import { ConfigPaths } from "@quorate/common/recipes/configurations";
 import { snapshotText } from "@quorate/common/recipes/reader-snapshots";
 import type { Config, ConfigVersion, Quorate, Schemas } from "@quorate/sdk";
@@ -6,6 +7,7 @@ import { exitCode } from "../../errors/exit-code.js";
 import { hasCode } from "../../errors/has-code.js";
 import { isJsonPair, misreadJson, nonFinite } from "../../files/near-json.js";
 import { strayCharacterHint } from "../../files/text.js";
+import type { Terminal } from "../../terminal.js";
 import { listAll } from "../keys/listing.js";
 
 /** How long opening an invalid configuration waits for a node: as long as without a fallback. */
@@ -19,16 +21,29 @@ const anyDocument: Schemas[string] = {
 /** A configuration that accepts any JSON document. */
 export type AnyConfig = Config<Record<string, typeof anyDocument>>;
 
-/** Opens a configuration that includes all existing documents, plus those with the given names. */
+/** Reads the documents and versions of a configuration. */
+export async function readStored(client: Quorate, path: string): Promise<StoredState> {
+  const paths = new ConfigPaths(path);
+  const listings = await Promise.all([path, paths.versions].map((each) => listAll(client, each, {})));
+  const entries = listings.flatMap(({ nodes }) => nodes.flatMap(({ entry }) => entry ?? []));
+  return readStoredState(paths, entries);
+}
+
+/**
+ * Opens a configuration that includes all existing documents, plus those with the given names. A publisher
+ * passes its `terminal`: keys of plain text are then left out, and reported there. Other commands fail on
+ * such a key, because it may be a mistyped document, which must not vanish from their output.
+ */
 export async function openConfig(
   client: Quorate,
   path: string,
   names: readonly string[] = [],
+  terminal?: Terminal,
 ): Promise<AnyConfig> {
-  const { nodes } = await listAll(client, path, { keysOnly: true });
-  const paths = new ConfigPaths(path);
-  const present = nodes.flatMap(({ entry }) => (entry && paths.documentAt(entry.path)) ?? []);
-  const wanted = [...present, ...names];
+  const stored = await readStored(client, path);
+  const ignored = terminal === undefined ? [] : stored.textKeys.filter((name) => !names.includes(name));
+  for (const name of ignored) terminal?.error(`quorate: ${path}: ${name} is not JSON, and is ignored`);
+  const wanted = [...[...stored.documents.keys()].filter((name) => !ignored.includes(name)), ...names];
   // The SDK requires at least one document name. A placeholder that does not exist is omitted from results.
   if (wanted.length === 0) wanted.push("document");
   const schemas = Object.fromEntries(wanted.map((name) => [name, anyDocument]));
@@ -135,7 +150,8 @@ export async function parseDocument(
   }
 }
 
-function isJson(text: string): boolean {
+/** Whether `JSON.parse` accepts the text. */
+export function isJson(text: string): boolean {
   try {
     JSON.parse(text);
     return true;

@@ -5,8 +5,9 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { hasCode } from "../../errors/has-code.js";
 import { textIn } from "../../files/text.js";
-import { openConfig } from "./documents.js";
-import { assertUsableFlags } from "./flags.js";
+import type { Terminal } from "../../terminal.js";
+import { isJson, openConfig, readStored } from "./documents.js";
+import { checkFlags } from "./flags.js";
 
 /**
  * Publishes the edited value of a configuration's document or schema. Returns undefined for any other key.
@@ -15,6 +16,7 @@ import { assertUsableFlags } from "./flags.js";
  */
 export async function publishEdited(
   client: Quorate,
+  terminal: Terminal,
   {
     key,
     value,
@@ -27,9 +29,14 @@ export async function publishEdited(
   const paths = new ConfigPaths(path);
   const name = paths.documentAt(key);
   if (name !== undefined && !(await isConfiguration(client, paths))) return undefined;
+  if (name !== undefined && !isJson(new TextDecoder().decode(value))) {
+    const { documents, versions } = await readStored(client, path);
+    // Only a key that is JSON, or that has been published, is known to be a document.
+    if ((documents.get(name)?.value ?? versions[0]?.documents[name]) === undefined) return undefined;
+  }
   const edited = parseEdited(key, textIn(value, key));
   if ("problem" in edited) throw new CommandFailure(exitCode.failed, edited.problem);
-  const config = await openConfig(client, path, name === undefined ? [] : [name]);
+  const config = await openConfig(client, path, name === undefined ? [] : [name], terminal);
   const [present] = config.versions();
   if (((await client.get(key))?.modRevision ?? 0) !== modRevision) {
     const { CompareFailed } = await import("@quorate/sdk");
@@ -37,7 +44,7 @@ export async function publishEdited(
   }
   if (name === undefined) return config.keepSchema(Object(edited.value), fenced);
   const change = { [name]: edited.value };
-  await assertUsableFlags(path, present?.documents.flags, change.flags);
+  await checkFlags(path, present?.documents.flags, change.flags, terminal);
   return config.publish(change, { ifRevision: present?.revision, ...fenced });
 }
 
@@ -47,12 +54,8 @@ async function isConfiguration(client: Quorate, { versions, schema }: ConfigPath
     return nodes.length > 0 || (await client.get(schema)) !== undefined;
   } catch (error) {
     // The user may have access to the one key only, or its directory may be too long to have versions.
-    if (
-      hasCode(error, "PERMISSION_DENIED") ||
-      hasCode(error, "INVALID_ARGUMENT") ||
-      hasCode(error, "TOO_LARGE")
-    )
-      return false;
+    const codes = ["PERMISSION_DENIED", "INVALID_ARGUMENT", "TOO_LARGE"] as const;
+    if (codes.some((code) => hasCode(error, code))) return false;
     throw error;
   }
 }

@@ -5,7 +5,7 @@ import { withClient } from "../../client/client.js";
 import type { CommandContext } from "../../command.js";
 import { noteRemoved } from "../../output/removal-note.js";
 import { openConfig } from "./documents.js";
-import { assertUsableFlags } from "./flags.js";
+import { checkFlags } from "./flags.js";
 import { assertValid, readSchema } from "./json-schema.js";
 
 /** Options of commands that publish. */
@@ -39,14 +39,14 @@ export async function publish(context: CommandContext, publication: Publication)
   const given = wholeNumber("if-revision", publication.ifRevision, 0);
   const check = await readSchema(publication.schema, context.terminal);
   // A flagd file has names such as `$schema`, whose rejection would hide the cause.
-  await assertUsableFlags(path, undefined, publication.change([]).flags);
+  await checkFlags(path, undefined, publication.change([]).flags, context.terminal);
   const { revision, names } = await withClient(context, { session: "brief" }, async (client) => {
-    const config = await openConfig(client, path, Object.keys(publication.change([])));
+    const config = await openConfig(client, path, Object.keys(publication.change([])), context.terminal);
     const [present] = config.versions();
     const change = publication.change(Object.keys(present?.documents ?? {}));
     const documents = withoutDeleted({ ...present?.documents, ...change });
     assertValid(path, check, documents);
-    await assertUsableFlags(path, present?.documents.flags, change.flags);
+    await checkFlags(path, present?.documents.flags, change.flags);
     // Fall back to the revision of the invalid state, so that a document that is not JSON can be repaired.
     const ifRevision = given ?? config.problem?.revision;
     const published = await config.publish(change, { ifRevision, note, ...fenced });

@@ -3,7 +3,7 @@ import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { openConfig } from "./documents.js";
-import { assertUsableFlags } from "./flags.js";
+import { checkFlags } from "./flags.js";
 
 /** `quorate config rollback PATH REVISION`: publishes an earlier state again. */
 export const configRollback = defineCommand({
@@ -28,7 +28,7 @@ export const configRollback = defineCommand({
       const config = await openConfig(client, path);
       const versions = config.versions();
       const target = versions.findLast((each) => each.revision === from);
-      await assertUsableFlags(path, versions[0]?.documents.flags, target?.documents.flags);
+      await checkFlags(path, versions[0]?.documents.flags, target?.documents.flags, context.terminal);
       return config.rollback(from, fenced);
     });
     context.output.document(

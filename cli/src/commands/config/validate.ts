@@ -1,7 +1,7 @@
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { openConfig, presentStateOf } from "./documents.js";
-import { assertUsableFlags } from "./flags.js";
+import { checkFlags } from "./flags.js";
 import { assertValid, checkOf, readSchema, schemaOptions } from "./json-schema.js";
 
 /** `quorate config validate PATH`: checks the documents. */
@@ -34,7 +34,7 @@ export const configValidate = defineCommand({
     const { revision, documents } = state;
     assertValid(path, check, documents);
     if (kept !== undefined) assertValid(path, await checkOf(kept, "the schema in the cluster"), documents);
-    await assertUsableFlags(path, undefined, documents.flags);
+    await checkFlags(path, undefined, documents.flags, context.terminal);
     const names = Object.keys(documents);
     context.output.document(
       { path, revision, documents: names },

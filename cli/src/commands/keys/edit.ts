@@ -59,7 +59,7 @@ export const edit = defineCommand({
         // A publication would detach a key from its lease.
         const published = entry?.lease
           ? undefined
-          : await publishEdited(client, edited, fenced).catch((error: unknown) => {
+          : await publishEdited(client, context.terminal, edited, fenced).catch((error: unknown) => {
               if (!hasCode(error, "PERMISSION_DENIED")) throw error;
               context.terminal.error(
                 "note: you may not publish this configuration, so the key is written as by `put`, without validation or a version",

@@ -3,7 +3,7 @@ import { parentPort, workerData } from "node:worker_threads";
 import { compileSchema, formatIssue } from "@quorate/common/recipes/config-schema";
 import type { ConfigCheck } from "./config-check.js";
 
-async function problemsOf({ schema, documents, hasFlags }: ConfigCheck): Promise<string[]> {
+async function problemsOf({ schema, documents, replacedFlags }: ConfigCheck): Promise<string[]> {
   const problems: string[] = [];
   const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
   if (schema !== undefined) {
@@ -13,9 +13,9 @@ async function problemsOf({ schema, documents, hasFlags }: ConfigCheck): Promise
       problems.push(`the schema is not a valid JSON Schema: ${messageOf(error)}`);
     }
   }
-  if (hasFlags) {
-    const { flagsProblem } = await import("@quorate/common/recipes/flag-rules");
-    const problem = flagsProblem(documents.flags);
+  if (replacedFlags !== undefined) {
+    const { flagsProblem, hasValidFlags } = await import("@quorate/common/recipes/flag-rules");
+    const problem = hasValidFlags(replacedFlags) ? flagsProblem(documents.flags) : undefined;
     if (problem !== undefined) problems.push(`flags: ${problem}`);
   }
   return problems;

@@ -13,8 +13,8 @@ export interface ConfigCheck {
   /** The text of a JSON Schema; undefined for none. */
   readonly schema: string | undefined;
   readonly documents: Readonly<Record<string, unknown>>;
-  /** Whether the document `flags` must be a valid definition of feature flags. */
-  readonly hasFlags: boolean;
+  /** The earlier document `flags`, if the change replaces it. */
+  readonly replacedFlags: unknown;
 }
 
 let running = 0;
@@ -27,7 +27,7 @@ let running = 0;
  * @throws RequestError if the validation does not finish.
  */
 export async function checkConfig(check: ConfigCheck): Promise<readonly string[]> {
-  if (check.schema === undefined && !check.hasFlags) return [];
+  if (check.schema === undefined && check.replacedFlags === undefined) return [];
   if (running >= RUNNING_MAX) {
     throw new RequestError("OVERLOADED", "this node is validating other configurations: try again");
   }

@@ -8,7 +8,7 @@ import {
   rollbackChange,
   schemaChange,
 } from "@quorate/common/recipes/config-publication";
-import { parseEdited, publishesFlags } from "@quorate/common/recipes/config-rules";
+import { parseEdited } from "@quorate/common/recipes/config-rules";
 import { type ConfigEntry, readStoredState, type StoredState } from "@quorate/common/recipes/config-state";
 import { ConfigPaths, configBounds, documentName } from "@quorate/common/recipes/configurations";
 import { KVService } from "@quorate/proto";
@@ -80,11 +80,12 @@ export async function publishConfig(request: JsonObject, reader: Reader): Promis
 
 async function validate(stored: StoredState, change: Change, schema: string | undefined): Promise<void> {
   const documents = Object.fromEntries(changed(stored, change));
-  const hasFlags = publishesFlags(stored.documents.get("flags")?.value, change.get("flags"));
-  const unreadable = change.size === 0 ? [] : stored.issues.filter(({ document }) => !change.has(document));
+  const replacedFlags = change.get("flags") === undefined ? undefined : stored.documents.get("flags")?.value;
+  const blocks = (name: string): boolean => !change.has(name) && !stored.textKeys.includes(name);
+  const unreadable = change.size === 0 ? [] : stored.issues.filter(({ document }) => blocks(document));
   const problems = [
     ...unreadable.map(({ document }) => `${document} is not valid JSON: correct it first, or roll back`),
-    ...(await checkConfig({ schema, documents, hasFlags })),
+    ...(await checkConfig({ schema, documents, replacedFlags })),
   ];
   if (problems.length === 0) return;
   const more = problems.length > PROBLEMS_SHOWN ? `; and ${problems.length - PROBLEMS_SHOWN} more` : "";
