@@ -14,3 +14,12 @@ export function expectWarnings(...codes: string[]): void {
     expect([...emitted].sort(), "the codes of the warnings").toEqual(codes.toSorted());
   });
 }
+
+/** Collects the current test's warnings, for a test that waits for one or asserts their order or text. */
+export function collectWarnings(): { readonly codes: () => string[]; readonly messages: () => string[] } {
+  const { mock } = vi.spyOn(process, "emitWarning").mockReturnValue();
+  return {
+    codes: () => mock.calls.map(([, options]) => String(Object(options).code)),
+    messages: () => mock.calls.map(([message]) => String(message)),
+  };
+}

@@ -8,7 +8,10 @@ import type { FakeStore } from "./fake-store.js";
 /** Starts nodes and opens clients for the tests of one file. */
 interface FakeCluster {
   /** Starts a node on the given store, or on a new one. `about` can set its history ID and port. */
-  startNode(store?: FakeStore, about?: Partial<Pick<FakeNode, "historyId" | "port">>): Promise<FakeNode>;
+  startNode(
+    store?: FakeStore,
+    about?: Partial<Pick<FakeNode, "historyId" | "port" | "identity">>,
+  ): Promise<FakeNode>;
   /** Opens a client connected to the given node or endpoints. */
   open(at: FakeNode | string | readonly string[], options?: ConnectOptions): Promise<Quorate>;
 }

@@ -44,6 +44,8 @@ import {
   type WatchReply,
   type WatchRequest,
   WatchService,
+  type WhoAmIRequest,
+  type WhoAmIResponse,
 } from "@quorate/proto";
 import { sendHeartbeats } from "./fake-heartbeats.js";
 import { FakeStore, trailer, wireError } from "./fake-store.js";
@@ -100,6 +102,9 @@ export class FakeNode {
   memberListRequests = 0;
   /** The node's clock offset in milliseconds, positive if ahead. */
   clockAheadMs = 0;
+  /** What the node reports about every caller's credentials, and the number of such requests. */
+  identity = { enabled: false, user: "" };
+  identityRequests = 0;
   port = 0;
   #server: Server | undefined;
   readonly #sessionCalls = new Set<SessionCall>();
@@ -240,7 +245,18 @@ export class FakeNode {
       done(null, this.store.stat(call.request.path));
     const { stat: statMethod, ...quotas } = grpcServiceDefinition(SpaceService);
     server.addService({ stat: statMethod }, { stat: this.#bound(stat) });
-    for (const service of [changes, quotas, grpcServiceDefinition(AuthService), { history: kv.history }]) {
+    const whoAmI: handleUnaryCall<WhoAmIRequest, WhoAmIResponse> = (_call, done) => {
+      this.identityRequests += 1;
+      done(null, {
+        $typeName: "quorate.v1.WhoAmIResponse",
+        roles: [],
+        administrator: false,
+        ...this.identity,
+      });
+    };
+    const { whoAmI: whoAmIMethod, ...administration } = grpcServiceDefinition(AuthService);
+    server.addService({ whoAmI: whoAmIMethod }, { whoAmI: this.#bound(whoAmI) });
+    for (const service of [changes, quotas, administration, { history: kv.history }]) {
       server.addService(service, Object.fromEntries(Object.keys(service).map((name) => [name, refuse])));
     }
     this.port = await new Promise<number>((resolve, reject) => {

@@ -89,17 +89,6 @@ export function readStoredState(paths: Readonly<ConfigPaths>, entries: readonly 
   return { revision, nextNumber, documents, issues, textKeys, versions, versionPaths, schema };
 }
 
-/**
- * Whether a state of a new history can replace one with the documents `names`. A restore starts with an empty
- * cluster, and may write a configuration in several transactions, its versions first.
- */
-export function isComplete({ documents, versions: [last] }: StoredState, names: readonly string[]): boolean {
-  const has = (name: string): boolean => documents.has(name);
-  return (
-    names.every(has) || (documents.size > 0 && last !== undefined && Object.keys(last.documents).every(has))
-  );
-}
-
 function jsonOf(document: string, entry: ConfigEntry, issues: SchemaIssue[]): unknown {
   try {
     return entry.json();
@@ -128,3 +117,14 @@ function isStoredVersion(value: unknown): value is Omit<ConfigVersion, "revision
   const { documents } = value;
   return typeof documents === "object" && documents !== null && !Array.isArray(documents);
 }
+
+/**
+ * The values that stand in for documents which are not `present`. `earlier` are all of a reader's values when
+ * it enters a new history, and then those that it still keeps: nobody can tell when a restore is complete.
+ */
+export function keptValues(earlier: Values | undefined, present: Values): Values {
+  return new Map([...(earlier ?? [])].filter(([name]) => !present.has(name)));
+}
+
+/** The values of documents, by name. */
+export type Values = ReadonlyMap<string, unknown>;

@@ -32,6 +32,8 @@ interface RouteParts {
   /** Renews the leases of a client that has no session. */
   readonly keepAlives: KeepAlives;
   readonly watch: SessionClient["watch"];
+  /** Reports and throws the error of a call. */
+  readonly fail: (error: unknown) => never;
   /** Aborted once the client is closed. */
   readonly closed: AbortSignal;
 }
@@ -78,9 +80,12 @@ export class CallRoutes implements SessionSource, TransactionClient {
 
   async onSession(action: string, options: CallOptions): Promise<SessionClient> {
     const sessions = this.#requireSession(action);
-    const session = await sessions.ready(action, options);
-    if (session.refusal !== undefined) throw session.refusal;
-    return this.#boundTo(session);
+    const ready = sessions.ready(action, options).then((session) => {
+      if (session.refusal !== undefined) throw session.refusal;
+      return this.#boundTo(session);
+    });
+    // A registration can look for another history instead.
+    return action === "register" ? ready : ready.catch(this.#parts.fail);
   }
 
   /** Rejects `fence: undefined` if the value may have come from a failed `tryLock`. */
@@ -98,10 +103,10 @@ export class CallRoutes implements SessionSource, TransactionClient {
     begin: Begin<KvClient, Options, Result>,
   ): Promise<Result> {
     this.checkFence(action, options);
-    const { sessions } = this.#parts;
-    if (sessions === undefined) return begin(this.#plain, options);
-    // Fast path: return the runner's promise without allocating another.
-    if (!sessions.isUnsettled) return begin(this.#boundTo(sessions.current).kv, options);
+    const { sessions, fail } = this.#parts;
+    if (sessions === undefined) return begin(this.#plain, options).catch(fail);
+    // Fast path: no deadline, and no wait for the session.
+    if (!sessions.isUnsettled) return begin(this.#boundTo(sessions.current).kv, options).catch(fail);
     return this.#onNext(sessions, action, options, ({ kv }, left) => begin(kv, left));
   }
 
@@ -119,7 +124,7 @@ export class CallRoutes implements SessionSource, TransactionClient {
     const isPlain =
       pool.history.named(options.history) !== pool.history.id ||
       (isAway && options.consistency === "serializable");
-    if (isPlain) return begin(this.#plain, options);
+    if (isPlain) return begin(this.#plain, options).catch(this.#parts.fail);
     const read = this.onKeys(action, options, begin);
     if (sessions === undefined || options.consistency !== "serializable") return read;
     return this.#orElsewhere(read, options, (left) => begin(this.#plain, left));
@@ -192,7 +197,7 @@ export class CallRoutes implements SessionSource, TransactionClient {
   ): Promise<Result> {
     const sessions = this.#requireSession(action);
     if (action.startsWith("try")) this.#triesLocks = true;
-    if (!sessions.isUnsettled) return begin(this.#boundTo(sessions.current), options);
+    if (!sessions.isUnsettled) return begin(this.#boundTo(sessions.current), options).catch(this.#parts.fail);
     const patient = { ...options, timeoutMs: options.timeoutMs ?? Number.POSITIVE_INFINITY };
     return this.#onNext(sessions, action, patient, begin);
   }
@@ -201,11 +206,10 @@ export class CallRoutes implements SessionSource, TransactionClient {
   readonly runner: OperationRunner = {
     sessionId: 0,
     run: (request, convert, options) => {
-      const { sessions, unary } = this.#parts;
-      if (sessions?.isUnsettled !== true) return (sessions?.current ?? unary).run(request, convert, options);
-      return this.#onNext(sessions, callName(request.case), options, ({ session }, left) =>
-        session.run(request, convert, left),
-      );
+      const { sessions, unary, fail } = this.#parts;
+      const run = (by: OperationRunner, left: typeof options) => by.run(request, convert, left);
+      if (sessions?.isUnsettled !== true) return run(sessions?.current ?? unary, options).catch(fail);
+      return this.#onNext(sessions, callName(request.case), options, (by, left) => run(by.session, left));
     },
   };
 
@@ -229,6 +233,8 @@ export class CallRoutes implements SessionSource, TransactionClient {
       return await sessions.whenReady(action, options, (session) =>
         begin(this.#boundTo(session), { ...options, timeoutMs: deadline.leftMs }),
       );
+    } catch (error) {
+      return this.#parts.fail(error);
     } finally {
       deadline.cancel();
     }

@@ -21,7 +21,6 @@ import type { LeaseInfo, LeaseStatus, SavedLease } from "../lease/leases.js";
 import type { ClientOptions, ConnectionState } from "../options/options.js";
 import { untilHolds } from "../recipes/barriers/until.js";
 import { Cache } from "../recipes/cache/cache.js";
-import type { CachedClient } from "../recipes/cache/subtree-feed.js";
 import { Config, type ConfigClient } from "../recipes/config/config.js";
 import type { ConfigOptions } from "../recipes/config/config-options.js";
 import type { Schemas } from "../recipes/config/schemas.js";
@@ -57,6 +56,7 @@ import type {
 import { checkWatchOptions } from "../watch/watch-options.js";
 import { clientCalls } from "./arguments.js";
 import { CallRoutes } from "./call-routes.js";
+import type { CredentialCheck } from "./credential-check.js";
 import { HistorySuccession } from "./history-succession.js";
 import type { Quorate } from "./quorate.js";
 import { RegistrationSessions } from "./registration-sessions.js";
@@ -71,6 +71,8 @@ export interface ClientSetup {
   readonly options: ClientOptions;
   /** Whether the application specified the history ID. */
   readonly isPinned: boolean;
+  /** Undefined for a client without credentials. */
+  readonly credentials: CredentialCheck | undefined;
   /** Creates a setup with the same endpoints and credentials, and no history ID. */
   readonly unbound: () => ClientSetup;
 }
@@ -94,11 +96,16 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
   /** Aborted when the client is closed. */
   readonly #ended = new AbortController();
   readonly #setup: ClientSetup;
-  readonly #histories: HistorySuccession<QuorateClient>;
+  readonly histories: HistorySuccession<QuorateClient>;
   readonly #registrations: RegistrationSessions;
   /** Holds the session for the registrations of a client that has none of its own. */
   #registrar: Promise<QuorateClient> | undefined;
   #closed: Promise<void> | undefined;
+  /** Throws the error of a call that cannot follow a new history, after the registrations have seen it. */
+  readonly fail = (error: unknown): never => {
+    this.#registrations.callFailed(error);
+    throw error;
+  };
 
   constructor(setup: ClientSetup, sessions: SessionSuccession | undefined) {
     super();
@@ -128,14 +135,21 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
       // Recipes pass internal options that the public `watch` does not accept. Without `progress`, a watch
       // delivers only events.
       watch: (path, watched) =>
-        watched?.isOfLock ? (this.#watches.watch(path, watched) as Watch) : this.watch(path, watched),
+        (watched?.isOfLock ? this.#watches.watch(path, watched) : this.follow(path, watched ?? {})) as Watch,
+      fail: this.fail,
       closed: this.#ended.signal,
     });
-    this.#histories = new HistorySuccession({
+    this.histories = new HistorySuccession({
+      history: pool.history,
       reachNode: () => new KvClient(this.#unary).get("/probe", { ...probe, consistency: "serializable" }),
       // Looking up a lease that does not exist needs no permission.
       reachLeader: () => leaseStatus(this.#unary, Number.MAX_SAFE_INTEGER, probe),
-      create: () => new QuorateClient(setup.unbound(), undefined),
+      create: () => new QuorateClient({ ...setup.unbound(), isPinned: setup.isPinned }, undefined),
+      admits: async (candidate) => {
+        const identity = await candidate.auth.whoAmI({ signal: this.#ended.signal });
+        if (setup.isPinned) return candidate.historyId === this.historyId;
+        return setup.credentials?.admits(identity) ?? true;
+      },
       closed: this.#ended.signal,
     });
     this.#registrations = new RegistrationSessions(
@@ -243,6 +257,16 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
   watch(...given: [path: string, options?: WatcherOptions]): Watch<WatchEvent | WatchProgress> {
     const [key, watched] = clientCalls.watch(...given);
     checkWatchOptions(watched);
+    return this.follow(key, { ...watched, onEnd: (error) => this.#registrations.callFailed(error) });
+  }
+
+  /** Watches for a recipe, which may move to a new history when the watch fails. */
+  follow(key: string, options: WatcherOptions): Watch<WatchEvent | WatchProgress> {
+    // The request leaves no connection open, because a client with a session rarely needs one for unary
+    // calls.
+    const whoAmI = (by = new UnaryRunner(this.#pool, this.#options, () => undefined)) =>
+      new AuthClient(by).whoAmI({ signal: this.#ended.signal }).finally(() => by.close());
+    const watched = { ...options, onServed: () => void this.#setup.credentials?.learn(whoAmI) };
     if (watched.onCompacted !== "relist") return this.#watches.watch(key, watched);
     return new RelistingWatch(this.#relisted, key, watched);
   }
@@ -261,15 +285,7 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
   }
 
   get latest(): QuorateClient {
-    return this.#histories.successor?.latest ?? this;
-  }
-
-  get isPinned(): boolean {
-    return this.#setup.isPinned;
-  }
-
-  get histories(): CachedClient["histories"] {
-    return this.#histories;
+    return this.histories.successor?.latest ?? this;
   }
 
   async #sessionRoutes(): Promise<CallRoutes> {
@@ -301,7 +317,7 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
   }
 
   stat(...given: Parameters<Quorate["stat"]>): Promise<SubtreeStat> {
-    return attempt(() => subtreeStat(this.#unary, ...clientCalls.stat(...given)));
+    return attempt(() => subtreeStat(this.#unary, ...clientCalls.stat(...given)).catch(this.fail));
   }
 
   walk(...given: Parameters<Quorate["walk"]>): Walk {
@@ -503,7 +519,7 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
     this.#keepAlives.close();
     this.#unary.close();
     const registrar = await this.#registrar?.catch(() => undefined);
-    await Promise.all([registrar?.close(), this.#histories.close()]);
+    await Promise.all([registrar?.close(), this.histories.close()]);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -1,6 +1,7 @@
 import * as v from "valibot";
 import { expect, it, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
+import { collectWarnings } from "../../../test/warnings.js";
 import { fakeCluster } from "../../test-support/fake-cluster.js";
 import { HistoryChanged, Unavailable } from "../errors/quorate-error.js";
 
@@ -21,7 +22,8 @@ async function running() {
   return { node, client, config, service: await client.discover("/s") };
 }
 
-it("readers keep their state until a new history has a whole one, and registrations return", async () => {
+it("readers keep their state until a new history has its own, and registrations return", async () => {
+  const warnings = collectWarnings();
   const { node, client, config, service } = await running();
   const registration = await client.register("/r", "r:1");
   const backup = (await client.cache("/c")).entries().sort((x, y) => (x.path < y.path ? -1 : 1));
@@ -36,18 +38,18 @@ it("readers keep their state until a new history has a whole one, and registrati
     for (const each of [config, restarted]) expect([each.stale, each.documents]).toEqual([true, published]);
     await progress.reach((await operator.put(path, value)).revision);
   }
-  await eventually(() => config.history === later && restarted.history === later);
-  expect([config.stale, (await client.config("/c", schemas)).documents]).toEqual([false, published]);
-  await expect(config.publish({ b: "x" })).rejects.toBeInstanceOf(HistoryChanged);
+  await eventually(() => [config, restarted].every(({ history, stale }) => history === later && !stale));
+  expect((await client.config("/c", schemas)).documents).toEqual(published);
 
   await registration.update({ load: 1 });
   expect(await operator.get(registration.path)).toBeDefined();
   await client.register("/s", "two:1", { id: "two" });
-  await eventually(() => !service.stale);
-  expect(service.instances.map(({ id }) => id)).toEqual(["two"]);
+  await eventually(() => service.instances.map(({ id }) => id).join() === "two");
+  expect(new Set(warnings.codes())).toEqual(new Set(["QUORATE_HISTORY_MOVED", "QUORATE_DOCUMENT_MISSING"]));
 });
 
 it("a registration returns to a cluster that was recovered at one of its three endpoints", async () => {
+  const warnings = collectWarnings();
   const survivor = await startNode(undefined, { historyId: old });
   const nodes = [
     survivor,
@@ -62,6 +64,7 @@ it("a registration returns to a cluster that was recovered at one of its three e
   const operator = await open(await startNode(undefined, { historyId: later, port: survivor.port }));
   await registration.update({ load: 1 });
   expect(await operator.get(registration.path)).toBeDefined();
+  expect(warnings.codes()).toEqual(["QUORATE_HISTORY_MOVED"]);
 });
 
 it("an application starts from snapshots during an outage, and catches up afterwards", async () => {

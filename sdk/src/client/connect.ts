@@ -10,6 +10,7 @@ import { type ConnectOptions, resolveOptions } from "../options/options.js";
 import { SessionSuccession } from "../session/session-succession.js";
 import { connectCall } from "./arguments.js";
 import { type ClientSetup, QuorateClient } from "./client.js";
+import { CredentialCheck } from "./credential-check.js";
 import type { Quorate } from "./quorate.js";
 
 /**
@@ -49,10 +50,12 @@ function setUp(given: readonly string[], taken: ConnectOptions, tls: TlsSource |
   );
   const { busyForMs = 0 } = taken;
   const busy = busyForMs === 0 ? undefined : { busyForMs, tls, tokens };
+  const mayHaveCertificate = typeof taken.tls === "function" || Object(taken.tls).cert !== undefined;
   return {
     pool,
     options: { ...resolved, busy },
     isPinned: taken.history !== undefined,
+    credentials: tokens !== undefined || mayHaveCertificate ? new CredentialCheck() : undefined,
     unbound: () => setUp(pool.endpoints, { ...taken, history: undefined }, tls),
   };
 }

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { collectWarnings } from "../../../test/warnings.js";
 import { HistoryChanged, NoQuorum, Unavailable } from "../errors/quorate-error.js";
 import { HistorySuccession } from "./history-succession.js";
 
@@ -8,12 +9,16 @@ afterEach(() => void vi.useRealTimers());
 const foreign = new HistoryChanged("another history");
 
 /** Reports another history to a client whose probes fail with these errors, and succeed afterwards. */
-async function probed(errors: Error[]) {
+async function probed(errors: Error[], historyId = "new", isAdmitted = true) {
+  const warnings = collectWarnings();
+  const close = vi.fn(async () => undefined);
   const reachLeader = vi.fn<() => Promise<void>>().mockRejectedValue(new NoQuorum("no leader"));
   const histories = new HistorySuccession({
     reachNode: () => (errors.length > 0 ? Promise.reject(errors.shift()) : Promise.resolve()),
     reachLeader,
-    create: () => ({ close: vi.fn(async () => undefined) }),
+    history: { id: "own" },
+    admits: async () => isAdmitted,
+    create: () => ({ historyId, close }),
     closed: new AbortController().signal,
   });
   await Promise.all([
@@ -21,7 +26,7 @@ async function probed(errors: Error[]) {
     histories.consider(foreign),
     vi.advanceTimersByTimeAsync(3_000),
   ]);
-  return { histories, reachLeader };
+  return { histories, reachLeader, warnings, close };
 }
 
 it("does not follow a foreign cluster that responds briefly", async () => {
@@ -29,22 +34,29 @@ it("does not follow a foreign cluster that responds briefly", async () => {
     expect((await probed(errors)).histories.successor).toBeUndefined();
 });
 
-it("looks for a replaced cluster less and less often, but does not give up", async () => {
-  const { histories, reachLeader } = await probed([foreign, foreign, foreign]);
+it("follows a new history until the first one has a leader again, and warns of both moves", async () => {
+  const { histories, reachLeader, warnings, close } = await probed([foreign, foreign, foreign]);
   await vi.advanceTimersByTimeAsync(3_600_000);
-  expect(reachLeader.mock.calls.length).toBeLessThan(30);
   expect(histories.successor).toBeDefined();
+  expect(close).not.toHaveBeenCalled();
   reachLeader.mockResolvedValue();
-  await vi.advanceTimersByTimeAsync(450_000);
-  expect(histories.successor).toBeUndefined();
+  await vi.advanceTimersByTimeAsync(15_000);
+  expect(close).toHaveBeenCalled();
+  expect([histories.successor, vi.getTimerCount()]).toEqual([undefined, 0]);
+  expect(warnings.messages()).toEqual([
+    expect.stringContaining("from history ID own to new"),
+    expect.stringContaining("from history ID new to own"),
+  ]);
 });
 
-it("follows a new history until the first one has a leader again", async () => {
-  const { histories, reachLeader } = await probed([foreign, foreign, foreign]);
-  const { successor } = histories;
-  expect(successor?.close).not.toHaveBeenCalled();
-  reachLeader.mockResolvedValue();
-  await vi.advanceTimersByTimeAsync(10_000);
-  expect(successor?.close).toHaveBeenCalled();
-  expect([histories.successor, vi.getTimerCount()]).toEqual([undefined, 0]);
+it("warns once of a cluster that the client does not admit", async () => {
+  const { histories, warnings, close } = await probed(Array(6).fill(foreign), "new", false);
+  const [isRejected] = await Promise.all([histories.consider(foreign), vi.advanceTimersByTimeAsync(3_000)]);
+  expect([isRejected, histories.successor, close.mock.calls.length]).toEqual([true, undefined, 2]);
+  expect(warnings.messages()).toEqual([expect.stringContaining("history ID new responds for own")]);
+});
+
+it("stays if its own cluster is back after the last probe", async () => {
+  const { histories, warnings } = await probed([foreign, foreign, foreign], "own");
+  expect([histories.successor, warnings.codes()]).toEqual([undefined, []]);
 });

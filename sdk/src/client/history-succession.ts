@@ -1,24 +1,26 @@
 import { isRollback } from "../errors/classification.js";
 import { HistoryChanged } from "../errors/quorate-error.js";
 import { pauseUnlessAborted } from "../process/retry.js";
+import { warn } from "../process/warning.js";
 
 /** How many probes must find only another history before it is followed, and the pause between them. */
 const PROBES = 3;
 const PROBE_PAUSE_MS = 1_000;
-/**
- * The mean interval at which a client with a successor looks for its own cluster. It doubles, because each
- * check dials every node, and a cluster that was replaced never returns.
- */
-const RETURN_CHECK_MS = { first: 5_000, max: 300_000 };
+/** The mean interval at which a client with a successor looks for its own cluster. The longest is 15 s. */
+const RETURN_CHECK_MS = 10_000;
 
 /** The dependencies of {@link HistorySuccession}. */
 interface SuccessionParts<Client> {
+  /** The client's own history ID. */
+  readonly history: { readonly id: string };
   /** Sends a request that any node of the client's own history can serve. */
   readonly reachNode: () => Promise<unknown>;
   /** Sends a request that only a leader of the client's own history can serve. */
   readonly reachLeader: () => Promise<unknown>;
   /** Creates a client for the same endpoints, which is not bound to a history yet. */
   readonly create: () => Client;
+  /** Binds a new client to the cluster that responds, and resolves with whether it may be followed. */
+  readonly admits: (candidate: Client) => Promise<boolean>;
   /** Aborted once the client is closed. */
   readonly closed: AbortSignal;
 }
@@ -27,13 +29,16 @@ interface SuccessionParts<Client> {
  * Decides when a client's readers and registrations move to a new history. They use a second client there, so
  * that no revision, lease or token of the first one reaches that history.
  *
- * Invariant: they move only while no node of the client's own history responds, and they move back when that
- * history has a leader again. So a foreign cluster cannot keep them, nor can a leftover member recall them.
+ * Invariant: they move only while no node of the client's own history responds, and only to a cluster that
+ * the client `admits`. They move back when their own history has a leader again. So a foreign cluster cannot
+ * keep them, nor can a leftover member recall them. Every move and every rejected cluster causes a warning.
  */
-export class HistorySuccession<Client extends { close(): Promise<void> }> {
+export class HistorySuccession<Client extends { historyId: string | undefined; close(): Promise<void> }> {
   readonly #parts: SuccessionParts<Client>;
   #successor: Client | undefined;
-  #deciding: Promise<void> | undefined;
+  #deciding: Promise<boolean> | undefined;
+  /** The history ID that was last rejected. */
+  #rejected: string | undefined;
   #returnCheck: NodeJS.Timeout | undefined;
 
   constructor(parts: SuccessionParts<Client>) {
@@ -45,8 +50,11 @@ export class HistorySuccession<Client extends { close(): Promise<void> }> {
     return this.#successor;
   }
 
-  /** Creates the successor if probes confirm what `error` reports. Never rejects. */
-  consider(error: HistoryChanged): Promise<void> {
+  /**
+   * Creates the successor if probes confirm what `error` reports. Resolves with true if they confirm it, but
+   * the other cluster must not be followed. Never rejects.
+   */
+  consider(error: HistoryChanged): Promise<boolean> {
     this.#deciding ??= this.#decide(error).finally(() => {
       this.#deciding = undefined;
     });
@@ -60,28 +68,45 @@ export class HistorySuccession<Client extends { close(): Promise<void> }> {
     await successor?.close();
   }
 
-  async #decide(error: HistoryChanged): Promise<void> {
-    const { reachNode, create, closed } = this.#parts;
-    if (this.#successor !== undefined) return;
+  async #decide(error: HistoryChanged): Promise<boolean> {
+    const { history, reachNode, create, admits, closed } = this.#parts;
+    if (this.#successor !== undefined) return false;
     // A cluster that has lost writes keeps its history ID, so probes cannot tell it from the original.
     const mayReturn = !isRollback(error);
     for (let probe = 0; mayReturn && probe < PROBES; probe += 1) {
       if (probe > 0) await pauseUnlessAborted(PROBE_PAUSE_MS, closed);
-      if (!((await reachNode().catch((failure: unknown) => failure)) instanceof HistoryChanged)) return;
+      if (!((await reachNode().catch((failure: unknown) => failure)) instanceof HistoryChanged)) return false;
     }
-    if (closed.aborted) return;
-    this.#successor = create();
-    if (mayReturn) this.#checkLater();
+    const candidate = create();
+    const isAdmitted = await admits(candidate).catch(() => false);
+    // A candidate without a history ID could still be bound to a cluster that nobody has examined.
+    const { historyId: id } = candidate;
+    const isOther = !closed.aborted && id !== undefined && !(mayReturn && id === history.id);
+    if (isOther && isAdmitted) {
+      this.#successor = candidate;
+      warnOfMove(history.id, id);
+      if (mayReturn) this.#checkLater(id);
+      return false;
+    }
+    await candidate.close();
+    if (!isOther || id === this.#rejected) return id !== history.id;
+    this.#rejected = id;
+    const why = "the option `history` forbids it, or it does not check the client's credentials";
+    warn("QUORATE_HISTORY_REJECTED", `history ID ${id} responds for ${history.id}, but is not used: ${why}`);
+    return true;
   }
 
-  #checkLater(meanMs = RETURN_CHECK_MS.first): void {
+  #checkLater(followed: string): void {
     if (this.#parts.closed.aborted) return;
     const check = (): Promise<void> =>
       this.#parts.reachLeader().then(
-        () => this.close(),
-        () => this.#checkLater(Math.min(2 * meanMs, RETURN_CHECK_MS.max)),
+        () => this.close().then(() => warnOfMove(followed, this.#parts.history.id)),
+        () => this.#checkLater(followed),
       );
-    this.#returnCheck = setTimeout(check, meanMs * (0.5 + Math.random()));
-    this.#returnCheck.unref();
+    this.#returnCheck = setTimeout(check, RETURN_CHECK_MS * (0.5 + Math.random())).unref();
   }
+}
+
+function warnOfMove(from: string, to: string): void {
+  warn("QUORATE_HISTORY_MOVED", `registrations and readers have moved from history ID ${from} to ${to}`);
 }

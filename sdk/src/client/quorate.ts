@@ -280,7 +280,8 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
    * Registers an instance of a service until it leaves or the application exits. `service` is a path;
    * `address` is "host:port" or any other string that the service's clients understand. Resolves once the
    * instance can be discovered; with `timeoutMs: Infinity` it waits through an outage. A client without a
-   * session opens one for its registrations.
+   * session opens one for its registrations. In a new history, it rejects with HistoryChanged once another
+   * call has failed with that error.
    */
   register(service: string, address: string, options?: RegisterOptions): Promise<Registration>;
   /**

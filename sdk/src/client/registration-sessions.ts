@@ -5,6 +5,7 @@ import type { Departures } from "../process/departures.js";
 import { pauseUnlessAborted, RefusalPause } from "../process/retry.js";
 import { unlessAborted } from "../process/timeout.js";
 import type { CachedClient } from "../recipes/cache/subtree-feed.js";
+import { PersistentKey } from "../recipes/discovery/persistent-key.js";
 import type { SessionClient, SessionSource } from "../recipes/ownership/queue-client.js";
 import type { Session } from "../session/session.js";
 import type { CallRoutes } from "./call-routes.js";
@@ -12,7 +13,12 @@ import type { CallRoutes } from "./call-routes.js";
 /** How often the error of a lapsed session is examined, in milliseconds. */
 const LAPSED_POLL_MS = 500;
 
-/** Provides registrations with a session in whichever history their client follows. */
+/**
+ * Provides registrations with a session in whichever history their client follows.
+ *
+ * Invariant: a client that has failed a call with HistoryChanged has no registration in another history. Its
+ * application needs what does not move, so its instances cannot work there.
+ */
 export class RegistrationSessions implements SessionSource {
   readonly closed: AbortSignal;
   readonly requestTimeoutMs: number;
@@ -24,6 +30,8 @@ export class RegistrationSessions implements SessionSource {
   readonly #supervised = new WeakSet<Session>();
   #isFirst = true;
   #lastError: QuorateError | undefined;
+  /** The error of a call that could not follow another history. */
+  #failure: HistoryChanged | undefined;
 
   /** `routesOfLatest` gives the sessions of `client.latest`, and opens one if that client has none. */
   constructor(
@@ -47,6 +55,13 @@ export class RegistrationSessions implements SessionSource {
 
   onSession(action: string, options: CallOptions): Promise<SessionClient> {
     return unlessAborted(this.#find(action, options), options.signal ?? this.closed);
+  }
+
+  /** Reports that one of the client's other calls has failed. */
+  callFailed(error: unknown): void {
+    if (!(error instanceof HistoryChanged)) return;
+    this.#failure = error;
+    if (this.#client.latest !== this.#client) PersistentKey.releaseAll(this, error);
   }
 
   /**
@@ -75,6 +90,7 @@ export class RegistrationSessions implements SessionSource {
     for (;;) {
       options.signal?.throwIfAborted();
       const { latest } = this.#client;
+      if (latest !== this.#client && this.#failure !== undefined) throw this.#failure;
       try {
         const source = await this.#routesOfLatest();
         this.#source = source;

@@ -29,10 +29,10 @@ export abstract class SessionRecipes extends Handle implements CachedClient {
   /** Routes each call to the session that should run it. */
   protected abstract get routes(): CallRoutes;
   // Required by the recipes that cache a subtree.
-  abstract watch(path: string, options: ProgressWatchOptions): Watch<WatchEvent | WatchProgress>;
+  abstract follow(path: string, options: ProgressWatchOptions): Watch<WatchEvent | WatchProgress>;
+  abstract get historyId(): string | undefined;
   abstract get latest(): CachedClient;
-  abstract get isPinned(): boolean;
-  abstract get histories(): CachedClient["histories"];
+  abstract readonly histories: CachedClient["histories"];
   abstract get requestTimeoutMs(): number;
 
   async lock(...given: Parameters<Quorate["lock"]>): Promise<Lock> {

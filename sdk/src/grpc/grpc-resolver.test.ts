@@ -132,7 +132,7 @@ it.for([
   node.store.endLease(BigInt(lease));
   await expired;
   if (result === "failed")
-    await until(() => client.getChannel().getConnectivityState(false) !== connectivityState.READY);
+    await eventually(() => client.getChannel().getConnectivityState(false) !== connectivityState.READY);
   expect(await ask(client).catch(() => "failed")).toBe(result);
 });
 

@@ -46,7 +46,8 @@ export interface ConnectOptions {
   /**
    * The history ID that the client expects, from an earlier client's `historyId`. Pass it when you reuse
    * revisions, bookmarks, leases or fencing tokens from that client. Every call fails with HistoryChanged if
-   * the cluster has a different history ID. Default: the history ID in the first response.
+   * the cluster has a different history ID, and registrations and readers never move to it. Default: the
+   * history ID in the first response.
    */
   readonly history?: string | undefined;
   /**

@@ -203,6 +203,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
     this.futureSinceMs = undefined;
     this.refusals = 0;
     this.#served();
+    this.#options.onServed?.();
     if (this.#position === undefined && this.#options.initial !== true) this.#position = revision;
   }
 
@@ -345,6 +346,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
       else waiter.reject(error);
     }
     this.#feed.remove(this);
+    this.#options.onEnd?.(error);
   }
 
   next(): Promise<IteratorResult<Delivered>> {

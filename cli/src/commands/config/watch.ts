@@ -1,5 +1,5 @@
-import { isComplete, readStoredState } from "@quorate/common/recipes/config-state";
-import { ConfigPaths, documentName } from "@quorate/common/recipes/configurations";
+import { keptValues, type Values } from "@quorate/common/recipes/config-state";
+import { documentName } from "@quorate/common/recipes/configurations";
 import type { Entry } from "@quorate/sdk";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
@@ -26,7 +26,7 @@ export const configWatch = defineCommand({
   async run({ path }, context) {
     const { output, terminal } = context;
     const command = readHeldCommand(context.afterDashes);
-    const show = async ({ revision, documents }: PresentState, signal: AbortSignal): Promise<void> => {
+    const show = async (revision: number, documents: object, signal: AbortSignal): Promise<void> => {
       const line = `${JSON.stringify(documents)}\n`;
       if (command === undefined) {
         await output.event(
@@ -42,20 +42,23 @@ export const configWatch = defineCommand({
       withClient(context, { session: "none", signal }, async (client) => {
         // Use a cache, because a Config watches only the documents that existed when it was opened.
         const cache = await client.cache(path, { signal });
-        let { history } = cache;
-        let names: string[] = [];
+        const home = cache.history;
+        let last: { history?: string | undefined; values?: Values; kept?: Values } = {};
         const next = async (): Promise<void> => {
-          const stored = readStoredState(new ConfigPaths(path), cache.entries());
-          if (history !== undefined && history !== cache.history && !isComplete(stored, names)) {
-            return terminal.error(`quorate: ${path}: the cluster was replaced; waiting for its documents`);
+          const { history } = cache;
+          const { revision, documents, problems } = presentState(path, cache.entries());
+          if (problems.length > 0) {
+            return terminal.error(
+              `quorate: ${path}: skipped the invalid version at revision ${revision}: ${problems.join("; ")}`,
+            );
           }
-          [history, names] = [cache.history, [...stored.documents.keys()]];
-          const state = presentState(path, cache.entries());
-          if (state.problems.length === 0) return show(state, signal);
-          const { revision, problems } = state;
-          terminal.error(
-            `quorate: ${path}: skipped the invalid version at revision ${revision}: ${problems.join("; ")}`,
-          );
+          const isNew = last.history !== undefined && last.history !== history;
+          const kept = keptValues(history === home ? undefined : isNew ? last.values : last.kept, documents);
+          if (kept.size > 0) terminal.error(`quorate: ${path}: the new cluster lacks ${[...kept.keys()]}`);
+          if (kept.size > 0 && documents.size === 0) return;
+          const values = new Map([...kept, ...documents].sort(([a], [b]) => (a < b ? -1 : 1)));
+          last = { history, values, kept };
+          return show(revision, Object.fromEntries(values), signal);
         };
         await forEachState(cache, next, signal);
       }),
@@ -63,19 +66,13 @@ export const configWatch = defineCommand({
   },
 });
 
-/** The present state of a configuration. */
-interface PresentState {
-  /** The revision of the last change. Deletions count too, because every publish writes at least one key. */
-  readonly revision: number;
-  readonly documents: Readonly<Record<string, unknown>>;
-  /** Which documents are not JSON, and why. */
-  readonly problems: readonly string[];
-}
-
-/** Builds the current state from the direct children of the path. Deeper keys hold earlier versions. */
-function presentState(path: string, entries: readonly Entry[]): PresentState {
+/**
+ * Reads the direct children of the path, and reports documents that are not JSON. Deeper keys hold earlier
+ * versions. They count for the revision, so that a publication that only deletes raises it.
+ */
+function presentState(path: string, entries: readonly Entry[]) {
   const directory = path === "/" ? path : `${path}/`;
-  const documents: [name: string, document: unknown][] = [];
+  const documents = new Map<string, unknown>();
   const problems: string[] = [];
   let revision = 0;
   for (const entry of entries) {
@@ -83,11 +80,10 @@ function presentState(path: string, entries: readonly Entry[]): PresentState {
     const name = entry.path.slice(directory.length);
     if (name === "" || name.includes("/")) continue;
     try {
-      documents.push([name, entry.json()]);
+      documents.set(name, entry.json());
     } catch (error) {
       if (documentName.test(name)) problems.push(`${name}: ${error}`);
     }
   }
-  documents.sort(([a], [b]) => (a < b ? -1 : 1));
-  return { revision, documents: Object.fromEntries(documents), problems };
+  return { revision, documents, problems };
 }

@@ -1,6 +1,7 @@
 import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
 import { eventually } from "../../../../test/eventually.js";
+import { collectWarnings } from "../../../../test/warnings.js";
 import { fakeCluster } from "../../../test-support/fake-cluster.js";
 import { steadyClock } from "../../../test-support/steady-clock.js";
 import { Cancelled, Closed, DeadlineExceeded, HistoryChanged, TooLarge } from "../../errors/quorate-error.js";
@@ -159,6 +160,7 @@ describe("a cache", () => {
   });
 
   it("the cache reloads after the history ID changes, and reports the new ID", async () => {
+    const warnings = collectWarnings();
     const [old, later] = ["aaaaaaaaaaaaaaaa", "bbbbbbbbbbbbbbbb"];
     const node = await startNode(undefined, { historyId: old });
     const client = await open(node, { session: false });
@@ -173,6 +175,7 @@ describe("a cache", () => {
     expect([contents(cache), cache.history]).toEqual([{ "/a/2": "new" }, later]);
     await behind;
     await expect(client.put("/a/3", "1")).rejects.toBeInstanceOf(HistoryChanged);
+    expect(warnings.codes()).toEqual(["QUORATE_HISTORY_MOVED"]);
     await client.close();
     expect(() => cache.size).toThrow(Closed);
   });

@@ -7,13 +7,15 @@ import { CachedEntries } from "./cached-entries.js";
 
 /** The client methods that a cache uses. */
 export interface CachedClient {
-  watch(path: string, options: ProgressWatchOptions): Watch<WatchEvent | WatchProgress>;
+  follow(path: string, options: ProgressWatchOptions): Watch<WatchEvent | WatchProgress>;
   /** The client of the history that readers follow: this one, unless its cluster has been replaced. */
   readonly latest: CachedClient;
-  /** Whether the application specified the history ID, so that nothing may be opened under another one. */
-  readonly isPinned: boolean;
-  /** `consider` reports that this client met another history, and resolves once `latest` is decided. */
-  readonly histories: { consider(error: HistoryChanged): Promise<void> };
+  readonly historyId: string | undefined;
+  /**
+   * `consider` reports that this client met another history, and resolves once `latest` is decided:
+   * with true if the client rejects that history.
+   */
+  readonly histories: { consider(error: HistoryChanged): Promise<boolean> };
   /** Default deadline of one operation, in milliseconds. */
   readonly requestTimeoutMs: number;
 }
@@ -58,7 +60,7 @@ export async function* feedSubtree(
   let position: Position | undefined;
   const refusal = new RefusalPause();
   for (;;) {
-    if (source !== client.latest && (isOpen() || !client.isPinned)) {
+    if (source !== client.latest) {
       source = client.latest;
       position = undefined;
     }
@@ -68,17 +70,19 @@ export async function* feedSubtree(
         : { fromRevision: position.revision + 1, history: position.history };
     try {
       const options = { unservedTimeoutMs, signal, recursive: true, progress: true } as const;
-      for await (const fed of grouped(source.watch(path, { ...options, ...start }), path, limits)) {
+      for await (const fed of grouped(source.follow(path, { ...options, ...start }), path, limits)) {
         position = fed;
         refusal.reset();
         yield fed;
       }
       return;
     } catch (error) {
-      if (client.isPinned && !isOpen()) throw error;
       if (source !== client.latest) continue;
-      if (error instanceof HistoryChanged) await source.histories.consider(error);
-      else if (!isOpen() || isFinal(error)) throw error;
+      if (error instanceof HistoryChanged) {
+        const isRejected = await source.histories.consider(error);
+        // A reader with a fallback has no timeout, and opens without the cluster.
+        if (isRejected && !isOpen() && unservedTimeoutMs !== Number.POSITIVE_INFINITY) throw error;
+      } else if (!isOpen() || isFinal(error)) throw error;
       else if (error instanceof Compacted) position = undefined;
       await refusal.wait(error);
     }

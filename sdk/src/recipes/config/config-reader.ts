@@ -1,11 +1,11 @@
 import diff from "microdiff";
 import { changed } from "#common/recipes/config-publication";
-import { isComplete, readStoredState, type StoredState } from "#common/recipes/config-state";
+import { keptValues, readStoredState, type StoredState, type Values } from "#common/recipes/config-state";
 import { ConfigPaths } from "#common/recipes/configurations";
-import type { ReaderSnapshot } from "#common/recipes/reader-snapshots";
 import { HistoryChanged, Internal, InvalidDocument } from "../../errors/quorate-error.js";
 import { onAbort } from "../../process/abort-listeners.js";
 import { notifyAll } from "../../process/notify-all.js";
+import { warn } from "../../process/warning.js";
 import type { Cache } from "../cache/cache.js";
 import { Freshness } from "../cache/freshness.js";
 import { type Documents, issuesShown, type Schemas, validated } from "./schemas.js";
@@ -19,7 +19,7 @@ export interface ConfigState<Of extends Schemas> {
 }
 
 /** A valid state, with the stored `values` from which the schemas produced its documents. */
-export type ReadState<Of extends Schemas> = ConfigState<Of> & Pick<ReaderSnapshot, "values">;
+export type ReadState<Of extends Schemas> = ConfigState<Of> & { readonly values: Values };
 
 /** Turns the states of a cached directory into the valid states that an application sees. */
 export class ConfigReader<Of extends Schemas> {
@@ -30,6 +30,8 @@ export class ConfigReader<Of extends Schemas> {
   readonly #cache: Cache;
   readonly #path: string;
   readonly #schemas: Of;
+  /** The values that stand in for the documents that a new history lacks. */
+  kept: Values = new Map();
   #shown: ReadState<Of> | undefined;
   /** Whether `#shown` was read from the cluster, rather than from a fallback. */
   #hasRead = false;
@@ -47,7 +49,7 @@ export class ConfigReader<Of extends Schemas> {
 
   /** Reads the first state, and rejects if there is none to show. `history` is the client's own. */
   async start(history: string | undefined): Promise<void> {
-    if (this.#shown === undefined && !this.freshness.adopts(history, this.stored.documents.size > 0)) {
+    if (this.#shown === undefined && !this.freshness.continues(history) && this.stored.documents.size === 0) {
       throw new HistoryChanged(
         `config ${this.#path}: the cluster was replaced, and has no documents there yet; restore or publish them`,
       );
@@ -90,9 +92,10 @@ export class ConfigReader<Of extends Schemas> {
   async #readState(stored: StoredState, history: string | undefined): Promise<void> {
     const { revision, versions } = stored;
     const before = this.#shown;
-    if (!this.freshness.adopts(before?.history, isComplete(stored, [...(before?.values.keys() ?? [])])))
-      return;
-    const values = changed(stored);
+    if (!this.freshness.isLoaded) return;
+    this.#keep(stored, history);
+    if (this.kept.size > 0 && stored.documents.size === 0) return;
+    const values = new Map([...this.kept, ...changed(stored)]);
     const { documents, issues } = await validated(this.#schemas, values, stored.issues);
     if (issues === undefined) {
       // Ignore changes to keys in the directory that are not documents.
@@ -113,7 +116,7 @@ export class ConfigReader<Of extends Schemas> {
     // A newly started client has no previous valid state, so fall back to the newest valid published version.
     for (const version of this.#hasRead ? [] : versions) {
       if (before !== undefined && before.history === history && version.revision <= before.revision) return;
-      const earlier = new Map(Object.entries(version.documents));
+      const earlier = new Map([...this.kept, ...Object.entries(version.documents)]);
       const { documents: valid } = await validated(this.#schemas, earlier);
       if (valid === undefined) continue;
       // A version that was copied from another cluster can have a higher revision than this one has reached.
@@ -127,15 +130,24 @@ export class ConfigReader<Of extends Schemas> {
     }
   }
 
+  /** Updates `kept`, and warns when the reader starts to keep a value. */
+  #keep({ documents }: StoredState, history: string | undefined): void {
+    const isNew = !this.freshness.continues(this.#shown?.history);
+    const still = history === this.freshness.home ? undefined : this.kept;
+    const kept = keptValues(isNew ? this.#shown?.values : still, documents);
+    const lacks = `history ID ${history} lacks ${[...kept.keys()]}; the last values stay until you publish them`;
+    if (kept.size > 0 && this.kept.size === 0)
+      warn("QUORATE_DOCUMENT_MISSING", `config ${this.#path}: ${lacks}`);
+    this.freshness.keeps(kept.size > 0);
+    this.kept = kept;
+  }
+
   /** Warns of each document that a default replaces, although no publication has removed it. */
   #warnOfDeletes({ documents: stored, versions: [last] }: StoredState, documents: Documents<Of>): void {
     for (const name of this.#shown?.values.keys() ?? []) {
       const isPublished = last !== undefined && !Object.hasOwn(last.documents, name);
-      if (stored.has(name) || isPublished || documents[name] === undefined) continue;
-      process.emitWarning(`config ${this.#path}: the key of ${name} was deleted, so its default applies`, {
-        type: "QuorateWarning",
-        code: "QUORATE_DOCUMENT_DELETED",
-      });
+      if (stored.has(name) || this.kept.has(name) || isPublished || documents[name] === undefined) continue;
+      warn("QUORATE_DOCUMENT_DELETED", `${this.#path}: the key of ${name} was deleted; its default applies`);
     }
   }
 

@@ -41,7 +41,8 @@ import { txnSpecOf } from "./transaction.js";
 
 /** The client methods that a configuration uses. */
 export interface ConfigClient extends CachedClient {
-  readonly historyId: string | undefined;
+  /** Reports and throws the error of a call. */
+  fail(error: unknown): never;
   txn(spec: TxnSpec, options?: MutationOptions): Promise<TxnOutcome>;
 }
 
@@ -60,7 +61,8 @@ export interface ConfigDifference {
  *
  * Invariant: `documents` all come from one revision, are all valid, and never go back to an older revision
  * within the same history. If a newer version has an invalid document, the last valid version stays in place,
- * and `problem` gives the reason.
+ * and `problem` gives the reason. The exception is a document that a new history lacks: it keeps its last
+ * value, and `stale` is true.
  *
  * @example
  * await using config = await quorate.config("/config/shop", { limits: z.object({ requests: z.number() }) });
@@ -138,7 +140,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
   }
 
   /**
-   * Whether the documents may be out of date: they come from `fallback` or from an earlier history, or no
+   * Whether the documents may be out of date: some come from `fallback` or from an earlier history, or no
    * node has confirmed them for 15 seconds.
    */
   get stale(): boolean {
@@ -147,7 +149,9 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
 
   /** The current documents as text, to save for a later `fallback`. */
   get snapshot(): string {
-    return snapshotText({ path: this.#path, ...this.#current });
+    // Under the new history's ID, the next start would take a missing document for a deleted one.
+    const history = this.#reader.kept.size > 0 ? this.#reader.freshness.home : this.history;
+    return snapshotText({ path: this.#path, ...this.#current, history });
   }
 
   /** Aborted when the documents stop receiving updates. The abort reason gives the cause. */
@@ -292,7 +296,8 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
   #commit(change: ConfigTransaction, options: MutationOptions): Promise<TxnOutcome> {
     const { history = this.#client.historyId } = this.#cache;
     if (history === this.#client.historyId) return this.#client.txn(txnSpecOf(change), options);
-    throw new HistoryChanged(`config ${this.#path}: the cluster was replaced; publish with a new client`);
+    const message = `config ${this.#path}: the cluster was replaced; publish with a new client`;
+    return this.#client.fail(new HistoryChanged(message));
   }
 
   #version(revision: number): ConfigVersion {

@@ -15,6 +15,11 @@ import { LostInstances } from "./lost-instances.js";
 import type { DiscoverOptions } from "./options.js";
 import { Picker, type PickOptions } from "./pick.js";
 
+/**
+ * How long the other instances have to register in a new history after the first: a session's default TTL.
+ */
+const RETURN_MS = 10_000;
+
 interface SortedInstances {
   readonly all: readonly ServiceInstance[];
   readonly available: readonly ServiceInstance[];
@@ -36,6 +41,8 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
   readonly #ejections = new Ejections(Math.random);
   readonly #freshness: Freshness;
   readonly #lost: LostInstances;
+  /** The instances of the previous history that may be about to register in the current one. */
+  readonly #awaited = new LostInstances(RETURN_MS);
   /** The instances by ID. */
   readonly #instances = new Map<string, ServiceInstance>();
   /** The history ID that the instances come from. */
@@ -52,17 +59,17 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
     this.#freshness = new Freshness(cache);
     this.#lost = new LostInstances(keepLastMs);
     // If the snapshot's own cluster responds, the instances that it no longer lists may have left.
-    if (saved !== undefined && !this.#freshness.adopts(saved.history, false)) {
+    if (saved !== undefined && !this.#freshness.continues(saved.history)) {
       this.#history = saved.history;
       for (const [id, value] of saved.values) {
         const details = parseInstance(JSON.stringify(value));
         if (details !== undefined) this.#instances.set(id, { id, ...details });
       }
     }
-    this.#reload();
+    this.#reload(false);
     cache.onChange(({ changes, history }) => {
       if (this.#isInStep && history === this.#history) for (const change of changes) this.#apply(change);
-      else this.#reload();
+      else this.#reload(true);
       this.#lost.expire(performance.now());
       this.#sorted = undefined;
     });
@@ -76,7 +83,9 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
   ): Promise<DiscoveredService> {
     const saved = fallbackOf(service, options);
     const cache = await Cache.open(client, service, options, saved !== undefined);
-    return new DiscoveredService(service, cache, options.keepLastMs ?? 0, saved);
+    const discovered = new DiscoveredService(service, cache, options.keepLastMs ?? 0, saved);
+    discovered.#freshness.home ??= client.historyId;
+    return discovered;
   }
 
   /**
@@ -89,7 +98,9 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
 
   /**
    * The instances that `pick` chooses from: those that are up or, if there are none, those that `keepLastMs`
-   * retains. Instances of weight 0 are included only if there is no other. Throws like `instances`.
+   * retains. For ten seconds after a new history has its first instance, they include those that have not
+   * registered there yet. Instances of weight 0 are included only if there is no other. Throws like
+   * `instances`.
    */
   get available(): readonly ServiceInstance[] {
     return this.#current.available;
@@ -106,7 +117,7 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
    * node has confirmed them for 15 seconds.
    */
   get stale(): boolean {
-    return this.#freshness.isStale;
+    return this.#freshness.isStale || this.#awaited.at(performance.now()).length > 0;
   }
 
   /**
@@ -179,12 +190,13 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
 
   get #current(): SortedInstances {
     this.signal.throwIfAborted();
-    if (this.#lost.expire(performance.now()) || this.#sorted === undefined) {
+    const nowMs = performance.now();
+    if (this.#lost.expire(nowMs) || this.#awaited.expire(nowMs) || this.#sorted === undefined) {
       const all = [...this.#instances.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
-      let usable = all.filter(({ status }) => status === "up");
+      let usable = [...all, ...this.#awaited.at(nowMs)].filter(({ status }) => status === "up");
       if (usable.length === 0) {
         const registered = new Set(all.map(({ address }) => address));
-        usable = this.#lost.all.filter(({ address }) => !registered.has(address));
+        usable = this.#lost.at(nowMs).filter(({ address }) => !registered.has(address));
       }
       const weighted = usable.filter(({ weight }) => weight > 0);
       this.#sorted = { all, available: weighted.length > 0 ? weighted : usable };
@@ -192,13 +204,22 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
     return this.#sorted;
   }
 
-  /** Replaces all instances with those of the cache, unless they have to be kept. */
-  #reload(): void {
+  /**
+   * Replaces all instances with those of the cache, unless a new history has none yet. `areInUse` is false
+   * for a fallback that the application has not seen.
+   */
+  #reload(areInUse: boolean): void {
     const found = this.#cache.entries().flatMap((entry) => this.#instanceIn(entry) ?? []);
-    this.#isInStep = this.#freshness.adopts(this.#history, found.length > 0 || this.#instances.size === 0);
+    const isNew = !this.#freshness.continues(this.#history);
+    this.#isInStep = !isNew || (this.#freshness.isLoaded && (found.length > 0 || this.#instances.size === 0));
+    this.#freshness.keeps(!this.#isInStep);
     if (!this.#isInStep) return;
+    if (isNew && areInUse)
+      for (const each of this.#instances.values()) this.#awaited.add(each, performance.now());
+    // The instances of a cluster that the reader has left again have not expired: they were never its own.
+    const mayHaveExpired = isNew || this.#history === this.#cache.history;
     this.#history = this.#cache.history;
-    for (const instance of this.#instances.values()) this.#remove(instance, true);
+    for (const instance of this.#instances.values()) this.#remove(instance, mayHaveExpired);
     for (const instance of found) this.#add(instance);
   }
 
@@ -212,7 +233,7 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
 
   #add(instance: ServiceInstance): void {
     this.#instances.set(instance.id, instance);
-    this.#lost.forget(instance);
+    for (const kept of [this.#lost, this.#awaited]) kept.forget(instance);
   }
 
   /** A delete looks the same as an expiry, but an instance that leaves is `draining` first. */

@@ -13,8 +13,8 @@ export class LostInstances {
     this.#keepMs = keepMs;
   }
 
-  get all(): ServiceInstance[] {
-    return [...this.#lost.values()].map(({ instance }) => instance);
+  at(nowMs: number): ServiceInstance[] {
+    return [...this.#lost.values()].flatMap(({ instance, untilMs }) => (untilMs > nowMs ? instance : []));
   }
 
   add(instance: ServiceInstance, nowMs: number): void {

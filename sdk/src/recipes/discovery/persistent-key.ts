@@ -4,6 +4,7 @@ import {
   Closed,
   DeadlineExceeded,
   Fenced,
+  HistoryChanged,
   InvalidArgument,
   OutcomeUnknown,
   type QuorateError,
@@ -16,6 +17,7 @@ import { op } from "../../kv/op.js";
 import { onAbort } from "../../process/abort-listeners.js";
 import { RefusalWarning } from "../../process/refusal-warning.js";
 import { DISTURBED_PAUSE_MS, pause, RefusalPause } from "../../process/retry.js";
+import { warn } from "../../process/warning.js";
 import { deleteFromSession } from "../ownership/departure.js";
 import { nextSession } from "../ownership/next-session.js";
 import type { SessionClient, SessionSource } from "../ownership/queue-client.js";
@@ -89,6 +91,7 @@ export class PersistentKey {
     this.#refusals = new RefusalWarning(`${action} ${path}: the key cannot be written`);
     this.path = path;
     this.#value = value;
+    onAbort(this.#leaving.signal, () => this.#wake());
     const kept = keptBy.get(sessions) ?? new Map<string, PersistentKey>();
     keptBy.set(sessions, kept);
     const before = kept.get(path);
@@ -96,6 +99,11 @@ export class PersistentKey {
     this.#ended = this.#keep(before === undefined ? undefined : before.#giveWay()).finally(() => {
       if (kept.get(path) === this) kept.delete(path);
     });
+  }
+
+  /** Deletes all keys of a client, and then aborts their signals with `reason`. */
+  static releaseAll(sessions: SessionSource, reason: QuorateError): void {
+    for (const key of keptBy.get(sessions)?.values() ?? []) key.#leaving.abort(reason);
   }
 
   /**
@@ -150,7 +158,6 @@ export class PersistentKey {
    */
   leave(): Promise<void> {
     this.#leaving.abort(new Closed(`${this.path}: given up`));
-    this.#wake();
     const timeoutMs = this.#sessions.requestTimeoutMs;
     return this.#sessions.departures.wait(this.#ended, () => {
       return new OutcomeUnknown(
@@ -167,7 +174,6 @@ export class PersistentKey {
   async #giveWay(): Promise<SessionClient | undefined> {
     this.#isReplaced = true;
     this.#leaving.abort(new Fenced(`${this.path}: this client has written the key again`));
-    this.#wake();
     await this.#ended;
     return this.#session;
   }
@@ -189,6 +195,8 @@ export class PersistentKey {
   }
 
   #end(reason: unknown): void {
+    // An application that does not listen to the signal would otherwise lose its traffic without a trace.
+    if (reason instanceof HistoryChanged) warn(reason.code, `${this.path} is not registered: ${reason}`);
     this.#over.abort(reason);
     for (const { reject } of this.#waiters) reject(reason);
     this.#waiters.clear();

@@ -99,7 +99,8 @@ export class Registration extends Handle implements AsyncDisposable {
 
   /**
    * Aborted once the registration has ended: the instance left, its client was closed, or its ID was
-   * registered again (Fenced). An expired session or a new history does not abort it.
+   * registered again (Fenced). An expired session does not abort it. A new history does (HistoryChanged) if
+   * another call of the client has failed with that error, or if the client has the option `history`.
    */
   get signal(): AbortSignal {
     return this.#key.signal;

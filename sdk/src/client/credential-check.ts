@@ -1,0 +1,30 @@
+import type { Identity } from "../auth/auth.js";
+
+/** How strictly a cluster treats credentials: it ignores them (0), recognizes them (1), or requires them. */
+const strictnessOf = ({ user, enabled }: Identity): number => (user === "" ? 0 : enabled ? REQUIRED : 1);
+const REQUIRED = 2;
+
+/**
+ * Remembers whether a client's own cluster checks its credentials. They survive a recovery and a restore, so
+ * they are evidence of a successor.
+ *
+ * Invariant: credentials count as required unless the cluster's latest response says otherwise.
+ */
+export class CredentialCheck {
+  /** Undefined until the cluster has responded. */
+  #own: number | undefined;
+  #isAsking = false;
+
+  /** Asks the client's own cluster. Call it after each reconnect: enabling authentication causes one. */
+  async learn(whoAmI: () => Promise<Identity>): Promise<void> {
+    if (this.#isAsking || this.#own === REQUIRED) return;
+    this.#isAsking = true;
+    this.#own = await whoAmI().then(strictnessOf, () => undefined);
+    this.#isAsking = false;
+  }
+
+  /** Whether the cluster that reported `identity` is at least as strict as the client's own. */
+  admits(identity: Identity): boolean {
+    return strictnessOf(identity) >= (this.#own ?? REQUIRED);
+  }
+}

@@ -1,0 +1,283 @@
+import * as v from "valibot";
+import { describe, expect, it } from "vitest";
+import { eventually } from "../../../test/eventually.js";
+import { collectWarnings } from "../../../test/warnings.js";
+import { fakeCluster } from "../../test-support/fake-cluster.js";
+import { FakeStore } from "../../test-support/fake-store.js";
+import { steadyClock } from "../../test-support/steady-clock.js";
+import { HistoryChanged } from "../errors/quorate-error.js";
+import type { ConnectOptions } from "../options/options.js";
+import type { Quorate } from "./quorate.js";
+
+steadyClock();
+const { startNode, open } = fakeCluster();
+
+const schemas = { url: v.optional(v.string(), "default"), extra: v.optional(v.string(), "default") };
+const [ignored, recognized, required] = [
+  { enabled: false, user: "" },
+  { enabled: false, user: "app" },
+  { enabled: true, user: "app" },
+] as const;
+const token = "quorate_0123456789abcdef";
+const [moved, rejected, missing] = [
+  "QUORATE_HISTORY_MOVED",
+  "QUORATE_HISTORY_REJECTED",
+  "QUORATE_DOCUMENT_MISSING",
+];
+
+/** A cluster whose history ID repeats `digit`. `keys` are stored as JSON below /c, and as text elsewhere. */
+async function cluster(
+  digit: string,
+  keys: Record<string, string>,
+  identity: { enabled: boolean; user: string } = ignored,
+) {
+  const store = new FakeStore();
+  const historyId = digit.repeat(16);
+  const node = await startNode(store, { historyId });
+  const operator = await open(node, { sessionTtlMs: 3_600_000 });
+  const put = (path: string, value: string) =>
+    operator.put(path, path.startsWith("/c/") ? JSON.stringify(value) : value);
+  for (const [path, value] of Object.entries(keys)) await put(path, value);
+  return { store, historyId, identity, put, operator };
+}
+
+type Cluster = Awaited<ReturnType<typeof cluster>>;
+
+/** The applications' only address, which leads to one cluster at a time. */
+async function addressOf(first: Cluster) {
+  const serve = ({ store, historyId, identity }: Cluster, port: number) =>
+    startNode(store, { historyId, identity, port });
+  let node = await serve(first, 0);
+  return {
+    node: () => node,
+    connect: (options: ConnectOptions = {}) =>
+      open(node, { onStateChange: () => undefined, followLeader: false, ...options }),
+    async leadTo(next: Cluster) {
+      node.stop();
+      node = await serve(next, node.port);
+    },
+  };
+}
+
+describe("a registration in a new history", () => {
+  const calls: Record<string, (client: Quorate) => Promise<unknown>> = {
+    get: (client) => client.get("/a"),
+    stat: (client) => client.stat("/a"),
+    lease: (client) => client.lease(5_000),
+    watch: (client) => client.watch("/a").next(),
+    publish: async (client) => (await client.config("/c", schemas)).publish({ url: "x" }),
+    withLock: (client) => client.withLock("/l", () => undefined),
+    runWhileLocked: (client) => client.runWhileLocked("/l", () => undefined),
+  };
+  const cases = Object.entries(calls).flatMap(([name, call]) =>
+    (/Lock|lease/.test(name) ? [true] : [true, false]).map((session) => ({ name, call, session })),
+  );
+
+  it.for(cases)("is deleted and aborted when $name fails (session: $session)", async ({ call, session }) => {
+    const warnings = collectWarnings();
+    const [own, next] = [await cluster("a", {}), await cluster("b", { "/c/url": "next" })];
+    const address = await addressOf(own);
+    const client = await address.connect({ session });
+    const { path, signal } = await client.register("/s", "app:1");
+    await address.leadTo(next);
+    await eventually(() => next.store.entries.has(path));
+    expect(signal.aborted).toBe(false);
+    await expect(call(client)).rejects.toBeInstanceOf(HistoryChanged);
+    await eventually(() => signal.aborted);
+    expect([signal.reason, next.store.entries.has(path)]).toEqual([expect.any(HistoryChanged), false]);
+    await expect(client.register("/s", "app:1")).rejects.toBeInstanceOf(HistoryChanged);
+    expect(warnings.codes()).toEqual([moved, "HISTORY_CHANGED", "HISTORY_CHANGED"]);
+  });
+
+  it("is never written if a call has failed before the move", async () => {
+    const warnings = collectWarnings();
+    const [own, next] = [await cluster("a", {}), await cluster("b", {})];
+    const address = await addressOf(own);
+    const client = await address.connect();
+    const { signal } = await client.register("/s", "app:1");
+    await address.leadTo(next);
+    await expect(client.get("/a", { timeoutMs: 60_000 })).rejects.toBeInstanceOf(HistoryChanged);
+    await eventually(() => signal.aborted);
+    expect([next.store.applied, warnings.codes()]).toEqual([[], [moved, "HISTORY_CHANGED"]]);
+  });
+
+  it("outlasts failed calls while a rejected cluster responds", async () => {
+    const warnings = collectWarnings();
+    const own = await cluster("a", {}, required);
+    const address = await addressOf(own);
+    const client = await address.connect({ token });
+    const registration = await client.register("/s", "app:1");
+    await address.leadTo(await cluster("c", {}));
+    await eventually(() => warnings.codes().includes(rejected));
+    await expect(client.get("/a")).rejects.toBeInstanceOf(HistoryChanged);
+    await address.leadTo(own);
+    await registration.update({ load: 1 });
+    expect([registration.signal.aborted, warnings.codes()]).toEqual([false, [rejected]]);
+  });
+});
+
+describe("a client with credentials", () => {
+  it("follows a recovery of a cluster that ignores them", async () => {
+    const warnings = collectWarnings();
+    const address = await addressOf(await cluster("a", { "/c/url": "own" }));
+    const config = await (await address.connect({ token })).config("/c", schemas);
+    await eventually(() => address.node().identityRequests > 0);
+    // The response is on its way until the next round trip has ended.
+    await config.publish({ url: "own" });
+    await address.leadTo(await cluster("b", { "/c/url": "next" }));
+    await eventually(() => warnings.codes().length > 0);
+    expect(warnings.codes()).toEqual([moved]);
+    await eventually(() => config.documents.url === "next");
+  });
+
+  it("notices that its cluster has enabled authentication", async () => {
+    const warnings = collectWarnings();
+    const own = await cluster("a", { "/c/url": "own" });
+    const address = await addressOf(own);
+    const config = await (await address.connect({ token })).config("/c", schemas);
+    await eventually(() => address.node().identityRequests > 0);
+    await config.publish({ url: "own" });
+    await address.leadTo({ ...own, identity: required });
+    await eventually(() => address.node().identityRequests > 0);
+    await address.leadTo(await cluster("c", { "/c/url": "stranger" }));
+    await eventually(() => warnings.codes().length > 0);
+    expect([warnings.codes(), config.documents.url]).toEqual([[rejected], "own"]);
+  });
+
+  it("opens a reader only from its fallback while a rejected cluster responds", async () => {
+    const warnings = collectWarnings();
+    const address = await addressOf(await cluster("a", { "/c/url": "own" }, required));
+    const client = await address.connect({ token });
+    const { snapshot } = await client.config("/c", schemas);
+    await address.leadTo(await cluster("c", { "/c/url": "stranger" }));
+    await expect(client.config("/c", schemas)).rejects.toBeInstanceOf(HistoryChanged);
+    const config = await client.config("/c", schemas, { fallback: snapshot, unservedTimeoutMs: 10_000 });
+    expect([config.documents.url, config.stale, warnings.codes()]).toEqual(["own", true, [rejected]]);
+  });
+});
+
+describe("a reader in a new history", () => {
+  it("takes each document that exists, and keeps the others, also across a restart", async () => {
+    const warnings = collectWarnings();
+    const [own, next] = [await cluster("a", { "/c/url": "own", "/c/extra": "own" }), await cluster("b", {})];
+    const address = await addressOf(own);
+    const config = await (await address.connect()).config("/c", schemas);
+    await address.leadTo(next);
+    await eventually(() => warnings.codes().includes(missing));
+    await (await next.operator.config("/c", schemas)).publish({ url: "next" });
+    await eventually(() => config.documents.url === "next");
+    const restarted = await next.operator.config("/c", schemas, { fallback: config.snapshot });
+    for (const { documents, stale } of [config, restarted])
+      expect([documents, stale]).toEqual([{ url: "next", extra: "own" }, true]);
+    await next.put("/c/extra", "next");
+    await eventually(() => config.documents.extra === "next" && restarted.documents.extra === "next");
+    expect([config.stale, restarted.stale]).toEqual([false, false]);
+    await restarted.publish({ extra: undefined });
+    await eventually(() => config.documents.extra === "default");
+    expect(warnings.codes()).toEqual([moved, missing, missing]);
+  });
+
+  it("gives the other instances ten seconds to return after the first", async () => {
+    const warnings = collectWarnings();
+    const own = await cluster("a", { "/s/1": "one:1", "/s/2": "two:1", "/s/3": "three:1" });
+    const next = await cluster("b", { "/s/4": "one:1" });
+    const address = await addressOf(own);
+    const service = await (await address.connect()).discover("/s");
+    const seen: unknown[] = [];
+    service.onChange(() => seen.push([service.available.map(({ address }) => address), service.stale]));
+    await address.leadTo(next);
+    await eventually(() => seen.length > 0);
+    expect(seen).toEqual([[["one:1", "two:1", "three:1"], true]]);
+    await next.put("/s/5", "two:1");
+    await eventually(() => !service.stale && service.instances.length === 2);
+    expect([service.available.map(({ id }) => id), warnings.codes()]).toEqual([["4", "5"], [moved]]);
+  });
+
+  it("keeps nothing of another cluster when its own is back", async () => {
+    const warnings = collectWarnings();
+    const own = await cluster("a", { "/c/url": "own" });
+    const address = await addressOf(own);
+    const client = await address.connect();
+    const openReaders = async () => ({
+      config: await client.config("/c", schemas),
+      service: await client.discover("/s", { keepLastMs: 3_600_000 }),
+    });
+    const first = await openReaders();
+    await address.leadTo(
+      await cluster("c", { "/c/url": "stranger", "/c/extra": "stranger", "/s/1": "stranger:1" }),
+    );
+    await eventually(
+      () => first.config.documents.extra === "stranger" && first.service.instances.length === 1,
+    );
+    const second = await openReaders();
+    await address.leadTo(own);
+    for (const { config, service } of [first, second]) {
+      await eventually(() => config.documents.url === "own" && service.instances.length === 0);
+      expect([config.documents.extra, config.stale, service.available]).toEqual(["default", false, []]);
+    }
+    expect(new Set(warnings.codes())).toEqual(new Set([moved, "QUORATE_DOCUMENT_DELETED"]));
+  });
+});
+
+it.for([1, 2, 3, 4, 5, 6])(
+  "no client with credentials or `history` uses a stranger or registers there (seed %i)",
+  async (seed) => {
+    let state = seed * 7_919;
+    const below = (count: number): number => {
+      state = (state * 48_271) % 2_147_483_647;
+      return Math.floor((state / 2_147_483_647) * count);
+    };
+    const warnings = collectWarnings();
+    const keysOf = (name: string) => ({ "/c/url": name, [`/s/${name}`]: `${name}:1` });
+    const own = await cluster("a", keysOf("own"), required);
+    const successor = await cluster("b", keysOf("successor"), required);
+    // A copy of the cluster with authentication disabled still recognizes its users.
+    const stranger = await cluster("c", keysOf("stranger"), below(2) === 0 ? ignored : recognized);
+    const address = await addressOf(own);
+    const start = async (options: ConnectOptions) => {
+      const client = await address.connect({ session: below(2) === 0, ...options });
+      const [config, service] = [await client.config("/c", schemas), await client.discover("/s")];
+      const seen = new Set<string>();
+      config.onChange(({ documents }) => seen.add(documents.url));
+      service.onChange(() => service.available.map(({ id }) => seen.add(id)));
+      const { path } = await client.register("/r", "app:1");
+      const uses = (name: string) => config.documents.url === name && service.instances[0]?.id === name;
+      return { seen, path, uses };
+    };
+    const [checked, pinned, anonymous] = [
+      await start({ token }),
+      await start({ history: own.historyId }),
+      await start({}),
+    ];
+    const names = new Map([
+      [own, "own"],
+      [successor, "successor"],
+      [stranger, "stranger"],
+    ]);
+    const others = below(2) === 0 ? [stranger, successor] : [successor, stranger];
+    for (const next of [...others.flatMap((each) => (below(2) === 0 ? [each] : [each, own])), own]) {
+      // Sometimes the stranger responds only briefly, at any point of the clients' decisions.
+      if (below(2) === 0) {
+        await address.leadTo(stranger);
+        const untilMs = performance.now() + below(8_000);
+        await eventually(() => performance.now() >= untilMs);
+      }
+      await address.leadTo(next);
+      const beganMs = performance.now();
+      const followers = next === stranger ? [anonymous] : [anonymous, checked];
+      await eventually(() =>
+        followers.every(({ uses, path }) => uses(names.get(next) ?? "") && next.store.entries.has(path)),
+      );
+      if (next === own) expect(performance.now() - beganMs).toBeLessThan(30_000);
+      // The pinned client and the one with credentials each reject the stranger.
+      const rejections = () =>
+        warnings.messages().filter((each) => each.includes(`${stranger.historyId} responds`));
+      if (next === stranger) await eventually(() => rejections().length >= 2);
+      expect([...checked.seen]).not.toContain("stranger");
+      expect([...pinned.seen].filter((name) => name !== "own")).toEqual([]);
+      for (const { path } of [checked, pinned]) expect(stranger.store.applied).not.toContain(path);
+      expect(successor.store.applied).not.toContain(pinned.path);
+    }
+    expect(new Set(warnings.codes())).toEqual(new Set([moved, rejected, "HISTORY_CHANGED"]));
+  },
+);
