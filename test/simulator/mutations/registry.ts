@@ -36,6 +36,7 @@ import { stallMutations } from "./stalls.js";
 import { stateMutations } from "./state.js";
 import { stepMutations } from "./steps.js";
 import { storageMutations } from "./storage.js";
+import { successorMutations } from "./successors.js";
 import { transactionMutations } from "./transactions.js";
 import { watchMutations } from "./watches.js";
 
@@ -73,6 +74,7 @@ export const mutations: readonly Mutation[] = [
   ...serviceMutations,
   ...availabilityMutations,
   ...historyMutations,
+  ...successorMutations,
   ...storageMutations,
   ...diskSpaceMutations,
   ...autopilotMutations,
