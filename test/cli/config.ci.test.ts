@@ -201,7 +201,7 @@ it("a key of plain text beside the documents blocks no publication", async () =>
   await cli(["put", "/mixed/motd", "Welcome"], cluster);
   expect(await config("set", "/mixed", "limit", "1")).toMatchObject(noted);
   expect(await edit("limit", "2")).toMatchObject(noted);
-  expect((await edit("motd", "Closed today")).code).toBe(0);
+  expect(await edit("motd", "Closed today")).toMatchObject(noted);
   expect((await cli(["get", "/mixed/motd"], cluster)).stdout).toBe("Closed today");
   expect((await cli(["get", "/mixed/limit"], cluster)).stdout).toBe("2\n");
   await cli(["put", "/mixed/limit", "{"], cluster);

@@ -32,7 +32,8 @@ export async function publishEdited(
   if (name !== undefined && !isJson(new TextDecoder().decode(value))) {
     const { documents, versions } = await readStored(client, path);
     // Only a key that is JSON, or that has been published, is known to be a document.
-    if ((documents.get(name)?.value ?? versions[0]?.documents[name]) === undefined) return undefined;
+    const isText = documents.get(name)?.value === undefined && versions[0]?.documents[name] === undefined;
+    if (isText) return void terminal.error(`note: ${key} is not JSON, so it is written as by \`put\``);
   }
   const edited = parseEdited(key, textIn(value, key));
   if ("problem" in edited) throw new CommandFailure(exitCode.failed, edited.problem);

@@ -47,11 +47,8 @@ export const configWatch = defineCommand({
         const next = async (): Promise<void> => {
           const { history } = cache;
           const { revision, documents, problems } = presentState(path, cache.entries());
-          if (problems.length > 0) {
-            return terminal.error(
-              `quorate: ${path}: skipped the invalid version at revision ${revision}: ${problems.join("; ")}`,
-            );
-          }
+          const skipped = `skipped the invalid version at revision ${revision}: ${problems.join("; ")}`;
+          if (problems.length > 0) return terminal.error(`quorate: ${path}: ${skipped}`);
           const isNew = last.history !== undefined && last.history !== history;
           const kept = keptValues(history === home ? undefined : isNew ? last.values : last.kept, documents);
           if (kept.size > 0) terminal.error(`quorate: ${path}: the new cluster lacks ${[...kept.keys()]}`);
