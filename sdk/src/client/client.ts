@@ -102,10 +102,11 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
   #registrar: Promise<QuorateClient> | undefined;
   #closed: Promise<void> | undefined;
   /** Throws the error of a call that cannot follow a new history, after the registrations have seen it. */
-  readonly fail = (error: unknown): never => {
+  readonly #fail = (error: unknown): never => {
     this.#registrations.callFailed(error);
     throw error;
   };
+  readonly readers = { watch: this.#follow.bind(this), fail: this.#fail };
 
   constructor(setup: ClientSetup, sessions: SessionSuccession | undefined) {
     super();
@@ -135,8 +136,8 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
       // Recipes pass internal options that the public `watch` does not accept. Without `progress`, a watch
       // delivers only events.
       watch: (path, watched) =>
-        (watched?.isOfLock ? this.#watches.watch(path, watched) : this.follow(path, watched ?? {})) as Watch,
-      fail: this.fail,
+        (watched?.isOfLock ? this.#watches.watch(path, watched) : this.#follow(path, watched ?? {})) as Watch,
+      fail: this.#fail,
       closed: this.#ended.signal,
     });
     this.histories = new HistorySuccession({
@@ -257,11 +258,11 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
   watch(...given: [path: string, options?: WatcherOptions]): Watch<WatchEvent | WatchProgress> {
     const [key, watched] = clientCalls.watch(...given);
     checkWatchOptions(watched);
-    return this.follow(key, { ...watched, onEnd: (error) => this.#registrations.callFailed(error) });
+    return this.#follow(key, { ...watched, onEnd: (error) => this.#registrations.callFailed(error) });
   }
 
   /** Watches for a recipe, which may move to a new history when the watch fails. */
-  follow(key: string, options: WatcherOptions): Watch<WatchEvent | WatchProgress> {
+  #follow(key: string, options: WatcherOptions): Watch<WatchEvent | WatchProgress> {
     // The request leaves no connection open, because a client with a session rarely needs one for unary
     // calls.
     const whoAmI = (by = new UnaryRunner(this.#pool, this.#options, () => undefined)) =>
@@ -317,7 +318,7 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
   }
 
   stat(...given: Parameters<Quorate["stat"]>): Promise<SubtreeStat> {
-    return attempt(() => subtreeStat(this.#unary, ...clientCalls.stat(...given)).catch(this.fail));
+    return attempt(() => subtreeStat(this.#unary, ...clientCalls.stat(...given)).catch(this.#fail));
   }
 
   walk(...given: Parameters<Quorate["walk"]>): Walk {

@@ -17,7 +17,6 @@ import type {
 import type { SessionClient } from "../recipes/ownership/queue-client.js";
 import { type OwnedWork, runWhileOwned } from "../recipes/ownership/run-while-owned.js";
 import { PartitionWorker } from "../recipes/partitions/partition-worker.js";
-import type { ProgressWatchOptions, Watch, WatchEvent, WatchProgress } from "../watch/watch-event.js";
 import { clientCalls } from "./arguments.js";
 import type { CallRoutes } from "./call-routes.js";
 import type { Quorate } from "./quorate.js";
@@ -29,7 +28,7 @@ export abstract class SessionRecipes extends Handle implements CachedClient {
   /** Routes each call to the session that should run it. */
   protected abstract get routes(): CallRoutes;
   // Required by the recipes that cache a subtree.
-  abstract follow(path: string, options: ProgressWatchOptions): Watch<WatchEvent | WatchProgress>;
+  abstract readonly readers: CachedClient["readers"];
   abstract get historyId(): string | undefined;
   abstract get latest(): CachedClient;
   abstract readonly histories: CachedClient["histories"];

@@ -7,10 +7,11 @@ import { CachedEntries } from "./cached-entries.js";
 
 /** The client methods that a cache uses. */
 export interface CachedClient {
-  follow(path: string, options: ProgressWatchOptions): Watch<WatchEvent | WatchProgress>;
+  /** Unlike a failure of the client's own `watch`, a failure of this one ends no registration. */
+  readonly readers: { watch(path: string, options: ProgressWatchOptions): Watch<WatchEvent | WatchProgress> };
+  readonly historyId: string | undefined;
   /** The client of the history that readers follow: this one, unless its cluster has been replaced. */
   readonly latest: CachedClient;
-  readonly historyId: string | undefined;
   /**
    * `consider` reports that this client met another history, and resolves once `latest` is decided:
    * with true if the client rejects that history.
@@ -70,7 +71,7 @@ export async function* feedSubtree(
         : { fromRevision: position.revision + 1, history: position.history };
     try {
       const options = { unservedTimeoutMs, signal, recursive: true, progress: true } as const;
-      for await (const fed of grouped(source.follow(path, { ...options, ...start }), path, limits)) {
+      for await (const fed of grouped(source.readers.watch(path, { ...options, ...start }), path, limits)) {
         position = fed;
         refusal.reset();
         yield fed;

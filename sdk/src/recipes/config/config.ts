@@ -41,8 +41,8 @@ import { txnSpecOf } from "./transaction.js";
 
 /** The client methods that a configuration uses. */
 export interface ConfigClient extends CachedClient {
-  /** Reports and throws the error of a call. */
-  fail(error: unknown): never;
+  /** `fail` reports and throws the error of a call that cannot follow a new history. */
+  readonly readers: CachedClient["readers"] & { fail(error: unknown): never };
   txn(spec: TxnSpec, options?: MutationOptions): Promise<TxnOutcome>;
 }
 
@@ -297,7 +297,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     const { history = this.#client.historyId } = this.#cache;
     if (history === this.#client.historyId) return this.#client.txn(txnSpecOf(change), options);
     const message = `config ${this.#path}: the cluster was replaced; publish with a new client`;
-    return this.#client.fail(new HistoryChanged(message));
+    return this.#client.readers.fail(new HistoryChanged(message));
   }
 
   #version(revision: number): ConfigVersion {
