@@ -71,7 +71,7 @@ export const successorMutations: readonly Mutation[] = [
     wrong: "a client stays with another cluster long after its own is back",
     violates: ["LIVE"],
     caughtBy: "unit tests",
-    tests: ["sdk/src/client/history-succession.isolated.test.ts"],
+    tests: ["sdk/src/client/history-succession.test.ts"],
     edits: [
       {
         file: "sdk/src/client/history-succession.ts",
