@@ -267,7 +267,7 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
     // calls.
     const whoAmI = (by = new UnaryRunner(this.#pool, this.#options, () => undefined)) =>
       new AuthClient(by).whoAmI({ signal: this.#ended.signal }).finally(() => by.close());
-    const watched = { ...options, onServed: () => void this.#setup.credentials?.learn(whoAmI) };
+    const watched = { ...options, onServed: (on: object) => void this.#setup.credentials?.learn(on, whoAmI) };
     if (watched.onCompacted !== "relist") return this.#watches.watch(key, watched);
     return new RelistingWatch(this.#relisted, key, watched);
   }

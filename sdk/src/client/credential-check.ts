@@ -13,14 +13,13 @@ const REQUIRED = 2;
 export class CredentialCheck {
   /** Undefined until the cluster has responded. */
   #own: number | undefined;
-  #isAsking = false;
+  readonly #asked = new WeakSet<object>();
 
-  /** Asks the client's own cluster. Call it after each reconnect: enabling authentication causes one. */
-  async learn(whoAmI: () => Promise<Identity>): Promise<void> {
-    if (this.#isAsking || this.#own === REQUIRED) return;
-    this.#isAsking = true;
-    this.#own = await whoAmI().then(strictnessOf, () => undefined);
-    this.#isAsking = false;
+  /** Asks the client's own cluster, once for each watch stream: enabling authentication breaks those. */
+  async learn(stream: object, whoAmI: () => Promise<Identity>): Promise<void> {
+    if (this.#asked.has(stream) || this.#own === REQUIRED) return;
+    this.#asked.add(stream);
+    this.#own = await whoAmI().then(strictnessOf, () => void this.#asked.delete(stream));
   }
 
   /** Whether the cluster that reported `identity` is at least as strict as the client's own. */

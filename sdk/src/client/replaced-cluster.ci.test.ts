@@ -130,6 +130,14 @@ describe("a client with credentials", () => {
     await eventually(() => config.documents.url === "next");
   });
 
+  it("asks its cluster about them once for each stream, not for each watch", async () => {
+    const address = await addressOf(await cluster("a", {}));
+    const client = await address.connect({ token });
+    for (let n = 0; n < 20; n += 1) await client.cache("/c");
+    await eventually(() => address.node().identityRequests > 0);
+    expect(address.node().identityRequests).toBe(1);
+  });
+
   it("notices that its cluster has enabled authentication", async () => {
     const warnings = collectWarnings();
     const own = await cluster("a", { "/c/url": "own" });

@@ -43,6 +43,8 @@ export class WatchConnection implements WatchFeed, StreamUser {
    * own.
    */
   #lastError: QuorateError | undefined;
+  /** Identifies the current stream. */
+  #streamId = {};
   #closed = false;
   #nextId = 1n;
 
@@ -154,6 +156,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
   }
 
   opened(): void {
+    this.#streamId = {};
     this.#lastError = undefined;
     for (const watcher of this.#wanted) this.#start(watcher);
   }
@@ -214,7 +217,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
     if (watcher === undefined) return;
     switch (reply.case) {
       case "created":
-        watcher.created(Number(reply.value.revision));
+        watcher.created(Number(reply.value.revision), this.#streamId);
         if (!reply.value.notifiesTurn) watcher.turn(0);
         return;
       case "turn":

@@ -199,11 +199,11 @@ export class Watcher extends Handle implements Watch<Delivered> {
    * Called when the server has created the watch. Unless an initial snapshot follows, `revision` is its
    * starting position.
    */
-  created(revision: number): void {
+  created(revision: number, stream: object): void {
     this.futureSinceMs = undefined;
     this.refusals = 0;
     this.#served();
-    this.#options.onServed?.();
+    this.#options.onServed?.(stream);
     if (this.#position === undefined && this.#options.initial !== true) this.#position = revision;
   }
 
