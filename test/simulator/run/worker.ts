@@ -6,6 +6,12 @@ import { drawOptions, type Overrides } from "./options.js";
 import type { SeedResult } from "./result.js";
 import { Simulation } from "./simulation.js";
 
+// Clients warn of every move to a new history, which the runs cause on purpose.
+const emitWarning = process.emitWarning;
+process.emitWarning = (...given: unknown[]): void => {
+  if (Object(given[1]).code !== "QUORATE_HISTORY_MOVED") Reflect.apply(emitWarning, process, given);
+};
+
 /** The request to a worker to run a seed. */
 export interface RunRequest {
   readonly seed: number;
