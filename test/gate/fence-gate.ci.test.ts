@@ -9,6 +9,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTes
 import { root } from "../cli/cli-run.js";
 import { eventually } from "../eventually.js";
 import { codeBlocks } from "../readme/code-block.js";
+import { expectWarnings } from "../warnings.js";
 import { Postgres } from "./postgres.js";
 import { postgresPrograms } from "./postgres-programs.js";
 
@@ -154,6 +155,47 @@ describe.runIf(programs !== undefined)("the gate on PostgreSQL", () => {
     } finally {
       await client.end();
     }
+  });
+
+  it("takes a connection of its own from a wrapper's pool, and rejects a wrapper that hides it", async () => {
+    const query = (text: string, values?: unknown[]) => pool.query(text, values);
+    const failed = fenceGate.transaction({ pool, query }, old, async () => {
+      await query("UPDATE accounts SET balance = 7");
+      throw new RangeError();
+    });
+    await expect(failed).rejects.toThrow(RangeError);
+    expect(await balance()).toBe(7);
+    await expect(fenceGate.transaction({ query }, old, vi.fn())).rejects.toThrow(/pass the Pool itself/);
+  });
+
+  it("accepts an object that wraps one connection, with a warning", async () => {
+    expectWarnings("GATE_CONNECTION_UNKNOWN");
+    const client = new Client(postgres.settings);
+    await client.connect();
+    onTestFinished(() => client.end());
+    const query = (text: string, values?: unknown[]) => client.query(text, values);
+    await fenceGate.transaction({ query }, old, (db) => db.query("UPDATE accounts SET balance = 7"));
+    expect(await balance()).toBe(7);
+  });
+
+  it("closes a connection whose ROLLBACK waits behind a statement that never ends", async () => {
+    const work = (db): never => {
+      db.query("SELECT pg_sleep(3600)").catch(() => undefined);
+      throw new RangeError();
+    };
+    await expect(fenceGate.transaction(pool, old, work, { idleTimeoutMs: 3_000 })).rejects.toThrow(
+      RangeError,
+    );
+    await withdraw(old, 30);
+    expect(await balance()).toBe(70);
+  });
+
+  it("works for a role that may not execute set_config", async () => {
+    await postgres.admin.query(`CREATE ROLE limited LOGIN; GRANT ALL ON quorate_fence TO limited;
+      REVOKE EXECUTE ON FUNCTION set_config FROM PUBLIC`);
+    const limited = new Pool({ ...postgres.settings, user: "limited" });
+    onTestFinished(() => limited.end());
+    expect(await fenceGate.transaction(limited, old, () => "ran")).toBe("ran");
   });
 
   it("runs the manual's recipe, which leaves the pool usable after Fenced", async () => {

@@ -11,7 +11,9 @@ import { requireIdle, reserve, type SqlClient, type SqlPool } from "./sql-connec
 export interface GateOptions {
   /**
    * Milliseconds that may pass between two statements before PostgreSQL rolls the transaction back and closes
-   * its connection. It limits how long a paused holder blocks its successor. Default 10,000.
+   * its connection. It limits how long a paused holder blocks its successor. After an error, the gate also
+   * closes a connection that has not rolled back in this time, or in one second if that is longer. Default
+   * 10,000.
    */
   readonly idleTimeoutMs?: number | undefined;
 }
@@ -28,12 +30,15 @@ const IDLE_TIMEOUT_CODE = "25P03";
  */
 const END_GRACE_MS = 1_000;
 
-/**
- * Makes PostgreSQL notice a closed connection during a statement, and release the gate's row. The setting
- * exists since version 14, and is an error on some operating systems.
- */
-const CHECK_CONNECTION = `SELECT set_config('client_connection_check_interval', '${END_GRACE_MS}', true)
-  WHERE current_setting('client_connection_check_interval', true) = '0' AND version() ~ 'linux'`;
+/** Whether each connection needs `CHECK_CONNECTION`, which takes a round trip to find out. */
+const needsCheck = new WeakMap<SqlClient, boolean>();
+
+/** Makes PostgreSQL notice a closed connection during a statement, and release the gate's row. */
+const CHECK_CONNECTION = `SET LOCAL client_connection_check_interval = ${END_GRACE_MS}`;
+
+/** The setting exists since version 14, and is an error on some operating systems. */
+const NEEDS_CHECK = `SELECT current_setting('client_connection_check_interval', true) = '0' AND version() ~ 'linux'
+  AS needed`;
 
 /**
  * Runs `work` in a transaction, on a connection of the pool or on the given connection. It rolls back without
@@ -65,13 +70,22 @@ export async function inSqlTransaction<Client extends SqlClient, Result>(
   client.on?.("error", onError);
   const limitMs = Number.isFinite(idleTimeoutMs) ? Math.ceil(idleTimeoutMs) : 0;
   const setLimit = `SET LOCAL idle_in_transaction_session_timeout = ${limitMs}`;
+  // A ROLLBACK waits behind an open cursor for ever, and PostgreSQL does not count that as idle time.
+  const rollBack = async (statements: string): Promise<unknown> => {
+    const late = (): DeadlineExceeded => new DeadlineExceeded("no response to ROLLBACK");
+    const response = withGrace(client.query(statements), lost);
+    return untilDeadline(response, Math.max(idleTimeoutMs, END_GRACE_MS), late).catch(onError);
+  };
   let hasBegun = false;
   let working: Promise<Result> | undefined;
   try {
     await step(requireIdle(client));
+    if (!needsCheck.has(client)) {
+      needsCheck.set(client, propertyOf((await step(client.query(NEEDS_CHECK))).rows[0], "needed") === true);
+    }
     hasBegun = true;
     // One message, so that the transaction is never open without its limit.
-    await step(client.query(`BEGIN; ${setLimit}; ${CHECK_CONNECTION}`));
+    await step(client.query(`BEGIN; ${setLimit}; ${needsCheck.get(client) ? CHECK_CONNECTION : ""}`));
     const guarded = new GuardedConnection(client, ended);
     working = work(guarded.handle).finally(() => {
       working = undefined;
@@ -91,10 +105,10 @@ export async function inSqlTransaction<Client extends SqlClient, Result>(
         onBroken = resolve;
         working?.then(onBroken, onBroken);
       });
-      await withGrace(client.query(`ROLLBACK; BEGIN READ ONLY; ${setLimit}`), lost).catch(onError);
+      await rollBack(`ROLLBACK; BEGIN READ ONLY; ${setLimit}`);
       await stopped;
     }
-    if (hasBegun) await withGrace(client.query("ROLLBACK"), lost).catch(onError);
+    if (hasBegun) await rollBack("ROLLBACK");
     const cause = [error, broken].find((each) => propertyOf(each, "code") === IDLE_TIMEOUT_CODE);
     if (cause === undefined) throw error;
     throw new DeadlineExceeded(

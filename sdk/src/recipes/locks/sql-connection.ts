@@ -2,6 +2,7 @@ import { propertyOf } from "../../errors/property.js";
 import { InvalidArgument } from "../../errors/quorate-error.js";
 import { processWide } from "../../process/process-wide.js";
 import { unlessAborted } from "../../process/timeout.js";
+import { warn } from "../../process/warning.js";
 
 /** A connection to PostgreSQL, such as a `Client` or `PoolClient` of the package pg. */
 export interface SqlClient {
@@ -42,19 +43,30 @@ interface Reserved<Client> {
 
 const reserved = processWide("gated-connections", new WeakSet<SqlClient>());
 
-/** Takes a connection from the pool, or reserves the given one. Stops waiting when `signal` is aborted. */
+/** Whether the process has warned of an object that may hide a pool. */
+const unknownDatabase = processWide("gated-unknown-database", { isReported: false });
+
+/**
+ * Takes a connection from the pool, or from the `pool` of an object that wraps one, or reserves the given
+ * connection. Stops waiting when `signal` is aborted.
+ */
 export async function reserve<Client extends SqlClient>(
   database: SqlPool<Client> | Client,
   signal: AbortSignal,
 ): Promise<Reserved<Client>> {
   signal.throwIfAborted();
-  if (isPool(database)) {
+  if (isPool<Client>(database)) {
     const connecting = database.connect();
     const client = await unlessAborted(connecting, signal).catch((error: unknown) => {
       connecting.then((late) => late.release()).catch(() => undefined);
       throw error;
     });
     return { client, giveBack: (state) => client.release(state !== "idle") };
+  }
+  if (!isConnection(database)) {
+    const pool = propertyOf(database, "pool");
+    if (isPool<Client>(pool)) return reserve(pool, signal);
+    await unlessAborted(refuseHiddenPool(database), signal);
   }
   if (reserved.has(database)) throw busyError();
   reserved.add(database);
@@ -82,6 +94,33 @@ function busyError(): InvalidArgument {
   );
 }
 
-function isPool<Client extends SqlClient>(database: SqlPool<Client> | Client): database is SqlPool<Client> {
-  return "totalCount" in database;
+/**
+ * Rejects an object that runs concurrent statements on different connections: its BEGIN would capture other
+ * callers' statements. A pool of one connection passes this check, so an object that passes gets a warning.
+ */
+async function refuseHiddenPool(database: SqlClient): Promise<void> {
+  const backend = async (): Promise<unknown> =>
+    propertyOf((await database.query("SELECT pg_backend_pid() AS pid")).rows[0], "pid");
+  const [first, second] = await Promise.all([backend(), backend()]);
+  const advice = "pass the Pool itself, or a Client that nothing else uses";
+  if (first !== second) {
+    throw new InvalidArgument(
+      `fenceGate.transaction: database: this object uses several connections; ${advice}`,
+    );
+  }
+  if (unknownDatabase.isReported) return;
+  unknownDatabase.isReported = true;
+  warn(
+    "GATE_CONNECTION_UNKNOWN",
+    `fenceGate.transaction: database is neither a Pool nor a Client of pg. If other callers share its connection, the gate rolls back their statements; ${advice}`,
+  );
+}
+
+/** Older versions of pg have no transaction status. */
+function isConnection(database: SqlClient): boolean {
+  return "getTransactionStatus" in database || "connectionParameters" in database;
+}
+
+function isPool<Client extends SqlClient>(database: unknown): database is SqlPool<Client> {
+  return typeof database === "object" && database !== null && "totalCount" in database;
 }
