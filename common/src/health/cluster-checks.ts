@@ -196,7 +196,7 @@ function unreachable(node: NodeSurvey, isLed: boolean, isLikelyRunning = false):
   return {
     ...about,
     problem,
-    advice: `The last lines of its log say why it exited, and whether it can be started again. If it is running, check the network. ${replacement}`,
+    advice: `The last lines of its log say why it exited, and whether it can be started again. If it is running, check the network, and see \`quorate runbook hanging-node\`. ${replacement}`,
   };
 }
 
