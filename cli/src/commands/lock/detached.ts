@@ -1,3 +1,4 @@
+import { readContenders } from "@quorate/common/recipes/lock-contenders";
 import type { DetachedLock, Quorate } from "@quorate/sdk";
 import { withClient } from "../../client/client.js";
 import type { CommandContext } from "../../command.js";
@@ -5,7 +6,6 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { hasCode } from "../../errors/has-code.js";
 import { listenForInterruption } from "../../signals/interruption.js";
-import { contendersOf, queueOf } from "./contenders.js";
 import { acquire, type Queueing } from "./hold.js";
 import type { HoldTimes } from "./hold-options.js";
 import { ownerNote } from "./owner-note.js";
@@ -37,8 +37,8 @@ export async function renewDetached(key: string, token: number, context: Command
     `${key}: the lock is not held under token ${token}: it expired or was released`,
   );
   await withClient(context, { session: "none" }, async (client) => {
-    const { queues } = await queueOf(client, key, { keysOnly: true });
-    const holder = contendersOf(key, queues.get(key) ?? []).find((each) => each.token === token);
+    const { contenders } = await readContenders(client, key, { keysOnly: true });
+    const holder = contenders.find((each) => each.token === token);
     const lease = holder?.state === "holds" ? await client.leaseStatus(holder.entry.lease) : undefined;
     if (lease === undefined) throw lost;
     if (lease.session || holder?.etcdLease !== undefined) {

@@ -1,3 +1,4 @@
+import { type Contender, readContenders } from "@quorate/common/recipes/lock-contenders";
 import { detachedRemainingMs, holderRelease, revokeIfEmpty } from "@quorate/common/recipes/lock-holders";
 import type { Quorate } from "@quorate/sdk";
 import { wholeNumber } from "../../arguments/whole-number.js";
@@ -6,7 +7,6 @@ import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { valueLine } from "../../output/entry.js";
-import { type Contender, contendersOf, queueOf } from "./contenders.js";
 import { lockKeyOf } from "./lock-name.js";
 
 /** `quorate unlock KEY`: removes the holder of a lock, or asks it to release the lock. */
@@ -40,8 +40,8 @@ export const unlock = defineCommand({
     const note = argv.request ? (argv.note ?? "") : undefined;
     const key = await lockKeyOf(argv.key, context);
     const changed = await withClient(context, { session: "brief" }, async (client) => {
-      const { queues } = await queueOf(client, key, {});
-      const holders = chosen(key, contendersOf(key, queues.get(key) ?? []), token, argv.request);
+      const { contenders } = await readContenders(client, key, {});
+      const holders = chosen(key, contenders, token, argv.request);
       const succeeded = await Promise.all(holders.map((holder) => release(client, key, holder, note)));
       return holders.filter((_, at) => succeeded[at]);
     });

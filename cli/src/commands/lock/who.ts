@@ -1,19 +1,24 @@
 import { formatClient } from "@quorate/common/client-info";
-import { detachedText } from "@quorate/common/format";
-import { detachedRemainingMs } from "@quorate/common/recipes/lock-holders";
+import { detachedText, span } from "@quorate/common/format";
+import {
+  type ContenderOwner,
+  type ContenderTimes,
+  withOwners,
+  withTimes,
+} from "@quorate/common/recipes/contender-details";
+import { readContenders } from "@quorate/common/recipes/lock-contenders";
+import type { ClientInfo } from "@quorate/sdk";
 import { filterOption, matches } from "../../arguments/filter-option.js";
 import { withoutSlash } from "../../arguments/option.js";
 import { isSelected } from "../../arguments/prefix.js";
 import { readOptions } from "../../arguments/read-options.js";
 import { withClient } from "../../client/client.js";
-import { clientsOf } from "../../client/session-clients.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { valueLine } from "../../output/entry.js";
 import { tableLines } from "../../output/table.js";
-import { timeCell, withTimes } from "./contender-times.js";
-import { contendersOf, eachLimited, queueOf, queuesBelow } from "./contenders.js";
+import { contendersBelow } from "./contenders.js";
 import { lockKeyOf } from "./lock-name.js";
 
 /** `quorate who [KEY]`: lists the holders and waiters of one lock or of all locks. */
@@ -42,38 +47,35 @@ export const who = defineCommand({
     const key = argv.recursive ? withoutSlash(given) : await lockKeyOf(given, context, consistency);
     const isMany = argv.recursive || key === "/";
     const { contenders, cells, total } = await withClient(context, { session: "none" }, async (client) => {
-      const { queues, revision } = await (isMany ? queuesBelow : queueOf)(client, key, { consistency });
-      const queued = [...queues]
-        .filter(([lock]) => isSelected(context.prefix, lock))
-        .flatMap(([lock, entries]) => contendersOf(lock, entries).map((each) => ({ key: lock, ...each })));
+      const read = await (isMany ? contendersBelow : readContenders)(client, key, { consistency });
+      const queued = read.contenders
+        .map((each) => ({ key, ...each }))
+        .filter((each) => isSelected(context.prefix, each.key));
       // Looking up a lease or a session needs a quorum.
-      const found = await eachLimited(queued, async (each) => {
-        const readLease = () => client.leaseStatus(each.entry.lease);
-        const remainingMs =
-          consistency === "serializable" ? undefined : await detachedRemainingMs(each.entry, readLease);
-        return { ...each, ...(remainingMs !== undefined && { detached: { remainingMs } }) };
-      });
-      const sessions = consistency === "serializable" ? [] : found.map(({ entry }) => entry.lease);
-      const clients = await clientsOf(client, sessions);
+      const found: ((typeof queued)[number] & Partial<ContenderOwner<ClientInfo>>)[] =
+        consistency === "serializable" ? queued : await withOwners(client, queued);
       const cellsOf = ({
         key: lock,
         state,
         name,
         token,
         etcdLease,
-        entry,
+        client: owner,
         detached,
       }: (typeof found)[number]): string[] => [
         ...(isMany ? [lock] : []),
         state,
         valueLine(Buffer.from(name)) || (etcdLease === undefined ? "-" : `etcd lease ${etcdLease}`),
         String(token),
-        detached ? detachedText(detached.remainingMs) : formatClient(clients.get(entry.lease)) || "-",
+        detached ? detachedText(detached.remainingMs) : formatClient(owner) || "-",
       ];
       const matching = found.filter((each) => matches(filter, cellsOf(each)));
-      const timed = await withTimes(client, matching, revision, { consistency });
+      const timed = await withTimes(client, matching, read.revision, { consistency });
       return {
-        contenders: timed.map(({ entry, ...each }) => ({ ...each, client: clients.get(entry.lease) })),
+        contenders: timed.map(({ entry: _, kind: __, client: owner, ...each }) => ({
+          ...each,
+          client: owner,
+        })),
         cells: timed.map((each) => [...cellsOf(each), timeCell(each)]),
         total: found.length,
       };
@@ -86,11 +88,37 @@ export const who = defineCommand({
       throw new CommandFailure(exitCode.failed, `${key}: ${total > 0 ? "nothing matches --filter" : none}`);
     }
     const headings = [...(isMany ? ["LOCK"] : []), "", "WHO", "TOKEN", "CLIENT", "TIME"];
-    const columns = headings.map((heading) => ({ heading, align: "left" }) as const);
     context.output.document(
       { key, contenders },
-      () => `${tableLines(columns, cells).join("\n")}\n`,
+      () => `${fittedLines(headings, cells, context.terminal.columns).join("\n")}\n`,
       contenders,
     );
   },
 });
+
+/** Formats the table. If it is wider than the terminal, each client moves to a line below its row. */
+function fittedLines(
+  headings: string[],
+  rows: readonly string[][],
+  widthMax = Number.POSITIVE_INFINITY,
+): string[] {
+  const columns = headings.map((heading) => ({ heading, align: "left" }) as const);
+  const lines = tableLines(columns, rows);
+  if (lines.every((line) => line.length <= widthMax)) return lines;
+  const at = headings.indexOf("CLIENT");
+  const narrow = tableLines(
+    columns.toSpliced(at, 1),
+    rows.map((row) => row.toSpliced(at, 1)),
+  );
+  return narrow.flatMap((line, index) => {
+    const client = rows[index - 1]?.[at] ?? "-";
+    return client === "-" ? [line] : [line, `  ${client}`];
+  });
+}
+
+/** Says how long a contender has held the lock or, if that is unknown, how long ago it joined the queue. */
+function timeCell({ queuedAt, acquiredAt }: ContenderTimes): string {
+  const since = (time: string): string => span(Date.now() - Date.parse(time));
+  if (acquiredAt !== null) return `held for ${since(acquiredAt)}`;
+  return queuedAt === null ? "-" : `queued ${since(queuedAt)} ago`;
+}

@@ -1,9 +1,9 @@
+import { clientsOf } from "@quorate/common/recipes/contender-details";
 import { parseSequentialPath } from "@quorate/common/recipes/lock-queues";
 import { indicatesService, parseInstance, servicesRoot } from "@quorate/common/recipes/service-instances";
 import type { Quorate } from "@quorate/sdk";
 import { filterOption, matches } from "../../arguments/filter-option.js";
 import { withClient } from "../../client/client.js";
-import { clientsOf } from "../../client/session-clients.js";
 import { defineCommand } from "../../command.js";
 import { instanceCells, instanceTable, type ListedInstance } from "../../output/instance-table.js";
 import { listAll } from "../keys/listing.js";

@@ -1,6 +1,5 @@
-import type { Entry } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { contendersOf } from "./contenders.js";
+import { contendersOf, type ContenderEntry as Entry } from "./lock-contenders.js";
 
 function entry(path: string, createRevision: number, lease = 7): Entry {
   return { path, createRevision, lease, text: () => `at ${createRevision}` } as Entry;

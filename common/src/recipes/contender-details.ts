@@ -1,0 +1,122 @@
+// What a queue entry does not say about a contender: its process, and its times.
+import { type TimelineMark, timeOfRevision } from "../timeline.js";
+import { type Contender, minRevisionFor, type QueueLister, type QueueRead } from "./lock-contenders.js";
+import { acquisitionRevision, detachedRemainingMs, type ListQueue } from "./lock-holders.js";
+import type { QueuedEntry } from "./lock-queues.js";
+
+/** Maximum concurrent reads, so that one caller does not starve other clients. */
+const READS_AT_ONCE = 16;
+
+/** Up to this many sessions are looked up one by one. For more, listing all sessions is cheaper. */
+const LOOKUPS_MAX = 50;
+
+/** The SDK's calls about leases. `Client` describes the process of a session. */
+export interface LeaseReader<Client> {
+  leaseStatus(id: number): Promise<
+    | {
+        readonly session: boolean;
+        readonly remainingMs: number;
+        readonly keyCount: number;
+        readonly client?: Client | undefined;
+      }
+    | undefined
+  >;
+  leases(): AsyncIterable<{ readonly id: number; readonly client?: Client | undefined }>;
+}
+
+/** The process of a contender or, for a detached lock, its remaining time. */
+export interface ContenderOwner<Client> {
+  readonly detached?: { readonly remainingMs: number };
+  readonly client: Client | undefined;
+}
+
+/** When a contender joined its queue, and when it acquired the lock; null if unknown or still waiting. */
+export interface ContenderTimes {
+  readonly queuedAt: string | null;
+  readonly acquiredAt: string | null;
+}
+
+/** Adds the owners to contenders, as far as the user may see them. It needs a quorum. */
+export async function withOwners<Each extends Contender, Client>(
+  reader: LeaseReader<Client>,
+  contenders: readonly Each[],
+): Promise<(Each & ContenderOwner<Client>)[]> {
+  const clients = await clientsOf(
+    reader,
+    contenders.map(({ entry }) => entry.lease),
+  );
+  return eachLimited(contenders, async (each) => {
+    const remainingMs = await detachedRemainingMs(each.entry, () => reader.leaseStatus(each.entry.lease));
+    const client = clients.get(each.entry.lease);
+    return { ...each, ...(remainingMs !== undefined && { detached: { remainingMs } }), client };
+  });
+}
+
+/**
+ * Returns the client process information of each session, by ID. Omits sessions that the user may not see or
+ * that reported none.
+ */
+export async function clientsOf<Client>(
+  reader: LeaseReader<Client>,
+  sessions: Iterable<number>,
+): Promise<ReadonlyMap<number, Client>> {
+  const ids = new Set([...sessions].filter((id) => id > 0 && Number.isSafeInteger(id)));
+  const found = new Map<number, Client>();
+  if (ids.size > LOOKUPS_MAX) {
+    for await (const { id, client } of reader.leases()) if (client && ids.has(id)) found.set(id, client);
+    return found;
+  }
+  await Promise.all(
+    [...ids].map(async (id) => {
+      const status = await reader.leaseStatus(id).catch(unless("PERMISSION_DENIED"));
+      if (status?.client !== undefined) found.set(id, status.client);
+    }),
+  );
+  return found;
+}
+
+/** Adds the times to contenders that were read at `revision`, as far as the responding node knows them. */
+export async function withTimes<Each extends Contender>(
+  reader: QueueLister<QueuedEntry> & { timeline(): Promise<readonly TimelineMark[]> },
+  contenders: readonly Each[],
+  revision: number,
+  options: QueueRead,
+): Promise<(Each & ContenderTimes)[]> {
+  // Older server versions do not record the times of revisions.
+  const marks = contenders.length === 0 ? [] : await reader.timeline().catch(() => []);
+  const timeOf = (at: number): string | null => {
+    if (at === 0) return null;
+    // A revision after the last mark was applied since the node's last sample, a moment ago.
+    const timeMs = at > (marks.at(-1)?.revision ?? at) ? Date.now() : timeOfRevision(marks, at);
+    return timeMs === undefined ? null : new Date(timeMs).toISOString();
+  };
+  const list: ListQueue = (queue, page) =>
+    reader.list(queue, { ...options, ...minRevisionFor(options, revision), ...page, keysOnly: true });
+  return eachLimited(contenders, async (each) => {
+    const isKnowable = each.state === "holds" && marks.length > 0;
+    const acquired = isKnowable
+      ? await acquisitionRevision(each.entry.path, revision, list).catch(unless("COMPACTED"))
+      : 0;
+    return { ...each, queuedAt: timeOf(each.token), acquiredAt: timeOf(acquired ?? 0) };
+  });
+}
+
+/** Applies `read` to all items with limited concurrency. Returns the results in input order. */
+export async function eachLimited<Item, Result>(
+  items: readonly Item[],
+  read: (item: Item) => Promise<Result>,
+): Promise<Result[]> {
+  const results: Result[] = [];
+  for (let from = 0; from < items.length; from += READS_AT_ONCE) {
+    results.push(...(await Promise.all(items.slice(from, from + READS_AT_ONCE).map(read))));
+  }
+  return results;
+}
+
+/** A rejection handler that rethrows every error except those with this code. */
+function unless(code: string): (error: unknown) => undefined {
+  return (error) => {
+    if (error instanceof Error && "code" in error && error.code === code) return undefined;
+    throw error;
+  };
+}

@@ -1,0 +1,110 @@
+// Who holds and who waits for a lock, for the SDK's `who`, its timeouts and the command line.
+import {
+  holdersAmong,
+  innerQueues,
+  isInQueue,
+  type QueuedEntry,
+  type QueueKind,
+  queuePositionOf,
+} from "./lock-queues.js";
+
+/** Keys in each page of a queue. */
+const PAGE_NODES = 1_000;
+
+/** A key, as the SDK reads it. */
+export interface ContenderEntry extends QueuedEntry {
+  readonly lease: number;
+  readonly version: number;
+  text(): string;
+}
+
+/** The options of a read that the rules for contenders set. */
+export interface QueueRead {
+  readonly consistency?: "linearizable" | "serializable" | undefined;
+  readonly revision?: number | undefined;
+  readonly minRevision?: number | undefined;
+  readonly after?: string | undefined;
+  readonly limit?: number | undefined;
+  readonly keysOnly?: boolean | undefined;
+}
+
+/** The SDK's `list`. */
+export interface QueueLister<Entry> {
+  list(
+    path: string,
+    options: QueueRead,
+  ): Promise<{
+    readonly revision: number;
+    readonly nodes: readonly { readonly path: string; readonly entry: Entry | undefined }[];
+    readonly more: boolean;
+  }>;
+}
+
+/** A holder or waiter of a lock, semaphore or election. */
+export interface Contender<Entry = ContenderEntry> {
+  readonly state: "holds" | "waits";
+  /** The name that the client supplied; "" for none. */
+  readonly name: string;
+  readonly token: number;
+  /** For a client of the etcd API: its lease ID in hexadecimal, as etcdctl prints it. */
+  readonly etcdLease?: string;
+  readonly kind: QueueKind;
+  readonly entry: Entry;
+}
+
+/** The holders and waiters of `key`, in queue order. */
+export function contendersOf<Entry extends ContenderEntry>(
+  key: string,
+  entries: Iterable<Entry>,
+): Contender<Entry>[] {
+  const found = [...entries].flatMap((entry) => {
+    const position = queuePositionOf(entry);
+    if (position?.key === key) return [{ entry, kind: position.kind }];
+    // Also accept the entries of a plain lock that is named like a read-write or semaphore queue
+    // (`/jobs/write`), and entries detached from their lease. An entry that never had a lease is ordinary
+    // sequential data.
+    return isInQueue(key, entry) && (entry.lease !== 0 || entry.version > 1)
+      ? [{ entry, kind: "exclusive" as const }]
+      : [];
+  });
+  found.sort((a, b) => a.entry.createRevision - b.entry.createRevision);
+  const holds = holdersAmong(found.map(({ kind }) => kind));
+  return found.map(({ entry, kind }, at) => ({
+    state: holds[at] ? "holds" : "waits",
+    name: entry.text(),
+    token: entry.createRevision,
+    ...(kind === "etcd" ? { etcdLease: BigInt(entry.exactLease ?? entry.lease).toString(16) } : {}),
+    kind,
+    entry,
+  }));
+}
+
+/** Reads a lock's contenders at one revision. It skips deeper keys, which may be application data. */
+export async function readContenders<Entry extends ContenderEntry>(
+  client: QueueLister<Entry>,
+  key: string,
+  options: QueueRead,
+): Promise<{ readonly contenders: Contender<Entry>[]; readonly revision: number }> {
+  const entries: Entry[] = [];
+  let revision = 0;
+  const read = async (queue: string, after?: string): Promise<void> => {
+    const asOf = revision === 0 ? {} : { revision, ...minRevisionFor(options, revision) };
+    const { nodes, more, ...page } = await client.list(queue, {
+      ...options,
+      ...asOf,
+      limit: PAGE_NODES,
+      after,
+    });
+    revision ||= page.revision;
+    for (const { entry } of nodes) if (entry !== undefined) entries.push(entry);
+    if (more && nodes.length > 0) await read(queue, nodes.at(-1)?.path);
+  };
+  await read(key);
+  await Promise.all(innerQueues.map((queue) => read(`${key}/${queue}`)));
+  return { contenders: contendersOf(key, entries), revision };
+}
+
+/** A serializable read may be served by another node that has not reached this revision yet. */
+export function minRevisionFor({ consistency }: QueueRead, revision: number): QueueRead {
+  return consistency === "serializable" ? { minRevision: revision } : {};
+}
