@@ -35,6 +35,7 @@ export type {
 } from "./cluster/node-report.js";
 export type { NodeRole, NodeStatus } from "./cluster/node-status.js";
 export type { TlsOptions, TlsProvider } from "./endpoints/tls-source.js";
+export type { LockContender, LockWait } from "./errors/lock-wait.js";
 export * from "./errors/quorate-error.js";
 export { compare } from "./kv/compare.js";
 export { CompareFailed } from "./kv/compare-failed.js";
@@ -96,9 +97,11 @@ export type { DetachedLock } from "./recipes/locks/detached-lock.js";
 export { fenceGate } from "./recipes/locks/fence-gate.js";
 export type { GateOptions } from "./recipes/locks/gated-transaction.js";
 export type { Lock } from "./recipes/locks/lock.js";
+export type { LockManager, WebLock, WebLockInfo, WebLockSnapshot } from "./recipes/locks/lock-manager.js";
 export type { MultiLock } from "./recipes/locks/multi-lock.js";
 export type { Permit } from "./recipes/locks/semaphore.js";
 export type { SqlClient, SqlPool } from "./recipes/locks/sql-connection.js";
+export type { WebLockMode, WebLockOptions } from "./recipes/locks/web-lock-request.js";
 export type { FencedWrites } from "./recipes/ownership/fenced-writes.js";
 export type {
   AcquireOptions,
@@ -110,6 +113,7 @@ export type {
   WithLockOptions,
 } from "./recipes/ownership/options.js";
 export type { OwnedWork } from "./recipes/ownership/run-while-owned.js";
+export type { LockContenders } from "./recipes/ownership/who.js";
 export type { PartitionsOptions } from "./recipes/partitions/options.js";
 export type { Partition } from "./recipes/partitions/partition.js";
 export type { PartitionWorker } from "./recipes/partitions/partition-worker.js";

@@ -107,6 +107,8 @@ export const clientCalls = {
   ids: call("ids", key, options(idOptions)),
   lockAll: call("lockAll", argument("keys", distinctKeys), options(lockOptions)),
   requestRelease: call("requestRelease", key, options(releaseRequestOptions)),
+  who: call("who", key, options(callOptions)),
+  lockManager: call("lockManager", argument("directory", queueKey)),
   fenced: call("fenced", argument("ownership", ownership)),
   semaphore: call("semaphore", key, argument("permits", positiveNumber), options(lockOptions)),
   trySemaphore: call("trySemaphore", key, argument("permits", positiveNumber), options(lockOptions)),

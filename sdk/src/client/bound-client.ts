@@ -6,7 +6,7 @@ import type { Listing, PutOutcome, TxnOutcome } from "../kv/outcome.js";
 import type { RecipeTxn } from "../kv/txn.js";
 import type { ConnectionState } from "../options/options.js";
 import type { Departures } from "../process/departures.js";
-import type { SessionClient, SessionSource } from "../recipes/ownership/queue-client.js";
+import type { ContenderReader, SessionClient, SessionSource } from "../recipes/ownership/queue-client.js";
 import type { Session } from "../session/session.js";
 import type { RecipeWatchOptions, Watch } from "../watch/watch-event.js";
 
@@ -16,18 +16,20 @@ export class BoundClient implements SessionClient {
   readonly kv: KvClient;
   readonly requestTimeoutMs: number;
   readonly departures: Departures;
+  readonly reader: ContenderReader;
   readonly #watch: SessionClient["watch"];
 
-  /** `watch` is passed separately, because watches are not tied to a session. */
+  /** `watch` and `reader` are passed separately, because they are not tied to a session. */
   constructor(
     session: Session,
     { requestTimeoutMs, departures }: Pick<SessionSource, "requestTimeoutMs" | "departures">,
-    watch: SessionClient["watch"],
+    { watch, reader }: Pick<SessionClient, "watch" | "reader">,
   ) {
     this.session = session;
     this.kv = new KvClient(session);
     this.requestTimeoutMs = requestTimeoutMs;
     this.departures = departures;
+    this.reader = reader;
     this.#watch = watch;
   }
 

@@ -34,6 +34,7 @@ interface RouteParts {
   readonly watch: SessionClient["watch"];
   /** Reports and throws the error of a call. */
   readonly fail: (error: unknown) => never;
+  readonly reader: SessionClient["reader"];
   /** Aborted once the client is closed. */
   readonly closed: AbortSignal;
 }
@@ -242,7 +243,7 @@ export class CallRoutes implements SessionSource, TransactionClient {
 
   #boundTo(session: Session): BoundClient {
     if (this.#bound?.session !== session) {
-      this.#bound = new BoundClient(session, this, this.#parts.watch);
+      this.#bound = new BoundClient(session, this, this.#parts);
     }
     return this.#bound;
   }

@@ -29,10 +29,13 @@ import { Registration } from "../recipes/discovery/registration.js";
 import { type Leader, leaderOf, observeLeader } from "../recipes/election/observe.js";
 import { type DetachedLock, detachLock, releaseLock, renewLock } from "../recipes/locks/detached-lock.js";
 import { Lock } from "../recipes/locks/lock.js";
+import { LockManager } from "../recipes/locks/lock-manager.js";
 import { requestRelease } from "../recipes/locks/request-release.js";
 import { withWaitLimit } from "../recipes/locks/with-lock.js";
 import { FencedWrites } from "../recipes/ownership/fenced-writes.js";
 import type { DetachedLockOptions } from "../recipes/ownership/options.js";
+import type { ContenderReader } from "../recipes/ownership/queue-client.js";
+import { type LockContenders, who } from "../recipes/ownership/who.js";
 import { MessageQueue } from "../recipes/queues/message-queue.js";
 import { CronSchedule } from "../recipes/schedule/cron-schedule.js";
 import { everyCron } from "../recipes/schedule/every-cron.js";
@@ -107,6 +110,12 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
     throw error;
   };
   readonly readers = { watch: this.#follow.bind(this), fail: this.#fail };
+  readonly #reader: ContenderReader = {
+    list: (path, options) => this.#routes.lasting.list(path, options),
+    leaseStatus: (id, options = {}) => leaseStatus(this.#routes.runner, id, options),
+    leases: (options = {}) => allLeases(this.#unary, options),
+    timeline: (options) => this.#cluster.timeline(undefined, options),
+  };
 
   constructor(setup: ClientSetup, sessions: SessionSuccession | undefined) {
     super();
@@ -133,6 +142,7 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
       sessions,
       unary: this.#unary,
       keepAlives: this.#keepAlives,
+      reader: this.#reader,
       // Recipes pass internal options that the public `watch` does not accept. Without `progress`, a watch
       // delivers only events.
       watch: (path, watched) =>
@@ -436,6 +446,22 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
 
   requestRelease(...given: Parameters<Quorate["requestRelease"]>): Promise<boolean> {
     return attempt(() => requestRelease(this, ...clientCalls.requestRelease(...given)));
+  }
+
+  who(...given: Parameters<Quorate["who"]>): Promise<LockContenders> {
+    return attempt(() => who(this.#reader, ...clientCalls.who(...given)));
+  }
+
+  lockManager(...given: Parameters<Quorate["lockManager"]>): LockManager {
+    const [directory] = clientCalls.lockManager(...given);
+    return new LockManager(
+      {
+        requestTimeoutMs: this.requestTimeoutMs,
+        toOwn: (options, begin) => this.#routes.toOwn("request", options, begin),
+        walk: (path) => walkSubtree(this, path, { keysOnly: true }),
+      },
+      directory,
+    );
   }
 
   fenced(...given: Parameters<Quorate["fenced"]>): FencedWrites {

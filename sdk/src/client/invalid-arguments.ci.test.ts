@@ -123,6 +123,7 @@ function sense(name: string, parameters: readonly Argument<unknown>[]): unknown[
     revision: name === "config.rollback" ? config.revision : 1,
     path: `/ok/${used % 50}`,
     key: `/queue/${used}`,
+    directory: "/web-locks",
     value: "v",
     work: () => undefined,
     service: `/services/${used}`,

@@ -32,6 +32,7 @@ import type { CampaignOptions, Leadership } from "../recipes/election/leadership
 import type { Leader, ObserveOptions } from "../recipes/election/observe.js";
 import type { DetachedLock } from "../recipes/locks/detached-lock.js";
 import type { Lock } from "../recipes/locks/lock.js";
+import type { LockManager } from "../recipes/locks/lock-manager.js";
 import type { MultiLock } from "../recipes/locks/multi-lock.js";
 import type { Permit } from "../recipes/locks/semaphore.js";
 import type { FencedWrites } from "../recipes/ownership/fenced-writes.js";
@@ -45,6 +46,7 @@ import type {
   WithLockOptions,
 } from "../recipes/ownership/options.js";
 import type { OwnedWork } from "../recipes/ownership/run-while-owned.js";
+import type { LockContenders } from "../recipes/ownership/who.js";
 import type { PartitionsOptions } from "../recipes/partitions/options.js";
 import type { Partition } from "../recipes/partitions/partition.js";
 import type { PartitionWorker } from "../recipes/partitions/partition-worker.js";
@@ -175,10 +177,15 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
    * `work`, if the lock is not acquired within `timeoutMs`, 30 s by default. If the lock was or may have been
    * lost, aborts the signal of `work`, waits for `work`, and rejects with Fenced or SessionExpired even if
    * `work` has returned. After `holdMaxMs`, it does not wait for `work`. Once `work` has started, every
-   * QuorateError has the outcome `unknown`.
+   * QuorateError has the outcome `unknown`. A mutex does not exclude `readLock`, `writeLock` or `semaphore` on
+   * the same key; for shared and exclusive work, use `lockManager`.
    */
   withLock<Result>(key: string, work: OwnedWork<Lock, Result>, options?: WithLockOptions): Promise<Result>;
-  /** Waits for a mutex. `timeoutMs` bounds the wait; by default it is unbounded. */
+  /**
+   * Waits for a mutex. `timeoutMs` bounds the wait; by default it is unbounded. The `wait` of its
+   * DeadlineExceeded says who held the lock, or that no node responded. A mutex does not exclude `readLock`,
+   * `writeLock` or `semaphore` on the same key, and emits a process warning if it sees one of them.
+   */
   lock(key: string, options?: LockOptions): Promise<Lock>;
   /** Acquires a mutex if it has no holder and no waiters; otherwise resolves with undefined immediately. */
   tryLock(key: string, options?: LockOptions): Promise<Lock | undefined>;
@@ -206,11 +213,23 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
   releaseLock(lock: DetachedLock, options?: CallOptions): Promise<boolean>;
   /**
    * Waits for a read lock. Any number of readers can hold it together, but never while there is a writer. A
-   * reader that arrives after a waiting writer waits for that writer.
+   * reader that arrives after a waiting writer waits for that writer. Only `writeLock` excludes readers;
+   * `lock` and `withLock` on the same key do not.
    */
   readLock(key: string, options?: LockOptions): Promise<Lock>;
-  /** Waits for the write lock of the same key, which excludes every reader and writer. */
+  /** Waits for the write lock of the same key, which excludes every reader and writer, but no mutex. */
   writeLock(key: string, options?: LockOptions): Promise<Lock>;
+  /**
+   * Returns the standard Web Locks API for the read-write locks in a directory. Use it in place of
+   * `navigator.locks`, to exclude other processes and machines too.
+   */
+  lockManager(directory: string): LockManager;
+  /**
+   * Returns the holders and waiters of a lock, semaphore or election, as `quorate who` shows them. The read is
+   * linearizable, and needs no session. Rejects with PermissionDenied unless the user may read the key's
+   * subtree.
+   */
+  who(key: string, options?: CallOptions): Promise<LockContenders>;
   /**
    * Acquires up to 100 mutexes together: either all of them or none. Other clients can request overlapping
    * sets in any order without a deadlock.
@@ -227,7 +246,10 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
    * Fenced and change nothing once the key has another owner.
    */
   fenced(ownership: Ownership): FencedWrites;
-  /** Waits for one of `permits` permits. Every client must give the same number for a key. */
+  /**
+   * Waits for one of `permits` permits. Every client must give the same number for a key. Permits do not
+   * exclude other kinds of lock on that key.
+   */
   semaphore(key: string, permits: number, options?: LockOptions): Promise<Permit>;
   /** Takes a permit if one is free after those that waiters need; otherwise resolves with undefined. */
   trySemaphore(key: string, permits: number, options?: LockOptions): Promise<Permit | undefined>;

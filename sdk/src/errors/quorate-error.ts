@@ -1,4 +1,5 @@
 import { errorClass, OwnershipLost, withUnknownOutcome } from "./error-class.js";
+import type { LockWait } from "./lock-wait.js";
 
 export { type Outcome, OwnershipLost, QuorateError, type QuorateErrorCode } from "./error-class.js";
 
@@ -99,7 +100,10 @@ export class Overloaded extends errorClass("OVERLOADED") {
 export class Unavailable extends errorClass("UNAVAILABLE") {}
 
 /** The deadline expired before a response arrived. */
-export class DeadlineExceeded extends errorClass("DEADLINE_EXCEEDED") {}
+export class DeadlineExceeded extends errorClass("DEADLINE_EXCEEDED") {
+  /** For a wait for a lock, permit or leadership: whether it was busy and who held it, or no node responded. */
+  declare readonly wait?: LockWait;
+}
 
 /** The caller's signal was aborted; its reason is the `cause`. */
 export class Cancelled extends errorClass("CANCELLED") {}

@@ -23,6 +23,13 @@ export async function locks({ quorate, sdk }: Context): Promise<void> {
   await (await quorate.readLock("/locks/rw")).release();
   await (await quorate.writeLock("/locks/rw")).release();
 
+  const manager = quorate.lockManager("/locks/web");
+  await manager.request("a", async (granted) => {
+    ok(granted.toJSON().held && manager.toJSON());
+    equal((await manager.query()).held.length, 1);
+    equal((await quorate.who("/locks/web/a")).holders[0]?.token, granted.token);
+  });
+
   await using both = await quorate.lockAll(["/locks/a", "/locks/b"]);
   ok(both.toJSON());
   await both.release();
@@ -43,6 +50,7 @@ export async function gate({ quorate, sdk: { fenceGate, Fenced } }: Context): Pr
   throws(() => fenceGate.check(lock, []), Fenced);
   const statements: string[] = [];
   const database = {
+    getTransactionStatus: () => "I",
     async query(text: string) {
       statements.push(text);
       return { rows: [{}] };

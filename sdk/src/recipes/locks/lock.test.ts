@@ -304,8 +304,8 @@ describe("a lock", () => {
     const node = await startNode();
     const [owner, other] = await Promise.all([open(node), open(node)]);
     const lock = await owner.lock("/l");
-    await expect(owner.lock("/l", { timeoutMs: 50 })).rejects.toThrow(/this client already holds it/);
-    await expect(other.lock("/l", { timeoutMs: 50 })).rejects.not.toThrow(/itself/);
+    await expect(owner.lock("/l", { timeoutMs: 50 })).rejects.toThrow(/another call of this client/);
+    await expect(other.lock("/l", { timeoutMs: 50 })).rejects.not.toThrow(/this client/);
     await lock.release();
     await using _taken = await other.lock("/l");
     await expect(owner.lock("/l", { timeoutMs: 50 })).rejects.not.toThrow(/itself/);

@@ -54,7 +54,7 @@ describe("lockAll", () => {
     await using taken = await other.lock("/l/b");
     await expect(client.lockAll(["/l/a", "/l/b", "/l/c"], { timeoutMs: 100 })).rejects.toMatchObject({
       code: "DEADLINE_EXCEEDED",
-      message: "/l/a, /l/b, /l/c: not acquired within 100 ms",
+      message: expect.stringContaining("/l/a, /l/b, /l/c: not acquired within 100 ms: /l/b is held by"),
     });
     await eventually(() => queued().join() === taken.path);
   });

@@ -2,9 +2,12 @@ import type { Ownership } from "../../kv/options.js";
 import { abortWith, onceAborted } from "../../process/abort-listeners.js";
 import { Handle } from "../../process/handle.js";
 import { lazyAbortController } from "../../process/lazy-abort-controller.js";
+import { Contender } from "../ownership/contender.js";
 import { Held } from "../ownership/held.js";
 import type { LockOptions } from "../ownership/options.js";
 import type { QueueClient } from "../ownership/queue-client.js";
+import { exclusiveTurn } from "../ownership/turn.js";
+import { WaitAccount } from "../ownership/wait-account.js";
 import { atMostOnce, whileWaiting } from "../ownership/waiting.js";
 import { Lock } from "./lock.js";
 
@@ -34,14 +37,17 @@ export class MultiLock extends Handle implements AsyncDisposable {
     const { value, holdMaxMs } = options;
     const onWait = atMostOnce(options.onWait);
     const what = keys.join(", ");
-    return whileWaiting(client, what, options, async ({ signal }) => {
+    const account = new WaitAccount(client);
+    const acquire = async ({ signal }: AbortController): Promise<MultiLock> => {
       for (;;) {
         const locks: Lock[] = [];
         const waiting = new AbortController();
         const forget = abortWith(waiting, [signal]);
         try {
           for (const key of [...keys].sort()) {
-            const lock = await Lock.acquire(client, key, { value, signal: waiting.signal, onWait });
+            const turn = { ...exclusiveTurn, onQueued: account.request(key, [key]) };
+            const each = { signal: waiting.signal, onWait };
+            const lock = new Lock(await Contender.acquire(client, key, value ?? "", each, turn));
             locks.push(lock);
             onceAborted(lock.signal, () => waiting.abort(lock.signal.reason));
           }
@@ -57,7 +63,8 @@ export class MultiLock extends Handle implements AsyncDisposable {
           forget();
         }
       }
-    });
+    };
+    return whileWaiting(client, what, options, acquire, account);
   }
 
   /** Aborted once any of the locks has been released or may have been lost. */
@@ -65,11 +72,16 @@ export class MultiLock extends Handle implements AsyncDisposable {
     return this.#lost.signal;
   }
 
+  /** Whether this client believes that it still holds all of the locks. Only a `fence` makes sure. */
+  get held(): boolean {
+    return !this.signal.aborted;
+  }
+
   /** Describes the lock, and whether this client believes that it still holds it. */
   toJSON(): Readonly<Record<string, unknown>> {
     return {
       locks: this.locks.map(({ key, token }): Ownership => ({ key, token })),
-      held: !this.signal.aborted,
+      held: this.held,
     };
   }
 

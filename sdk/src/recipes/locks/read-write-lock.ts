@@ -11,8 +11,7 @@ import { Lock } from "./lock.js";
 
 /** Acquires a read lock, waiting until all earlier writers have left the queue. */
 export async function acquireReadLock(client: QueueClient, key: string, options: LockOptions): Promise<Lock> {
-  const turn: Turn = { shared: true, others: [writersOf(key)], lock: key };
-  return new Lock(await Contender.acquire(client, readersOf(key), options.value ?? "", options, turn));
+  return new Lock(await contendReadWrite(client, key, true, options));
 }
 
 /** Acquires the write lock, waiting until all earlier readers and writers have left the queue. */
@@ -21,6 +20,23 @@ export async function acquireWriteLock(
   key: string,
   options: LockOptions,
 ): Promise<Lock> {
-  const turn: Turn = { shared: false, others: [readersOf(key)], lock: key };
-  return new Lock(await Contender.acquire(client, writersOf(key), options.value ?? "", options, turn));
+  return new Lock(await contendReadWrite(client, key, false, options));
+}
+
+/**
+ * Contends as a reader if `shared`, and otherwise as a writer. One that must not wait joins the queue only if
+ * it need not, because even a brief entry would make another such contender fail.
+ */
+export function contendReadWrite(
+  client: QueueClient,
+  key: string,
+  shared: boolean,
+  options: LockOptions,
+  rules: Partial<Turn> = {},
+): Promise<Contender> {
+  const [own, other] = shared ? [readersOf(key), writersOf(key)] : [writersOf(key), readersOf(key)];
+  const conflicting = shared ? [other] : [own, other];
+  const vacant = rules.blocking === false ? conflicting : [];
+  const turn: Turn = { ...rules, shared, others: [other], lock: key, vacant };
+  return Contender.acquire(client, own, options.value ?? "", options, turn);
 }

@@ -6,6 +6,7 @@ import type { LockOptions } from "../ownership/options.js";
 import type { QueueClient } from "../ownership/queue-client.js";
 import { waitInQueue } from "../ownership/queue-wait.js";
 import { Taken, type Turn, untilConfirmed } from "../ownership/turn.js";
+import { WaitAccount } from "../ownership/wait-account.js";
 import { atMostOnce, whileWaiting } from "../ownership/waiting.js";
 import { readOccupancy } from "./occupancy.js";
 import { waitForPermit } from "./permit-wait.js";
@@ -27,7 +28,9 @@ export class Permit extends Held {
     blocking = true,
   ): Promise<Permit> {
     const { value = "", holdMaxMs } = options;
-    const turn: Turn = { shared: true, others: [], blocking, onWait: atMostOnce(options.onWait) };
+    const account = new WaitAccount(client);
+    const onQueued = account.request(key, [holdersOf(key), waitersOf(key)]);
+    const turn: Turn = { shared: true, others: [], blocking, onWait: atMostOnce(options.onWait), onQueued };
     const acquire = async (stop: AbortController): Promise<Permit> => {
       const { entry, own } = await waitInQueue(client, waitersOf(key), value, stop, turn, (_, entered) =>
         waitForPermit({ client, key, permits, signal: stop.signal }, entered, turn),
@@ -44,7 +47,7 @@ export class Permit extends Held {
         throw error;
       }
     };
-    return whileWaiting(client, key, options, acquire);
+    return whileWaiting(client, key, options, acquire, account);
   }
 
   /** Takes a permit if one is free; see `Quorate.trySemaphore`. */

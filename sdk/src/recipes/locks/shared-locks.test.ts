@@ -78,7 +78,9 @@ describe("a read-write lock", () => {
   it("reports that a reader that requests the write lock is waiting for itself", async () => {
     const { clients } = await cluster(1);
     await using _reading = await at(clients, 0).readLock("/rw");
-    await expect(at(clients, 0).writeLock("/rw", { timeoutMs: 50 })).rejects.toThrow(/already holds it/);
+    await expect(at(clients, 0).writeLock("/rw", { timeoutMs: 50 })).rejects.toThrow(
+      /another call of this client/,
+    );
   });
 
   it("writes fenced by a read or write lock succeed only until it is released", async () => {

@@ -27,7 +27,7 @@ describe("withLock", () => {
     const client = await open(node, { sessionTtlMs: 600_000 });
     const inner = vi.fn();
     const nested = client.withLock("/l", () => client.withLock("/l", inner));
-    const rejected = expect(nested).rejects.toThrow(/within 30 s; this client already holds it/);
+    const rejected = expect(nested).rejects.toThrow(/within 30 s: .*another call of this client/);
     await eventually(() => node.store.entries.size === 2);
     // Advance in steps, so that the node's responses arrive in between.
     for (let ms = 0; ms < 30_000; ms += 100) await vi.advanceTimersByTimeAsync(100);

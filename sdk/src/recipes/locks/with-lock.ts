@@ -8,7 +8,6 @@ import { isCancellation } from "../ownership/cancellation.js";
 import { Held } from "../ownership/held.js";
 import type { WithLockOptions } from "../ownership/options.js";
 import type { OwnedWork } from "../ownership/run-while-owned.js";
-import type { Lock } from "./lock.js";
 
 /** Adds the default timeout of the calls whose wait for a lock is bounded. */
 export function withWaitLimit<Options extends WithLockOptions>(options: Options): Options {
@@ -20,9 +19,9 @@ export function withWaitLimit<Options extends WithLockOptions>(options: Options)
  *
  * Invariant: this resolves only if no loss of the lock is known by the end of the release.
  */
-export async function runOnce<Result>(
-  lock: Lock,
-  work: OwnedWork<Lock, Result>,
+export async function runOnce<Owned extends Held, Result>(
+  lock: Owned,
+  work: OwnedWork<Owned, Result>,
   { signal, holdMaxMs }: WithLockOptions,
 ): Promise<Result> {
   const contender = Held.contenderOf(lock);
@@ -51,7 +50,7 @@ export async function runOnce<Result>(
 
 /** Combines the lock's signal with the caller's, if there is one. */
 function workSignal(
-  lock: Lock,
+  lock: Held,
   signal: AbortSignal | undefined,
 ): { readonly stop: AbortSignal; readonly forget: () => void } {
   if (signal === undefined) return { stop: lock.signal, forget: () => undefined };

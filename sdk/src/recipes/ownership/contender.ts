@@ -9,9 +9,11 @@ import { beginHold } from "./hold-observer.js";
 import type { AcquireOptions, HoldLimit, WaitListener } from "./options.js";
 import { deletedError, type OwnEntry } from "./own-entry.js";
 import { noteOwned } from "./owned-keys.js";
+import type { QueueEntry } from "./queue.js";
 import type { QueueClient } from "./queue-client.js";
 import { type Admitted, waitInQueue } from "./queue-wait.js";
 import { exclusiveTurn, type Turn } from "./turn.js";
+import { WaitAccount } from "./wait-account.js";
 import { atMostOnce, whileWaiting } from "./waiting.js";
 
 /**
@@ -75,11 +77,17 @@ export class Contender implements Ownership {
     turn: Turn = exclusiveTurn,
   ): Promise<Contender> {
     const onWait = atMostOnce(options.onWait);
+    const account = new WaitAccount(client);
+    const noteQueued = account.request(turn.lock ?? key, [key, ...turn.others]);
+    const onQueued = (entry: QueueEntry): void => {
+      noteQueued(entry);
+      turn.onQueued?.(entry);
+    };
     const contend = async (stop: AbortController): Promise<Contender> => {
-      const admitted = await waitInQueue(client, key, value, stop, { ...turn, onWait });
+      const admitted = await waitInQueue(client, key, value, stop, { ...turn, onWait, onQueued });
       return new Contender(client, admitted, turn.shared, options.holdMaxMs);
     };
-    return whileWaiting(client, key, options, contend, [key, ...turn.others]);
+    return whileWaiting(client, key, options, contend, account);
   }
 
   /**

@@ -48,6 +48,11 @@ export abstract class Held extends Handle implements Ownership, AsyncDisposable 
     return this.#contender.releaseRequested;
   }
 
+  /** Whether this client believes that it is still the owner. Only a `fence` makes sure. */
+  get held(): boolean {
+    return !this.signal.aborted;
+  }
+
   /** Whether the ownership ended by an explicit release rather than by being lost. */
   get isReleased(): boolean {
     return this.#contender.isReleased;
@@ -59,7 +64,7 @@ export abstract class Held extends Handle implements Ownership, AsyncDisposable 
    */
   toJSON(): Readonly<Record<string, unknown>> {
     const { key, token, shared } = this;
-    return { key, token, ...(shared ? { shared } : {}), held: !this.signal.aborted };
+    return { key, token, ...(shared ? { shared } : {}), held: this.held };
   }
 
   /** Releases the ownership. Resolves when the next waiter can acquire it. */

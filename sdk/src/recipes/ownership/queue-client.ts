@@ -1,11 +1,19 @@
+import type { TimelineMark } from "../../cluster/cluster.js";
 import type { QuorateError } from "../../errors/quorate-error.js";
 import type { ListOptions, MutationOptions, PutOptions } from "../../kv/options.js";
 import type { Listing, PutOutcome, TxnOutcome } from "../../kv/outcome.js";
 import type { RecipeTxn } from "../../kv/txn.js";
+import type { Leases } from "../../lease/leases.js";
 import type { ConnectionState } from "../../options/options.js";
 import type { CallOptions, WithdrawOptions } from "../../process/call-options.js";
 import type { Departures } from "../../process/departures.js";
 import type { RecipeWatchOptions, Watch } from "../../watch/watch-event.js";
+
+/** The reads that describe the contenders of a lock. They are not tied to a session. */
+export interface ContenderReader extends Pick<Leases, "leaseStatus" | "leases"> {
+  list(path: string, options: ListOptions): Promise<Listing>;
+  timeline(options: CallOptions): Promise<TimelineMark[]>;
+}
 
 /** The client methods and session state that locks, and the recipes built on them, use. */
 export interface QueueClient {
@@ -18,6 +26,7 @@ export interface QueueClient {
    * queue as soon as its event arrives, and cannot afford to find a failed node only then.
    */
   standBy?(): () => void;
+  readonly reader: ContenderReader;
   readonly state: ConnectionState;
   /** Default deadline of one operation, in milliseconds. */
   readonly requestTimeoutMs: number;

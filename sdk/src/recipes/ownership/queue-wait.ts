@@ -1,6 +1,7 @@
 import { DeadlineExceeded, Fenced, type QuorateError } from "../../errors/quorate-error.js";
 import { untilDeadline } from "../../process/timeout.js";
 import { leaveQueue } from "./departure.js";
+import { warnOfMixedKinds } from "./mixed-kinds.js";
 import { OwnEntry } from "./own-entry.js";
 import type { QueueEntry } from "./queue.js";
 import type { QueueClient } from "./queue-client.js";
@@ -26,6 +27,8 @@ export async function waitInQueue(
 ): Promise<Admitted> {
   const entered = await enterQueue(client, key, value, stop.signal, turn);
   const { entry } = entered;
+  turn.onQueued?.(entry);
+  if (!turn.shared && turn.lock === undefined) warnOfMixedKinds(client, entered);
   const own = new OwnEntry(client, entry, awaitsNotification(entered, turn));
   own.onGone = (reason) => void leftQueue(client, entry, stop.signal).then(() => stop.abort(reason));
   try {
@@ -34,7 +37,7 @@ export async function waitInQueue(
     return { entry, own };
   } catch (error) {
     own.stop();
-    const left = leftQueue(client, entry, stop.signal);
+    const left = leftQueue(client, entry, stop.signal, turn);
     if (error instanceof Fenced && !stop.signal.aborted) await left;
     throw error;
   }
@@ -44,8 +47,9 @@ export async function waitInQueue(
  * Leaves the queue and waits for the response, bounded by `signal` and the request timeout. The response
  * distinguishes a deleted entry from a revoked session, whose error takes precedence.
  */
-function leftQueue(client: QueueClient, entry: QueueEntry, signal: AbortSignal): Promise<void> {
+function leftQueue(client: QueueClient, entry: QueueEntry, signal: AbortSignal, turn?: Turn): Promise<void> {
   const unanswered = (): QuorateError => new DeadlineExceeded(`${entry.key}: no response`);
   const left = leaveQueue(client, entry);
+  turn?.onLeave?.(left);
   return untilDeadline(left, client.requestTimeoutMs, unanswered, signal).catch(() => undefined);
 }

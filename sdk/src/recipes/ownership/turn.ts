@@ -47,6 +47,12 @@ export interface Turn {
   readonly blocking?: boolean;
   /** Called when another contender is found to be ahead. */
   readonly onWait?: (() => void) | undefined;
+  /** Called when the cluster has confirmed the contender's entry. */
+  readonly onQueued?: (entry: QueueEntry) => void;
+  /** Called when a waiter gives up, with the removal of its entry. */
+  readonly onLeave?: (left: Promise<void>) => void;
+  /** Queues that must be empty, or else nothing is put and the contender fails with {@link Taken}. */
+  readonly vacant?: readonly string[];
   /** An entry of another queue, which must still exist, and is deleted as the new one is put. */
   readonly replaces?: QueueEntry;
 }
@@ -81,6 +87,7 @@ export async function enterQueue(
   signal: AbortSignal,
   {
     replaces,
+    vacant = [],
     blocking = true,
     shared = false,
     lock,
@@ -98,11 +105,13 @@ export async function enterQueue(
   ];
   const compares =
     replaces === undefined ? [] : [compare.createRevision(replaces.path).equals(replaces.token)];
+  for (const queue of vacant) compares.push(compare.version(queue, { recursive: true }).equals(0));
   if (replaces !== undefined) then.push(op.delete(replaces.path));
   const options = { timeoutMs: Number.POSITIVE_INFINITY, withdraw };
   const enter = async (waitsForEtcd: boolean): Promise<Entered> => {
     const { succeeded, revision, results } = await client.txn({ compares, then, waitsForEtcd }, options);
     if (!succeeded && replaces !== undefined) throw goneError(client, replaces);
+    if (!succeeded) throw new Taken();
     const [, front] = results;
     if (front?.kind !== "list") throw new Internal(`${key}: the queue was not listed`);
     // Also check the listing: a cluster with older members does not reject the put when an etcd client is

@@ -6,8 +6,8 @@ import { onAbort } from "../../process/abort-listeners.js";
 import { Deadline } from "../../process/deadline.js";
 import { LightAbortController } from "../../process/light-abort-controller.js";
 import type { AcquireOptions } from "./options.js";
-import { ownsAny } from "./owned-keys.js";
 import type { QueueClient } from "./queue-client.js";
+import type { WaitAccount } from "./wait-account.js";
 
 /** Wraps a listener so that it is called at most once. */
 export function atMostOnce(listener: (() => void) | undefined): (() => void) | undefined {
@@ -24,15 +24,14 @@ export function atMostOnce(listener: (() => void) | undefined): (() => void) | u
 
 /**
  * Runs `work`, which acquires `key`. Rejects with Cancelled on abort, DeadlineExceeded on timeout, and
- * SessionExpired, HistoryChanged or Closed if the session ends. `awaited` are the keys that must become free;
- * the error mentions it if the client holds one itself.
+ * SessionExpired, HistoryChanged or Closed if the session ends. `account` explains a timeout.
  */
 export async function whileWaiting<T>(
   client: QueueClient,
   key: string,
   { signal, timeoutMs = Number.POSITIVE_INFINITY }: AcquireOptions,
   work: (stop: AbortController) => Promise<T>,
-  awaited: readonly string[] = [],
+  account?: WaitAccount,
 ): Promise<T> {
   const stop = new LightAbortController();
   const abort = (): void =>
@@ -44,15 +43,17 @@ export async function whileWaiting<T>(
   });
   if (signal?.aborted) abort();
   const forget = signal === undefined ? undefined : onAbort(signal, abort);
+  let late: string | undefined;
   const deadline = new Deadline(timeoutMs, () => {
-    const message = `${key}: not acquired within ${duration(timeoutMs)}`;
-    const own = "; this client already holds it, and locks are not reentrant";
-    const late = waitTimeout(ownsAny(client, awaited) ? message + own : message);
-    stop.abort(client.lastError(message) ?? late);
+    if (stop.signal.aborted) return;
+    late = `${key}: not acquired within ${duration(timeoutMs)}`;
+    stop.abort(client.lastError(late) ?? waitTimeout(late));
   });
   try {
     return await work(stop);
   } catch (error) {
+    // The contender has left the queue by now, so the explanation delays nobody else.
+    if (late !== undefined && account !== undefined) throw withCallers(await account.explain(late));
     // After an abort, throw the abort reason instead of the error that the abort caused.
     throw withCallers(stop.signal.aborted ? stop.signal.reason : error);
   } finally {

@@ -1,0 +1,47 @@
+/** A holder or waiter of a lock, semaphore or election. */
+export interface LockContender {
+  /** Whether it holds the lock or waits for it. */
+  readonly state: "holds" | "waits";
+  /** `lock` is a mutex or an election, `read` and `write` a read-write lock, and `permit` a semaphore. */
+  readonly kind: "lock" | "read" | "write" | "permit";
+  /** The `value` or candidate's name that it supplied; "" for none. */
+  readonly name: string;
+  /** Its fencing token. A semaphore's waiter gets another with its permit. */
+  readonly token: number;
+  /** For a client of the etcd API: its lease ID in hexadecimal, as etcdctl prints it. */
+  readonly etcdLease?: string;
+  /** For a detached lock: the milliseconds until it expires. */
+  readonly detached?: { readonly remainingMs: number };
+  /** Its process, by its own report. Only administrators see those of other users. */
+  readonly client: { readonly application: string; readonly host: string; readonly pid: number } | undefined;
+  /** When it joined the queue, in ISO 8601 and by a node's clock; null if that node started later. */
+  readonly queuedAt: string | null;
+  /** When it acquired the lock; null for a waiter, a read-write lock, or compacted history. */
+  readonly acquiredAt: string | null;
+}
+
+/** Why a lock, permit or leadership was not acquired within its timeout. */
+export type LockWait =
+  | {
+      /** At the deadline, the cluster confirmed that others hold the lock or were ahead in its queue. */
+      readonly reason: "busy";
+      /** The lock. For `lockAll`, the one that the call was waiting for. */
+      readonly key: string;
+      /** The oldest holder, with the details that arrived in time; undefined if it is unknown. */
+      readonly holder: Omit<LockContender, "name"> | undefined;
+      /** The number of holders. */
+      readonly holding: number;
+      /** The number of waiters, not counting this call. */
+      readonly waiting: number;
+      /** Whether only the front of a long queue was read, so that the numbers are lower bounds. */
+      readonly isPartial: boolean;
+    }
+  | {
+      /**
+       * `no-response`: no node confirmed the request, or the connection had failed. `unknown`: the request
+       * was queued, but at the deadline the lock was free, or its queue could not be read promptly.
+       */
+      readonly reason: "no-response" | "unknown";
+      /** The lock. For `lockAll`, the one that the call was waiting for. */
+      readonly key: string;
+    };

@@ -1,0 +1,194 @@
+import { contendersOf } from "#common/recipes/lock-contenders";
+import { queuePositionOf } from "#common/recipes/lock-queues";
+import type { Entry } from "../../kv/entry.js";
+import type { Walk } from "../../kv/walk.js";
+import type { CallOptions } from "../../process/call-options.js";
+import { Handle } from "../../process/handle.js";
+import { within } from "../../process/timeout.js";
+import type { Contender } from "../ownership/contender.js";
+import { Held } from "../ownership/held.js";
+import type { QueueClient } from "../ownership/queue-client.js";
+import { Taken, type Turn } from "../ownership/turn.js";
+import { contendReadWrite } from "./read-write-lock.js";
+import { nameOfSegment, segmentOfName } from "./web-lock-names.js";
+import {
+  notSupported,
+  readRequest,
+  type WebLockMode,
+  type WebLockOptions,
+  type WebLockRequest,
+} from "./web-lock-request.js";
+import { runOnce } from "./with-lock.js";
+
+/** The longest key, in bytes of UTF-8. A path has 1,024, and an entry with a release request adds 31. */
+const KEY_BYTES_MAX = 993;
+
+/** A lock that a `LockManager` has granted. Pass it as `fence` with every write that it protects. */
+export class WebLock extends Held {
+  /** The name that was requested. */
+  readonly name: string;
+  /** The mode that was requested. */
+  readonly mode: WebLockMode;
+
+  constructor(contender: Contender, name: string, mode: WebLockMode) {
+    super(contender);
+    this.name = name;
+    this.mode = mode;
+  }
+}
+
+/** A held lock or a pending request. */
+export interface WebLockInfo {
+  /** The name of the lock. */
+  name: string;
+  /** The mode that was requested. */
+  mode: WebLockMode;
+  /** The ID of the client's session, in decimal. */
+  clientId: string;
+}
+
+/** The locks of a directory, across all clients. */
+export interface WebLockSnapshot {
+  /** The locks that are held. */
+  held: WebLockInfo[];
+  /** The requests that wait, in the order in which each name will be granted. */
+  pending: WebLockInfo[];
+}
+
+/** What a lock manager needs of its client. */
+interface ManagerClient {
+  readonly requestTimeoutMs: number;
+  /** Starts an acquisition on the current session, in the order of the calls. */
+  toOwn(options: CallOptions, begin: (client: QueueClient) => Promise<Contender>): Promise<Contender>;
+  /** Reads the names of all keys below a path. */
+  walk(path: string): Walk;
+}
+
+/**
+ * The standard Web Locks API, as in `navigator.locks`, for all clients that use the same directory. Each name
+ * is a read-write lock in that directory.
+ *
+ * @example
+ * const locks = quorate.lockManager("/locks/shop");
+ * await locks.request("catalogue", (lock) => quorate.put("/catalogue", "new", { fence: lock }));
+ */
+export class LockManager extends Handle {
+  readonly #client: ManagerClient;
+  readonly #directory: string;
+  /** The changes of queues that are not confirmed yet. Reads do not wait for them, but `query` must. */
+  readonly #unconfirmed = new Set<Promise<unknown>>();
+  /** For each key, resolves when none of the shared requests so far is waiting any more. */
+  readonly #readers = new Map<string, Promise<unknown>>();
+
+  constructor(client: ManagerClient, directory: string) {
+    super();
+    this.#client = client;
+    this.#directory = directory;
+  }
+
+  /**
+   * Waits without a time limit for the exclusive lock of this name, runs `callback`, releases the lock, and
+   * settles like the callback. If the lock is lost, it aborts `lock.signal` and rejects as `withLock` does.
+   * Rejects with TypeError for an invalid argument, and with NotSupportedError for a name that begins with
+   * "-" or does not fit in a path.
+   */
+  request<Result>(name: string, callback: (lock: WebLock) => Result): Promise<Awaited<Result>>;
+  /** Requests a lock with a `mode` or a `signal`. Rejects with NotSupportedError for `steal`. */
+  request<Result>(
+    name: string,
+    options: WebLockOptions & { readonly ifAvailable?: false | undefined },
+    callback: (lock: WebLock) => Result,
+  ): Promise<Awaited<Result>>;
+  /** With `ifAvailable`, the callback gets null if the request would have to wait. */
+  request<Result>(
+    name: string,
+    options: WebLockOptions,
+    callback: (lock: WebLock | null) => Result,
+  ): Promise<Awaited<Result>>;
+  async request(...given: unknown[]): Promise<unknown> {
+    const request = readRequest(given);
+    const { name, mode, signal, callback } = request;
+    let contender: Contender;
+    try {
+      contender = await this.#acquire(request);
+    } catch (error) {
+      if (error instanceof Taken) return callback(null);
+      throw signal?.aborted ? signal.reason : error;
+    }
+    if (signal?.aborted) {
+      this.#track(contender.finish());
+      throw signal.reason;
+    }
+    return runOnce(new WebLock(contender, name, mode), (_, lock) => callback(lock), {});
+  }
+
+  /** Returns the held locks and pending requests of all clients, including this manager's earlier requests. */
+  async query(): Promise<WebLockSnapshot> {
+    const directory = this.#directory;
+    await within(Promise.all(this.#unconfirmed), `query ${directory}`, {}, this.#client.requestTimeoutMs);
+    const queues = new Map<string, Entry[]>();
+    for await (const entry of this.#client.walk(directory)) {
+      const { key = "", kind } = queuePositionOf(entry) ?? {};
+      const isOurs = kind === "read" || kind === "write" || kind === "etcd";
+      if (!isOurs || key.lastIndexOf("/") !== directory.length) continue;
+      const queue = queues.get(key) ?? [];
+      queues.set(key, queue);
+      queue.push(entry);
+    }
+    const snapshot: WebLockSnapshot = { held: [], pending: [] };
+    for (const [key, entries] of queues) {
+      const name = nameOfSegment(key.slice(directory.length + 1));
+      for (const { state, kind, entry } of contendersOf(key, entries)) {
+        const mode = kind === "read" ? "shared" : "exclusive";
+        const clientId = String(entry.exactLease ?? entry.lease);
+        snapshot[state === "holds" ? "held" : "pending"].push({ name, mode, clientId });
+      }
+    }
+    return snapshot;
+  }
+
+  /** The manager's directory. */
+  toJSON(): Readonly<Record<string, unknown>> {
+    return { directory: this.#directory };
+  }
+
+  #acquire({ name, mode, ifAvailable, signal }: WebLockRequest): Promise<Contender> {
+    const key = `${this.#directory}/${segmentOfName(name)}`;
+    if (Buffer.byteLength(key) > KEY_BYTES_MAX) {
+      throw notSupported(`the name is too long: with its directory, it must fit in ${KEY_BYTES_MAX} bytes`);
+    }
+    let onQueued = (): void => undefined;
+    const queued = new Promise<void>((resolve) => {
+      onQueued = resolve;
+    });
+    const rules: Partial<Turn> = { blocking: !ifAvailable, onQueued, onLeave: (left) => this.#track(left) };
+    // A request that must not wait for the lock must not wait indefinitely for a new session either.
+    const timeoutMs = ifAvailable ? this.#client.requestTimeoutMs : undefined;
+    const acquiring = this.#client.toOwn({ signal, timeoutMs }, (client) =>
+      contendReadWrite(client, key, mode === "shared", { signal }, rules),
+    );
+    this.#track(Promise.race([queued, acquiring]));
+    return mode === "shared" ? this.#inOrder(key, acquiring) : acquiring;
+  }
+
+  /**
+   * Delays a reader's grant until those of the earlier readers. They are due too, because whatever is ahead of
+   * them was also ahead of this one, but each finds that out by its own reads.
+   */
+  async #inOrder(key: string, acquiring: Promise<Contender>): Promise<Contender> {
+    const earlier = this.#readers.get(key);
+    const settled = Promise.allSettled([earlier, acquiring]).then(() => {
+      if (this.#readers.get(key) === settled) this.#readers.delete(key);
+    });
+    this.#readers.set(key, settled);
+    const contender = await acquiring;
+    await settled;
+    return contender;
+  }
+
+  #track(change: Promise<unknown>): void {
+    const forget = (): boolean => this.#unconfirmed.delete(settled);
+    const settled: Promise<unknown> = change.then(forget, forget);
+    this.#unconfirmed.add(settled);
+  }
+}

@@ -1,0 +1,58 @@
+import { propertyOf } from "../../errors/property.js";
+
+/** Whether a lock excludes all other holders, or only exclusive ones. */
+export type WebLockMode = "exclusive" | "shared";
+
+/** Options of `LockManager.request`. */
+export interface WebLockOptions {
+  /** Default `exclusive`. */
+  readonly mode?: WebLockMode | undefined;
+  /** Call the callback with null instead of waiting. Default false. */
+  readonly ifAvailable?: boolean | undefined;
+  /** Not supported, because no request can overtake others in a queue. Default false. */
+  readonly steal?: boolean | undefined;
+  /** Cancels the wait: the request rejects with the signal's reason. It is ignored after the grant. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The arguments of `LockManager.request`. */
+export interface WebLockRequest {
+  readonly name: string;
+  readonly mode: WebLockMode;
+  readonly ifAvailable: boolean;
+  readonly signal: AbortSignal | undefined;
+  readonly callback: (lock: unknown) => unknown;
+}
+
+/** Converts and validates the arguments by the standard's rules and with its errors, not with the SDK's. */
+export function readRequest(given: readonly unknown[]): WebLockRequest {
+  const name = `${given[0]}`;
+  const [options, callback] = given.length > 2 ? given.slice(1) : [undefined, given[1]];
+  if (options !== undefined && options !== null && Object(options) !== options) {
+    throw new TypeError("request: options: expected an object");
+  }
+  const ifAvailable = Boolean(propertyOf(options, "ifAvailable"));
+  const givenMode = propertyOf(options, "mode");
+  const mode = givenMode === undefined ? "exclusive" : `${givenMode}`;
+  const signal = propertyOf(options, "signal");
+  if (mode !== "exclusive" && mode !== "shared") {
+    throw new TypeError('request: options.mode: expected "exclusive" or "shared"');
+  }
+  if (signal !== undefined && !(signal instanceof AbortSignal)) {
+    throw new TypeError("request: options.signal: expected an AbortSignal");
+  }
+  if (typeof callback !== "function")
+    throw new TypeError("request: expected a function as the last argument");
+  if (name.startsWith("-")) throw notSupported('names that begin with "-" are reserved');
+  if (propertyOf(options, "steal")) {
+    throw notSupported("a cluster cannot steal a lock; use requestRelease, or `quorate unlock`");
+  }
+  if (ifAvailable && signal !== undefined) throw notSupported("pass either ifAvailable or signal, not both");
+  signal?.throwIfAborted();
+  return { name, mode, ifAvailable, signal, callback: (lock) => callback(lock) };
+}
+
+/** The standard's error for a request that cannot be carried out. */
+export function notSupported(why: string): DOMException {
+  return new DOMException(`request: ${why}`, "NotSupportedError");
+}

@@ -1,0 +1,63 @@
+import { withOwners, withTimes } from "#common/recipes/contender-details";
+import { type Contender, type QueueRead, readContenders } from "#common/recipes/lock-contenders";
+import type { QueueKind } from "#common/recipes/lock-queues";
+import type { LockContender } from "../../errors/lock-wait.js";
+import type { CallOptions } from "../../process/call-options.js";
+import { timeLeft } from "../../process/time-left.js";
+import { refuseAborted } from "../../process/timeout.js";
+import type { ContenderReader } from "./queue-client.js";
+
+/** The holders and waiters of a lock, semaphore or election. */
+export interface LockContenders {
+  /** The holders, oldest first. */
+  readonly holders: readonly LockContender[];
+  /** The waiters, in the order of the queue. */
+  readonly waiters: readonly LockContender[];
+}
+
+const publicKinds: Readonly<Record<QueueKind, LockContender["kind"]>> = {
+  exclusive: "lock",
+  etcd: "lock",
+  read: "read",
+  write: "write",
+  turn: "permit",
+  held: "permit",
+};
+
+/** Reads the holders and waiters of `key`; see `Quorate.who`. */
+export async function who(
+  client: ContenderReader,
+  key: string,
+  options: CallOptions,
+): Promise<LockContenders> {
+  const { signal } = options;
+  const left = timeLeft(options);
+  const reader = boundReader(client, () => ({ ...left(), signal }));
+  const { contenders, revision } = await readContenders(reader, key, {});
+  const all = (await withTimes(reader, await withOwners(reader, contenders), revision, {})).map(described);
+  // An aborted read of the times only leaves them out.
+  refuseAborted(`who ${key}`, signal);
+  return {
+    holders: all.filter(({ state }) => state === "holds"),
+    waiters: all.filter(({ state }) => state === "waits"),
+  };
+}
+
+/** Converts a contender, with the details that are known of it, to its public form. */
+export function described({
+  entry: _,
+  kind,
+  ...known
+}: Contender & Partial<Omit<LockContender, "kind">>): LockContender {
+  return { client: undefined, queuedAt: null, acquiredAt: null, ...known, kind: publicKinds[kind] };
+}
+
+/** Gives each read of a reader the options that `left` returns at that time. */
+export function boundReader(client: ContenderReader, left: () => CallOptions) {
+  return {
+    list: (path: string, options: QueueRead) => client.list(path, { ...options, ...left() }),
+    leaseStatus: (id: number) => client.leaseStatus(id, left()),
+    leases: () => client.leases(left()),
+    timeline: () => client.timeline(left()),
+  };
+}
