@@ -10,6 +10,7 @@ import { postgresPrograms } from "../gate/postgres-programs.js";
 import { findEngine } from "../jepsen/engine.js";
 import { proxyProgram } from "../proxies/proxy-programs.js";
 import { FAKETIME } from "../runbooks/needed-tool.js";
+import { hasNativeLocks } from "../web-locks/native-runtime.js";
 
 /** A tool that some tests require but that may not be installed. */
 export interface OptionalTool {
@@ -68,6 +69,8 @@ export const optionalTools: readonly OptionalTool[] = [
   ...(["nginx", "haproxy"] as const).map((name) =>
     tool(name, () => proxyProgram(name) !== undefined, { path: "test/proxies/", title: name }),
   ),
+  // This Node.js has `navigator.locks`, or micromamba can install version 24.
+  tool("navigator.locks", hasNativeLocks, { path: "test/web-locks/", title: "navigator.locks" }),
   // Docker or Podman, with an image named quorate.
   tool("image", () => findEngine() !== undefined, { path: "test/jepsen/containers.nightly.test.ts" }),
 

@@ -8,6 +8,84 @@ const contender = "sdk/src/recipes/ownership/contender.ts";
 /** Bugs in semaphores, detached locks and `withLock`. */
 export const lockMutations: readonly Mutation[] = [
   {
+    name: "silence-reported-as-busy",
+    wrong: "a timeout says that the lock is busy although no node responded",
+    violates: ["LIVE"],
+    caughtBy: "unit tests",
+    tests: ["sdk/src/recipes/ownership/wait-account.test.ts"],
+    edits: [
+      {
+        file: "sdk/src/recipes/ownership/wait-account.ts",
+        find: '{ reason: "no-response", key }',
+        replace: '{ reason: "busy", key, holder: undefined, holding: 1, waiting: 0, isPartial: false }',
+      },
+    ],
+  },
+  {
+    name: "every-timeout-surveys-the-queue",
+    wrong: "the waiters of a client do not share the reads that explain their timeouts",
+    violates: ["LIVE"],
+    caughtBy: "unit tests",
+    tests: ["sdk/src/recipes/ownership/wait-account.test.ts"],
+    edits: [
+      {
+        file: "sdk/src/recipes/ownership/queue-survey.ts",
+        find: "reads.get(name) ?? start()",
+        replace: "start()",
+      },
+    ],
+  },
+  {
+    name: "mixed-kinds-not-reported",
+    wrong: "a mutex on the key of a read-write lock emits no warning",
+    violates: ["MUTEX"],
+    caughtBy: "unit tests",
+    tests: ["sdk/src/recipes/ownership/wait-account.test.ts"],
+    edits: [
+      {
+        file: "sdk/src/recipes/ownership/queue-wait.ts",
+        find: "!turn.shared && turn.lock === undefined",
+        replace: "turn.shared",
+      },
+    ],
+  },
+  {
+    name: "unavailable-request-joins-the-queue",
+    wrong: "a request with ifAvailable that fails makes a compatible one fail too",
+    violates: ["LIVE"],
+    caughtBy: "unit tests",
+    tests: ["sdk/src/recipes/locks/lock-manager.test.ts"],
+    edits: [
+      {
+        file: "sdk/src/recipes/locks/read-write-lock.ts",
+        find: "rules.blocking === false ? conflicting : []",
+        replace: "conflicting.slice(0, 0)",
+      },
+    ],
+  },
+  {
+    name: "web-lock-names-collide",
+    wrong: "two names of the Web Locks interface share a lock",
+    violates: ["LIVE"],
+    caughtBy: "unit tests",
+    tests: ["sdk/src/recipes/locks/lock-manager.test.ts"],
+    edits: [{ file: "sdk/src/recipes/locks/web-lock-names.ts", find: "/[%/", replace: "/[/" }],
+  },
+  {
+    name: "exclusive-web-lock-is-shared",
+    wrong: "a lock manager grants an exclusive request beside other holders",
+    violates: ["MUTEX"],
+    caughtBy: "simulator",
+    theme: "coordination",
+    edits: [
+      {
+        file: "sdk/src/recipes/locks/read-write-lock.ts",
+        find: "others: [other]",
+        replace: "others: rules.onQueued ? [] : [other]",
+      },
+    ],
+  },
+  {
     name: "permit-taken-without-the-turn",
     wrong: "a waiter takes a permit although its queue entry was deleted after it counted",
     violates: ["MUTEX"],

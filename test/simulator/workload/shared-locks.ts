@@ -1,4 +1,4 @@
-import { type Lock, type Ownership, type Permit, QuorateError } from "@quorate/sdk";
+import { type Lock, type Ownership, type Permit, QuorateError, type WebLock } from "@quorate/sdk";
 import type { ClientContext } from "./client.js";
 
 /** The read-write lock under which clients read and write. */
@@ -18,6 +18,8 @@ const BREAKS_CHANCE = 0.2;
 
 /** Chance that a client follows the semaphore protocol of the released SDKs. */
 const RELEASED_CHANCE = 0.3;
+/** Chance that a client requests the read-write lock through the Web Locks interface. */
+const WEB_LOCK_CHANCE = 0.4;
 const options = { timeoutMs: 3_000 };
 
 /** Acquires read-write locks and semaphore permits, and holds each for a while. */
@@ -47,8 +49,32 @@ export async function runSharedLocks(context: ClientContext): Promise<void> {
       );
     };
     if (drawn < PERMIT_CHANCE) await Promise.all(Array.from({ length: random.integer(1, 3) }, permit));
+    else if (random.chance(WEB_LOCK_CHANCE))
+      await holdWebLock(context, drawn < PERMIT_CHANCE + WRITES_CHANCE);
     else if (drawn < PERMIT_CHANCE + WRITES_CHANCE) await hold(quorate.writeLock(readWriteLockPath, options));
     else await hold(quorate.readLock(readWriteLockPath, options));
+  }
+}
+
+/** Holds the read-write lock through a lock manager, which either does not wait or gives up by a signal. */
+async function holdWebLock(context: ClientContext, isExclusive: boolean): Promise<void> {
+  const { quorate, recorder, random, sleep } = context;
+  const locks = quorate.lockManager("/w");
+  const [waited, late] = [new AbortController(), new Error("the lock was not granted in time")];
+  const timer = setTimeout(() => waited.abort(late), options.timeoutMs);
+  const waiting = random.chance(0.3) ? { ifAvailable: true } : { signal: waited.signal };
+  const hold = async (lock: WebLock | null): Promise<void> => {
+    if (lock === null) return void (await locks.query());
+    recorder.tell({ kind: "sharedGranted", path: lock.key, token: lock.token });
+    await fencedPut(context, lock);
+    await sleep(random.exponential(300));
+  };
+  try {
+    await locks.request("a", { mode: isExclusive ? "exclusive" : "shared", ...waiting }, hold);
+  } catch (error) {
+    if (error !== late) recorder.failed("sharedLock", error);
+  } finally {
+    clearTimeout(timer);
   }
 }
 
