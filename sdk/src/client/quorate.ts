@@ -177,8 +177,8 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
    * `work`, if the lock is not acquired within `timeoutMs`, 30 s by default. If the lock was or may have been
    * lost, aborts the signal of `work`, waits for `work`, and rejects with Fenced or SessionExpired even if
    * `work` has returned. After `holdMaxMs`, it does not wait for `work`. Once `work` has started, every
-   * QuorateError has the outcome `unknown`. A mutex does not exclude `readLock`, `writeLock` or `semaphore` on
-   * the same key; for shared and exclusive work, use `lockManager`.
+   * QuorateError has the outcome `unknown`. A mutex does not exclude `readLock`, `writeLock` or `semaphore`
+   * on the same key; for shared and exclusive work, use `lockManager`.
    */
   withLock<Result>(key: string, work: OwnedWork<Lock, Result>, options?: WithLockOptions): Promise<Result>;
   /**
@@ -225,9 +225,9 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
    */
   lockManager(directory: string): LockManager;
   /**
-   * Returns the holders and waiters of a lock, semaphore or election, as `quorate who` shows them. The read is
-   * linearizable, and needs no session. Rejects with PermissionDenied unless the user may read the key's
-   * subtree.
+   * Returns the holders and waiters of a lock, semaphore or election, as `quorate who` shows them. The
+   * read is linearizable, and needs no session. Rejects with PermissionDenied unless the user may read the
+   * key's subtree.
    */
   who(key: string, options?: CallOptions): Promise<LockContenders>;
   /**

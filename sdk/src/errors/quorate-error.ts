@@ -101,7 +101,7 @@ export class Unavailable extends errorClass("UNAVAILABLE") {}
 
 /** The deadline expired before a response arrived. */
 export class DeadlineExceeded extends errorClass("DEADLINE_EXCEEDED") {
-  /** For a wait for a lock, permit or leadership: whether it was busy and who held it, or no node responded. */
+  /** For a wait for a lock, permit or leadership: who held it, or that no node responded. */
   declare readonly wait?: LockWait;
 }
 

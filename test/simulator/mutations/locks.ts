@@ -72,11 +72,12 @@ export const lockMutations: readonly Mutation[] = [
     edits: [{ file: "sdk/src/recipes/locks/web-lock-names.ts", find: "/[%/", replace: "/[/" }],
   },
   {
-    name: "exclusive-web-lock-is-shared",
-    wrong: "a lock manager grants an exclusive request beside other holders",
+    name: "web-lock-ignores-the-other-mode",
+    wrong: "a lock manager grants shared and exclusive requests together",
     violates: ["MUTEX"],
     caughtBy: "simulator",
     theme: "coordination",
+    options: { workloads: ["sharedLocks"] },
     edits: [
       {
         file: "sdk/src/recipes/locks/read-write-lock.ts",

@@ -31,8 +31,8 @@ export const ownershipMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/recipes/locks/read-write-lock.ts",
-        find: "shared: false, others: [readersOf(key)]",
-        replace: "shared: false, others: []",
+        find: "others: [other]",
+        replace: "others: shared ? [other] : []",
       },
     ],
   },
@@ -113,7 +113,7 @@ export const ownershipMutations: readonly Mutation[] = [
     edits: [
       {
         file: queueWait,
-        find: "const left = leftQueue(client, entry, stop.signal);",
+        find: "const left = leftQueue(client, entry, stop.signal, turn);",
         replace: "const left = Promise.resolve();",
       },
     ],

@@ -122,7 +122,7 @@ export class LockManager extends Handle {
     return runOnce(new WebLock(contender, name, mode), (_, lock) => callback(lock), {});
   }
 
-  /** Returns the held locks and pending requests of all clients, including this manager's earlier requests. */
+  /** Returns the held locks and pending requests of all clients, after this manager's earlier calls. */
   async query(): Promise<WebLockSnapshot> {
     const directory = this.#directory;
     await within(Promise.all(this.#unconfirmed), `query ${directory}`, {}, this.#client.requestTimeoutMs);
@@ -172,8 +172,8 @@ export class LockManager extends Handle {
   }
 
   /**
-   * Delays a reader's grant until those of the earlier readers. They are due too, because whatever is ahead of
-   * them was also ahead of this one, but each finds that out by its own reads.
+   * Delays a reader's grant until those of the earlier readers. They are due too, because whatever is ahead
+   * of them was also ahead of this one, but each finds that out by its own reads.
    */
   async #inOrder(key: string, acquiring: Promise<Contender>): Promise<Contender> {
     const earlier = this.#readers.get(key);
