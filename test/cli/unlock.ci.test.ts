@@ -7,7 +7,7 @@ import { TcpProxy } from "@quorate/testing/network";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { eventually } from "../eventually.js";
-import { type CliEnd, CliProcess, cli, isAlive } from "./cli-run.js";
+import { type CliEnd, CliProcess, cli, commandLine, isAlive } from "./cli-run.js";
 
 let cluster: LocalCluster;
 let client: Quorate;
@@ -44,6 +44,17 @@ describe("who", () => {
     const [holder] = JSON.parse((await quorate("who", "/aged", "-o", "json")).stdout).contenders;
     expect(Date.parse(holder.queuedAt)).toBeLessThan(releasedMs);
     expect(Date.parse(holder.acquiredAt)).toBeGreaterThanOrEqual(releasedMs);
+  });
+
+  it("puts the client on a line of its own if the terminal is narrow", async () => {
+    await using _lock = await client.lock("/narrow");
+    const { runCli, memoryTerminal } = await commandLine();
+    const terminal = {
+      ...memoryTerminal({ QUORATE_CONTEXTS: join(tmpdir(), "no-such-folder/contexts.json") }),
+      columns: 40,
+    };
+    await runCli(["who", "/narrow", "--endpoints", cluster.endpoints.join(), "--timeout", "60s"], terminal);
+    expect(terminal.stdout()).toMatch(/TOKEN +TIME\nholds .*\n {2}.*\(PID \d+\)\n$/);
   });
 
   it("lists the names of many locks that lie among other keys", async () => {

@@ -33,7 +33,7 @@ it("who and a timeout name the holder's process, and say how long it has held th
   await eventually(async () => (await other.who("/report")).waiters.length === 2);
   await using sessionless = await connect(cluster.endpoints, { session: false, requestTimeoutMs: 60_000 });
   const time = expect.stringMatching(/^20\d\d-/);
-  const first = { state: "holds", kind: "lock", token, client: billing, queuedAt: time, acquiredAt: time };
+  const first = { state: "holds", token, client: billing, queuedAt: time, acquiredAt: time };
   expect(await sessionless.who("/report")).toEqual({
     holders: [{ ...first, name: "nightly" }],
     waiters: ["second", "third"].map((name) => expect.objectContaining({ name, acquiredAt: null })),
@@ -57,19 +57,19 @@ it("every kind of wait explains its timeout", async () => {
     wait: { reason: "busy", key, holder, waiting: 0 },
     message: expect.stringContaining(text),
   });
-  await timesOut(() => other.writeLock("/rw", brief), busy("/rw", { kind: "read" }, ") and by 1 more"));
-  await timesOut(() => other.semaphore("/sem", 1, brief), busy("/sem", { kind: "permit" }, "billing"));
+  await timesOut(() => other.writeLock("/rw", brief), busy("/rw", { state: "holds" }, ") and by 1 more"));
+  await timesOut(() => other.semaphore("/sem", 1, brief), busy("/sem", { state: "holds" }, "billing"));
   await timesOut(
     () => other.campaign("/election", "ben", brief),
     busy("/election", { client: billing }, "billing"),
   );
   await timesOut(
     () => other.lockAll(["/a", "/detached"], brief),
-    busy("/detached", { kind: "lock" }, ": /detached is held by a detached lock (10 min left)"),
+    busy("/detached", { state: "holds" }, ": /detached is held by a detached lock (10 min left)"),
   );
   await timesOut(
     () => holder.writeLock("/rw", brief),
-    busy("/rw", {}, "; another call of this client holds it"),
+    busy("/rw", {}, "held by another call of this client and by 1 more"),
   );
 });
 
@@ -99,7 +99,7 @@ it("a user sees only the locks that it may read, and not the processes of other 
   });
   await Promise.all([root.writeLock("/shop/a"), root.lock("/secret")]);
   await expect(ann.who("/secret")).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
-  expect((await ann.who("/shop/a")).holders).toMatchObject([{ kind: "write", client: undefined }]);
+  expect((await ann.who("/shop/a")).holders).toMatchObject([{ state: "holds", client: undefined }]);
   await timesOut(() => ann.readLock("/shop/a", brief), {
     message: expect.stringMatching(/held by another caller$/),
     wait: { reason: "busy" },

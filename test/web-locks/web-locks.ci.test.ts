@@ -172,7 +172,7 @@ it("a lock is a read-write lock: it fences, who shows it, and its loss ends the 
   const locks = one.lockManager("/shop");
   const lost = locks.request("catalogue", async (lock) => {
     await one.put("/catalogue", "new", { fence: lock, signal: lock.signal });
-    expect((await two.who("/shop/catalogue")).holders).toMatchObject([{ kind: "write", token: lock.token }]);
+    expect((await two.who("/shop/catalogue")).holders).toMatchObject([{ token: lock.token }]);
     await expect(two.readLock("/shop/catalogue", { timeoutMs: 50 })).rejects.toThrow("not acquired");
     const unfenced = locks.request("catalogue", { ifAvailable: true }, (fence) =>
       one.put("/x", "", { fence }),

@@ -1,7 +1,7 @@
 // What a queue entry does not say about a contender: its process, and its times.
 import { type TimelineMark, timeOfRevision } from "../timeline.js";
 import { type Contender, minRevisionFor, type QueueLister, type QueueRead } from "./lock-contenders.js";
-import { acquisitionRevision, detachedRemainingMs, type ListQueue } from "./lock-holders.js";
+import { acquisitionRevision, detachedRemainingMs, type LeaseFacts, type ListQueue } from "./lock-holders.js";
 import type { QueuedEntry } from "./lock-queues.js";
 
 /** Maximum concurrent reads, so that one caller does not starve other clients. */
@@ -12,22 +12,8 @@ const LOOKUPS_MAX = 50;
 
 /** The SDK's calls about leases. `Client` describes the process of a session. */
 export interface LeaseReader<Client> {
-  leaseStatus(id: number): Promise<
-    | {
-        readonly session: boolean;
-        readonly remainingMs: number;
-        readonly keyCount: number;
-        readonly client?: Client | undefined;
-      }
-    | undefined
-  >;
+  leaseStatus(id: number): Promise<(LeaseFacts & { readonly client?: Client | undefined }) | undefined>;
   leases(): AsyncIterable<{ readonly id: number; readonly client?: Client | undefined }>;
-}
-
-/** The process of a contender or, for a detached lock, its remaining time. */
-export interface ContenderOwner<Client> {
-  readonly detached?: { readonly remainingMs: number };
-  readonly client: Client | undefined;
 }
 
 /** When a contender joined its queue, and when it acquired the lock; null if unknown or still waiting. */
@@ -36,15 +22,17 @@ export interface ContenderTimes {
   readonly acquiredAt: string | null;
 }
 
-/** Adds the owners to contenders, as far as the user may see them. It needs a quorum. */
+/**
+ * Adds each contender's process, if the user may see it, or a detached lock's remaining time. Without a
+ * reader, they stay unknown.
+ */
 export async function withOwners<Each extends Contender, Client>(
-  reader: LeaseReader<Client>,
+  reader: LeaseReader<Client> | undefined,
   contenders: readonly Each[],
-): Promise<(Each & ContenderOwner<Client>)[]> {
-  const clients = await clientsOf(
-    reader,
-    contenders.map(({ entry }) => entry.lease),
-  );
+): Promise<(Each & { detached?: { remainingMs: number }; client: Client | undefined })[]> {
+  if (reader === undefined) return contenders.map((each) => ({ ...each, client: undefined }));
+  const sessions = contenders.map(({ entry }) => entry.lease);
+  const clients = await clientsOf(reader, sessions);
   return eachLimited(contenders, async (each) => {
     const remainingMs = await detachedRemainingMs(each.entry, () => reader.leaseStatus(each.entry.lease));
     const client = clients.get(each.entry.lease);

@@ -1,12 +1,7 @@
 // Who holds and who waits for a lock, for the SDK's `who`, its timeouts and the command line.
-import {
-  holdersAmong,
-  innerQueues,
-  isInQueue,
-  type QueuedEntry,
-  type QueueKind,
-  queuePositionOf,
-} from "./lock-queues.js";
+
+import type { QueuedEntry, QueueKind } from "./lock-queues.js";
+import { holdersAmong, innerQueues, isInQueue, queuePositionOf } from "./lock-queues.js";
 
 /** Keys in each page of a queue. */
 const PAGE_NODES = 1_000;
@@ -28,20 +23,19 @@ export interface QueueRead {
   readonly keysOnly?: boolean | undefined;
 }
 
-/** The SDK's `list`. */
-export interface QueueLister<Entry> {
-  list(
-    path: string,
-    options: QueueRead,
-  ): Promise<{
-    readonly revision: number;
-    readonly nodes: readonly { readonly path: string; readonly entry: Entry | undefined }[];
-    readonly more: boolean;
-  }>;
+/** A page of the SDK's `list`. */
+interface Page<Entry> {
+  readonly revision: number;
+  readonly nodes: readonly { readonly path: string; readonly entry: Entry | undefined }[];
+  readonly more: boolean;
 }
+
+/** The SDK's `list`. */
+export type QueueLister<Entry> = { list(path: string, options: QueueRead): Promise<Page<Entry>> };
 
 /** A holder or waiter of a lock, semaphore or election. */
 export interface Contender<Entry = ContenderEntry> {
+  readonly key: string;
   readonly state: "holds" | "waits";
   /** The name that the client supplied; "" for none. */
   readonly name: string;
@@ -70,6 +64,7 @@ export function contendersOf<Entry extends ContenderEntry>(
   found.sort((a, b) => a.entry.createRevision - b.entry.createRevision);
   const holds = holdersAmong(found.map(({ kind }) => kind));
   return found.map(({ entry, kind }, at) => ({
+    key,
     state: holds[at] ? "holds" : "waits",
     name: entry.text(),
     token: entry.createRevision,
@@ -77,6 +72,16 @@ export function contendersOf<Entry extends ContenderEntry>(
     kind,
     entry,
   }));
+}
+
+/** The contenders of all locks that the entries belong to, ordered by key and then by queue position. */
+export function allContenders<Entry extends ContenderEntry>(entries: readonly Entry[]): Contender<Entry>[] {
+  const queues = new Map<string, Entry[]>();
+  for (const entry of entries) {
+    const key = queuePositionOf(entry)?.key;
+    if (key !== undefined) (queues.get(key) ?? queues.set(key, []).get(key))?.push(entry);
+  }
+  return [...queues].sort(([a], [b]) => (a < b ? -1 : 1)).flatMap(([key, queue]) => contendersOf(key, queue));
 }
 
 /** Reads a lock's contenders at one revision. It skips deeper keys, which may be application data. */
@@ -89,12 +94,8 @@ export async function readContenders<Entry extends ContenderEntry>(
   let revision = 0;
   const read = async (queue: string, after?: string): Promise<void> => {
     const asOf = revision === 0 ? {} : { revision, ...minRevisionFor(options, revision) };
-    const { nodes, more, ...page } = await client.list(queue, {
-      ...options,
-      ...asOf,
-      limit: PAGE_NODES,
-      after,
-    });
+    const from = { ...options, ...asOf, limit: PAGE_NODES, after };
+    const { nodes, more, ...page } = await client.list(queue, from);
     revision ||= page.revision;
     for (const { entry } of nodes) if (entry !== undefined) entries.push(entry);
     if (more && nodes.length > 0) await read(queue, nodes.at(-1)?.path);

@@ -83,9 +83,14 @@ export function holderRelease<Revision, Lease>(
 }
 
 /** What the rules for detached locks need to know of a lease; undefined if it does not exist. */
-type ReadLease = () => Promise<
-  { readonly session: boolean; readonly remainingMs: number; readonly keyCount: number } | undefined
->;
+type ReadLease = () => Promise<LeaseFacts | undefined>;
+
+/** The fields of a lease's status that they read. */
+export type LeaseFacts = {
+  readonly session: boolean;
+  readonly remainingMs: number;
+  readonly keyCount: number;
+};
 
 /**
  * Returns the time that a detached lock has left, or undefined for any other holder. Detaching rewrites a

@@ -454,14 +454,9 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
 
   lockManager(...given: Parameters<Quorate["lockManager"]>): LockManager {
     const [directory] = clientCalls.lockManager(...given);
-    return new LockManager(
-      {
-        requestTimeoutMs: this.requestTimeoutMs,
-        toOwn: (options, begin) => this.#routes.toOwn("request", options, begin),
-        walk: (path) => walkSubtree(this, path, { keysOnly: true }),
-      },
-      directory,
-    );
+    const toOwn = this.#routes.toOwn.bind(this.#routes);
+    const walk = (path: string): Walk => walkSubtree(this, path, { keysOnly: true });
+    return new LockManager({ requestTimeoutMs: this.requestTimeoutMs, toOwn, walk }, directory);
   }
 
   fenced(...given: Parameters<Quorate["fenced"]>): FencedWrites {

@@ -2,8 +2,6 @@
 export interface LockContender {
   /** Whether it holds the lock or waits for it. */
   readonly state: "holds" | "waits";
-  /** `lock` is a mutex or an election, `read` and `write` a read-write lock, and `permit` a semaphore. */
-  readonly kind: "lock" | "read" | "write" | "permit";
   /** The `value` or candidate's name that it supplied; "" for none. */
   readonly name: string;
   /** Its fencing token. A semaphore's waiter gets another with its permit. */

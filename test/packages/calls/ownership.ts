@@ -25,7 +25,7 @@ export async function locks({ quorate, sdk }: Context): Promise<void> {
 
   const manager = quorate.lockManager("/locks/web");
   await manager.request("a", async (granted) => {
-    ok(granted.toJSON().held && manager.toJSON());
+    ok(granted.toJSON().held);
     equal((await manager.query()).held.length, 1);
     equal((await quorate.who("/locks/web/a")).holders[0]?.token, granted.token);
   });

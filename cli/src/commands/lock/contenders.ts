@@ -1,26 +1,15 @@
 import { eachLimited } from "@quorate/common/recipes/contender-details";
-import { type Contender, contendersOf, minRevisionFor } from "@quorate/common/recipes/lock-contenders";
+import { allContenders, minRevisionFor } from "@quorate/common/recipes/lock-contenders";
 import { queuePositionOf } from "@quorate/common/recipes/lock-queues";
 import { isClaim } from "@quorate/common/recipes/message-queues";
 import type { Entry, ListOptions, Quorate } from "@quorate/sdk";
 import { listAll } from "../keys/listing.js";
 
-/** The contenders of several locks, ordered by key and then by queue position. */
-export interface FoundContenders {
-  readonly contenders: readonly (Contender<Entry> & { readonly key: string })[];
-  /** The revision at which they were read. */
-  readonly revision: number;
-}
-
 /**
  * Finds all locks below a path by scanning key names. It then reads the values of each run of adjacent queue
  * entries with one request, and so never reads the values of other keys.
  */
-export async function contendersBelow(
-  client: Quorate,
-  root: string,
-  options: ListOptions,
-): Promise<FoundContenders> {
+export async function contendersBelow(client: Quorate, root: string, options: ListOptions) {
   const runs: { readonly after: string | undefined; count: number }[] = [];
   const walk = client.walk(root, { ...options, keysOnly: true });
   let [after, isInRun]: [string | undefined, boolean] = [undefined, false];
@@ -37,18 +26,8 @@ export async function contendersBelow(
   const listings = await eachLimited(runs, (run) =>
     listAll(client, root, { ...asOf, after: run.after }, run.count),
   );
-  const queues = new Map<string, Entry[]>();
-  for (const entry of listings.flatMap(({ nodes }) => nodes.flatMap((node) => node.entry ?? []))) {
-    const key = lockOf(entry);
-    if (key === undefined) continue;
-    const queue = queues.get(key) ?? [];
-    queues.set(key, queue);
-    queue.push(entry);
-  }
-  const contenders = [...queues]
-    .sort(([a], [b]) => (a < b ? -1 : 1))
-    .flatMap(([key, entries]) => contendersOf(key, entries).map((each) => ({ key, ...each })));
-  return { contenders, revision };
+  const entries = listings.flatMap(({ nodes }) => nodes.flatMap((node) => node.entry ?? []));
+  return { contenders: allContenders(entries.filter((entry) => lockOf(entry) !== undefined)), revision };
 }
 
 function lockOf(entry: Entry): string | undefined {

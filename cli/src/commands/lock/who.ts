@@ -1,13 +1,7 @@
 import { formatClient } from "@quorate/common/client-info";
 import { detachedText, span } from "@quorate/common/format";
-import {
-  type ContenderOwner,
-  type ContenderTimes,
-  withOwners,
-  withTimes,
-} from "@quorate/common/recipes/contender-details";
+import { type ContenderTimes, withOwners, withTimes } from "@quorate/common/recipes/contender-details";
 import { readContenders } from "@quorate/common/recipes/lock-contenders";
-import type { ClientInfo } from "@quorate/sdk";
 import { filterOption, matches } from "../../arguments/filter-option.js";
 import { withoutSlash } from "../../arguments/option.js";
 import { isSelected } from "../../arguments/prefix.js";
@@ -48,34 +42,20 @@ export const who = defineCommand({
     const isMany = argv.recursive || key === "/";
     const { contenders, cells, total } = await withClient(context, { session: "none" }, async (client) => {
       const read = await (isMany ? contendersBelow : readContenders)(client, key, { consistency });
-      const queued = read.contenders
-        .map((each) => ({ key, ...each }))
-        .filter((each) => isSelected(context.prefix, each.key));
+      const queued = read.contenders.filter((each) => isSelected(context.prefix, each.key));
       // Looking up a lease or a session needs a quorum.
-      const found: ((typeof queued)[number] & Partial<ContenderOwner<ClientInfo>>)[] =
-        consistency === "serializable" ? queued : await withOwners(client, queued);
-      const cellsOf = ({
-        key: lock,
-        state,
-        name,
-        token,
-        etcdLease,
-        client: owner,
-        detached,
-      }: (typeof found)[number]): string[] => [
-        ...(isMany ? [lock] : []),
+      const found = await withOwners(consistency === "serializable" ? undefined : client, queued);
+      const cellsOf = ({ state, name, token, etcdLease, ...each }: (typeof found)[number]): string[] => [
+        ...(isMany ? [each.key] : []),
         state,
         valueLine(Buffer.from(name)) || (etcdLease === undefined ? "-" : `etcd lease ${etcdLease}`),
         String(token),
-        detached ? detachedText(detached.remainingMs) : formatClient(owner) || "-",
+        each.detached ? detachedText(each.detached.remainingMs) : formatClient(each.client) || "-",
       ];
       const matching = found.filter((each) => matches(filter, cellsOf(each)));
       const timed = await withTimes(client, matching, read.revision, { consistency });
       return {
-        contenders: timed.map(({ entry: _, kind: __, client: owner, ...each }) => ({
-          ...each,
-          client: owner,
-        })),
+        contenders: timed.map(({ entry, kind, client, ...each }) => ({ ...each, client })),
         cells: timed.map((each) => [...cellsOf(each), timeCell(each)]),
         total: found.length,
       };
@@ -88,29 +68,19 @@ export const who = defineCommand({
       throw new CommandFailure(exitCode.failed, `${key}: ${total > 0 ? "nothing matches --filter" : none}`);
     }
     const headings = [...(isMany ? ["LOCK"] : []), "", "WHO", "TOKEN", "CLIENT", "TIME"];
-    context.output.document(
-      { key, contenders },
-      () => `${fittedLines(headings, cells, context.terminal.columns).join("\n")}\n`,
-      contenders,
-    );
+    const text = (): string => `${fittedLines(headings, cells, context.terminal.columns).join("\n")}\n`;
+    context.output.document({ key, contenders }, text, contenders);
   },
 });
 
 /** Formats the table. If it is wider than the terminal, each client moves to a line below its row. */
-function fittedLines(
-  headings: string[],
-  rows: readonly string[][],
-  widthMax = Number.POSITIVE_INFINITY,
-): string[] {
+function fittedLines(headings: string[], rows: readonly string[][], widthMax: number | undefined): string[] {
   const columns = headings.map((heading) => ({ heading, align: "left" }) as const);
   const lines = tableLines(columns, rows);
-  if (lines.every((line) => line.length <= widthMax)) return lines;
+  if (widthMax === undefined || lines.every((line) => line.length <= widthMax)) return lines;
   const at = headings.indexOf("CLIENT");
-  const narrow = tableLines(
-    columns.toSpliced(at, 1),
-    rows.map((row) => row.toSpliced(at, 1)),
-  );
-  return narrow.flatMap((line, index) => {
+  const cells = rows.map((row) => row.toSpliced(at, 1));
+  return tableLines(columns.toSpliced(at, 1), cells).flatMap((line, index) => {
     const client = rows[index - 1]?.[at] ?? "-";
     return client === "-" ? [line] : [line, `  ${client}`];
   });

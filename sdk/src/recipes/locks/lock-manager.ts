@@ -1,9 +1,6 @@
-import { contendersOf } from "#common/recipes/lock-contenders";
-import { queuePositionOf } from "#common/recipes/lock-queues";
+import { allContenders } from "#common/recipes/lock-contenders";
 import type { Entry } from "../../kv/entry.js";
-import type { Walk } from "../../kv/walk.js";
 import type { CallOptions } from "../../process/call-options.js";
-import { Handle } from "../../process/handle.js";
 import { within } from "../../process/timeout.js";
 import type { Contender } from "../ownership/contender.js";
 import { Held } from "../ownership/held.js";
@@ -11,13 +8,7 @@ import type { QueueClient } from "../ownership/queue-client.js";
 import { Taken, type Turn } from "../ownership/turn.js";
 import { contendReadWrite } from "./read-write-lock.js";
 import { nameOfSegment, segmentOfName } from "./web-lock-names.js";
-import {
-  notSupported,
-  readRequest,
-  type WebLockMode,
-  type WebLockOptions,
-  type WebLockRequest,
-} from "./web-lock-request.js";
+import { notSupported, readRequest, type WebLockMode, type WebLockOptions } from "./web-lock-request.js";
 import { runOnce } from "./with-lock.js";
 
 /** The longest key, in bytes of UTF-8. A path has 1,024, and an entry with a release request adds 31. */
@@ -59,9 +50,9 @@ export interface WebLockSnapshot {
 interface ManagerClient {
   readonly requestTimeoutMs: number;
   /** Starts an acquisition on the current session, in the order of the calls. */
-  toOwn(options: CallOptions, begin: (client: QueueClient) => Promise<Contender>): Promise<Contender>;
+  toOwn<T>(action: string, options: CallOptions, begin: (client: QueueClient) => Promise<T>): Promise<T>;
   /** Reads the names of all keys below a path. */
-  walk(path: string): Walk;
+  walk(path: string): AsyncIterable<Entry>;
 }
 
 /**
@@ -72,7 +63,7 @@ interface ManagerClient {
  * const locks = quorate.lockManager("/locks/shop");
  * await locks.request("catalogue", (lock) => quorate.put("/catalogue", "new", { fence: lock }));
  */
-export class LockManager extends Handle {
+export class LockManager {
   readonly #client: ManagerClient;
   readonly #directory: string;
   /** The changes of queues that are not confirmed yet. Reads do not wait for them, but `query` must. */
@@ -81,7 +72,6 @@ export class LockManager extends Handle {
   readonly #readers = new Map<string, Promise<unknown>>();
 
   constructor(client: ManagerClient, directory: string) {
-    super();
     this.#client = client;
     this.#directory = directory;
   }
@@ -126,33 +116,19 @@ export class LockManager extends Handle {
   async query(): Promise<WebLockSnapshot> {
     const directory = this.#directory;
     await within(Promise.all(this.#unconfirmed), `query ${directory}`, {}, this.#client.requestTimeoutMs);
-    const queues = new Map<string, Entry[]>();
-    for await (const entry of this.#client.walk(directory)) {
-      const { key = "", kind } = queuePositionOf(entry) ?? {};
-      const isOurs = kind === "read" || kind === "write" || kind === "etcd";
-      if (!isOurs || key.lastIndexOf("/") !== directory.length) continue;
-      const queue = queues.get(key) ?? [];
-      queues.set(key, queue);
-      queue.push(entry);
-    }
+    const entries: Entry[] = [];
+    for await (const entry of this.#client.walk(directory)) if (entry.lease !== 0) entries.push(entry);
     const snapshot: WebLockSnapshot = { held: [], pending: [] };
-    for (const [key, entries] of queues) {
+    for (const { key, state, kind, entry } of allContenders(entries)) {
+      if (!["read", "write", "etcd"].includes(kind) || key.lastIndexOf("/") !== directory.length) continue;
       const name = nameOfSegment(key.slice(directory.length + 1));
-      for (const { state, kind, entry } of contendersOf(key, entries)) {
-        const mode = kind === "read" ? "shared" : "exclusive";
-        const clientId = String(entry.exactLease ?? entry.lease);
-        snapshot[state === "holds" ? "held" : "pending"].push({ name, mode, clientId });
-      }
+      const mode = kind === "read" ? "shared" : "exclusive";
+      snapshot[state === "holds" ? "held" : "pending"].push({ name, mode, clientId: String(entry.lease) });
     }
     return snapshot;
   }
 
-  /** The manager's directory. */
-  toJSON(): Readonly<Record<string, unknown>> {
-    return { directory: this.#directory };
-  }
-
-  #acquire({ name, mode, ifAvailable, signal }: WebLockRequest): Promise<Contender> {
+  #acquire({ name, mode, ifAvailable, signal }: ReturnType<typeof readRequest>): Promise<Contender> {
     const key = `${this.#directory}/${segmentOfName(name)}`;
     if (Buffer.byteLength(key) > KEY_BYTES_MAX) {
       throw notSupported(`the name is too long: with its directory, it must fit in ${KEY_BYTES_MAX} bytes`);
@@ -164,7 +140,7 @@ export class LockManager extends Handle {
     const rules: Partial<Turn> = { blocking: !ifAvailable, onQueued, onLeave: (left) => this.#track(left) };
     // A request that must not wait for the lock must not wait indefinitely for a new session either.
     const timeoutMs = ifAvailable ? this.#client.requestTimeoutMs : undefined;
-    const acquiring = this.#client.toOwn({ signal, timeoutMs }, (client) =>
+    const acquiring = this.#client.toOwn("request", { signal, timeoutMs }, (client) =>
       contendReadWrite(client, key, mode === "shared", { signal }, rules),
     );
     this.#track(Promise.race([queued, acquiring]));

@@ -15,17 +15,8 @@ export interface WebLockOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The arguments of `LockManager.request`. */
-export interface WebLockRequest {
-  readonly name: string;
-  readonly mode: WebLockMode;
-  readonly ifAvailable: boolean;
-  readonly signal: AbortSignal | undefined;
-  readonly callback: (lock: unknown) => unknown;
-}
-
 /** Converts and validates the arguments by the standard's rules and with its errors, not with the SDK's. */
-export function readRequest(given: readonly unknown[]): WebLockRequest {
+export function readRequest(given: readonly unknown[]) {
   const name = `${given[0]}`;
   const [options, callback] = given.length > 2 ? given.slice(1) : [undefined, given[1]];
   if (options !== undefined && options !== null && Object(options) !== options) {
@@ -49,7 +40,7 @@ export function readRequest(given: readonly unknown[]): WebLockRequest {
   }
   if (ifAvailable && signal !== undefined) throw notSupported("pass either ifAvailable or signal, not both");
   signal?.throwIfAborted();
-  return { name, mode, ifAvailable, signal, callback: (lock) => callback(lock) };
+  return { name, mode, ifAvailable, signal, callback } as const;
 }
 
 /** The standard's error for a request that cannot be carried out. */

@@ -9,7 +9,6 @@ import { beginHold } from "./hold-observer.js";
 import type { AcquireOptions, HoldLimit, WaitListener } from "./options.js";
 import { deletedError, type OwnEntry } from "./own-entry.js";
 import { noteOwned } from "./owned-keys.js";
-import type { QueueEntry } from "./queue.js";
 import type { QueueClient } from "./queue-client.js";
 import { type Admitted, waitInQueue } from "./queue-wait.js";
 import { exclusiveTurn, type Turn } from "./turn.js";
@@ -77,12 +76,9 @@ export class Contender implements Ownership {
     turn: Turn = exclusiveTurn,
   ): Promise<Contender> {
     const onWait = atMostOnce(options.onWait);
-    const account = new WaitAccount(client);
-    const noteQueued = account.request(turn.lock ?? key, [key, ...turn.others]);
-    const onQueued = (entry: QueueEntry): void => {
-      noteQueued(entry);
-      turn.onQueued?.(entry);
-    };
+    const account = new WaitAccount();
+    // A caller that listens for the entry also has the timeout, and explains it.
+    const onQueued = turn.onQueued ?? account.request(turn.lock ?? key, [key, ...turn.others]);
     const contend = async (stop: AbortController): Promise<Contender> => {
       const admitted = await waitInQueue(client, key, value, stop, { ...turn, onWait, onQueued });
       return new Contender(client, admitted, turn.shared, options.holdMaxMs);

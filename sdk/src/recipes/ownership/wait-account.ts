@@ -4,12 +4,14 @@ import type { LockContender, LockWait } from "../../errors/lock-wait.js";
 import type { QuorateError } from "../../errors/quorate-error.js";
 import { waitTimeout } from "../../errors/wait-timeout.js";
 import { ownsAny } from "./owned-keys.js";
-import type { QueueEntry } from "./queue.js";
 import type { QueueClient } from "./queue-client.js";
-import { DETAILS_WAIT_MS, type Survey, surveyQueues } from "./queue-survey.js";
+import { DETAILS_WAIT_MS, surveyQueues } from "./queue-survey.js";
 
 /** The longest that a timeout waits for its explanation, in milliseconds, however distant the cluster is. */
 const EXPLANATION_WAIT_MAX_MS = 1_000;
+
+/** The token of the call's entry, and how long the cluster took to confirm the entry. */
+type Queued = { readonly token: number; readonly roundTripMs: number };
 
 /**
  * Notes how far an acquisition has come, in order to explain its timeout.
@@ -17,89 +19,67 @@ const EXPLANATION_WAIT_MAX_MS = 1_000;
  * Invariant: it reads nothing before the timeout, and says `busy` only if the cluster confirms that.
  */
 export class WaitAccount {
-  readonly #client: QueueClient;
   #key = "";
-  #queues: readonly string[] = [];
-  /** The token of the call's entry, and how long the cluster took to confirm the entry. */
-  #queued: { readonly token: number; readonly roundTripMs: number } | undefined;
-
-  constructor(client: QueueClient) {
-    this.#client = client;
-  }
+  #queues: string[] = [];
+  #queued: Queued | undefined;
 
   /** Notes a request for `key`, which waits for `queues`. Returns the listener for its queue entry. */
-  request(key: string, queues: readonly string[]): (entry: QueueEntry) => void {
+  request(key: string, queues: string[]): (entry: { readonly token: number }) => void {
     const sentAtMs = performance.now();
-    this.#key = key;
-    this.#queues = queues;
-    this.#queued = undefined;
+    [this.#key, this.#queues, this.#queued] = [key, queues, undefined];
     return ({ token }) => {
       this.#queued = { token, roundTripMs: performance.now() - sentAtMs };
     };
   }
 
   /** Builds the error for the timeout. `message` says what was not acquired. Never rejects. */
-  async explain(message: string): Promise<QuorateError> {
-    const [client, key, queued] = [this.#client, this.#key, this.#queued];
+  async explain(client: QueueClient, message: string): Promise<QuorateError> {
     const failure = client.lastError(message);
-    const silent: LockWait = { reason: "no-response", key };
-    if (failure !== undefined) return Object.assign(failure, { wait: silent });
-    const error = (wait: LockWait, why: string): QuorateError =>
-      Object.assign(waitTimeout(`${message}: ${why}`), { wait });
-    if (queued === undefined) return error(silent, "no node responded");
-    const isOwn = ownsAny(client, this.#queues);
-    const own = isOwn ? "; another call of this client holds it" : "";
+    const [wait, why] = await this.#find(client, failure ? undefined : this.#queued);
+    const which = wait.reason !== "busy" || message.startsWith(`${wait.key}:`) ? "" : `${wait.key} is `;
+    return Object.assign(failure ?? waitTimeout(`${message}: ${which}${why}`), { wait });
+  }
+
+  async #find(client: QueueClient, queued: Queued | undefined): Promise<[LockWait, string]> {
+    const key = this.#key;
+    if (queued === undefined) return [{ reason: "no-response", key }, "no node responded"];
+    const own = ownsAny(client, this.#queues) ? "another call of this client" : undefined;
     const waitMs = Math.min(DETAILS_WAIT_MS + 2 * queued.roundTripMs, EXPLANATION_WAIT_MAX_MS);
-    let survey: Survey;
-    try {
-      survey = await surveyQueues(client.reader, key, this.#queues, waitMs);
-    } catch {
-      return error({ reason: "unknown", key }, `it was queued, but no node said who holds the lock${own}`);
-    }
-    const others = survey.contenders.filter(({ token }) => token !== queued.token);
-    if (!others.some(({ state, token }) => state === "holds" || token < queued.token)) {
-      return error({ reason: "unknown", key }, "it was queued, and its turn came too late");
+    const survey = await surveyQueues(client.reader, key, this.#queues, waitMs).catch(() => undefined);
+    const others = survey?.contenders.filter(({ token }) => token !== queued.token) ?? [];
+    if (
+      survey === undefined ||
+      !others.some(({ state, token }) => state === "holds" || token < queued.token)
+    ) {
+      const why = survey ? "its turn came too late" : "no node said who holds the lock";
+      return [{ reason: "unknown", key }, own ? `held by ${own}` : `it was queued, but ${why}`];
     }
     const holding = others.filter(({ state }) => state === "holds").length;
-    const waiting = others.length - holding;
-    const { isPartial } = survey;
-    const holder = survey.holder?.token === queued.token ? undefined : survey.holder;
+    const [waiting, { isPartial }] = [others.length - holding, survey];
+    const holder =
+      survey.holder && survey.holder.token !== queued.token ? withoutName(survey.holder) : undefined;
     const atLeast = isPartial ? "at least " : "";
+    const age = holder?.acquiredAt
+      ? ` for ${duration(Math.max(0, Date.now() - Date.parse(holder.acquiredAt)))}`
+      : "";
     const more = holding > 1 ? ` and by ${atLeast}${holding - 1} more` : "";
-    const by = isOwn && holding === 1 ? "another call of this client" : holderText(holder);
-    const held = `${message.startsWith(`${key}:`) ? "" : `${key} is `}held by ${by}${ageText(holder)}${more}`;
-    const wait: LockWait = {
-      reason: "busy",
-      key,
-      holder: holder && withoutName(holder),
-      holding,
-      waiting,
-      isPartial,
-    };
-    return error(
-      wait,
-      `${held}${waiting > 0 ? `, ${atLeast}${waiting} waiting` : ""}${holding === 1 ? "" : own}`,
-    );
+    const behind = waiting > 0 ? `, ${atLeast}${waiting} waiting` : "";
+    // With several holders, the age may be that of another one than this client's.
+    const why = `held by ${own ?? holderText(holder)}${own && more ? "" : age}${more}${behind}`;
+    return [{ reason: "busy", key, holder, holding, waiting, isPartial }, why];
   }
 }
 
 /** A survey reads no values, which may be large or confidential. */
-function withoutName({ name: _, ...holder }: LockContender): Omit<LockContender, "name"> {
+function withoutName({ name, ...holder }: LockContender): Omit<LockContender, "name"> {
   return holder;
 }
 
-function holderText(holder: LockContender | undefined): string {
-  if (holder === undefined) return "another caller";
-  const { client, detached, etcdLease } = holder;
+function holderText({ client, detached, etcdLease }: Partial<LockContender> = {}): string {
+  if (detached !== undefined) return `a detached lock (${duration(detached.remainingMs)} left)`;
   // A client chooses its own description, which must not add lines to a log or commands to a terminal.
   return (
     formatClient(client).replace(/\p{Cc}/gu, "?") ||
-    (detached && `a detached lock (${duration(detached.remainingMs)} left)`) ||
-    (etcdLease === undefined ? "another caller" : `etcd lease ${etcdLease}`)
+    (etcdLease ? `etcd lease ${etcdLease}` : "another caller")
   );
-}
-
-function ageText(holder: LockContender | undefined): string {
-  const since = holder?.acquiredAt;
-  return since ? ` for ${duration(Math.max(0, Date.now() - Date.parse(since)))}` : "";
 }

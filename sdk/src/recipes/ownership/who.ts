@@ -1,6 +1,5 @@
 import { withOwners, withTimes } from "#common/recipes/contender-details";
 import { type Contender, type QueueRead, readContenders } from "#common/recipes/lock-contenders";
-import type { QueueKind } from "#common/recipes/lock-queues";
 import type { LockContender } from "../../errors/lock-wait.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { timeLeft } from "../../process/time-left.js";
@@ -15,23 +14,13 @@ export interface LockContenders {
   readonly waiters: readonly LockContender[];
 }
 
-const publicKinds: Readonly<Record<QueueKind, LockContender["kind"]>> = {
-  exclusive: "lock",
-  etcd: "lock",
-  read: "read",
-  write: "write",
-  turn: "permit",
-  held: "permit",
-};
-
 /** Reads the holders and waiters of `key`; see `Quorate.who`. */
 export async function who(
   client: ContenderReader,
   key: string,
   options: CallOptions,
 ): Promise<LockContenders> {
-  const { signal } = options;
-  const left = timeLeft(options);
+  const [{ signal }, left] = [options, timeLeft(options)];
   const reader = boundReader(client, () => ({ ...left(), signal }));
   const { contenders, revision } = await readContenders(reader, key, {});
   const all = (await withTimes(reader, await withOwners(reader, contenders), revision, {})).map(described);
@@ -44,12 +33,9 @@ export async function who(
 }
 
 /** Converts a contender, with the details that are known of it, to its public form. */
-export function described({
-  entry: _,
-  kind,
-  ...known
-}: Contender & Partial<Omit<LockContender, "kind">>): LockContender {
-  return { client: undefined, queuedAt: null, acquiredAt: null, ...known, kind: publicKinds[kind] };
+export function described(contender: Contender & Partial<LockContender>): LockContender {
+  const { key, kind, entry, ...known } = contender;
+  return { client: undefined, queuedAt: null, acquiredAt: null, ...known };
 }
 
 /** Gives each read of a reader the options that `left` returns at that time. */
