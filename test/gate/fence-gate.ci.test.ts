@@ -169,7 +169,7 @@ describe.runIf(programs !== undefined)("the gate on PostgreSQL", () => {
   });
 
   it("accepts an object that wraps one connection, with a warning", async () => {
-    expectWarnings("GATE_CONNECTION_UNKNOWN");
+    expectWarnings("QUORATE_GATE_CONNECTION_UNKNOWN");
     const client = new Client(postgres.settings);
     await client.connect();
     onTestFinished(() => client.end());

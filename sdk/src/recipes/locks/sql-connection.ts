@@ -111,7 +111,7 @@ async function refuseHiddenPool(database: SqlClient): Promise<void> {
   if (unknownDatabase.isReported) return;
   unknownDatabase.isReported = true;
   warn(
-    "GATE_CONNECTION_UNKNOWN",
+    "QUORATE_GATE_CONNECTION_UNKNOWN",
     `fenceGate.transaction: database is neither a Pool nor a Client of pg. If other callers share its connection, the gate rolls back their statements; ${advice}`,
   );
 }

@@ -21,7 +21,7 @@ export function warnOfMixedKinds(client: QueueClient, { entry: { key, path }, fr
   warnedKeys.set(client, warned.add(key));
   const kind = other.kind === "read" || other.kind === "write" ? "a read-write lock" : "a semaphore";
   warn(
-    "MIXED_LOCK_KINDS",
+    "QUORATE_MIXED_LOCK_KINDS",
     `${key}: this key is also in use as ${kind}, which a mutex or election does not exclude; use one kind of lock for each key, such as writeLock with readLock`,
   );
 }

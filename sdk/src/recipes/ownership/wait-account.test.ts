@@ -96,7 +96,7 @@ it.each([
   ["readLock", []],
   ["semaphore", [1]],
 ])("a mutex is granted beside a %s on its key, with one warning", async (call, more) => {
-  expectWarnings("MIXED_LOCK_KINDS");
+  expectWarnings("QUORATE_MIXED_LOCK_KINDS");
   const client = await open(await startNode());
   await client[call]("/l", ...more);
   for (const _ of [1, 2]) await client.withLock("/l", () => undefined);
