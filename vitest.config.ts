@@ -48,7 +48,7 @@ const withServers = {
   testTimeout: 900_000,
   hookTimeout: 900_000,
   // Faults in real time cause warnings on some runs only, so Node.js prints them and they fail no test.
-  setupFiles: ["test/ci/node-logs.setup.ts"],
+  setupFiles: ["test/ci/node-logs.setup.ts", "test/ci/warning-source.setup.ts"],
 };
 const groups = {
   unit: inProcess,
