@@ -68,6 +68,18 @@ it("runs `del /app/ --prefix` for a user whose rule covers exactly that prefix",
   expect((await root.get("/app"))?.text()).toBe("kept");
 });
 
+it("gets a configuration for a user who may only list and watch it", async () => {
+  await using cluster = await LocalCluster.start({ nodes: 1 });
+  const { endpoints } = cluster;
+  await cli(["config", "set", "/c", "a", "1"], { endpoints });
+  await using anybody = await cluster.connect();
+  await using root = await cluster.connect({ token: (await anybody.auth.enable()).token });
+  await root.auth.setRole("readers", { rules: [{ path: "/c", recursive: true, rights: ["list", "watch"] }] });
+  await root.auth.setUser("ann", ["readers"]);
+  const env = { QUORATE_TOKEN: (await root.auth.createToken("ann")).secret };
+  expect(await cli(["config", "get", "/c"], { endpoints, env })).toMatchObject({ code: 0, stderr: "" });
+});
+
 it("edits a document for a user who may write it but not publish its configuration", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });
   await using anybody = await cluster.connect();

@@ -17,19 +17,21 @@ export class BoundClient implements SessionClient {
   readonly requestTimeoutMs: number;
   readonly departures: Departures;
   readonly reader: ContenderReader;
+  readonly fail: SessionClient["fail"];
   readonly #watch: SessionClient["watch"];
 
-  /** `watch` and `reader` are passed separately, because they are not tied to a session. */
+  /** The last argument has the parts that are not tied to a session. */
   constructor(
     session: Session,
     { requestTimeoutMs, departures }: Pick<SessionSource, "requestTimeoutMs" | "departures">,
-    { watch, reader }: Pick<SessionClient, "watch" | "reader">,
+    { watch, reader, fail }: Pick<SessionClient, "watch" | "reader" | "fail">,
   ) {
     this.session = session;
     this.kv = new KvClient(session);
     this.requestTimeoutMs = requestTimeoutMs;
     this.departures = departures;
     this.reader = reader;
+    this.fail = fail;
     this.#watch = watch;
   }
 

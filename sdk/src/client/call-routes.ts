@@ -32,8 +32,7 @@ interface RouteParts {
   /** Renews the leases of a client that has no session. */
   readonly keepAlives: KeepAlives;
   readonly watch: SessionClient["watch"];
-  /** Reports and throws the error of a call. */
-  readonly fail: (error: unknown) => never;
+  readonly fail: SessionClient["fail"];
   readonly reader: SessionClient["reader"];
   /** Aborted once the client is closed. */
   readonly closed: AbortSignal;

@@ -109,7 +109,7 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
     this.#registrations.callFailed(error);
     throw error;
   };
-  readonly readers = { watch: this.#follow.bind(this), fail: this.#fail };
+  readonly readers = { watch: this.#watch.bind(this), fail: this.#fail };
   readonly #reader: ContenderReader = {
     list: (path, options) => this.#routes.lasting.list(path, options),
     leaseStatus: (id, options = {}) => leaseStatus(this.#routes.runner, id, options),
@@ -146,7 +146,7 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
       // Recipes pass internal options that the public `watch` does not accept. Without `progress`, a watch
       // delivers only events.
       watch: (path, watched) =>
-        (watched?.isOfLock ? this.#watches.watch(path, watched) : this.#follow(path, watched ?? {})) as Watch,
+        (watched?.isOfLock ? this.#watches.watch(path, watched) : this.#watch(path, watched ?? {})) as Watch,
       fail: this.#fail,
       closed: this.#ended.signal,
     });
@@ -268,16 +268,18 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
   watch(...given: [path: string, options?: WatcherOptions]): Watch<WatchEvent | WatchProgress> {
     const [key, watched] = clientCalls.watch(...given);
     checkWatchOptions(watched);
-    return this.#follow(key, { ...watched, onEnd: (error) => this.#registrations.callFailed(error) });
+    return this.#watch(key, watched);
   }
 
-  /** Watches for a recipe, which may move to a new history when the watch fails. */
-  #follow(key: string, options: WatcherOptions): Watch<WatchEvent | WatchProgress> {
+  /** A watch that may move prepares that decision. Any other reports its failure to the registrations. */
+  #watch(key: string, options: WatcherOptions): Watch<WatchEvent | WatchProgress> {
     // The request leaves no connection open, because a client with a session rarely needs one for unary
     // calls.
     const whoAmI = (by = new UnaryRunner(this.#pool, this.#options, () => undefined)) =>
       new AuthClient(by).whoAmI({ signal: this.#ended.signal }).finally(() => by.close());
-    const watched = { ...options, onServed: (on: object) => void this.#setup.credentials?.learn(on, whoAmI) };
+    const watched: WatcherOptions = options.mayMove
+      ? { ...options, onServed: (on) => void this.#setup.credentials?.learn(on, whoAmI) }
+      : { ...options, onEnd: (error) => this.#registrations.callFailed(error) };
     if (watched.onCompacted !== "relist") return this.#watches.watch(key, watched);
     return new RelistingWatch(this.#relisted, key, watched);
   }
@@ -324,7 +326,15 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
   }
 
   history(...given: Parameters<Quorate["history"]>): AsyncGenerator<Version, void, undefined> {
-    return readHistory(this.#unary, ...clientCalls.history(...given));
+    return this.#reporting(readHistory(this.#unary, ...clientCalls.history(...given)));
+  }
+
+  async *#reporting<Item>(items: AsyncIterable<Item>): AsyncGenerator<Item, void, undefined> {
+    try {
+      yield* items;
+    } catch (error) {
+      this.#fail(error);
+    }
   }
 
   stat(...given: Parameters<Quorate["stat"]>): Promise<SubtreeStat> {
@@ -354,7 +364,7 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
   }
 
   leases(...given: Parameters<Quorate["leases"]>): AsyncIterableIterator<LeaseInfo> {
-    return allLeases(this.#unary, ...clientCalls.leases(...given));
+    return this.#reporting(allLeases(this.#unary, ...clientCalls.leases(...given)));
   }
 
   leaseStatus(...given: Parameters<Quorate["leaseStatus"]>): Promise<LeaseStatus | undefined> {
@@ -388,7 +398,7 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
         timeoutMs,
         signal,
         hedgeDelayMs: bounds.silenceTimeoutMs,
-      });
+      }).catch(this.#fail);
     });
   }
 

@@ -19,7 +19,7 @@ export class CredentialCheck {
   async learn(stream: object, whoAmI: () => Promise<Identity>): Promise<void> {
     if (this.#asked.has(stream) || this.#own === REQUIRED) return;
     this.#asked.add(stream);
-    this.#own = await whoAmI().then(strictnessOf, () => void this.#asked.delete(stream));
+    this.#own = (await whoAmI().then(strictnessOf, () => void this.#asked.delete(stream))) ?? this.#own;
   }
 
   /** Whether the cluster that reported `identity` is at least as strict as the client's own. */

@@ -63,6 +63,7 @@ describe("a registration in a new history", () => {
   const calls: Record<string, (client: Quorate) => Promise<unknown>> = {
     get: (client) => client.get("/a"),
     stat: (client) => client.stat("/a"),
+    keepLeaseAlive: (client) => client.keepLeaseAlive(1),
     lease: (client) => client.lease(5_000),
     watch: (client) => client.watch("/a").next(),
     publish: async (client) => (await client.config("/c", schemas)).publish({ url: "x" }),
@@ -87,6 +88,28 @@ describe("a registration in a new history", () => {
     expect([signal.reason, next.store.entries.has(path)]).toEqual([expect.any(HistoryChanged), false]);
     await expect(client.register("/s", "app:1")).rejects.toBeInstanceOf(HistoryChanged);
     expect(warnings.codes()).toEqual([moved, "HISTORY_CHANGED", "HISTORY_CHANGED"]);
+  });
+
+  it.for([
+    ["until", (client) => client.until("/a", (entry) => entry !== undefined)],
+    [
+      "observe",
+      async (client) => {
+        for await (const _ of client.observe("/e"));
+      },
+    ],
+    ["receive", (client) => client.queue("/q").receive()],
+    ["consume", (client) => client.queue("/q").consume(() => undefined)],
+  ])("is aborted when %s fails, which was already waiting", async ([, wait]) => {
+    collectWarnings();
+    const address = await addressOf(await cluster("a", {}));
+    const client = await address.connect();
+    const { signal } = await client.register("/s", "app:1");
+    const failure = wait(client).catch((error) => error);
+    await eventually(() => address.node().watches.count === 2);
+    await address.leadTo(await cluster("b", {}));
+    expect(await failure).toBeInstanceOf(HistoryChanged);
+    await eventually(() => signal.aborted);
   });
 
   it("is never written if a call has failed before the move", async () => {
@@ -199,6 +222,7 @@ describe("a reader in a new history", () => {
     await next.put("/s/5", "two:1");
     await eventually(() => !service.stale && service.instances.length === 2);
     expect([service.available.map(({ id }) => id), warnings.codes()]).toEqual([["4", "5"], [moved]]);
+    expect(seen.at(-1)).toEqual([["one:1", "two:1"], false]);
   });
 
   it("keeps nothing of another cluster when its own is back", async () => {

@@ -240,9 +240,8 @@ class ServiceResolver implements Resolver {
 
 /** Resolves when the available instances may have changed, or the service is closed. */
 function nextChange(service: DiscoveredService): Promise<void> {
-  // Available instances that are not registered expire without a notification.
-  const registered = new Set(service.instances);
-  const mayExpire = service.available.some((instance) => !registered.has(instance));
+  // The instances that `keepLastMs` retains expire without a notification.
+  const mayExpire = service.available.length > 0 && !service.instances.some(({ status }) => status === "up");
   return new Promise((resolve) => {
     const end = (): void => {
       clearTimeout(timer);

@@ -14,7 +14,9 @@ import { Refusal, unexpected } from "../arguments/refusal.js";
 import { bounds } from "../bounds.js";
 import type { WatcherOptions } from "./watch-event.js";
 
-export const watchOptions = optionsOf<Omit<WatcherOptions, "onTurn" | "onServed" | "onEnd" | "isOfLock">>({
+type InternalOption = "onTurn" | "onServed" | "onEnd" | "isOfLock" | "mayMove";
+
+export const watchOptions = optionsOf<Omit<WatcherOptions, InternalOption>>({
   recursive: flag,
   initial: flag,
   // 0 is treated as unset, so the watch starts at the current revision.

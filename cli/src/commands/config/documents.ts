@@ -40,10 +40,13 @@ export async function openConfig(
   names: readonly string[] = [],
   terminal?: Terminal,
 ): Promise<AnyConfig> {
-  const stored = await readStored(client, path);
-  const ignored = terminal === undefined ? [] : stored.textKeys.filter((name) => !names.includes(name));
+  const { nodes } = await listAll(client, path, { keysOnly: true });
+  const present = nodes.flatMap(({ entry }) => (entry && new ConfigPaths(path).documentAt(entry.path)) ?? []);
+  // Reading values needs a permission that a reader of the configuration can do without.
+  const textKeys = terminal === undefined ? [] : (await readStored(client, path)).textKeys;
+  const ignored = textKeys.filter((name) => !names.includes(name));
   for (const name of ignored) terminal?.error(`quorate: ${path}: ${name} is not JSON, and is ignored`);
-  const wanted = [...[...stored.documents.keys()].filter((name) => !ignored.includes(name)), ...names];
+  const wanted = [...present.filter((name) => !ignored.includes(name)), ...names];
   // The SDK requires at least one document name. A placeholder that does not exist is omitted from results.
   if (wanted.length === 0) wanted.push("document");
   const schemas = Object.fromEntries(wanted.map((name) => [name, anyDocument]));

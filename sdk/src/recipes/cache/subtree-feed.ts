@@ -7,7 +7,7 @@ import { CachedEntries } from "./cached-entries.js";
 
 /** The client methods that a cache uses. */
 export interface CachedClient {
-  /** Unlike a failure of the client's own `watch`, a failure of this one ends no registration. */
+  /** Unlike the client's own `watch`, this one accepts internal options. */
   readonly readers: { watch(path: string, options: ProgressWatchOptions): Watch<WatchEvent | WatchProgress> };
   readonly historyId: string | undefined;
   /** The client of the history that readers follow: this one, unless its cluster has been replaced. */
@@ -70,7 +70,7 @@ export async function* feedSubtree(
         ? { initial: true }
         : { fromRevision: position.revision + 1, history: position.history };
     try {
-      const options = { unservedTimeoutMs, signal, recursive: true, progress: true } as const;
+      const options = { unservedTimeoutMs, signal, recursive: true, progress: true, mayMove: true } as const;
       for await (const fed of grouped(source.readers.watch(path, { ...options, ...start }), path, limits)) {
         position = fed;
         refusal.reset();

@@ -3,6 +3,8 @@ import { parseInstance } from "#common/recipes/service-instances";
 import { InvalidArgument } from "../../errors/quorate-error.js";
 import type { Entry } from "../../kv/entry.js";
 import { Handle } from "../../process/handle.js";
+import { notifyAll } from "../../process/notify-all.js";
+import { pauseUnlessAborted } from "../../process/retry.js";
 import { Cache } from "../cache/cache.js";
 import type { CacheChange } from "../cache/cache-update.js";
 import { fallbackOf } from "../cache/fallback.js";
@@ -43,6 +45,7 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
   readonly #lost: LostInstances;
   /** The instances of the previous history that may be about to register in the current one. */
   readonly #awaited = new LostInstances(RETURN_MS);
+  readonly #listeners = new Set<(instances: readonly ServiceInstance[]) => void>();
   /** The instances by ID. */
   readonly #instances = new Map<string, ServiceInstance>();
   /** The history ID that the instances come from. */
@@ -71,7 +74,7 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
       if (this.#isInStep && history === this.#history) for (const change of changes) this.#apply(change);
       else this.#reload(true);
       this.#lost.expire(performance.now());
-      this.#sorted = undefined;
+      this.#changed();
     });
   }
 
@@ -117,7 +120,7 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
    * node has confirmed them for 15 seconds.
    */
   get stale(): boolean {
-    return this.#freshness.isStale || this.#awaited.at(performance.now()).length > 0;
+    return this.#freshness.isStale || this.#awaited.all.length > 0;
   }
 
   /**
@@ -175,7 +178,8 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
    */
   onChange(...given: [listener: (instances: readonly ServiceInstance[]) => void]): () => void {
     const [callback] = discoveredServiceCalls.onChange(...given);
-    return this.#cache.onChange(() => callback(this.#current.all));
+    this.#listeners.add(callback);
+    return () => this.#listeners.delete(callback);
   }
 
   /** Stops following the service. Never rejects. */
@@ -190,13 +194,12 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
 
   get #current(): SortedInstances {
     this.signal.throwIfAborted();
-    const nowMs = performance.now();
-    if (this.#lost.expire(nowMs) || this.#awaited.expire(nowMs) || this.#sorted === undefined) {
+    if (this.#lost.expire(performance.now()) || this.#sorted === undefined) {
       const all = [...this.#instances.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
-      let usable = [...all, ...this.#awaited.at(nowMs)].filter(({ status }) => status === "up");
+      let usable = [...all, ...this.#awaited.all].filter(({ status }) => status === "up");
       if (usable.length === 0) {
         const registered = new Set(all.map(({ address }) => address));
-        usable = this.#lost.at(nowMs).filter(({ address }) => !registered.has(address));
+        usable = this.#lost.all.filter(({ address }) => !registered.has(address));
       }
       const weighted = usable.filter(({ weight }) => weight > 0);
       this.#sorted = { all, available: weighted.length > 0 ? weighted : usable };
@@ -214,8 +217,7 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
     this.#isInStep = !isNew || (this.#freshness.isLoaded && (found.length > 0 || this.#instances.size === 0));
     this.#freshness.keeps(!this.#isInStep);
     if (!this.#isInStep) return;
-    if (isNew && areInUse)
-      for (const each of this.#instances.values()) this.#awaited.add(each, performance.now());
+    if (isNew && areInUse) void this.#awaitReturn();
     // The instances of a cluster that the reader has left again have not expired: they were never its own.
     const mayHaveExpired = isNew || this.#history === this.#cache.history;
     this.#history = this.#cache.history;
@@ -229,6 +231,18 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
     const [before, after] = [this.#instanceIn(previous), this.#instanceIn(entry)];
     if (before !== undefined) this.#remove(before, entry === undefined && previous?.lease !== 0);
     if (after !== undefined) this.#add(after);
+  }
+
+  /** Keeps the present instances available until they return, or their time has passed. */
+  async #awaitReturn(): Promise<void> {
+    for (const each of this.#instances.values()) this.#awaited.add(each, performance.now());
+    await pauseUnlessAborted(RETURN_MS, this.signal);
+    if (this.#awaited.expire(Number.POSITIVE_INFINITY)) this.#changed();
+  }
+
+  #changed(): void {
+    this.#sorted = undefined;
+    if (this.#listeners.size > 0 && !this.signal.aborted) notifyAll(this.#listeners, this.#current.all);
   }
 
   #add(instance: ServiceInstance): void {

@@ -13,8 +13,8 @@ export class LostInstances {
     this.#keepMs = keepMs;
   }
 
-  at(nowMs: number): ServiceInstance[] {
-    return [...this.#lost.values()].flatMap(({ instance, untilMs }) => (untilMs > nowMs ? instance : []));
+  get all(): ServiceInstance[] {
+    return [...this.#lost.values()].map(({ instance }) => instance);
   }
 
   add(instance: ServiceInstance, nowMs: number): void {

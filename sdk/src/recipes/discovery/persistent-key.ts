@@ -313,6 +313,7 @@ export class PersistentKey {
     const lasting = {
       onCompacted: "relist",
       knownPaths: [this.path],
+      mayMove: true,
       unservedTimeoutMs: Number.POSITIVE_INFINITY,
       signal,
     } as const;

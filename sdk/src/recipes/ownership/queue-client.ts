@@ -27,6 +27,8 @@ export interface QueueClient {
    */
   standBy?(): () => void;
   readonly reader: ContenderReader;
+  /** Reports and throws the error of a call. */
+  readonly fail: (error: unknown) => never;
   readonly state: ConnectionState;
   /** Default deadline of one operation, in milliseconds. */
   readonly requestTimeoutMs: number;

@@ -55,7 +55,7 @@ export async function whileWaiting<T>(
     // The contender has left the queue by now, so the explanation delays nobody else.
     if (late !== undefined && account !== undefined) throw withCallers(await account.explain(client, late));
     // After an abort, throw the abort reason instead of the error that the abort caused.
-    throw withCallers(stop.signal.aborted ? stop.signal.reason : error);
+    return client.fail(withCallers(stop.signal.aborted ? stop.signal.reason : error));
   } finally {
     deadline.cancel();
     lapse();
