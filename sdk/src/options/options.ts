@@ -1,6 +1,7 @@
 import type { TokenSource } from "../endpoints/bearer.js";
 import type { TlsOptions, TlsProvider, TlsSource } from "../endpoints/tls-source.js";
 import type { BackoffOptions } from "../process/backoff.js";
+import { warn } from "../process/warning.js";
 import { type ClientInfo, ownClientInfo } from "./client-info.js";
 
 /**
@@ -137,9 +138,9 @@ export interface ClientOptions {
  */
 function warnOfLoss(change: StateChange): void {
   if (change !== "expired") return;
-  process.emitWarning(
+  warn(
+    "QUORATE_SESSION_EXPIRED",
     'a session expired, and its locks, leaderships and keys put with `lease: "session"` are gone. Use `onStateChange` to recreate them, or connect with `reopenSession: false` to make later calls fail',
-    { type: "QuorateWarning", code: "QUORATE_SESSION_EXPIRED" },
   );
 }
 

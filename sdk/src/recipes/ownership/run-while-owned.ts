@@ -4,6 +4,7 @@ import { Fenced, SessionExpired } from "../../errors/quorate-error.js";
 import { abortWith } from "../../process/abort-listeners.js";
 import { lazyAbortController } from "../../process/lazy-abort-controller.js";
 import { DISTURBED_PAUSE_MS, pause, RestartPause } from "../../process/retry.js";
+import { warn } from "../../process/warning.js";
 import type { Held } from "./held.js";
 import { nextSession } from "./next-session.js";
 import type { AcquireOptions, RunFailure, RunOptions } from "./options.js";
@@ -96,7 +97,7 @@ async function runUntilDone<Owned extends Held, Result>(
     }
     if (failure === undefined) continue;
     const report = { error: failure.error, key: owned.key, attempt: restart.failed(begunAtMs) };
-    if (onFailure === undefined) warn(action, report, failure.isTransient);
+    if (onFailure === undefined) warnOfFailure(action, report, failure.isTransient);
     else onFailure(report);
     await restart.wait(signal);
   }
@@ -104,10 +105,10 @@ async function runUntilDone<Owned extends Held, Result>(
 }
 
 /** Reports a failure if there is no `onFailure` listener. Transient errors matter only if they recur. */
-function warn(action: string, { error, key, attempt }: RunFailure, isTransient: boolean): void {
+function warnOfFailure(action: string, { error, key, attempt }: RunFailure, isTransient: boolean): void {
   if (isTransient && attempt !== FAILURES_TO_WARN) return;
   const recurs = isTransient ? `the work on ${key} has failed ${attempt} times in a row: ` : "";
-  process.emitWarning(`${action}: ${recurs}${error.message}`, { type: "QuorateWarning", code: error.code });
+  warn(error.code, `${action}: ${recurs}${error.message}`);
 }
 
 /**

@@ -1,5 +1,6 @@
 import { duration } from "../../errors/duration.js";
 import { DeadlineExceeded, type QuorateError } from "../../errors/quorate-error.js";
+import { warn } from "../../process/warning.js";
 
 /**
  * How long a worker may own no partitions before that is reported, in milliseconds. Most outages and
@@ -45,6 +46,6 @@ export class IdleWatch {
   }
 
   #warn({ message, code }: QuorateError): void {
-    if (this.#times === 1) process.emitWarning(message, { type: "QuorateWarning", code });
+    if (this.#times === 1) warn(code, message);
   }
 }

@@ -8,6 +8,7 @@ import { abortOf } from "../../process/abort-listeners.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { RefusalWarning } from "../../process/refusal-warning.js";
 import { DISTURBED_PAUSE_MS, pause, pauseUnlessAborted, retryTemporary } from "../../process/retry.js";
+import { warn } from "../../process/warning.js";
 import { Lock } from "../locks/lock.js";
 import { Held } from "../ownership/held.js";
 import type { AcquireOptions, HoldLimit, RunOptions } from "../ownership/options.js";
@@ -120,8 +121,8 @@ async function note(write: () => Promise<PutOutcome>, signal: AbortSignal, isFir
  * that time.
  */
 function warnOfClock(key: string, last: Date, now: Date): void {
-  process.emitWarning(
+  warn(
+    "CLOCK_DIFFERS",
     `everyCron ${key}: the last run was for ${last.toISOString()}, but the local time is ${now.toISOString()}; the clock of one of the machines is wrong. The next run is scheduled from the local time.`,
-    { type: "QuorateWarning", code: "CLOCK_DIFFERS" },
   );
 }
