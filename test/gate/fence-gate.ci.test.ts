@@ -157,24 +157,28 @@ describe.runIf(programs !== undefined)("the gate on PostgreSQL", () => {
     }
   });
 
-  it("takes a connection of its own from a wrapper's pool, and rejects a wrapper that hides it", async () => {
-    const query = (text: string, values?: unknown[]) => pool.query(text, values);
-    const failed = fenceGate.transaction({ pool, query }, old, async () => {
-      await query("UPDATE accounts SET balance = 7");
-      throw new RangeError();
-    });
-    await expect(failed).rejects.toThrow(RangeError);
-    expect(await balance()).toBe(7);
-    await expect(fenceGate.transaction({ query }, old, vi.fn())).rejects.toThrow(/pass the Pool itself/);
+  it("rejects a wrapper of a pool, also once the pool has only one free connection", async () => {
+    let target = pool;
+    const wrapper = { pool, query: (text, values) => target.query(text, values) };
+    await expect(fenceGate.transaction(wrapper, old, vi.fn())).rejects.toThrow(/pass the Pool itself/);
+    target = new Pool({ ...postgres.settings, max: 1 });
+    onTestFinished(() => target.end());
+    await expect(fenceGate.transaction(wrapper, old, vi.fn())).rejects.toThrow(/pass the Pool itself/);
   });
 
-  it("accepts an object that wraps one connection, with a warning", async () => {
+  it("uses the connection that an object wraps, and not its pool, with a warning", async () => {
     expectWarnings("QUORATE_GATE_CONNECTION_UNKNOWN");
     const client = new Client(postgres.settings);
     await client.connect();
     onTestFinished(() => client.end());
     const query = (text: string, values?: unknown[]) => client.query(text, values);
-    await fenceGate.transaction({ query }, old, (db) => db.query("UPDATE accounts SET balance = 7"));
+    const session = { pool, query };
+    await fenceGate.transaction(session, old, (db) => db.query("UPDATE accounts SET balance = 7"));
+    const failed = fenceGate.transaction(session, old, async () => {
+      await session.query("UPDATE accounts SET balance = 8");
+      throw new RangeError();
+    });
+    await expect(failed).rejects.toThrow(RangeError);
     expect(await balance()).toBe(7);
   });
 

@@ -46,16 +46,16 @@ const reserved = processWide("gated-connections", new WeakSet<SqlClient>());
 /** Whether the process has warned of an object that may hide a pool. */
 const unknownDatabase = processWide("gated-unknown-database", { isReported: false });
 
-/**
- * Takes a connection from the pool, or from the `pool` of an object that wraps one, or reserves the given
- * connection. Stops waiting when `signal` is aborted.
- */
+/** The objects that have run two statements on different connections. A busy pool does not always do that. */
+const hiddenPools = processWide("gated-hidden-pools", new WeakSet<SqlClient>());
+
+/** Takes a connection from the pool, or reserves the given one. Stops waiting when `signal` is aborted. */
 export async function reserve<Client extends SqlClient>(
   database: SqlPool<Client> | Client,
   signal: AbortSignal,
 ): Promise<Reserved<Client>> {
   signal.throwIfAborted();
-  if (isPool<Client>(database)) {
+  if (isPool(database)) {
     const connecting = database.connect();
     const client = await unlessAborted(connecting, signal).catch((error: unknown) => {
       connecting.then((late) => late.release()).catch(() => undefined);
@@ -63,11 +63,8 @@ export async function reserve<Client extends SqlClient>(
     });
     return { client, giveBack: (state) => client.release(state !== "idle") };
   }
-  if (!isConnection(database)) {
-    const pool = propertyOf(database, "pool");
-    if (isPool<Client>(pool)) return reserve(pool, signal);
+  if (!isConnection(database) && !reserved.has(database))
     await unlessAborted(refuseHiddenPool(database), signal);
-  }
   if (reserved.has(database)) throw busyError();
   reserved.add(database);
   return {
@@ -96,14 +93,16 @@ function busyError(): InvalidArgument {
 
 /**
  * Rejects an object that runs concurrent statements on different connections: its BEGIN would capture other
- * callers' statements. A pool of one connection passes this check, so an object that passes gets a warning.
+ * callers' statements. A pool with one free connection looks like a connection, so the others get a warning.
+ * The object's `pool` is no substitute: the object may be bound to one of its connections.
  */
 async function refuseHiddenPool(database: SqlClient): Promise<void> {
   const backend = async (): Promise<unknown> =>
     propertyOf((await database.query("SELECT pg_backend_pid() AS pid")).rows[0], "pid");
   const [first, second] = await Promise.all([backend(), backend()]);
   const advice = "pass the Pool itself, or a Client that nothing else uses";
-  if (first !== second) {
+  if (first !== second) hiddenPools.add(database);
+  if (hiddenPools.has(database)) {
     throw new InvalidArgument(
       `fenceGate.transaction: database: this object uses several connections; ${advice}`,
     );
@@ -121,6 +120,6 @@ function isConnection(database: SqlClient): boolean {
   return "getTransactionStatus" in database || "connectionParameters" in database;
 }
 
-function isPool<Client extends SqlClient>(database: unknown): database is SqlPool<Client> {
-  return typeof database === "object" && database !== null && "totalCount" in database;
+function isPool<Client extends SqlClient>(database: SqlPool<Client> | Client): database is SqlPool<Client> {
+  return "totalCount" in database;
 }
