@@ -36,8 +36,8 @@ export type LockWait =
     }
   | {
       /**
-       * `no-response`: no node confirmed the request, or the connection had failed. `unknown`: the request
-       * was queued, but at the deadline the lock was free, or its queue could not be read promptly.
+       * `no-response`: no node responded for a second, or the connection had failed. `unknown`: at the
+       * deadline the request was on its way, the lock was free, or its queue could not be read promptly.
        */
       readonly reason: "no-response" | "unknown";
       /** The lock. For `lockAll`, the one that the call was waiting for. */

@@ -53,7 +53,8 @@ async function survey(client: ContenderReader, key: string, queues: string[], ti
 /** Describes a holder with the details that the user may see, and that arrive in time. */
 async function detailsOf(client: ContenderReader, holder: Contender, revision: number, endMs: number) {
   const timeoutMs = endMs - performance.now();
-  if (timeoutMs <= 0) return described(holder);
+  // The details need at least as long as the queue has taken.
+  if (timeoutMs < DETAILS_WAIT_MS / 2) return described(holder);
   const bound = boundReader(client, timeLeft({ timeoutMs }));
   const list = (path: string, options: QueueRead) =>
     bound.list(path, { ...options, limit: Math.min(options.limit ?? SURVEY_NODES, SURVEY_NODES) });

@@ -54,14 +54,29 @@ it("a timeout says that no node responded, and then reads nothing", async () => 
   const node = await startNode();
   const client = await open(node);
   node.onOperation = ({ operation }) => ({ kind: operation.case === "txn" ? "ignore" : "serve" });
-  await expect(client.lock("/l", { timeoutMs: 300 })).rejects.toMatchObject({
+  await expect(client.lock("/l", { timeoutMs: 1_500 })).rejects.toMatchObject({
     code: "DEADLINE_EXCEEDED",
-    message: "/l: not acquired within 300 ms: no node responded",
+    message: "/l: not acquired within 1.5 s: no node responded",
     wait: { reason: "no-response", key: "/l" },
   });
   node.onOperation = () => ({ kind: "serve" });
   node.breakSessions();
 });
+
+it.each([
+  ["unknown", "serve"],
+  ["no-response", "ignore"],
+])(
+  "a timeout that is shorter than a round trip is %s if the node chooses to %s reads",
+  async (reason, kind) => {
+    const node = await startNode();
+    const client = await open(node);
+    node.onOperation = ({ operation }) => ({ kind: operation.case === "txn" ? "ignore" : kind });
+    await expect(client.lock("/l", { timeoutMs: 100 })).rejects.toMatchObject({ wait: { reason } });
+    node.onOperation = () => ({ kind: "serve" });
+    node.breakSessions();
+  },
+);
 
 it("a timeout does not say busy if the cluster has stopped responding during the wait", async () => {
   const node = await startNode();

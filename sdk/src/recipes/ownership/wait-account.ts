@@ -10,6 +10,9 @@ import { DETAILS_WAIT_MS, surveyQueues } from "./queue-survey.js";
 /** The longest that a timeout waits for its explanation, in milliseconds, however distant the cluster is. */
 const EXPLANATION_WAIT_MAX_MS = 1_000;
 
+/** How long a cluster must not have responded for that to count as silence, in milliseconds. */
+const SILENCE_MS = EXPLANATION_WAIT_MAX_MS;
+
 /** The token of the call's entry, and how long the cluster took to confirm the entry. */
 type Queued = { readonly token: number; readonly roundTripMs: number };
 
@@ -21,28 +24,38 @@ type Queued = { readonly token: number; readonly roundTripMs: number };
 export class WaitAccount {
   #key = "";
   #queues: string[] = [];
+  #sentAtMs = 0;
   #queued: Queued | undefined;
 
   /** Notes a request for `key`, which waits for `queues`. Returns the listener for its queue entry. */
   request(key: string, queues: string[]): (entry: { readonly token: number }) => void {
-    const sentAtMs = performance.now();
+    this.#sentAtMs = performance.now();
     [this.#key, this.#queues, this.#queued] = [key, queues, undefined];
     return ({ token }) => {
-      this.#queued = { token, roundTripMs: performance.now() - sentAtMs };
+      this.#queued = { token, roundTripMs: performance.now() - this.#sentAtMs };
     };
   }
 
   /** Builds the error for the timeout. `message` says what was not acquired. Never rejects. */
   async explain(client: QueueClient, message: string): Promise<QuorateError> {
     const failure = client.lastError(message);
-    const [wait, why] = await this.#find(client, failure ? undefined : this.#queued);
+    const [wait, why] = await this.#find(client, failure !== undefined);
     const which = wait.reason !== "busy" || message.startsWith(`${wait.key}:`) ? "" : `${wait.key} is `;
     return Object.assign(failure ?? waitTimeout(`${message}: ${which}${why}`), { wait });
   }
 
-  async #find(client: QueueClient, queued: Queued | undefined): Promise<[LockWait, string]> {
-    const key = this.#key;
-    if (queued === undefined) return [{ reason: "no-response", key }, "no node responded"];
+  /** Whether a read succeeds before the request has been unanswered for `SILENCE_MS`. */
+  async #responds(client: QueueClient): Promise<boolean> {
+    const leftMs = this.#sentAtMs + SILENCE_MS - performance.now();
+    if (leftMs <= 0) return false;
+    return surveyQueues(client.reader, this.#key, this.#queues, leftMs).then(Boolean, () => false);
+  }
+
+  async #find(client: QueueClient, hasFailed: boolean): Promise<[LockWait, string]> {
+    const [key, queued] = [this.#key, this.#queued];
+    if (hasFailed || (queued === undefined && !(await this.#responds(client))))
+      return [{ reason: "no-response", key }, "no node responded"];
+    if (queued === undefined) return [{ reason: "unknown", key }, "the request was still on its way"];
     const own = ownsAny(client, this.#queues) ? "another call of this client" : undefined;
     const waitMs = Math.min(DETAILS_WAIT_MS + 2 * queued.roundTripMs, EXPLANATION_WAIT_MAX_MS);
     const survey = await surveyQueues(client.reader, key, this.#queues, waitMs).catch(() => undefined);
