@@ -23,3 +23,9 @@ export function collectWarnings(): { readonly codes: () => string[]; readonly me
     messages: () => mock.calls.map(([message]) => String(message)),
   };
 }
+
+/** Asserts that the current test causes no warning but these, for a test in which they depend on timing. */
+export function allowWarnings(...allowed: string[]): void {
+  const { codes } = collectWarnings();
+  onTestFinished(() => expect(codes().filter((code) => !allowed.includes(code))).toEqual([]));
+}

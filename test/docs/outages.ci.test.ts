@@ -8,6 +8,7 @@ import { FakeNode } from "../../sdk/test-support/fake-node.js";
 import { FakeStore } from "../../sdk/test-support/fake-store.js";
 import { PeerProxy } from "../cluster/peer-proxy.js";
 import { codeBlocks } from "../readme/code-block.js";
+import { allowWarnings } from "../warnings.js";
 
 const root = join(import.meta.dirname, "../..");
 
@@ -126,6 +127,7 @@ describe("the documented recipes", () => {
   it.each(Object.entries(outages))(
     "the documented recipes recover after %s",
     async (_, outage) => {
+      allowWarnings("QUORATE_SESSION_EXPIRED", "DEADLINE_EXCEEDED");
       const printed: string[] = [];
       vi.spyOn(console, "log").mockImplementation((...said) => void printed.push(said.join(" ")));
       const opening = connect(endpoints);

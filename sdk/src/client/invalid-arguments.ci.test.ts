@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import * as v from "valibot";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { collectWarnings } from "../../../test/warnings.js";
+import { allowWarnings } from "../../../test/warnings.js";
 import { FakeNode } from "../../test-support/fake-node.js";
 import { nonsense, type Place, placesOf, replacedAt } from "../../test-support/places.js";
 import type { Argument } from "../arguments/call.js";
@@ -235,12 +235,10 @@ async function expectWhole(): Promise<void> {
   expect(unhandled).toEqual([]);
 }
 
-beforeEach(() => {
-  const warnings = collectWarnings();
-  // An unknown option and a damaged fallback are tolerated, with a warning.
-  return () =>
-    expect(warnings.codes().filter((code) => !/_(STRAY_OPTION|FALLBACK_IGNORED)$/.test(code))).toEqual([]);
-});
+// An unknown option, a damaged fallback and a scripted database are tolerated, with a warning.
+beforeEach(() =>
+  allowWarnings("QUORATE_STRAY_OPTION", "QUORATE_FALLBACK_IGNORED", "QUORATE_GATE_CONNECTION_UNKNOWN"),
+);
 
 beforeAll(async () => {
   process.on("unhandledRejection", note);
