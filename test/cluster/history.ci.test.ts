@@ -4,6 +4,7 @@ import { HistoryChanged, type Quorate, type Watch, type WatchEvent } from "@quor
 import { expect, it } from "vitest";
 import { startQuietCluster } from "../bad-input/unchanged.js";
 import { eventually } from "../eventually.js";
+import { allowWarnings } from "../warnings.js";
 import { LocalCluster } from "./local-cluster.js";
 
 /** Wipes every node's data, and restarts the nodes with the same flags to form a new cluster. */
@@ -41,6 +42,7 @@ async function historyOf(client: Quorate): Promise<string> {
 }
 
 it("clients get HistoryChanged instead of resuming after a cluster loses its data", async () => {
+  allowWarnings("QUORATE_SESSION_EXPIRED");
   await using cluster = await startQuietCluster();
   await using plain = await cluster.connect({ session: false, requestTimeoutMs: 20_000 });
   await using session = await cluster.connect({ requestTimeoutMs: 20_000, sessionTtlMs: 60_000 });
@@ -87,6 +89,7 @@ it("clients get HistoryChanged instead of resuming after a cluster loses its dat
 });
 
 it("a cluster whose data directories were rolled back rejects a client that saw a later revision, and logs it", async () => {
+  allowWarnings("QUORATE_SESSION_EXPIRED");
   await using cluster = await LocalCluster.start({ defaultTimeouts: true, nodes: 1 });
   await using session = await cluster.connect({ requestTimeoutMs: 20_000, sessionTtlMs: 60_000 });
   await historyOf(session);

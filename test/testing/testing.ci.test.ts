@@ -7,6 +7,7 @@ import { startCluster, type TestCluster } from "@quorate/testing";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { root } from "../cli/cli-run.js";
 import { eventually } from "../eventually.js";
+import { allowWarnings } from "../warnings.js";
 
 // Tests of `@quorate/testing`, the in-process cluster for users' tests.
 
@@ -122,6 +123,7 @@ describe("a cluster in the process of a test", () => {
   });
 
   it("the test cluster expires a session on request, and unrenewed leases when its clock advances", async () => {
+    allowWarnings("QUORATE_SESSION_EXPIRED");
     const [cluster, quorate] = await start();
     const { id } = await quorate.grantLease(60_000);
     await quorate.put("/leased", "1", { lease: id });
