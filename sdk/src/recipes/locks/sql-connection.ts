@@ -100,7 +100,8 @@ async function refuseHiddenPool(database: SqlClient): Promise<void> {
   const backend = async (): Promise<unknown> =>
     propertyOf((await database.query("SELECT pg_backend_pid() AS pid")).rows[0], "pid");
   const [first, second] = await Promise.all([backend(), backend()]);
-  const advice = "pass the Pool itself, or a Client that nothing else uses";
+  const advice =
+    "pass the Pool itself, or a Client that nothing else uses. If it wraps one Client, perhaps behind PgBouncer, give it that Client's getTransactionStatus";
   if (first !== second) hiddenPools.add(database);
   if (hiddenPools.has(database)) {
     throw new InvalidArgument(

@@ -44,11 +44,10 @@ export class WaitAccount {
     return Object.assign(failure ?? waitTimeout(`${message}: ${which}${why}`), { wait });
   }
 
-  /** Whether a read succeeds before the request has been unanswered for `SILENCE_MS`. */
+  /** Whether the cluster responds, although it has not confirmed the request. */
   async #responds(client: QueueClient): Promise<boolean> {
-    const leftMs = this.#sentAtMs + SILENCE_MS - performance.now();
-    if (leftMs <= 0) return false;
-    return surveyQueues(client.reader, this.#key, this.#queues, leftMs).then(Boolean, () => false);
+    if (performance.now() - this.#sentAtMs >= SILENCE_MS) return false;
+    return surveyQueues(client.reader, this.#key, this.#queues, SILENCE_MS).then(Boolean, () => false);
   }
 
   async #find(client: QueueClient, hasFailed: boolean): Promise<[LockWait, string]> {
