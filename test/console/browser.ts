@@ -1,6 +1,7 @@
 import { accessSync, constants } from "node:fs";
 import { delimiter, join } from "node:path";
 import { type BrowserContextOptions, type Browser as Chromium, chromium, type Page } from "playwright-core";
+import { WAIT_TIMEOUT_MS } from "../eventually.js";
 
 /** Finds a browser on PATH. Returns undefined if there is none. */
 export function browserProgram(): string | undefined {
@@ -41,6 +42,7 @@ export class Browser implements AsyncDisposable {
   /** Opens a page with isolated cookies and storage. */
   async open(address: string, options: BrowserContextOptions = {}): Promise<Page> {
     const page = await this.#chromium.newPage({ viewport: { width: 1280, height: 800 }, ...options });
+    page.setDefaultTimeout(WAIT_TIMEOUT_MS);
     page.on("pageerror", (error) => this.complaints.push(String(error)));
     page.on("console", (message) => {
       // The browser also logs HTTP errors that the page handles and displays.

@@ -28,7 +28,8 @@ export function securedCluster(): SecuredCluster {
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), "quorate-audit-"));
     cluster = await LocalCluster.start({ nodes: 1, flags: ["--audit-log", join(folder, "audit.log")] });
-    await using anybody = await cluster.connect();
+    // A session could not be closed once authentication is on, and every user would see it until it expires.
+    await using anybody = await cluster.connect({ session: false });
     await anybody.put("/shop/orders", "1");
     await anybody.put("/bank/vault", "gold");
     ({ token: rootToken } = await anybody.auth.enable());
