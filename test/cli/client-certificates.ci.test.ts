@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { CertificateFolder } from "../cluster/certificate-folder.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { eventually, sleep } from "../eventually.js";
+import { expectWarnings } from "../warnings.js";
 import { CliProcess, certificateIssuer, cli } from "./cli-run.js";
 
 const { issue, makeAuthority } = await certificateIssuer();
@@ -59,7 +60,7 @@ beforeAll(async () => {
     "--client-tls-key",
     save("node.key", key),
   ];
-  cluster = await LocalCluster.start({ nodes: 1, flags, tls: valid });
+  cluster = await LocalCluster.start({ nodes: 1, flags, tls: valid, defaultTimeouts: true });
 });
 afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
@@ -172,6 +173,7 @@ it("of several CAs with one name, the signer counts, or else the last to expire"
 });
 
 it("a registration follows a new history with the last usable certificate", async () => {
+  expectWarnings("QUORATE_HISTORY_MOVED");
   let tls = valid;
   await using app = await cluster.connect({ tls: () => tls, onStateChange: () => undefined });
   const registration = await app.register("/service", "a:1");

@@ -55,7 +55,8 @@ function setUp(given: readonly string[], taken: ConnectOptions, tls: TlsSource |
     pool,
     options: { ...resolved, busy },
     isPinned: taken.history !== undefined,
-    credentials: tokens !== undefined || mayHaveCertificate ? new CredentialCheck() : undefined,
+    credentials:
+      tokens !== undefined || mayHaveCertificate ? new CredentialCheck(tokens !== undefined) : undefined,
     unbound: () => setUp(pool.endpoints, { ...taken, history: undefined }, tls),
   };
 }

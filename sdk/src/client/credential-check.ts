@@ -8,12 +8,18 @@ const REQUIRED = 2;
  * Remembers whether a client's own cluster checks its credentials. They survive a recovery and a restore, so
  * they are evidence of a successor.
  *
- * Invariant: credentials count as required unless the cluster's latest response says otherwise.
+ * Invariant: the cluster's latest response decides. Until there is one, a token counts as required. A
+ * certificate does not, because many clusters use it for TLS alone, which also verifies the successor.
  */
 export class CredentialCheck {
   /** Undefined until the cluster has responded. */
   #own: number | undefined;
   readonly #asked = new WeakSet<object>();
+  readonly #assumed: number;
+
+  constructor(hasToken: boolean) {
+    this.#assumed = hasToken ? REQUIRED : 0;
+  }
 
   /** Asks the client's own cluster, once for each watch stream: enabling authentication breaks those. */
   async learn(stream: object, whoAmI: () => Promise<Identity>): Promise<void> {
@@ -24,6 +30,6 @@ export class CredentialCheck {
 
   /** Whether the cluster that reported `identity` is at least as strict as the client's own. */
   admits(identity: Identity): boolean {
-    return strictnessOf(identity) >= (this.#own ?? REQUIRED);
+    return strictnessOf(identity) >= (this.#own ?? this.#assumed);
   }
 }

@@ -24,7 +24,7 @@ const ignored = [
   /^QuorateProvider\.events$/,
   /^fenceGate\.transaction\(callback\)/,
   // Members that only other parts of the SDK use.
-  /^QuorateClient\.(?:routes|histories)$/,
+  /^QuorateClient\.(?:routes|histories|readers)$/,
   /^(?:CacheIndex\.take|Held\.giveUp|Lease\.end|Transaction\.(?:end|spec))$/,
   /^Watcher\.(?:beginsAgain|created?|end|events|initial|progress|setHistory|turn|unserved)$/,
 ];

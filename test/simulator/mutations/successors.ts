@@ -35,7 +35,11 @@ export const successorMutations: readonly Mutation[] = [
     caughtBy: "unit tests",
     tests: [replacedCluster],
     edits: [
-      { file: "sdk/src/client/credential-check.ts", find: ">= (this.#own ?? REQUIRED)", replace: ">= 0" },
+      {
+        file: "sdk/src/client/credential-check.ts",
+        find: ">= (this.#own ?? this.#assumed)",
+        replace: ">= 0",
+      },
     ],
   },
   {
