@@ -1,4 +1,5 @@
 import { deepStrictEqual as equal, ok, rejects } from "node:assert";
+import { eventually } from "../../eventually.js";
 import { type Context, collect, patient } from "./context.js";
 
 export async function cluster({ quorate, sdk }: Context): Promise<void> {
@@ -14,7 +15,12 @@ export async function cluster({ quorate, sdk }: Context): Promise<void> {
   equal((await quorate.updateMember("learner", "127.0.0.1:2")).peerAddress, "127.0.0.1:2");
   await rejects(quorate.promoteMember("learner"), sdk.MembershipRefused);
   await rejects(quorate.transferLeadership("learner"), sdk.MembershipRefused);
-  ok((await quorate.replaceMember("learner")).learner);
+  // A leader counts a member as stopped only once it has led for an election timeout.
+  const replace = () =>
+    quorate.replaceMember("learner").catch((error: unknown) => {
+      if (!(error instanceof sdk.MembershipRefused)) throw error;
+    });
+  ok((await eventually(replace, "the learner to count as stopped"))?.learner);
   await quorate.removeMember("learner");
   equal((await quorate.members()).length, 1);
 
