@@ -56,3 +56,11 @@ export function haproxyConfiguration({ endpoints, nodes }: Site): string {
     ),
   ]);
 }
+
+/** The same in HTTP mode, in which HAProxy terminates HTTP/2 and chooses a node for each stream. */
+export function haproxyHttpConfiguration(site: Site): string {
+  return haproxyConfiguration(site)
+    .replace("mode tcp", "mode http")
+    .replace(/bind \S+/, "$& proto h2")
+    .replaceAll(/server n\d \S+/g, "$& proto h2 check-proto h1");
+}

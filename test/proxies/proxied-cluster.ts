@@ -10,16 +10,17 @@ import { freePorts } from "../cluster/free-ports.js";
 import { accepts, LocalCluster } from "../cluster/local-cluster.js";
 import { SERVER } from "../cluster/server-run.js";
 import { eventually } from "../eventually.js";
-import { haproxyConfiguration, nginxConfiguration } from "./configurations.js";
-import { type ProxyName, proxyProgram } from "./proxy-programs.js";
+import { haproxyConfiguration, haproxyHttpConfiguration, nginxConfiguration } from "./configurations.js";
+import { proxyProgram } from "./proxy-programs.js";
 
 const proxies = {
-  nginx: { ports: 3, configuration: nginxConfiguration, args: ["-e", "stderr", "-c"] },
-  haproxy: { ports: 1, configuration: haproxyConfiguration, args: ["-db", "-f"] },
-};
+  nginx: { program: "nginx", ports: 3, configuration: nginxConfiguration, args: ["-e", "stderr", "-c"] },
+  haproxy: { program: "haproxy", ports: 1, configuration: haproxyConfiguration, args: ["-db", "-f"] },
+  haproxyHttp: { program: "haproxy", ports: 1, configuration: haproxyHttpConfiguration, args: ["-db", "-f"] },
+} as const;
 
 interface Options {
-  readonly name: ProxyName;
+  readonly name: keyof typeof proxies;
   /** With HAProxy, this includes client certificates. */
   readonly hasTls: boolean;
   /** Whether relays on both sides of the proxy count its connections. They hide a refused connection. */
@@ -50,7 +51,7 @@ export async function startProxiedCluster(
   { name, hasTls, isCounted, server = SERVER }: Options,
   { onTestFinished, skip }: Scope,
 ): Promise<ProxiedCluster> {
-  const program = proxyProgram(name) ?? skip(`${name} is not installed`);
+  const program = proxyProgram(proxies[name].program) ?? skip(`${proxies[name].program} is not installed`);
   const folder = await CertificateFolder.make(["n1"], ["ann"]);
   onTestFinished(() => folder[Symbol.dispose]());
   const issued = folder.flagsOf("n1");

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { isInstalled } from "../etcd/ecosystem/programs.js";
 
-export type ProxyName = "nginx" | "haproxy";
+type ProxyName = "nginx" | "haproxy";
 
 /** Returns the proxy's command, if it is installed. Debian has /usr/sbin only on the PATH of root. */
 export function proxyProgram(name: ProxyName): string | undefined {

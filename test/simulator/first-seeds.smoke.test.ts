@@ -3,7 +3,7 @@ import { judgeSeeds, simulated } from "./run/judged-seeds.js";
 
 const SEEDS = 4;
 const SEEDS_TWICE = 2;
-/** A short run that cuts the clients from the leader. */
+/** A short run that cuts the clients, some of them behind a proxy, from the leader. */
 const OUTAGE_SEED = 14;
 
 it(`${SEEDS} seeds and one with outages violate no invariant, and a repeated seed produces the same trace`, async () => {
@@ -15,6 +15,7 @@ it(`${SEEDS} seeds and one with outages violate no invariant, and a repeated see
   expect(once).toMatchObject({ violations: [], runs: SEEDS });
   expect(outages).toMatchObject({ violations: [], runs: 1 });
   expect(outages.unjudgedOutages.join()).not.toContain("cutClients");
+  expect(outages.judgedPairs.join()).toContain("by proxy");
   expect(new Set(again.traces.values()).size).toBe(SEEDS_TWICE);
   for (const [seed, trace] of again.traces) expect(once.traces.get(seed), `seed ${seed}`).toBe(trace);
 });

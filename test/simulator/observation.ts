@@ -1,5 +1,7 @@
+import type { StateChange } from "@quorate/sdk";
 import type { HardState, LogEntry, LogPosition, Role } from "../../server/src/raft/index.js";
 import type { Applied, Command, StateMachine } from "../../server/src/state-machine/index.js";
+import type { Addition, ProbePlan } from "./workload/probe-plan.js";
 
 /** The members that take part in the consensus, as seen by one node. */
 export interface Membership {
@@ -255,6 +257,21 @@ interface OfCopy extends AtClient {
   readonly copy: number;
 }
 
+interface OfProbe extends AtClient {
+  /** Id of the probe, unique in the run. */
+  readonly probe: number;
+}
+
+/** What determines how long a probe may have to wait. */
+export interface WaitTerms {
+  /** When the probe started to wait, which may be before anything was due. */
+  readonly sinceMs: number;
+  readonly probe?: number;
+  /** Whether the probe has one address for all nodes. */
+  readonly isBalanced?: boolean;
+  readonly addition?: Addition | undefined;
+}
+
 interface OfSentinel extends AtClient {
   /** Id of the watch, unique in the run. */
   readonly sentinel: number;
@@ -344,14 +361,16 @@ export type ClientEvent =
       readonly documents: Readonly<Record<string, unknown>>;
     })
   | (OfCopy & { readonly kind: "copyEnded" })
-  /** The cluster now owes a probe `what`, for which the probe has been waiting since `sinceMs`. */
-  | (AtClient & {
-      readonly kind: "waitBegan";
-      readonly wait: number;
-      readonly what: string;
-      readonly sinceMs: number;
-    })
+  /** The cluster now owes a probe `what`. */
+  | (AtClient & WaitTerms & { readonly kind: "waitBegan"; readonly wait: number; readonly what: string })
   | (AtClient & { readonly kind: "waitEnded"; readonly wait: number })
+  | (OfProbe & { readonly kind: "probeStarted"; readonly plan: ProbePlan })
+  | (OfProbe & { readonly kind: "probeState"; readonly state: StateChange })
+  | (OfProbe & { readonly kind: "probeLeaseLost"; readonly ttlMs: number })
+  /** The probe's activities have ended. `dialsMs` are the times of its dials. */
+  | (OfProbe & { readonly kind: "probeStopped"; readonly dialsMs: readonly number[] })
+  /** The timers, dials and connections that the probe's client has left `after` its last call or `close`. */
+  | (OfProbe & { readonly kind: "probeLeft"; readonly after: string; readonly handles: readonly string[] })
   /** A watch with progress marks was opened. It ends when no node has served it for `unservedMs`. */
   | (OfSentinel & { readonly kind: "sentinelOpened"; readonly unservedMs: number })
   | (OfSentinel & { readonly kind: "sentinelHeard" })

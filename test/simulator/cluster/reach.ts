@@ -109,6 +109,12 @@ export class Reach {
     return this.#since(this.#cutOff, client.host, isLost ? client.host : undefined);
   }
 
+  /** Whether the node would pass a health check from this host. */
+  isReady(host: string, node: SimulatedNode): boolean {
+    const hasLeader = (node.view?.leader ?? 0) !== 0 && this.#mayBeMajority(this.#component([node]));
+    return hasLeader && this.#isHealthy(node) && this.#sees(host, node.name);
+  }
+
   #since(known: Map<string, Since>, host: string, key: string | undefined): number | undefined {
     if (key === undefined) {
       known.delete(host);

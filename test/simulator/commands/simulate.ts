@@ -5,7 +5,7 @@ import { bundleSimulation, nameOfCode, root, withBundleFolder } from "../build/b
 import { ReachedCode } from "../coverage/reached-code.js";
 import type { Mutation } from "../mutations/mutation.js";
 import { findMutation } from "../mutations/registry.js";
-import { missedFloors, SEEDS_MIN, unjudgedOutages } from "../run/floors.js";
+import { missedFloors, SEEDS_MIN, unjudgedOutages, unjudgedPairs } from "../run/floors.js";
 import type { Overrides } from "../run/options.js";
 import { defaultWorkers, Pool, seedsFrom } from "../run/pool.js";
 import type { SeedResult } from "../run/result.js";
@@ -41,7 +41,8 @@ const given = await yargs(hideBin(process.argv))
   .option("outages", {
     type: "number",
     conflicts: ["seeds", "minutes"],
-    describe: "run so many new seeds with outages, and require that each kind was judged; 30 are enough",
+    describe:
+      "run so many new seeds with outages; each kind, path and activity must be judged, which takes 200",
   })
   .option("nodes", {
     choices: [3, 5] as const,
@@ -197,7 +198,7 @@ async function simulate(folder: string): Promise<number> {
     }
     if (given.keepGoing && result.violation !== undefined) {
       console.log(
-        `seed ${result.seed}: ${result.violation.invariant} ${result.violation.message.split("\n", 1)[0]}`,
+        `seed ${result.seed}: ${result.violation.invariant} ${result.violation.message.split("\n", 1)[0]} ${result.violation.details}`,
       );
     }
     return failing === undefined || given.keepGoing;
@@ -219,8 +220,10 @@ async function simulate(folder: string): Promise<number> {
   if (isSwarm) for (const line of unused.text()) console.log(line);
   if (failing !== undefined) return EXIT_CODES.violated;
   const lacking: string[] = [];
-  if (given.outages !== undefined) lacking.push(...unjudgedOutages(summary));
-  else if (mutation === undefined && given.options === undefined) lacking.push(...missedFloors(summary));
+  if (given.outages !== undefined) {
+    lacking.push(...unjudgedOutages(summary), ...unjudgedPairs(summary));
+    if (lacking.length === 0) console.log("judged: every kind of outage, and every activity on every path");
+  } else if (mutation === undefined && given.options === undefined) lacking.push(...missedFloors(summary));
   // With fixed options, not every kind of fault can occur.
   if (mutation === undefined && Object.keys(overrides).length === 0) lacking.push(...themes.missedFloors());
   for (const each of lacking) console.log(`too little: ${each}`);

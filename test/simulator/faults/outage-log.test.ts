@@ -6,11 +6,11 @@ const cut = { kind: "cutClients", nodes: ["n1"], hitsLeader: true, untilMs: 6_00
 it("counts an outage once, and only if it is judged before it heals", () => {
   const log = new OutageLog();
   log.began(cut);
-  log.judged(6_000);
+  log.judged({ recovery: true, pairs: [] }, 6_000);
   expect(log.counts).toEqual({});
   log.began({ ...cut, untilMs: 16_000 });
-  log.judged(12_100);
-  log.judged(12_200);
+  log.judged({ recovery: true, pairs: [] }, 12_100);
+  log.judged({ recovery: true, pairs: [] }, 12_200);
   expect(log.counts).toEqual({ "judged cutClients of the leader": 1 });
 });
 

@@ -7,6 +7,7 @@ export const outageKinds = [
   "forgetfulNat",
   "frozen",
   "killed",
+  "noQuorum",
 ] as const;
 
 export type OutageKind = (typeof outageKinds)[number];
@@ -26,14 +27,24 @@ export function judgedCounter(kind: string, hitsLeader: boolean): string {
   return `judged ${kind} of ${hitsLeader ? "the leader" : "followers"}`;
 }
 
+/** Whose promised time has run out, so that a client that still waited would be a violation. */
+export interface Judged {
+  /** That of a client without a proxy that waits for a response. */
+  readonly recovery: boolean;
+  /** Those of pairs of a path and an activity, by `pairCounter`. */
+  readonly pairs: readonly string[];
+}
+
 /** Tracks how many sessions the latest outage has hit, and which outages the recovery check has judged. */
 export class OutageLog {
-  /** The number of judged outages, by `judgedCounter`. */
+  /** The number of judged outages, by `judgedCounter` and `pairCounter`. */
   readonly counts: Record<string, number> = {};
   /** The number of sessions that the nodes of the latest outage had when it began. */
   failedSessions = 0;
   readonly #sessionStreams = new Map<object, { readonly host: string; readonly alive: boolean }>();
-  #unjudged: BegunOutage | undefined;
+  #latest: BegunOutage | undefined;
+  /** The counters that include the latest outage. */
+  readonly #counted = new Set<string>();
 
   sessionSeen(stream: object, server: { readonly host: string; readonly alive: boolean }): void {
     this.#sessionStreams.set(stream, server);
@@ -44,16 +55,18 @@ export class OutageLog {
   }
 
   began(outage: BegunOutage): void {
-    this.#unjudged = outage;
+    this.#latest = outage;
+    this.#counted.clear();
     const servers = [...this.#sessionStreams.values()];
     this.failedSessions = servers.filter(({ host, alive }) => alive && outage.nodes.includes(host)).length;
   }
 
-  /** Records that the promised time has run out, so that a client that still waited would be a violation. */
-  judged(nowMs: number): void {
-    if (this.#unjudged === undefined || nowMs >= this.#unjudged.untilMs) return;
-    const counter = judgedCounter(this.#unjudged.kind, this.#unjudged.hitsLeader);
-    this.counts[counter] = (this.counts[counter] ?? 0) + 1;
-    this.#unjudged = undefined;
+  judged({ recovery, pairs }: Judged, nowMs: number): void {
+    const outage = this.#latest;
+    if (outage === undefined || nowMs >= outage.untilMs) return;
+    for (const counter of [...(recovery ? [judgedCounter(outage.kind, outage.hitsLeader)] : []), ...pairs]) {
+      if (!this.#counted.has(counter)) this.counts[counter] = (this.counts[counter] ?? 0) + 1;
+      this.#counted.add(counter);
+    }
   }
 }

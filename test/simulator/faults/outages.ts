@@ -5,9 +5,10 @@ import { pauseFor } from "./processes.js";
 import type { Scene } from "./scene.js";
 
 /**
- * Duration of an outage, in milliseconds. It is well above the promised recovery time, so healing is no help.
+ * Durations of an outage, in milliseconds. The first is well above the recovery time, so healing is no help.
+ * The second also outlasts a session's TTL, a proxy's health checks and the promise to a lock holder.
  */
-const OUTAGE_MS = 6_000;
+const OUTAGES_MS = [6_000, 16_000] as const;
 /** Milliseconds between outages, in which the nodes catch up and the sessions return to the leader. */
 const REST_MS = 4_000;
 
@@ -15,61 +16,62 @@ const REST_MS = 4_000;
 const freeAtMs = new WeakMap<object, number>();
 
 /** An outage of the nodes in `zone`, which are a minority. `others` and `clients` are host names. */
-type Outage = (
-  scene: Scene,
-  zone: readonly SimulatedNode[],
-  others: readonly string[],
-  clients: readonly string[],
-) => void;
-
-const namesOf = (nodes: readonly SimulatedNode[]): string[] => nodes.map(({ name }) => name);
-
-function separate({ network, later }: Scene, side: readonly string[], others: readonly string[]): void {
-  later(OUTAGE_MS, "heal", network.block(between(side, others)));
+interface Outage {
+  readonly scene: Scene;
+  readonly zone: readonly SimulatedNode[];
+  readonly others: readonly string[];
+  readonly clients: readonly string[];
+  readonly durationMs: number;
 }
 
-const outages: Readonly<Record<OutageKind, Outage>> = {
-  darkZone: (scene, zone, others, clients) => separate(scene, namesOf(zone), [...others, ...clients]),
-  partitionedZone: (scene, zone, others) => separate(scene, namesOf(zone), others),
-  cutClients: (scene, zone, _others, clients) => separate(scene, namesOf(zone), clients),
-  // The promised time starts when the network heals.
-  darkCluster: (scene, zone, others, clients) => separate(scene, [...namesOf(zone), ...others], clients),
-  forgetfulNat: ({ network }, zone, others, clients) => {
-    for (const client of clients)
-      for (const node of [...namesOf(zone), ...others]) network.forget(client, node);
+const namesOf = (nodes: readonly SimulatedNode[]): string[] => nodes.map(({ name }) => name);
+const allOf = ({ zone, others }: Outage): string[] => [...namesOf(zone), ...others];
+
+function separate({ scene, durationMs }: Outage, side: readonly string[], others: readonly string[]): void {
+  scene.later(durationMs, "heal", scene.network.block(between(side, others)));
+}
+
+const outages: Readonly<Record<OutageKind, (outage: Outage) => void>> = {
+  darkZone: (outage) => separate(outage, namesOf(outage.zone), [...outage.others, ...outage.clients]),
+  partitionedZone: (outage) => separate(outage, namesOf(outage.zone), outage.others),
+  cutClients: (outage) => separate(outage, namesOf(outage.zone), outage.clients),
+  darkCluster: (outage) => separate(outage, allOf(outage), outage.clients),
+  forgetfulNat: (outage) => {
+    for (const client of outage.clients)
+      for (const node of allOf(outage)) outage.scene.network.forget(client, node);
   },
-  frozen: (scene, zone) => {
-    for (const { process } of zone) if (process !== undefined) pauseFor(scene, process, OUTAGE_MS);
+  frozen: ({ scene, zone, durationMs }) => {
+    for (const { process } of zone) if (process !== undefined) pauseFor(scene, process, durationMs);
   },
-  killed: ({ cluster, random }, zone) => {
+  killed: ({ scene: { cluster, random }, zone, durationMs }) => {
     const losesPower = random.chance(0.5);
-    for (const node of zone) cluster.killForAWhile(node, losesPower, OUTAGE_MS);
+    for (const node of zone) cluster.killForAWhile(node, losesPower, durationMs);
+  },
+  noQuorum: (outage) => {
+    for (const [i, node] of allOf(outage).entries()) separate(outage, [node], allOf(outage).slice(0, i));
   },
 };
+
+/** The outages in which no client can be served. The promised time starts when they end. */
+const total: ReadonlySet<string> = new Set<OutageKind>(["darkCluster", "noQuorum"]);
 
 /** Starts a fault that lasts for several seconds and usually hits the leader, unless one is active. */
 export function outage(scene: Scene): boolean {
   const { cluster, network, world, random } = scene;
   const { leader, live } = cluster;
   if (leader === undefined || world.nowMs < (freeAtMs.get(network) ?? REST_MS)) return false;
-  freeAtMs.set(network, world.nowMs + OUTAGE_MS + REST_MS);
+  const durationMs = random.pick(OUTAGES_MS);
   const followers = random.shuffled(live.filter((node) => node !== leader));
   const nodes = random.chance(0.7) ? [leader, ...followers] : [...followers, leader];
   const size = random.integer(1, Math.max(1, Math.floor((nodes.length - 1) / 2)));
   const [name, start] = random.pick(Object.entries(outages));
-  world.trace.note(world.nowMs, "nemesis", "outage", () => `${name} ${namesOf(nodes.slice(0, size))}`);
-  const hit = name === "darkCluster" || name === "forgetfulNat" ? nodes : nodes.slice(0, size);
-  scene.outageLog.began({
-    kind: name,
-    nodes: namesOf(hit),
-    hitsLeader: hit.includes(leader),
-    untilMs: world.nowMs + OUTAGE_MS + (name === "darkCluster" ? REST_MS : 0),
-  });
-  start(
-    scene,
-    nodes.slice(0, size),
-    namesOf(nodes.slice(size)),
-    scene.clients().map(({ host }) => host),
-  );
+  const zone = nodes.slice(0, size);
+  world.trace.note(world.nowMs, "nemesis", "outage", () => `${name} ${namesOf(zone)} ${durationMs} ms`);
+  const hit = total.has(name) || name === "forgetfulNat" ? nodes : zone;
+  const untilMs = world.nowMs + durationMs + (total.has(name) ? REST_MS : 0);
+  freeAtMs.set(network, untilMs + REST_MS);
+  scene.outageLog.began({ kind: name, nodes: namesOf(hit), hitsLeader: hit.includes(leader), untilMs });
+  const clients = scene.clients().map(({ host }) => host);
+  start({ scene, zone, others: namesOf(nodes.slice(size)), clients, durationMs });
   return true;
 }

@@ -3,10 +3,12 @@ import { connect } from "@quorate/sdk";
 import { SimulatedCluster } from "../cluster/cluster.js";
 import { clientAddress, peerAddress } from "../cluster/simulated-node.js";
 import { InvariantViolated } from "../invariants/index.js";
+import { violated } from "../invariants/violation.js";
 import { setCurrentNetwork } from "../network/ambient.js";
 import { Network } from "../network/network.js";
 import type { SimulationOptions } from "../run/options.js";
 import type { SeedResult } from "../run/result.js";
+import { Footprint } from "../world/footprint.js";
 import { Process } from "../world/process.js";
 import { Random } from "../world/random.js";
 import { setCurrentWorld, World } from "../world/world.js";
@@ -24,6 +26,13 @@ const ERA_MS = 8_000;
 const NOTIFY_MAX_MS = 80_000;
 /** Maximum number of saved watch positions that clients try to resume from after a data loss. */
 const BOOKMARKS_MAX = 3;
+/**
+ * The promise in docs/guarantees.md: from `afterMs` after its cluster was replaced, an idle client dials each
+ * endpoint at most once in `intervalMs`. It is observed for `windowMs`.
+ */
+const IDLE_DIALS = { afterMs: 30_000, intervalMs: 9_000, windowMs: 18_000 };
+/** The share of data losses after which the run is long enough for that check. */
+const IDLE_SHARE = 0.3;
 const TRACED_EVENTS = 4_000;
 
 /**
@@ -42,6 +51,7 @@ export class HistoryRun {
   /** Whether this run tests endpoints from two clusters, rather than a data loss. */
   readonly #mixed: boolean;
   #cluster: SimulatedCluster;
+  #hasAccidents = true;
   #kills = 0;
   #wipes = 0;
   #failure: unknown;
@@ -72,6 +82,7 @@ export class HistoryRun {
 
   #live(): void {
     this.#startClients(1);
+    const idle = !this.#mixed && this.#random.chance(IDLE_SHARE) ? this.#startIdleClient() : undefined;
     this.#accidents();
     this.#runFor(ERA_MS);
     if (!this.#mixed) {
@@ -86,6 +97,32 @@ export class HistoryRun {
         .map(({ name }) => `${name} has no history`),
     );
     this.#lookAtWhatIsStored();
+    if (idle !== undefined) this.#checkDials(idle);
+  }
+
+  /** Starts a default client that only discovers a service, and so keeps running in the new history. */
+  #startIdleClient(): Footprint {
+    const process = new Process("idle", this.#random.fork(6_000), 0, (error) => this.#fail(error));
+    process.footprint = new Footprint();
+    const { endpoints } = this.#cluster;
+    const run = async (): Promise<void> => {
+      const quorate = await connect(endpoints, { onStateChange: () => undefined });
+      await quorate.discover("/services/idle");
+    };
+    // A client that the faults keep from starting makes no dials.
+    this.#world.after(ERA_MS / 2, process, "client starts", () => void run().catch(() => undefined));
+    return process.footprint;
+  }
+
+  #checkDials({ dialsMs }: Footprint): void {
+    this.#hasAccidents = false;
+    this.#runFor(IDLE_DIALS.afterMs);
+    const before = dialsMs.length;
+    this.#runFor(IDLE_DIALS.windowMs);
+    const dials = dialsMs.length - before;
+    const dialsMax = this.#options.nodes * (1 + IDLE_DIALS.windowMs / IDLE_DIALS.intervalMs);
+    if (dials > dialsMax)
+      violated("CLIENT", "an idle client of a replaced cluster dials too often", { dials, dialsMax });
   }
 
   get #era(): number {
@@ -149,6 +186,7 @@ export class HistoryRun {
   /** Kills nodes to force clients to fail over. */
   #accidents(): void {
     this.#world.after(this.#random.exponential(2_500), undefined, "accident", () => {
+      if (!this.#hasAccidents) return;
       const { live } = this.#cluster;
       if (live.length > 0) {
         const node = this.#random.pick(live);

@@ -1,4 +1,4 @@
-import type { ClientEvent } from "../observation.js";
+import type { ClientEvent, WaitTerms } from "../observation.js";
 import { violated } from "./violation.js";
 
 /** The errors that mean an operation was not served. Every other response counts as progress. */
@@ -9,19 +9,19 @@ const unserved: ReadonlySet<string> = new Set([
   "OUTCOME_UNKNOWN",
 ]);
 
-/** The promise in docs/guarantees.md, in milliseconds. These four do not come from the code under test. */
+/** The promise in docs/guarantees.md, in milliseconds. These do not come from the code under test. */
 const PROMISED_MS = 2_000;
 const PROMISED_PER_SESSION_MS = 2;
 /** On links with longer round trips than this, the promise grows by a number of round trips. */
 const PROMISED_ROUND_TRIP_MS = 10;
 const PROMISED_ROUND_TRIPS = 20;
+/** What the promise adds behind one address, for a call that was sent to a hung node, and for a lock holder. */
+const ADDED_MS = { balanced: 1_000, timeout: 5_000, twoTimeouts: 10_000, holder: 8_000, move: 0 };
 /** Time for a client that has found a working node to receive something that has only just become due. */
 const DELIVERY_MS = 250;
 
 /** Milliseconds for a partitioned server to reconnect to its peers: one dial timeout plus the retry delay. */
 const PEER_REDIAL_MS = 4_000;
-/** Time for a client to give up a connection when no other node responds: HTTP/2's ping and its timeout. */
-const HANG_MS = 13_000;
 /** Milliseconds that a workload spends on a write with an unknown outcome: its timeout, and the query's. */
 const GIVE_UP_MS = 8_000;
 /** Interval between progress notifications on an idle watch, including the server's polling interval. */
@@ -58,9 +58,14 @@ export function progressBounds({ electionTimeoutMs, clockDriftMax, latencyMs, ji
   const roundTripMs = 2 * (1.5 * latencyMs + jitterMs);
   const linksMs = roundTripMs > PROMISED_ROUND_TRIP_MS ? PROMISED_ROUND_TRIPS * roundTripMs : 0;
   return {
-    /** Time until a client is served by a working majority, if the failed nodes had this many sessions. */
-    servedMs: (sessions: number): number =>
-      PROMISED_MS * slowest + PROMISED_PER_SESSION_MS * sessions + linksMs,
+    /** Time until a client that can be served gets what it waits for. */
+    waitMs(status: ClientStatus, { isBalanced, addition }: Omit<WaitTerms, "sinceMs"> = {}): number {
+      const addedMs = (isBalanced ? ADDED_MS.balanced : 0) + (addition ? ADDED_MS[addition] : 0);
+      const sessions = addition === "holder" || addition === "move" ? status.fleetSessions : status.sessions;
+      return (PROMISED_MS + addedMs) * slowest + PROMISED_PER_SESSION_MS * sessions + linksMs;
+    },
+    /** Time until a client reports that a session without renewals may have expired. */
+    lapsedMs: (ttlMs: number): number => ttlMs * slowest + DELIVERY_MS,
     deliveryMs: DELIVERY_MS + linksMs,
     /** Time until a workload that can reach a majority gets a response, including an election. */
     progressMs: electedMs + GIVE_UP_MS * slowest,
@@ -69,9 +74,11 @@ export function progressBounds({ electionTimeoutMs, clockDriftMax, latencyMs, ji
     /** Time until a watch receives an event or progress mark, if its client can reach a majority. */
     heardMs: electedMs + (PROMISED_MS + MARK_MS) * slowest,
     /** Time until a watch fails if no node can serve it, given its configured timeout `unservedMs`. */
-    endedMs: (unservedMs: number): number => Math.max(noticedMs, HANG_MS * slowest) + unservedMs * slowest,
+    endedMs: (unservedMs: number): number => noticedMs + unservedMs * slowest,
   };
 }
+
+export type ProgressBounds = ReturnType<typeof progressBounds>;
 
 /** A client's state at the time of a periodic check. */
 export interface ClientStatus {
@@ -86,10 +93,24 @@ export interface ClientStatus {
    * undefined while it has none.
    */
   readonly ledSinceMs: number | undefined;
-  /** The number of the fleet's sessions that the failed nodes had. */
+  /** Since when the host's proxy has chosen only nodes that are ready; undefined while it does not. */
+  readonly routedSinceMs: number | undefined;
+  /** When the latest fault began. */
+  readonly faultMs: number;
+  /** The number of the fleet's sessions that the failed nodes had, and their total. */
   readonly sessions: number;
+  readonly fleetSessions: number;
   /** Since when no node reachable by the client has had a path to a majority; undefined while one has. */
   readonly lostSinceMs: number | undefined;
+}
+
+/** Returns the time from which the promised recovery time counts; undefined while nothing is promised. */
+export function servableSinceMs(
+  { ledSinceMs, routedSinceMs }: ClientStatus,
+  isBalanced = false,
+): number | undefined {
+  if (!isBalanced || ledSinceMs === undefined) return ledSinceMs;
+  return routedSinceMs === undefined ? undefined : Math.max(ledSinceMs, routedSinceMs);
 }
 
 /** A server's state at the time of a periodic check. */
@@ -111,12 +132,13 @@ type Wait = Extract<ClientEvent, { kind: "waitBegan" }>;
 
 /**
  * The PROGRESS invariant, which holds during faults. A probe that can reach a working majority gets its
- * responses, free locks and watch events within the promised time. Other workloads, whose own pauses and
- * timeouts are not observed, and elections have looser limits. A node that cannot reach a majority cancels
- * its watches. A watch that no node can serve fails within its configured timeout.
+ * responses, free locks and watch events within the promised time, resumes its session, and learns of a broken
+ * lock or a release request. Other workloads, whose own pauses and timeouts are not observed, and elections
+ * have looser limits. A node that cannot reach a majority cancels its watches. A watch that no node can serve
+ * fails within its configured timeout.
  */
 export class Progress {
-  readonly #bounds: ReturnType<typeof progressBounds>;
+  readonly #bounds: ProgressBounds;
   /** When each client host was last served. */
   readonly #servedMs = new Map<string, number>();
   readonly #sentinels = new Map<number, Sentinel>();
@@ -183,17 +205,21 @@ export class Progress {
     for (const server of servers) this.#checkServer(server, trueMs);
   }
 
-  #checkWaits({ host, ledSinceMs, sessions }: ClientStatus, nowMs: number): void {
-    if (ledSinceMs === undefined) return;
-    const atMostMs = this.#bounds.servedMs(sessions);
-    if (nowMs - ledSinceMs > atMostMs) this.recoveryDueMs = nowMs;
-    for (const { client, what, sinceMs, trueMs: dueMs } of this.#waits.values()) {
-      if (hostOf(client) !== host || nowMs - dueMs <= this.#bounds.deliveryMs) continue;
-      if (!this.#isOver(ledSinceMs, sinceMs, atMostMs, nowMs)) continue;
+  #checkWaits(status: ClientStatus, nowMs: number): void {
+    const { host, ledSinceMs = nowMs } = status;
+    if (nowMs - ledSinceMs > this.#bounds.waitMs(status)) this.recoveryDueMs = nowMs;
+    for (const wait of this.#waits.values()) {
+      const { client, what, sinceMs, trueMs: dueMs } = wait;
+      const servableMs = servableSinceMs(status, wait.isBalanced);
+      if (servableMs === undefined || hostOf(client) !== host) continue;
+      // A move says nothing about a later fault.
+      if (nowMs - dueMs <= this.#bounds.deliveryMs || (wait.addition === "move" && sinceMs < status.faultMs))
+        continue;
+      const atMostMs = this.#bounds.waitMs(status, wait);
+      if (!this.#isOver(servableMs, sinceMs, atMostMs, nowMs)) continue;
       violated("PROGRESS", `${host} sees a majority with a leader, and waits too long for ${what}`, {
-        ledSinceMs,
-        sinceMs,
-        dueMs,
+        ...wait,
+        servableMs,
         atMostMs,
       });
     }
@@ -260,6 +286,6 @@ export class Progress {
 }
 
 /** A client's sessions are named after its process: c1, c1.1, c1.2 … */
-function hostOf(client: string): string {
+export function hostOf(client: string): string {
   return client.split(".", 1)[0] ?? client;
 }

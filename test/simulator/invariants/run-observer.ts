@@ -2,9 +2,11 @@ import type { HardState, LogEntry, LogPosition } from "../../../server/src/raft/
 import type { Applied, Command, StateMachine } from "../../../server/src/state-machine/index.js";
 import type { PermissionHistory } from "../access/permission-history.js";
 import { ClientChecks, type ClientSummary } from "../checkers/client-checks.js";
+import type { Judged } from "../faults/outage-log.js";
 import type { ClientEvent, NodePromise, NodeView, Observer } from "../observation.js";
 import { AppliedChecks } from "./applied-checks.js";
 import { CalmCheck, type CalmConditions, type CalmScope } from "./calm.js";
+import { ClientPromises } from "./clients.js";
 import { CommittedLog } from "./committed-log.js";
 import { Configurations } from "./configurations.js";
 import { Durability } from "./durability.js";
@@ -26,7 +28,7 @@ import {
   checkTermReceived,
 } from "./monotonicity.js";
 import { NodeTrack } from "./node-track.js";
-import { type ClientStatus, type Clocks, Progress, type ServerStatus } from "./progress.js";
+import { type ClientStatus, type Clocks, Progress, progressBounds, type ServerStatus } from "./progress.js";
 import { checkPromise } from "./promises.js";
 import { ReadFreshness } from "./read-freshness.js";
 import { InvariantViolated, violated } from "./violation.js";
@@ -97,6 +99,7 @@ export class RunObserver implements Observer {
   readonly #reads = new ReadFreshness(this.#committed);
   readonly #calm: CalmCheck;
   readonly #progress: Progress;
+  readonly #promises: ClientPromises;
   readonly #applied: AppliedChecks;
   readonly #configurations = new Configurations();
   readonly #clients: ClientChecks;
@@ -111,6 +114,7 @@ export class RunObserver implements Observer {
     this.#options = options;
     this.#calm = new CalmCheck(options);
     this.#progress = new Progress(options);
+    this.#promises = new ClientPromises(progressBounds(options));
     this.#applied = new AppliedChecks(options, this.#elections, this.#logMatching);
     this.rights = this.#applied.rights;
     this.#clients = new ClientChecks(this.#applied);
@@ -308,6 +312,7 @@ export class RunObserver implements Observer {
       this.#clients.event(event);
       this.#calm.event(event);
       this.#progress.event(event);
+      this.#promises.event(event);
     });
   }
 
@@ -325,10 +330,14 @@ export class RunObserver implements Observer {
     this.#guard(trueMs, () => this.#calm.ends(trueMs));
   }
 
-  /** Checks the running clients and servers during faults. Returns whether the recovery time was judged. */
-  poll(clients: readonly ClientStatus[], servers: readonly ServerStatus[], trueMs: number): boolean {
-    this.#guard(trueMs, () => this.#progress.poll(clients, servers, trueMs));
-    return this.#progress.recoveryDueMs === trueMs;
+  /** Checks the running clients and servers during faults. Returns whose promised time has run out. */
+  poll(clients: readonly ClientStatus[], servers: readonly ServerStatus[], trueMs: number): Judged {
+    let pairs: readonly string[] = [];
+    this.#guard(trueMs, () => {
+      this.#progress.poll(clients, servers, trueMs);
+      pairs = this.#promises.poll(clients, trueMs);
+    });
+    return { recovery: this.#progress.recoveryDueMs === trueMs, pairs };
   }
 
   /**

@@ -59,6 +59,8 @@ export type InvariantName =
   | "CALM"
   /** During faults, clients that can reach a majority are served, and calls that cannot succeed fail. */
   | "PROGRESS"
+  /** A client reports its state, keeps its leases, limits its dials, and leaves nothing behind. */
+  | "CLIENT"
   /** A follower that receives no entries stops serving, and a leader that cannot replicate steps down. */
   | "HEALTH"
   /** A node reads exactly the frames that its peer sent. */

@@ -4,6 +4,7 @@ import type { Random } from "../world/random.js";
 import type { World } from "../world/world.js";
 import { Connection, type Keepalive } from "./connection.js";
 import { Names } from "./names.js";
+import type { ClientProxy } from "./proxy.js";
 import { Replays } from "./replays.js";
 import { SlowReaders } from "./slow-readers.js";
 
@@ -52,6 +53,13 @@ export type Direction = "there" | "back";
 
 /** One direction of all present and future connections that one host dials to another. */
 export type Lane = readonly [dialer: string, acceptor: string, direction: Direction];
+
+type Route = (
+  client: Process,
+  address: string,
+  keepalive: Keepalive,
+  done: (connection: Connection | undefined, problem: string) => void,
+) => void;
 
 /** Timeout for dialing an unresponsive host. Matches gRPC's. */
 const CONNECT_TIMEOUT_MS = 20_000;
@@ -104,6 +112,10 @@ export class Network {
    * always do.
    */
   readonly names: Names | undefined;
+  /** Returns the proxy of a client host. Set only in runs with proxies. */
+  proxyOf: ((host: string) => ClientProxy) | undefined;
+  /** For the clients that have one, the function that opens their gRPC connections in place of `dial`. */
+  readonly routes = new WeakMap<Process, Route>();
   readonly replays: Replays;
   readonly slowReaders = new SlowReaders();
   messages = 0;

@@ -1,4 +1,7 @@
 import { judgedCounter, outageKinds } from "../faults/outage-log.js";
+import { pairCounter } from "../invariants/clients.js";
+import { paths } from "../network/paths.js";
+import { activities } from "../workload/probe-plan.js";
 import { faultKinds } from "./fault-kinds.js";
 import type { Summary } from "./summary.js";
 
@@ -24,6 +27,16 @@ export const SEEDS_MIN = 50;
 export function unjudgedOutages(summary: Summary): string[] {
   return outageKinds
     .map((kind) => judgedCounter(kind, true))
+    .filter((counter) => summary.count(counter) === 0)
+    .map((counter) => `no ${counter} in ${summary.runs} seeds`);
+}
+
+/** The counters of all pairs of a path and an activity. */
+export const pairCounters = paths.flatMap((path) => activities.map((each) => pairCounter(path, each)));
+
+/** Lists the pairs of a path and an activity that no outage has judged. */
+export function unjudgedPairs(summary: Summary): string[] {
+  return pairCounters
     .filter((counter) => summary.count(counter) === 0)
     .map((counter) => `no ${counter} in ${summary.runs} seeds`);
 }

@@ -1,6 +1,6 @@
 import { bundleSimulation, withBundleFolder } from "../build/bundle.js";
 import { findMutation } from "../mutations/registry.js";
-import { missedFloors, unjudgedOutages } from "./floors.js";
+import { missedFloors, pairCounters, unjudgedOutages } from "./floors.js";
 import type { Overrides } from "./options.js";
 import { Pool, seedsFrom } from "./pool.js";
 import type { SeedResult } from "./result.js";
@@ -27,6 +27,8 @@ export interface Judgement {
   readonly missedFloors: readonly string[];
   /** The kinds of outage whose recovery time no run judged. */
   readonly unjudgedOutages: readonly string[];
+  /** The counters of the pairs of a path and an activity that some outage judged. */
+  readonly judgedPairs: readonly string[];
   /** How many seeds were run. */
   readonly runs: number;
   /** Trace hashes, by seed. */
@@ -57,6 +59,7 @@ export async function judgeSeeds(
     violations,
     missedFloors: [...missedFloors(summary), ...themes.missedFloors()],
     unjudgedOutages: unjudgedOutages(summary),
+    judgedPairs: pairCounters.filter((counter) => summary.count(counter) > 0),
     runs: summary.runs,
     traces,
   };

@@ -14,7 +14,7 @@ export function outages(random: Random): Partial<SimulationOptions> {
     nodes: random.chance(0.5) ? 3 : 5,
     clients: 1,
     fleetSessions,
-    safetyMs: fleetSessions > 0 ? 20_000 : 30_000,
+    safetyMs: fleetSessions > 0 ? 20_000 : 36_000,
     electionTimeoutMs: 1_000,
     latencyMs: random.pick([0.3, 1, 3]),
     jitterMs: random.pick([0.1, 0.5]),

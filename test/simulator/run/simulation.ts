@@ -5,7 +5,7 @@ import { Administrator } from "../cluster/administrator.js";
 import { SimulatedCluster } from "../cluster/cluster.js";
 import { Reach } from "../cluster/reach.js";
 import { ReplicationCheck } from "../cluster/replication-check.js";
-import { peerAddress } from "../cluster/simulated-node.js";
+import { clientAddress, peerAddress } from "../cluster/simulated-node.js";
 import { revisionAt } from "../cluster/state-machine-taps.js";
 import { Unexpected } from "../cluster/unexpected.js";
 import { watchesAt } from "../cluster/watch-taps.js";
@@ -16,6 +16,7 @@ import { createObserver, InvariantViolated } from "../invariants/index.js";
 import { setCurrentNetwork } from "../network/ambient.js";
 import { EXCHANGE } from "../network/frames/frame-stream.js";
 import { Network } from "../network/network.js";
+import { ClientProxy } from "../network/proxy.js";
 import { WatchDeliveries } from "../network/wire-taps.js";
 import type { Process } from "../world/process.js";
 import { Random } from "../world/random.js";
@@ -64,6 +65,7 @@ export class Simulation {
   readonly #deliveries = new WatchDeliveries();
   readonly #lives = new Incarnations();
   readonly #outageLog = new OutageLog();
+  readonly #proxies = new Map<string, ClientProxy>();
   /** Set only in runs with authentication. */
   readonly #access: AccessCheck | undefined;
   #failure: unknown;
@@ -136,6 +138,7 @@ export class Simulation {
       (error) => this.#fail(error),
     );
     this.#reach = new Reach(this.#world, this.#network, this.#cluster, options);
+    if (options.theme === "outages") this.#network.proxyOf = (host) => this.#proxyOf(host);
     this.#clients = new Clients({
       world: this.#world,
       options,
@@ -157,6 +160,20 @@ export class Simulation {
       acceptedIncarnation: (node, member) => this.#lives.numberTaken(node, member),
     });
     this.#convergence = new Convergence(this.#parts());
+  }
+
+  #proxyOf(host: string): ClientProxy {
+    const readiness = (): Map<string, boolean> =>
+      new Map(
+        [...this.#cluster.nodes.values()].map((node) => [
+          clientAddress(node.name),
+          this.#reach.isReady(host, node),
+        ]),
+      );
+    const proxy =
+      this.#proxies.get(host) ?? new ClientProxy(this.#network, host, this.#random.fork(5), readiness);
+    this.#proxies.set(host, proxy);
+    return proxy;
   }
 
   #parts(): RunParts {
@@ -234,12 +251,16 @@ export class Simulation {
       const isLed = sinceMs !== undefined && !stranded.includes(process);
       return isLed ? Math.max(sinceMs, this.#nemesis.lastFaultMs) : undefined;
     };
+    const fleetSessions = this.#options.clients * this.#options.fleetSessions;
     const clients = this.#clients.processes.map((process) => ({
       host: process.host,
       busy,
       majoritySinceMs: stranded.includes(process) ? undefined : this.#reach.majoritySince(process),
       ledSinceMs: ledSinceMs(process),
-      sessions: Math.min(this.#outageLog.failedSessions, this.#options.clients * this.#options.fleetSessions),
+      routedSinceMs: this.#proxies.get(process.host)?.correctSinceMs(),
+      faultMs: this.#nemesis.lastFaultMs,
+      sessions: Math.min(this.#outageLog.failedSessions, fleetSessions),
+      fleetSessions,
       lostSinceMs: this.#reach.lostSince(process),
     }));
     const servers = this.#cluster.live.map((node) => ({
@@ -247,7 +268,7 @@ export class Simulation {
       watches: node.process === undefined ? 0 : watchesAt(node.process),
       cutOffSinceMs: this.#reach.cutOffSince(node),
     }));
-    if (this.#observer.poll(clients, servers, this.#world.nowMs)) this.#outageLog.judged(this.#world.nowMs);
+    this.#outageLog.judged(this.#observer.poll(clients, servers, this.#world.nowMs), this.#world.nowMs);
   }
 
   /** An error thrown by a check must not reach the code under observation. */

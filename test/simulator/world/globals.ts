@@ -1,3 +1,4 @@
+import type { Footprint, Handle } from "./footprint.js";
 import { type Cancellable, currentProcess, currentWorld } from "./world.js";
 
 // Replaces Node's globals in server, SDK and workload code, so that they use the current simulated process's
@@ -11,10 +12,29 @@ export const env = {};
 export const argv = ["node", "quorate"];
 
 /** A pending timer, with the part of Node's API that is used. */
-export class Timer {
-  scheduled: Cancellable | undefined;
+export class Timer implements Handle {
+  readonly #callback: object;
+  readonly #footprint: Footprint | undefined = currentProcess().footprint;
+  #scheduled: Cancellable | undefined;
+  keepsAlive = true;
   /** Schedules the timeout relative to the current time. */
   start: (() => void) | undefined;
+
+  constructor(callback: object) {
+    this.#callback = callback;
+  }
+
+  get description(): string {
+    return `timer ${this.#callback}`;
+  }
+
+  /** Replaces the pending event, which is undefined once the timer has fired or was cleared. */
+  schedule(event: Cancellable | undefined): void {
+    if (this.#scheduled !== undefined) this.#scheduled.cancelled = true;
+    this.#scheduled = event;
+    if (event === undefined) this.#footprint?.handles.delete(this);
+    else this.#footprint?.handles.add(this);
+  }
 
   refresh(): this {
     clearTimeout(this);
@@ -23,10 +43,12 @@ export class Timer {
   }
 
   ref(): this {
+    this.keepsAlive = true;
     return this;
   }
 
   unref(): this {
+    this.keepsAlive = false;
     return this;
   }
 
@@ -42,18 +64,19 @@ export function setTimeout<Arguments extends unknown[]>(
 ): Timer {
   const process = currentProcess();
   const world = currentWorld();
-  const timer = new Timer();
+  const timer = new Timer(run);
   let deadlineMs = 0;
   const arm = (): void => {
     const leftMs = (deadlineMs - process.monotonicMs(world.nowMs)) / process.clockRate;
-    timer.scheduled = world.after(leftMs, process, "timeout", () => {
+    const event = world.after(leftMs, process, "timeout", () => {
       // The process's clock may have slowed down since the timer was set.
       if (process.monotonicMs(world.nowMs) < deadlineMs - 0.001) arm();
       else {
-        timer.scheduled = undefined;
+        timer.schedule(undefined);
         run(...given);
       }
     });
+    timer.schedule(event);
   };
   // Node fires timers longer than about 24 days immediately. No timer in this project is that long.
   timer.start = () => {
@@ -67,20 +90,21 @@ export function setTimeout<Arguments extends unknown[]>(
 export function setInterval(run: () => void, intervalMs = 1): Timer {
   const process = currentProcess();
   const world = currentWorld();
-  const timer = new Timer();
+  const timer = new Timer(run);
   const everyMs = Math.max(1, intervalMs);
   const arm = (): void => {
-    timer.scheduled = world.after(everyMs / process.clockRate, process, "interval", () => {
+    const event = world.after(everyMs / process.clockRate, process, "interval", () => {
       arm();
       run();
     });
+    timer.schedule(event);
   };
   arm();
   return timer;
 }
 
 export function clearTimeout(timer: Timer | undefined): void {
-  if (timer?.scheduled !== undefined) timer.scheduled.cancelled = true;
+  timer?.schedule(undefined);
 }
 
 export const clearInterval = clearTimeout;

@@ -1,4 +1,5 @@
 import type { Waiting } from "./backlog.js";
+import type { Footprint } from "./footprint.js";
 import type { Random } from "./random.js";
 
 /** Salt for a fork of a process's random source; must be unique. */
@@ -16,6 +17,8 @@ export class Process {
   /** Handles uncaught exceptions. */
   readonly onUncaught: (error: unknown) => void;
   alive = true;
+  /** Set for a client whose timers and dials are checked. */
+  footprint: Footprint | undefined;
   /**
    * Simulation time until which the process is blocked on a slow disk. Infinity while the process is paused.
    */

@@ -1,4 +1,5 @@
 import { connectivityState, status as grpcStatus, Metadata } from "@grpc/grpc-js";
+import type { Handle } from "../../world/footprint.js";
 import type { Process } from "../../world/process.js";
 import { type Cancellable, currentProcess, currentWorld } from "../../world/world.js";
 import { currentNetwork } from "../ambient.js";
@@ -15,7 +16,7 @@ type Started = { start(metadata: Metadata): void };
 type ChannelOptions = Readonly<Record<string, unknown>> & { readonly interceptors?: readonly Interceptor[] };
 
 /** A channel to one address. */
-export class Client {
+export class Client implements Handle {
   readonly #process: Process = currentProcess();
   readonly #address: string;
   readonly #options: ChannelOptions;
@@ -32,6 +33,14 @@ export class Client {
     this.#address = address;
     this.#options = options;
     this.#backoffMs = this.#option("grpc.initial_reconnect_backoff_ms", 1_000);
+  }
+
+  get description(): string {
+    return `${connectivityState[this.#state]} channel to ${this.#address}`;
+  }
+
+  get keepsAlive(): boolean {
+    return this.#state === connectivityState.CONNECTING || this.#calls.size > 0;
   }
 
   #option(name: string, otherwise: number): number {
@@ -102,6 +111,8 @@ export class Client {
   #become(state: number): void {
     if (this.#state === state) return;
     this.#state = state;
+    const isOpen = state === connectivityState.CONNECTING || state === connectivityState.READY;
+    this.#process.footprint?.handles[isOpen ? "add" : "delete"](this);
     const told = this.#watchers.filter(({ from }) => from !== state);
     this.#watchers = this.#watchers.filter(({ from }) => from === state);
     for (const { changed, deadline } of told) {
@@ -116,7 +127,10 @@ export class Client {
       everyMs: this.#option("grpc.keepalive_time_ms", 7_200_000),
       timeoutMs: this.#option("grpc.keepalive_timeout_ms", 20_000),
     };
-    currentNetwork().dial(this.#process, this.#address, keepalive, (connection, problem) => {
+    const network = currentNetwork();
+    const dial = network.routes.get(this.#process) ?? network.dial.bind(network);
+    this.#process.footprint?.dialsMs.push(network.world.nowMs);
+    dial(this.#process, this.#address, keepalive, (connection, problem) => {
       if (this.#closed) {
         connection?.close(this.#process, "not wanted");
         return;

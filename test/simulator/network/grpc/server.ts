@@ -33,7 +33,12 @@ type Options = Readonly<Record<`grpc.${string}`, number>> & {
   readonly interceptors?: readonly ServerInterceptor[];
 };
 
-const serverOf = new WeakMap<Connection, Server>();
+const serverOf = new WeakMap<Connection, Pick<Server, "accept">>();
+
+/** Makes `server` handle the calls of a connection. */
+export function acceptCallsOn(connection: Connection, server: Pick<Server, "accept">): void {
+  serverOf.set(connection, server);
+}
 
 /** Handles an incoming call on the server side of a connection. */
 export function acceptCall(
@@ -91,7 +96,7 @@ export class Server {
   }
 
   #accept(connection: Connection): void {
-    serverOf.set(connection, this);
+    acceptCallsOn(connection, this);
     this.#connections.add(connection);
     connection.handle(this.#process, {
       broken: () => {

@@ -1,0 +1,52 @@
+import { expect, it } from "vitest";
+import { ClientPromises } from "./clients.js";
+import { violationOf } from "./hand-made-run.test-support.js";
+import { progressBounds } from "./progress.js";
+
+const bounds = progressBounds({ electionTimeoutMs: 1_000, clockDriftMax: 0, latencyMs: 1, jitterMs: 1 });
+const ofProbe = { client: "c1.probes", probe: 1, trueMs: 0 };
+
+function started(plan = {}) {
+  const promises = new ClientPromises(bounds);
+  const defaults = { path: "direct", session: true, sessionTtlMs: 10_000, activities: ["writes"] };
+  const tell = (event) => violationOf(() => promises.event({ ...ofProbe, ...event }));
+  tell({ kind: "probeStarted", plan: { ...defaults, ...plan } });
+  const status = { host: "c1", faultMs: 1_000, sessions: 0, fleetSessions: 0 };
+  const poll = (nowMs, more) => promises.poll([{ ...status, ...more }], nowMs);
+  return { tell, poll };
+}
+
+it("requires a session that cannot have been renewed to be suspended", () => {
+  const { tell, poll } = started();
+  const at = (nowMs) => violationOf(() => poll(nowMs, { lostSinceMs: 1_000 }));
+  tell({ kind: "probeState", state: "connected" });
+  expect([at(11_000), at(12_000)]).toEqual([undefined, "CLIENT"]);
+  tell({ kind: "probeState", state: "suspended" });
+  expect(at(12_000)).toBeUndefined();
+});
+
+it("rejects the loss of a lease only if its client could be served", () => {
+  const { tell, poll } = started();
+  const lostAt = (nowMs) => {
+    tell({ kind: "probeLeaseLost", ttlMs: 10_000 });
+    return violationOf(() => poll(nowMs, { ledSinceMs: 1_000 }));
+  };
+  expect([lostAt(3_000), lostAt(8_000)]).toEqual([undefined, "CLIENT"]);
+});
+
+it("limits the rate of dials, and allows no leftovers", () => {
+  const dialling = (everyMs) =>
+    started({ session: false }).tell({
+      kind: "probeStopped",
+      dialsMs: Array.from({ length: 200 }, (_, i) => i * everyMs),
+    });
+  expect([dialling(50), dialling(25)]).toEqual([undefined, "CLIENT"]);
+  expect(started().tell({ kind: "probeLeft", after: "close", handles: ["timer"] })).toBe("CLIENT");
+});
+
+it("judges a pair behind one address only once the proxy has avoided the failed node for long enough", () => {
+  const { poll } = started({ path: "balancer" });
+  expect(poll(9_000, { ledSinceMs: 1_000 })).toEqual([]);
+  expect(poll(9_000, { ledSinceMs: 1_000, routedSinceMs: 7_000 })).toEqual([]);
+  expect(poll(9_000, { ledSinceMs: 1_000, routedSinceMs: 5_000 })).toEqual(["judged writes by balancer"]);
+});
