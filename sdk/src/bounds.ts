@@ -48,6 +48,12 @@ const values = {
   keepAliveHedgeDelayMaxMs: 2_000,
   /** How long an attempt to reach a node may be pending before the node is dialled again beside it. */
   redialMs: 1_000,
+  /**
+   * Each kind of a client's traffic may dial this often at once, which is enough to try seven nodes, and then
+   * once in each interval. Otherwise each call of a busy client would dial while the cluster is down.
+   */
+  dialBurst: 8,
+  dialIntervalMs: 50,
   /** Maximum number of host names whose addresses a process caches. */
   knownHostsMax: 1_024,
   /** In a cluster with at most this many sessions, even idle sessions move to the leader. */
@@ -78,9 +84,11 @@ const values = {
   foreignResponsesMin: 3,
   /**
    * How long a client's only address may lead to a different cluster before its session and watches end, and
-   * the mean interval at which the client then checks whether the original has returned.
+   * the first interval after which the client then checks whether the original has returned.
    */
   historyRecheckMs: 2_000,
+  /** The intervals double up to this mean. Each check dials every endpoint, for as long as the client runs. */
+  historyRecheckMaxMs: 12_000,
   /**
    * Minimum interval between moves of the session stream to another endpoint, in case leadership changes
    * rapidly.

@@ -4,7 +4,6 @@ import { bounds } from "../bounds.js";
 import type { Connection } from "../connection/connection.js";
 import type { Connections } from "../connection/connections.js";
 import { Dialler } from "../connection/dialler.js";
-import { breakerOptions } from "../endpoints/circuit-breaker.js";
 import { EndpointErrors } from "../endpoints/endpoint-errors.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { mayBeForeign, Rejections } from "../endpoints/rejections.js";
@@ -46,6 +45,8 @@ export interface UnaryCall<Request extends Message, Response extends Message> {
   readonly expensive?: boolean;
   /** Whether the SDK makes the call by itself, also for an idle application. */
   readonly isBackground?: boolean;
+  /** Whether the call is a serializable read. */
+  readonly isSerializable?: boolean;
   /** Whether the timeout restarts while the response is arriving. */
   readonly isPage?: boolean;
   /** Overrides how each attempt is sent, for streaming calls. */
@@ -93,6 +94,7 @@ export class CallAttempts<Request extends Message, Response extends Message> {
   /** Whether the call waits for an attempt, which then handles the timeout and the signal. */
   #isSending = false;
   #isOver = false;
+  #isServed = false;
 
   /** `only` restricts the call to one endpoint. @throws InvalidArgument if the request cannot be encoded. */
   constructor(
@@ -112,11 +114,8 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     this.#deadline = new Deadline(options.timeoutMs, () => this.#isWanted());
     this.#dialler = new Dialler(parts.connections, {
       isWanted: () => this.#isWanted(),
-      targets: (round) => {
-        const isUrgent = round > 0 && this.#deadline.leftMs <= breakerOptions.open.maxMs;
-        const all = only
-          ? [only]
-          : pool.candidates(performance.now(), parts.preferred(), undefined, isUrgent);
+      targets: () => {
+        const all = only ? [only] : pool.candidates(performance.now(), parts.preferred());
         this.#untried = new Set(all);
         return this.#rejections.sorted(all);
       },
@@ -147,6 +146,9 @@ export class CallAttempts<Request extends Message, Response extends Message> {
       this.#deadline.cancel();
       for (const cancel of this.#running) cancel();
       this.#dialler.stop();
+      // The dials that lost the race would keep a finished process alive. Those of a failed call may help the next.
+      if (this.#isServed || this.#call.isBackground)
+        this.#parts.connections.retire(({ isAbandoned }) => isAbandoned);
     }
   }
 
@@ -182,9 +184,12 @@ export class CallAttempts<Request extends Message, Response extends Message> {
   /** Sends the call. Rejects if it cannot be retried. `next` starts another attempt beside this one. */
   async #attempt(connection: Connection, next: () => void): Promise<void> {
     const { method, request, mutation, expensive, unbound, sessionSecret, send = sendUnary } = this.#call;
+    const { isSerializable, isBackground } = this.#call;
+    // A node also reports its status and lists the members without a quorum.
+    const needsQuorum = mutation || !(isSerializable || unbound || isBackground);
     const { pool } = this.#parts;
     const { endpoint } = connection;
-    const { health, calls } = callHealthOf(connection, pool);
+    const { health, calls, quorumCalls } = callHealthOf(connection, pool);
     const left = Math.max(1, this.#untried.size);
     const remainingMs = this.#deadline.leftMs;
     // A mutation is never timed out early to try another node, since that would make its outcome unknown.
@@ -193,11 +198,11 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     const history = unbound === true ? "" : this.#parts.pool.history.named(this.#options.history);
     let cancel = (): void => undefined;
     let isBypassed = false;
-    const bypass = (): void => {
+    const bypass = (failure: QuorateError): void => {
       if (mutation || isBypassed) return;
       isBypassed = true;
       this.#isSending = false;
-      this.#failed(endpoint, new Unavailable(`${endpoint}: the node is not responding`));
+      this.#failed(endpoint, failure);
       next();
     };
     const sent = send(connection, {
@@ -213,22 +218,26 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     });
     this.#isSending = true;
     calls.set(bypass, this.#bytes.length);
-    health.wait();
+    if (needsQuorum) quorumCalls.add(bypass);
+    // A proxy accepts connections for hung nodes too, and the recovery time does not allow two full waits.
+    health.wait(this.#options.timeoutMs - remainingMs > bounds.silenceTimeoutMs ? 0 : undefined);
     const attempt = await sent;
     calls.delete(bypass);
+    quorumCalls.delete(bypass);
     this.#running.delete(cancel);
     if (!isBypassed) this.#isSending = false;
     if (this.#isOver) return;
     if (attempt.kind === "answered") {
       pool.succeeded(endpoint);
-      health.served(undefined, this.#call.isBackground);
+      if (needsQuorum) health.served();
+      else health.responded({ isBackground });
       this.#answered(endpoint, attempt, history);
       return;
     }
     const { error, fromServer } = attempt.failure;
     if (fromServer) pool.succeeded(endpoint);
     else if (!this.#options.signal?.aborted) pool.failed(endpoint, performance.now());
-    if (fromServer && !isTransient(error)) health.served(undefined, this.#call.isBackground);
+    if (fromServer && !isTransient(error)) health.responded({ isBackground });
     if (pool.needsRedial(endpoint, error)) connection.retire();
     // If this attempt had all the remaining time, report its timeout, unless an earlier attempt gave a more
     // informative error.
@@ -244,6 +253,7 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     const mismatch = unbound ? undefined : this.#parts.pool.history.mismatch(answer.history, named, endpoint);
     if (mismatch === undefined) {
       this.#isOver = true;
+      this.#isServed = true;
       this.#parts.served(endpoint);
       this.#resolve(answer.response);
     } else if (mutation) throw unknownHistoryError(this.#name, mismatch);

@@ -1,12 +1,17 @@
 import type { Connection } from "../connection/connection.js";
 import { ConnectionHealth } from "../connection/connection-health.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
+import type { QuorateError } from "../errors/quorate-error.js";
+
+type FailureListener = (failure: QuorateError) => void;
 
 /** The health of a connection that unary calls share. */
 export interface CallHealth {
   readonly health: ConnectionHealth;
   /** For each call in flight, a listener for the connection's failure, and the bytes of its request. */
-  readonly calls: Map<() => void, number>;
+  readonly calls: Map<FailureListener, number>;
+  /** Those of the calls that need a quorum. */
+  readonly quorumCalls: Set<FailureListener>;
 }
 
 const known = new WeakMap<Connection, CallHealth>();
@@ -15,15 +20,18 @@ const known = new WeakMap<Connection, CallHealth>();
 export function callHealthOf(connection: Connection, pool: EndpointPool): CallHealth {
   const found = known.get(connection);
   if (found !== undefined) return found;
-  const calls = new Map<() => void, number>();
+  const calls = new Map<FailureListener, number>();
+  const quorumCalls = new Set<FailureListener>();
   const health = new ConnectionHealth(connection, pool, {
     isWaiting: () => calls.size > 0,
+    needsQuorum: () => quorumCalls.size > 0,
     bytesBeforePing: () => [...calls.values()].reduce((max, bytes) => Math.max(max, bytes), 0),
     onChange: () => {
+      const { failure } = health;
       connection.retire();
-      if (health.isFailing) for (const notify of [...calls.keys()]) notify();
+      if (failure !== undefined) for (const notify of [...calls.keys()]) notify(failure);
     },
   });
-  known.set(connection, { health, calls });
-  return { health, calls };
+  known.set(connection, { health, calls, quorumCalls });
+  return { health, calls, quorumCalls };
 }

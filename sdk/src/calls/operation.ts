@@ -1,6 +1,19 @@
-import type { Fence, Operation, OperationResult, TxnRequest } from "@quorate/proto";
+import {
+  Consistency,
+  type Fence,
+  type Operation,
+  type OperationResult,
+  type TxnRequest,
+} from "@quorate/proto";
+import { bounds } from "../bounds.js";
 import { callName } from "../errors/call-name.js";
-import { Internal, type MutationId, OutcomeUnknown, type QuorateError } from "../errors/quorate-error.js";
+import {
+  Internal,
+  type MutationId,
+  OutcomeUnknown,
+  type QuorateError,
+  TooLarge,
+} from "../errors/quorate-error.js";
 import { errorOfWire } from "../errors/wire-error.js";
 import type { CallOptions } from "../process/call-options.js";
 
@@ -79,6 +92,11 @@ export function isMutation(request: OperationRequest): boolean {
   }
 }
 
+/** Whether a node can serve the operation without a quorum. */
+export function isSerializable({ case: kind, value }: Operation["operation"]): boolean {
+  return (kind === "get" || kind === "list") && value.consistency === Consistency.SERIALIZABLE;
+}
+
 function mutates(txn: TxnRequest): boolean {
   for (const { operation } of [...txn.then, ...txn.otherwise]) {
     if (operation.case === "put" || operation.case === "delete") return true;
@@ -93,6 +111,14 @@ const OPERATION_OVERHEAD_BYTES = 96;
 /** Returns an upper bound on a string's UTF-8 size: three bytes per UTF-16 code unit. */
 function textBytes(text: string): number {
   return 3 * text.length;
+}
+
+/** Returns `operationBytes`. Throws TooLarge if no server could receive the operation. */
+export function checkedBytes(request: OperationRequest): number {
+  const bytes = operationBytes(request);
+  if (bytes <= bounds.operationBytesMax) return bytes;
+  const size = `about ${bytes} bytes (at most ${bounds.operationBytesMax})`;
+  throw new TooLarge(`${callName(request.case)}: the request is too large: ${size}`);
 }
 
 /** Estimates an operation's encoded size. The estimate is at least the total size of its paths and values. */

@@ -1,7 +1,7 @@
 import type { Message } from "@bufbuild/protobuf";
-import { type Client, type ClientReadableStream, Metadata, type ServiceError } from "@grpc/grpc-js";
+import type { Client, ClientReadableStream, Metadata, ServiceError } from "@grpc/grpc-js";
 import type { Connection } from "../connection/connection.js";
-import { historyHeader } from "../endpoints/history-binding.js";
+import { historyIn, metadataFor } from "../endpoints/history-binding.js";
 import { pageProgress } from "../endpoints/transfer-progress.js";
 import { callName } from "../errors/call-name.js";
 import { duration } from "../errors/duration.js";
@@ -26,8 +26,6 @@ export class ResponseStream<Request extends Message, Response extends Message> {
     { method, request, bytes, history, signal }: UnaryRequest<Request, Response>,
   ) {
     const { channel, endpoint } = connection;
-    const metadata = new Metadata();
-    if (history !== "") metadata.set(historyHeader, history);
     this.#channel = channel;
     this.#endpoint = endpoint;
     this.#call = channel.makeServerStreamRequest(
@@ -35,12 +33,12 @@ export class ResponseStream<Request extends Message, Response extends Message> {
       () => bytes,
       method.responseDeserialize,
       request,
-      metadata,
+      metadataFor(history),
     );
     connection.hold();
     this.#call.once("status", () => connection.release());
     this.#call.on("metadata", (headers: Metadata) => {
-      this.#history = headers.get(historyHeader)[0]?.toString() ?? "";
+      this.#history = historyIn(headers);
     });
     this.#call.on("error", (error: ServiceError) => {
       this.#failure ??= failureOfStatus(error, endpoint);

@@ -1,8 +1,8 @@
 import type { Message } from "@bufbuild/protobuf";
-import { Metadata, type ServiceError } from "@grpc/grpc-js";
+import type { Metadata, ServiceError } from "@grpc/grpc-js";
 import { type GrpcMethod, metadataNames, type TraceContext } from "@quorate/proto";
 import type { Connection } from "../connection/connection.js";
-import { historyHeader } from "../endpoints/history-binding.js";
+import { historyIn, metadataFor } from "../endpoints/history-binding.js";
 import { pageProgress } from "../endpoints/transfer-progress.js";
 import { callName } from "../errors/call-name.js";
 import { duration } from "../errors/duration.js";
@@ -53,21 +53,10 @@ export interface UnaryRequest<Request extends Message, Response extends Message>
  */
 export function sendUnary<Request extends Message, Response extends Message>(
   { channel, endpoint }: Connection,
-  {
-    method,
-    request,
-    bytes,
-    timeoutMs,
-    isPage,
-    signal,
-    history: named,
-    sessionSecret,
-    trace,
-    onStart,
-  }: UnaryRequest<Request, Response>,
+  unary: UnaryRequest<Request, Response>,
 ): Promise<UnaryAttempt<Response>> {
-  const metadata = new Metadata();
-  if (named !== "") metadata.set(historyHeader, named);
+  const { method, request, bytes, timeoutMs, isPage, signal, sessionSecret, trace, onStart } = unary;
+  const metadata = metadataFor(unary.history);
   if (sessionSecret !== undefined) metadata.set(metadataNames.sessionSecret, sessionSecret);
   if (trace !== undefined) metadata.set("traceparent", trace.traceparent);
   if (trace !== undefined && trace.tracestate !== "") metadata.set("tracestate", trace.tracestate);
@@ -103,7 +92,7 @@ export function sendUnary<Request extends Message, Response extends Message>(
       done,
     );
     grpcCall.on("metadata", (headers: Metadata) => {
-      history = headers.get(historyHeader)[0]?.toString() ?? "";
+      history = historyIn(headers);
     });
     // Created last, so that the deadline does not leak if the channel throws.
     const deadline = new Deadline(

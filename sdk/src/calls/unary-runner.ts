@@ -1,21 +1,22 @@
 import type { Message } from "@bufbuild/protobuf";
-import { grpcServiceDefinition, KVService, LeaseService } from "@quorate/proto";
+import { type GrpcMethod, grpcServiceDefinition, KVService, LeaseService } from "@quorate/proto";
 import { bounds } from "../bounds.js";
 import { Connections } from "../connection/connections.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { withCallers } from "../errors/callers.js";
-import { Closed, type QuorateError, TooLarge } from "../errors/quorate-error.js";
+import { Closed, type QuorateError } from "../errors/quorate-error.js";
 import type { ClientOptions } from "../options/options.js";
 import type { CallOptions } from "../process/call-options.js";
 import { type AttemptParts, type BoundCallOptions, CallAttempts, type UnaryCall } from "./call-attempts.js";
 import {
+  checkedBytes,
   converted,
   isMutation,
   isPage,
+  isSerializable,
   type OperationRequest,
   type OperationResponse,
   type OperationRunner,
-  operationBytes,
 } from "./operation.js";
 import { ResponseStream } from "./response-stream.js";
 import type { sendUnary } from "./unary-attempt.js";
@@ -81,62 +82,35 @@ export class UnaryRunner implements OperationRunner {
   }
 
   async #runCase(request: OperationRequest, options: BoundCallOptions): Promise<OperationResponse> {
-    const mutation = isMutation(request);
-    const bytes = operationBytes(request);
-    if (bytes > bounds.operationBytesMax) {
-      throw new TooLarge(
-        `${request.case}: the request is too large: about ${bytes} bytes (at most ${bounds.operationBytesMax})`,
-      );
-    }
+    checkedBytes(request);
+    const traits = {
+      mutation: isMutation(request),
+      isSerializable: isSerializable(request),
+      isPage: isPage(request, options),
+    };
+    const send = <Request extends Message, Response extends Message>(
+      method: GrpcMethod<Request, Response>,
+      message: Request,
+    ): Promise<Response> => this.call({ method, request: message, ...traits }, options);
     switch (request.case) {
       case "get":
-        return {
-          case: "get",
-          value: await this.call({ method: kv.get, request: request.value, mutation }, options),
-        };
+        return { case: "get", value: await send(kv.get, request.value) };
       case "list":
-        return {
-          case: "list",
-          value: await this.call(
-            { method: kv.list, request: request.value, mutation, isPage: isPage(request, options) },
-            options,
-          ),
-        };
+        return { case: "list", value: await send(kv.list, request.value) };
       case "put":
-        return {
-          case: "put",
-          value: await this.call({ method: kv.put, request: request.value, mutation }, options),
-        };
+        return { case: "put", value: await send(kv.put, request.value) };
       case "delete":
-        return {
-          case: "delete",
-          value: await this.call({ method: kv.delete, request: request.value, mutation }, options),
-        };
+        return { case: "delete", value: await send(kv.delete, request.value) };
       case "txn":
-        return {
-          case: "txn",
-          value: await this.call({ method: kv.txn, request: request.value, mutation }, options),
-        };
+        return { case: "txn", value: await send(kv.txn, request.value) };
       case "keepAlive":
-        return {
-          case: "keepAlive",
-          value: await this.call({ method: lease.keepAlive, request: request.value, mutation }, options),
-        };
+        return { case: "keepAlive", value: await send(lease.keepAlive, request.value) };
       case "grant":
-        return {
-          case: "grant",
-          value: await this.call({ method: lease.grant, request: request.value, mutation }, options),
-        };
+        return { case: "grant", value: await send(lease.grant, request.value) };
       case "revoke":
-        return {
-          case: "revoke",
-          value: await this.call({ method: lease.revoke, request: request.value, mutation }, options),
-        };
+        return { case: "revoke", value: await send(lease.revoke, request.value) };
       case "timeToLive":
-        return {
-          case: "timeToLive",
-          value: await this.call({ method: lease.timeToLive, request: request.value, mutation }, options),
-        };
+        return { case: "timeToLive", value: await send(lease.timeToLive, request.value) };
     }
   }
 

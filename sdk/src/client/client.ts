@@ -153,8 +153,13 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
     this.histories = new HistorySuccession({
       history: pool.history,
       reachNode: () => new KvClient(this.#unary).get("/probe", { ...probe, consistency: "serializable" }),
-      // Looking up a lease that does not exist needs no permission.
-      reachLeader: () => leaseStatus(this.#unary, Number.MAX_SAFE_INTEGER, probe),
+      reachLeader: async () => {
+        // The search for a new session already dials every endpoint.
+        if (sessions !== undefined && options.reopenSession && pool.session === undefined)
+          await pool.next("session");
+        // Looking up a lease that does not exist needs no permission.
+        return leaseStatus(this.#unary, Number.MAX_SAFE_INTEGER, probe);
+      },
       create: () => new QuorateClient({ ...setup.unbound(), isPinned: setup.isPinned }, undefined),
       admits: async (candidate) => {
         const identity = await candidate.auth.whoAmI({ signal: this.#ended.signal });

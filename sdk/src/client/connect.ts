@@ -1,7 +1,6 @@
 import { exchanged, PasswordLogin } from "../auth/password-login.js";
 import type { TokenSource } from "../endpoints/bearer.js";
 import { channelSecurity } from "../endpoints/channel-security.js";
-import { breakerOptions } from "../endpoints/circuit-breaker.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { HistoryBinding } from "../endpoints/history-binding.js";
 import { TlsSource } from "../endpoints/tls-source.js";
@@ -46,7 +45,7 @@ function setUp(given: readonly string[], taken: ConnectOptions, tls: TlsSource |
   });
   const security = channelSecurity(tls, tokens);
   const pool: EndpointPool = new EndpointPool(
-    ...([given, breakerOptions, Math.random, resolved.followLeader, history, security] as const),
+    ...([given, Math.random, resolved.followLeader, history, security] as const),
   );
   const { busyForMs = 0 } = taken;
   const busy = busyForMs === 0 ? undefined : { busyForMs, tls, tokens };

@@ -1,13 +1,13 @@
+import { bounds } from "../bounds.js";
 import { isRollback } from "../errors/classification.js";
 import { HistoryChanged } from "../errors/quorate-error.js";
+import { jitteredMs } from "../process/backoff.js";
 import { pauseUnlessAborted } from "../process/retry.js";
 import { warn } from "../process/warning.js";
 
 /** How many probes must find only another history before it is followed, and the pause between them. */
 const PROBES = 3;
 const PROBE_PAUSE_MS = 1_000;
-/** The mean interval at which a client with a successor looks for its own cluster. The longest is 15 s. */
-const RETURN_CHECK_MS = 10_000;
 
 /** The dependencies of {@link HistorySuccession}. */
 interface SuccessionParts<Client> {
@@ -103,7 +103,7 @@ export class HistorySuccession<Client extends { historyId: string | undefined; c
         () => this.close().then(() => warnOfMove(followed, this.#parts.history.id)),
         () => this.#checkLater(followed),
       );
-    this.#returnCheck = setTimeout(check, RETURN_CHECK_MS * (0.5 + Math.random())).unref();
+    this.#returnCheck = setTimeout(check, jitteredMs(bounds.historyRecheckMaxMs)).unref();
   }
 }
 

@@ -3,22 +3,23 @@ import { StreamHeartbeatSchema } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { ScriptedNetwork } from "../../test-support/scripted-network.js";
 import * as channels from "../endpoints/channel.js";
-import { breakerOptions } from "../endpoints/circuit-breaker.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { ConnectionHealth } from "./connection-health.js";
 import { Connections } from "./connections.js";
 import * as pings from "./ping.js";
 
 beforeEach(() => void vi.useFakeTimers());
-afterEach(() => void vi.useRealTimers());
+afterEach(() => void vi.clearAllTimers().useRealTimers());
 
 /** A connection on which the client waits. With `bytesBeforePing`, it has no heartbeats. */
-function waiting(bytesBeforePing?: number) {
+function waiting(bytesBeforePing?: number, needsQuorum = true) {
   new ScriptedNetwork();
-  const pool = new EndpointPool(["a:1"], breakerOptions, () => 0);
+  const pool = new EndpointPool(["a:1"], () => 0);
   const sent = vi.spyOn(pings, "ping").mockReturnValue(() => undefined).mock.calls;
-  const health = new ConnectionHealth(new Connections(pool).get("a:1"), pool, {
+  const connection = new Connections(pool).get("a:1");
+  const health = new ConnectionHealth(connection, pool, {
     isWaiting: () => true,
+    needsQuorum: () => needsQuorum,
     bytesBeforePing: () => bytesBeforePing,
     onChange: () => undefined,
   });
@@ -26,7 +27,7 @@ function waiting(bytesBeforePing?: number) {
   const beat = (nextMs: number, { noQuorum = false, isService = true } = {}): void =>
     health.heartbeat(create(StreamHeartbeatSchema, { nextMs, noQuorum }), isService);
   const failsAfter = (ms: number): boolean => vi.advanceTimersByTime(ms) && health.isFailing;
-  return { health, sent, pool, beat, failsAfter };
+  return { connection, health, sent, pool, beat, failsAfter };
 }
 
 it("reports a silent node after a second, and its recovery, without a ping", () => {
@@ -40,7 +41,7 @@ it("waits for the announced interval, which an event neither shortens nor extend
   const { health, beat, failsAfter } = waiting();
   beat(7_000);
   vi.advanceTimersByTime(3_000);
-  health.served(0);
+  health.served({ nextMs: 0 });
   expect([4_450, 50].map(failsAfter)).toEqual([false, true]);
 });
 
@@ -48,6 +49,42 @@ it("leaves a node that reports that it has no quorum", () => {
   const { beat, failsAfter } = waiting();
   beat(500, { noQuorum: true });
   expect(failsAfter(0)).toBe(true);
+});
+
+it.each([true, false])(
+  "responses without a quorum hide a silence only if none is needed: %s",
+  (needsQuorum) => {
+    const { health, failsAfter } = waiting(undefined, needsQuorum);
+    vi.spyOn(channels, "receivedBytes").mockImplementation(() => 100 * performance.now());
+    for (let ms = 0; ms < 1_200; ms += 5) {
+      vi.advanceTimersByTime(5);
+      health.responded();
+    }
+    expect(failsAfter(0)).toBe(needsQuorum);
+  },
+);
+
+it("only evidence of a quorum ends a verdict", () => {
+  const { health, beat } = waiting(undefined, false);
+  beat(500, { noQuorum: true });
+  health.responded();
+  expect(health.failure).toMatchObject({ code: "NO_QUORUM" });
+  health.served();
+  expect(health.failure).toBeUndefined();
+});
+
+it("a request brings a distant deadline forward", () => {
+  const { health, failsAfter } = waiting();
+  health.served({ nextMs: 60_000, isBackground: true });
+  health.wait();
+  expect([950, 50].map(failsAfter)).toEqual([false, true]);
+});
+
+it("leaves no timer once its connection is closed", async () => {
+  const { connection } = waiting();
+  await vi.advanceTimersByTimeAsync(10);
+  connection.close();
+  expect(vi.getTimerCount()).toBe(0);
 });
 
 it("ignores the heartbeats of a node that does not receive its requests", () => {
@@ -79,7 +116,7 @@ it.each([true, false])(
     const { health, pool, failsAfter } = waiting();
     vi.advanceTimersByTime(10);
     pool.suspect("b:1", performance.now());
-    health.wait(isUrgent);
+    if (isUrgent) health.hurry();
     expect(failsAfter(100)).toBe(isUrgent);
     expect(pool.isSuspect({ respondedAtMs: performance.now() - 50 })).toBe(false);
   },

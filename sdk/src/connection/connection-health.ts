@@ -2,6 +2,8 @@ import type { StreamHeartbeat } from "@quorate/proto";
 import { bounds } from "../bounds.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { downloadProgress } from "../endpoints/transfer-progress.js";
+import { NoQuorum, type QuorateError, Unavailable } from "../errors/quorate-error.js";
+import { onAbort } from "../process/abort-listeners.js";
 import type { Connection } from "./connection.js";
 import { ping } from "./ping.js";
 import { survey } from "./survey.js";
@@ -10,45 +12,72 @@ import { survey } from "./survey.js";
 export interface HealthUser {
   /** Whether the client expects anything on the connection. */
   isWaiting(): boolean;
+  /** Whether it waits for something that a node without a quorum would withhold, while it serves the rest. */
+  needsQuorum(): boolean;
   /**
    * Returns undefined if the node sends heartbeats. Otherwise a ping takes their place, and this returns the
    * bytes of the requests that it may queue behind.
    */
   bytesBeforePing(): number | undefined;
-  /** Called when `isFailing` has changed. */
+  /** Called when `failure` has been set or cleared. */
   onChange(): void;
 }
+
+/** What a node has sent. */
+interface Service {
+  /** Milliseconds within which the next message is due, if the user still waits. */
+  readonly nextMs?: number | undefined;
+  /** Whether the application has not requested it, as with a heartbeat or a keepalive. */
+  readonly isBackground?: boolean | undefined;
+}
+
+/** A silence that is being counted. It becomes a failure when `steps` reaches `stepsMax`. */
+interface Silence {
+  readonly name: "overdue" | "suspect";
+  steps: number;
+  stepsMax: number;
+  readonly hasProgressed: () => boolean;
+}
+
+type State =
+  | { readonly name: "idle" }
+  | { readonly name: "waiting"; readonly dueAtMs: number }
+  | Silence
+  | { readonly name: "failing"; readonly error: QuorateError };
 
 /** Silence is counted in this many steps, so that a blocked event loop only delays the count. */
 const STEPS = 5;
 const STEP_MS = bounds.silenceTimeoutMs / STEPS;
+/** A ping is sent at the first step. A rejected one is repeated after this many, once before the verdict. */
+const STEPS_PER_PING = 3;
 /** The slowest supported link, 1.2 Mbit/s. Only a heartbeat can report that an upload advances. */
 const UPLOAD_BYTES_PER_MS = 150;
 
 /**
  * Decides whether a node serves a connection. Sessions, watches and unary calls have no other detector.
  *
- * Invariant: while the user waits, the connection is failing once a response or heartbeat is overdue and no
- * data has arrived for `silenceTimeoutMs`, or once a heartbeat reports that the node has no quorum.
+ * Invariant: only evidence of a quorum shows that a node serves, and a user that waits has a deadline for it.
+ * An open connection is no evidence, because a proxy keeps it open. Nor is a serializable read or an error.
  *
- * A verdict closes nothing. The user leaves only once another connection works, so a wrong verdict costs a
- * dial, and a node that recovers first keeps its clients.
+ * - `idle`: the user waits for nothing. A request leads to `waiting`.
+ * - `waiting`: a response or a heartbeat is due at a known time, after which it is `overdue`.
+ * - `overdue`: silence is counted. A download restarts the count; `silenceTimeoutMs` leads to `failing`.
+ * - `suspect`: the same, but only for one step, because another connection of the client has just failed.
+ * - `failing`: the user looks for another node. A heartbeat that reports no quorum leads here at once.
+ *
+ * From each state, `served` leads to `waiting` or `idle`. A verdict closes nothing: the user leaves only once
+ * another connection works, so a wrong verdict costs a dial, and a node that recovers first keeps its clients.
  */
 export class ConnectionHealth {
   readonly #connection: Connection;
   readonly #pool: EndpointPool;
   readonly #user: HealthUser;
-  /** When the next response or heartbeat is due; undefined while the user does not wait. */
-  #dueAtMs: number | undefined;
+  #state: State = { name: "idle" };
   /** The time for which the node has announced its next heartbeat. */
   #announcedAtMs = 0;
-  /** Set while something is overdue. */
-  #silence:
-    | { steps: number; extraMs: number; isShort?: true; readonly hasProgressed: () => boolean }
-    | undefined;
   #timer: NodeJS.Timeout | undefined;
+  #timerAtMs = Number.POSITIVE_INFINITY;
   #cancelPing: (() => void) | undefined;
-  #isFailing = false;
 
   constructor(connection: Connection, pool: EndpointPool, user: HealthUser) {
     this.#connection = connection;
@@ -57,120 +86,138 @@ export class ConnectionHealth {
   }
 
   get isFailing(): boolean {
-    return this.#isFailing;
+    return this.#state.name === "failing";
+  }
+
+  /** Why the connection is failing; undefined if it is not. */
+  get failure(): QuorateError | undefined {
+    return this.#state.name === "failing" ? this.#state.error : undefined;
+  }
+
+  /** Called when the user has sent a request, whose response or heartbeat is due within `withinMs`. */
+  wait(withinMs = this.#pool.pacing.responseMs): void {
+    const state = this.#state;
+    const dueAtMs = Math.max(performance.now() + withinMs, this.#announcedAtMs);
+    if (state.name === "idle" || (state.name === "waiting" && dueAtMs < state.dueAtMs)) this.#expect(dueAtMs);
   }
 
   /**
-   * Called when the user has sent a request. If another connection has failed since this one last responded,
-   * an urgent request waits for one step only: its caller may have waited for that connection already.
+   * Shortens the wait if another connection has failed since this one last responded. The application may
+   * have waited for that connection already.
    */
-  wait(isUrgent = false): void {
-    if (this.#dueAtMs === undefined) this.#expect(this.#pool.pacing.responseMs);
-    if (!isUrgent || this.#isFailing || this.#silence || !this.#pool.isSuspect(this.#connection)) return;
-    this.#silence = {
-      steps: STEPS - 1,
-      isShort: true,
-      extraMs: 0,
-      hasProgressed: downloadProgress(this.#connection.channel),
-    };
+  hurry(): void {
+    if (this.#state.name !== "waiting" || !this.#pool.isSuspect(this.#connection)) return;
+    this.#state = this.#silence("suspect", STEPS - 1);
     this.#schedule(STEP_MS);
   }
 
-  /**
-   * Called when the node has served something. The next response is due within `nextMs`. `isIdle` is true for
-   * what the application has not requested, such as a heartbeat or a keepalive.
-   */
-  served(nextMs = this.#pool.pacing.responseMs, isIdle = false): void {
+  /** Called for evidence of a quorum. */
+  served({ nextMs = this.#pool.pacing.responseMs, isBackground = false }: Service = {}): void {
     const connection = this.#connection;
     const pool = this.#pool;
-    const wasFailing = this.#isFailing;
+    const before = this.#state;
+    const nowMs = performance.now();
     connection.responded();
-    this.#isFailing = false;
-    this.#endSilence();
-    if (this.#user.isWaiting()) this.#expect(nextMs);
-    else this.#dueAtMs = undefined;
-    if (
-      pool.hasSeveral &&
-      pool.proximity.takeSurvey(connection.endpoint, performance.now(), pool.pacing.surveyMs, isIdle)
-    )
+    this.#reset();
+    const promisedAtMs = Math.max(this.#announcedAtMs, before.name === "waiting" ? before.dueAtMs : 0);
+    // Setting a timer costs less than its wake-up, but too much for each response of a busy client.
+    if (isBackground) this.#timerAtMs = Number.POSITIVE_INFINITY;
+    if (this.#user.isWaiting()) this.#expect(Math.max(nowMs + nextMs, promisedAtMs));
+    const { surveyMs } = pool.pacing;
+    if (pool.hasSeveral && pool.proximity.takeSurvey(connection.endpoint, nowMs, surveyMs, isBackground))
       void survey(pool, connection);
-    if (wasFailing) this.#user.onChange();
+    if (before.name === "failing") this.#user.onChange();
+  }
+
+  /** Called for a response that a node without a quorum could have sent too. It suffices if none is needed. */
+  responded(service?: Service): void {
+    const state = this.#state;
+    if (state.name !== "failing" && !this.#user.needsQuorum()) this.served(service);
+    // Its bytes were not those of the awaited response.
+    else if ("hasProgressed" in state) state.hasProgressed();
   }
 
   /** `isService` is false if the node is alive, but does not receive or accept the user's requests. */
   heartbeat({ nextMs, noQuorum }: StreamHeartbeat, isService: boolean): void {
     this.#announcedAtMs = performance.now() + nextMs;
-    if (noQuorum) this.#fail();
-    else if (isService) {
-      this.#schedule(nextMs + STEP_MS);
-      this.served(nextMs, true);
-    }
+    if (noQuorum) this.#fail(this.#noQuorum);
+    else if (isService) this.served({ nextMs, isBackground: true });
   }
 
-  /** Called when a node that is cut off rejects a request. The user has not been served since `sinceMs`. */
+  /** Called when a node rejects a request for lack of a quorum. It has shown none since `sinceMs`. */
   rejected(sinceMs: number): void {
-    if (performance.now() - sinceMs >= this.#pool.pacing.responseMs + bounds.silenceTimeoutMs) this.#fail();
+    if (performance.now() - sinceMs < this.#pool.pacing.responseMs + bounds.silenceTimeoutMs)
+      this.responded();
+    else this.#fail(this.#noQuorum);
   }
 
-  /** Called when the user may have stopped waiting without being served. */
-  settled(): void {
-    if (this.#user.isWaiting() && !this.#connection.closed.aborted) return;
-    this.#endSilence();
-    this.#dueAtMs = undefined;
+  get #noQuorum(): NoQuorum {
+    return new NoQuorum(`${this.#connection.endpoint}: the node has no quorum`);
   }
 
-  #endSilence(): void {
+  #reset(): void {
     this.#cancelPing?.();
     this.#cancelPing = undefined;
-    this.#silence = undefined;
+    this.#state = { name: "idle" };
   }
 
-  #expect(ms: number): void {
-    this.#dueAtMs = Math.max(performance.now() + ms, this.#announcedAtMs, this.#dueAtMs ?? 0);
-    // A running timer stays, since setting one for each response would be slow.
-    if (this.#timer === undefined) this.#schedule(ms + STEP_MS);
+  #expect(dueAtMs: number): void {
+    this.#state = { name: "waiting", dueAtMs };
+    if (dueAtMs + STEP_MS < this.#timerAtMs) this.#schedule(dueAtMs + STEP_MS - performance.now());
+  }
+
+  #silence(name: Silence["name"], steps: number): Silence {
+    return { name, steps, stepsMax: STEPS, hasProgressed: downloadProgress(this.#connection.channel) };
   }
 
   #schedule(delayMs: number): void {
+    const { closed } = this.#connection;
+    if (closed.aborted) return;
+    if (this.#timer === undefined) onAbort(closed, () => clearTimeout(this.#timer));
     clearTimeout(this.#timer);
+    this.#timerAtMs = performance.now() + delayMs;
     this.#timer = setTimeout(() => this.#step(), delayMs).unref();
   }
 
   #step(): void {
-    this.#timer = undefined;
-    this.settled();
-    if (this.#dueAtMs === undefined || this.#isFailing) return;
-    const leftMs = this.#silence ? 0 : this.#dueAtMs + STEP_MS - performance.now();
+    this.#timerAtMs = Number.POSITIVE_INFINITY;
+    // The user may have given up without being served. A verdict stays.
+    if (!this.isFailing && !this.#user.isWaiting()) this.#reset();
+    const state = this.#state;
+    if (state.name === "idle" || state.name === "failing") return;
+    const leftMs = state.name === "waiting" ? state.dueAtMs + STEP_MS - performance.now() : 0;
     this.#schedule(leftMs >= 1 ? leftMs : STEP_MS);
     if (leftMs >= 1) return;
-    this.#silence ??= { steps: 0, extraMs: 0, hasProgressed: downloadProgress(this.#connection.channel) };
-    const silence = this.#silence;
+    const silence = state.name === "waiting" ? this.#silence("overdue", 0) : state;
+    this.#state = silence;
     silence.steps = silence.hasProgressed() ? 0 : silence.steps + 1;
-    if (silence.steps >= STEPS + Math.floor(silence.extraMs / STEP_MS)) this.#fail();
-    else if (this.#cancelPing === undefined && silence.steps % 3 === 1) this.#ping(silence);
+    if (silence.steps >= silence.stepsMax)
+      this.#fail(new Unavailable(`${this.#connection.endpoint}: the node is not responding`));
+    else if (this.#cancelPing === undefined && silence.steps % STEPS_PER_PING === 1) this.#ping(silence);
   }
 
-  #ping(silence: { extraMs: number }): void {
+  #ping(silence: Silence): void {
     const bytes = this.#user.bytesBeforePing();
     if (bytes === undefined) return;
-    const delayMs = bytes / UPLOAD_BYTES_PER_MS + 2 * this.#connection.roundTripMs;
-    silence.extraMs = Math.max(silence.extraMs, delayMs);
+    const delaySteps = Math.floor((bytes / UPLOAD_BYTES_PER_MS + 2 * this.#connection.roundTripMs) / STEP_MS);
+    silence.stepsMax = Math.max(silence.stepsMax, STEPS + delaySteps);
     const done = (clients: number | undefined): void => {
       this.#cancelPing = undefined;
-      if (clients !== undefined)
-        this.served(bounds.silenceTimeoutMs + this.#pool.pacing.spreadMs(clients), true);
+      if (clients === undefined) return;
+      this.#announcedAtMs = performance.now() + bounds.silenceTimeoutMs + this.#pool.pacing.spreadMs(clients);
+      this.served({ nextMs: 0, isBackground: true });
     };
     this.#cancelPing = ping(this.#connection, this.#pool.history.id, done, () => {
       // The node is alive, and probably waits for an election.
-      silence.extraMs = delayMs + bounds.silenceTimeoutMs;
+      silence.stepsMax = 2 * STEPS + delaySteps;
     });
   }
 
-  #fail(): void {
-    if (this.#isFailing) return;
-    this.#isFailing = true;
+  #fail(error: QuorateError): void {
+    if (this.isFailing) return;
     // A shortened wait is no evidence against the node or the other connections.
-    if (!this.#silence?.isShort) this.#pool.suspect(this.#connection.endpoint, performance.now());
+    if (this.#state.name !== "suspect") this.#pool.suspect(this.#connection.endpoint, performance.now());
+    this.#state = { name: "failing", error };
     this.#user.onChange();
   }
 }

@@ -4,6 +4,7 @@ import type { ChannelSecurity } from "../endpoints/channel-security.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import type { QuorateError } from "../errors/quorate-error.js";
 import { LightAbortController } from "../process/light-abort-controller.js";
+import { pauseUnlessAborted } from "../process/retry.js";
 
 /**
  * One connection to a node, from its dial to its close. A broken connection is replaced, not reconnected.
@@ -27,19 +28,23 @@ export class Connection {
   #users = 0;
   #isRetired = false;
 
-  constructor(pool: EndpointPool, endpoint: string, security: ChannelSecurity, use: ChannelUse) {
+  /** The dial starts after `delayMs`. */
+  constructor(pool: EndpointPool, endpoint: string, security: ChannelSecurity, use: ChannelUse, delayMs = 0) {
     this.endpoint = endpoint;
     this.channel = openChannel(endpoint, security, use, this);
-    this.dialled = channelReady(this.channel, endpoint, pool.pacing.attemptTimeoutMs).then((error) => {
-      if (error === undefined) {
-        this.responded();
-        pool.proximity.measured(this);
-      } else if (!this.#isRetired) {
-        pool.failed(endpoint, performance.now());
-        this.retire();
-      }
-      return error;
-    });
+    const dial = () => channelReady(this.channel, endpoint, pool.pacing.attemptTimeoutMs);
+    this.dialled = (delayMs > 0 ? pauseUnlessAborted(delayMs, this.closed).then(dial) : dial()).then(
+      (error) => {
+        if (error === undefined) {
+          this.responded();
+          pool.proximity.measured(this);
+        } else if (!this.#isRetired) {
+          pool.failed(endpoint, performance.now());
+          this.retire();
+        }
+        return error;
+      },
+    );
   }
 
   get isReady(): boolean {
@@ -49,6 +54,11 @@ export class Connection {
   /** Whether new calls may use the connection, now or after its dial. */
   get isUsable(): boolean {
     return !this.#isRetired && (this.respondedAtMs === undefined || this.isReady);
+  }
+
+  /** Whether nobody waits for the connection's pending dial. */
+  get isAbandoned(): boolean {
+    return this.#users === 0 && this.respondedAtMs === undefined;
   }
 
   get closed(): AbortSignal {

@@ -1,3 +1,5 @@
+import { once } from "node:events";
+import { constants, createServer } from "node:http2";
 import { ErrorCode } from "@quorate/proto";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { eventually } from "../../../test/eventually.js";
@@ -37,7 +39,38 @@ it.each(uses)("a %s waits for a handshake that takes seconds", async (_, session
   const link = await FakeLink.to(await startNode());
   link.handshakeMs = 5_000;
   await expect(open(link.endpoint, { ...patient, session }).then(use)).resolves.toBeDefined();
-  expect(link.connections).toBeLessThanOrEqual(3);
+  // Each connection to an only address may reach another node.
+  expect(link.connections).toBeLessThanOrEqual(6);
+});
+
+it.each(uses)("a %s dials a slow node at intervals that double", async (_, session, use) => {
+  const links = [await FakeLink.to(await startNode()), await FakeLink.to(await startNode())];
+  for (const link of links) link.handshakeMs = 5_000;
+  const endpoints = links.map(({ endpoint }) => endpoint);
+  await expect(open(endpoints, { ...patient, session }).then(use)).resolves.toBeDefined();
+  for (const link of links) expect(link.connections).toBeLessThanOrEqual(3);
+});
+
+it.each(uses)("a %s keeps dialling an only address that leads to a hung node", async (_, session, use) => {
+  const link = await FakeLink.to(await startNode());
+  link.darken();
+  const startedAtMs = performance.now();
+  const used = open(link.endpoint, { ...patient, session }).then(use);
+  await eventually(() => link.connections >= 4);
+  expect(performance.now() - startedAtMs).toBeLessThan(6_000);
+  link.heal();
+  await used;
+});
+
+it("a busy client dials at a limited rate while its only address has no quorum", async () => {
+  const node = await startNode();
+  node.onOperation = () => ({ kind: "answer", code: ErrorCode.NO_QUORUM });
+  const link = await FakeLink.to(node);
+  const client = await open(link.endpoint, { ...patient, session: false, backoff: { baseMs: 1, maxMs: 1 } });
+  const startedAtMs = performance.now();
+  await Promise.allSettled(Array.from({ length: 20 }, () => client.get("/a", { timeoutMs: 2_000 })));
+  expect(link.connections).toBeGreaterThan(1);
+  expect(link.connections).toBeLessThanOrEqual(8 + (performance.now() - startedAtMs) / 50);
 });
 
 it("a dial continues for later calls after its call has timed out", async () => {
@@ -101,4 +134,22 @@ it("rejected hellos leave no listeners on their connection", async () => {
   first.refuseHello = undefined;
   await opened;
   expect(warn).not.toHaveBeenCalled();
+});
+
+it("a put without a session is sent again if its stream was refused", async () => {
+  const server = createServer();
+  let streams = 0;
+  server.on("stream", (stream) => {
+    stream.on("error", () => undefined);
+    if (++streams === 1) return stream.close(constants.NGHTTP2_REFUSED_STREAM);
+    stream.respond({ "content-type": "application/grpc" }, { waitForTrailers: true });
+    stream.on("wantTrailers", () => stream.sendTrailers({ "grpc-status": "0" }));
+    // An empty PutResponse.
+    stream.resume().end(Buffer.alloc(5));
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  const client = await open(`127.0.0.1:${server.address().port}`, { ...patient, session: false });
+  await client.put("/a", "1");
+  expect(streams).toBe(2);
 });

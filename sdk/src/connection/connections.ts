@@ -1,3 +1,4 @@
+import { bounds } from "../bounds.js";
 import type { ChannelUse } from "../endpoints/channel.js";
 import type { ChannelSecurity } from "../endpoints/channel-security.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
@@ -9,6 +10,7 @@ import { Connection } from "./connection.js";
  *
  * Invariant: a slow attempt continues, because a client cannot tell a dead connection from a busy or distant
  * node. Further connections to its endpoint are dialled at intervals that double while attempts are pending.
+ * However many users search, the dials stay within `dialBurst` and `dialIntervalMs`.
  */
 export class Connections {
   readonly #pool: EndpointPool;
@@ -16,6 +18,8 @@ export class Connections {
   readonly #security: ChannelSecurity;
   /** Includes the retired connections that still have users. */
   readonly #open = new Set<Connection>();
+  /** The earliest time for the next dial. It lags behind the clock while a burst is allowed. */
+  #nextDialAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(pool: EndpointPool, use: ChannelUse = "calls", security = pool.security) {
     this.#pool = pool;
@@ -34,12 +38,22 @@ export class Connections {
       return idle;
     }
     const newest = own.at(-1);
-    const redialAtMs = (newest?.pendingSinceMs ?? 0) + redialMs * 2 ** (own.length - 1);
-    if (newest !== undefined && performance.now() < redialAtMs) return newest;
-    const connection = new Connection(this.#pool, endpoint, this.#security, this.#use);
+    // Each connection to an only address may reach another node, so its interval stops growing.
+    const capMs = this.#pool.isOneNode(endpoint) ? Infinity : Math.max(redialMs, this.#pool.pacing.redialMs);
+    const redialAtMs = (newest?.pendingSinceMs ?? 0) + Math.min(capMs, redialMs * 2 ** (own.length - 1));
+    const nowMs = performance.now();
+    if (newest !== undefined && nowMs < redialAtMs) return newest;
+    const dialAtMs = Math.max(this.#nextDialAtMs, nowMs - (bounds.dialBurst - 1) * bounds.dialIntervalMs);
+    this.#nextDialAtMs = dialAtMs + bounds.dialIntervalMs;
+    const connection = new Connection(this.#pool, endpoint, this.#security, this.#use, dialAtMs - nowMs);
     this.#open.add(connection);
     connection.closed.addEventListener("abort", () => this.#open.delete(connection));
     return connection;
+  }
+
+  /** Allows a new burst of dials. Without a session, each watch that follows another needs a connection. */
+  resetPacing(): void {
+    this.#nextDialAtMs = Number.NEGATIVE_INFINITY;
   }
 
   /** Retires the selected connections, by default all. */

@@ -11,7 +11,7 @@ export interface DialPlan {
   /** Called before each step. The search goes no further if this returns false. */
   isWanted?(): boolean;
   /** Returns the endpoints of a round, best first. */
-  targets(round: number): readonly string[];
+  targets(): readonly string[];
   /** How long a dial runs alone. */
   headStartMs(): number;
   /** Whether a slow TCP handshake ends the head start. A fleet that leaves a node must not dial that much. */
@@ -102,7 +102,7 @@ export class Dialler {
   }
 
   #tryNext(): void {
-    this.#targets ??= [...this.#plan.targets(this.#round)];
+    this.#targets ??= [...this.#plan.targets()];
     for (let endpoint = this.#targets.shift(); endpoint !== undefined; endpoint = this.#targets.shift()) {
       const connection = this.#connections.get(endpoint);
       if (this.#attempts.has(connection)) continue;

@@ -1,7 +1,7 @@
-import { Metadata, type ServiceError, status } from "@grpc/grpc-js";
+import { type ServiceError, status } from "@grpc/grpc-js";
 import { ClusterService, grpcServiceDefinition, type PingResponse } from "@quorate/proto";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
-import { historyHeader } from "../endpoints/history-binding.js";
+import { metadataFor } from "../endpoints/history-binding.js";
 import { onAbort } from "../process/abort-listeners.js";
 import { Deadline } from "../process/deadline.js";
 import type { Connection } from "./connection.js";
@@ -25,14 +25,12 @@ export function ping(
   confirm = true,
 ): () => void {
   let isCancelled = false;
-  const metadata = new Metadata();
-  if (history !== "") metadata.set(historyHeader, history);
   const call = channel.makeUnaryRequest(
     pingMethod.path,
     pingMethod.requestSerialize,
     pingMethod.responseDeserialize,
     { $typeName: "quorate.v1.PingRequest", confirm },
-    metadata,
+    metadataFor(history),
     {},
     (error: ServiceError | null, response?: PingResponse) => {
       forget();

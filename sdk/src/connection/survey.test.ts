@@ -2,7 +2,6 @@ import { create } from "@bufbuild/protobuf";
 import { StreamHeartbeatSchema } from "@quorate/proto";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { ScriptedNetwork } from "../../test-support/scripted-network.js";
-import { breakerOptions } from "../endpoints/circuit-breaker.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { ConnectionHealth } from "./connection-health.js";
 import { Connections } from "./connections.js";
@@ -17,7 +16,7 @@ const UNEVEN = [40, 90, 55, 200];
 /** A connection to the node "a:1", whose pings take `delaysMs` in turn. The node "b:1" is near. */
 function connected(delaysMs: readonly number[]) {
   const { dials } = new ScriptedNetwork();
-  const pool = new EndpointPool(["a:1", "b:1"], breakerOptions, () => 0);
+  const pool = new EndpointPool(["a:1", "b:1"], () => 0);
   let sent = 0;
   vi.spyOn(pings, "isPingServed").mockImplementation(({ endpoint }) => {
     const ms = endpoint === "a:1" ? delaysMs[sent++ % delaysMs.length] : 1;

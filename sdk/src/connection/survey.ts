@@ -1,6 +1,7 @@
 import { bounds } from "../bounds.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { onceAborted } from "../process/abort-listeners.js";
+import { Deadline } from "../process/deadline.js";
 import { Connection } from "./connection.js";
 import { isPingServed } from "./ping.js";
 
@@ -42,9 +43,13 @@ async function pingMs(pool: EndpointPool, connection: Connection): Promise<numbe
   const samplesMs: number[] = [];
   while (samplesMs.length < SAMPLES_MAX) {
     const sentAtMs = performance.now();
-    if (!(await isPingServed(connection, pool, false))) return undefined;
+    // As with a handshake, a busy client sees no near node as distant.
+    const deadline = new Deadline(bounds.nearMs);
+    const isServed = await isPingServed(connection, pool, false);
+    deadline.cancel();
+    if (!isServed) return undefined;
     const ms = performance.now() - sentAtMs;
-    if (ms <= bounds.nearMs) return ms;
+    if (!deadline.passed) return Math.min(ms, bounds.nearMs);
     samplesMs.push(ms);
   }
   const fastestMs = Math.min(...samplesMs);

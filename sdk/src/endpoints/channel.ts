@@ -22,7 +22,7 @@ const flowControl = {
   calls: { windowBytes: 8 * 1024 * 1024, pingMs: 5_000, pingTimeoutMs: 30_000 },
   /** A session's keepalives test its connection, so pings only have to keep proxies and NATs open. */
   sessions: { windowBytes: 8 * 1024 * 1024, pingMs: 20_000, pingTimeoutMs: 30_000 },
-  /** A watch's `unservedTimeoutMs` starts only when its connection breaks, so this must be prompt. */
+  /** The small window makes a node, not the client, hold the events of a watch that is paused. */
   watches: { windowBytes: 1024 * 1024, pingMs: 5_000, pingTimeoutMs: 8_000 },
 } as const;
 /** The timeout for retrieving a failed channel's error, which is already known locally. */
@@ -131,24 +131,15 @@ export function channelReady(
       // connection.
       const closed = channel.getConnectivityState(false) === connectivityState.SHUTDOWN;
       const state = closed ? connectivityState.SHUTDOWN : channel.getConnectivityState(true);
-      switch (state) {
-        case connectivityState.READY:
-          deadline.cancel();
-          resolve(undefined);
-          return;
-        case connectivityState.SHUTDOWN:
-          deadline.cancel();
-          resolve(new Unavailable(`${endpoint}: the client closed the connection`));
-          return;
-        case connectivityState.TRANSIENT_FAILURE:
-          deadline.cancel();
-          void failureOf(client).then((reason) => resolve(new Unavailable(`${endpoint}: ${reason}`)));
-          return;
-        default:
-          // Check again on the next state change. The timeout is enforced by our own deadline, not by this
-          // watcher.
-          channel.watchConnectivityState(state, Date.now() + deadline.leftMs, check);
+      if (state === connectivityState.IDLE || state === connectivityState.CONNECTING) {
+        // The timeout is enforced by our own deadline, not by this watcher.
+        channel.watchConnectivityState(state, Date.now() + deadline.leftMs, check);
+        return;
       }
+      deadline.cancel();
+      if (state === connectivityState.READY) resolve(undefined);
+      else if (closed) resolve(new Unavailable(`${endpoint}: the client closed the connection`));
+      else void failureOf(client).then((reason) => resolve(new Unavailable(`${endpoint}: ${reason}`)));
     };
     check();
   });

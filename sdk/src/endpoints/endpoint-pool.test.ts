@@ -1,9 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { backoffMs } from "../process/backoff.js";
-import { CircuitBreaker } from "./circuit-breaker.js";
 import { EndpointPool, parseEndpoints } from "./endpoint-pool.js";
-
-const breaker = { failuresMax: 2, open: { baseMs: 100, maxMs: 400 } };
 
 describe("endpoints", () => {
   it("parses endpoints from arrays and comma-separated strings, and removes duplicates", () => {
@@ -19,22 +16,6 @@ describe("endpoints", () => {
   );
 });
 
-describe("a circuit breaker", () => {
-  it("the breaker opens after consecutive failures, allows one probe, and closes on success", () => {
-    const circuit = new CircuitBreaker(breaker, () => 1);
-    circuit.failed(0);
-    expect(circuit.state(0)).toBe("closed");
-    circuit.failed(0);
-    expect(circuit.state(99)).toBe("open");
-    expect(circuit.state(100)).toBe("half-open");
-    circuit.failed(100);
-    expect(circuit.state(299)).toBe("open");
-    expect(circuit.state(300)).toBe("half-open");
-    circuit.succeeded();
-    expect(circuit.state(300)).toBe("closed");
-  });
-});
-
 describe("an endpoint pool", () => {
   const rotated = (pool: EndpointPool): string[][] => [
     pool.candidates(0),
@@ -43,34 +24,27 @@ describe("an endpoint pool", () => {
   ];
 
   it("rotates the first endpoint of each round", () => {
-    const pool = new EndpointPool(["a:1", "b:1", "c:1"], breaker, () => 0);
+    const pool = new EndpointPool(["a:1", "b:1", "c:1"], () => 0);
     expect(rotated(pool).map((round) => round[0])).toEqual(["a:1", "b:1", "c:1"]);
   });
 
   it("puts the preferred endpoint first and the avoided one last", () => {
-    const pool = new EndpointPool(["a:1", "b:1", "c:1"], breaker, () => 0);
+    const pool = new EndpointPool(["a:1", "b:1", "c:1"], () => 0);
     expect(pool.candidates(0, "c:1", (endpoint) => endpoint === "a:1")).toEqual(["c:1", "b:1", "a:1"]);
   });
 
   it("tries a suspected endpoint last, even if it is preferred, until it responds again", () => {
-    const pool = new EndpointPool(["a:1", "b:1"], breaker, () => 0);
+    const pool = new EndpointPool(["a:1", "b:1"], () => 0);
     pool.suspect("a:1", 0);
     expect(pool.candidates(0, "a:1")).toEqual(["b:1", "a:1"]);
     pool.succeeded("a:1");
     expect(pool.candidates(0, "a:1")).toEqual(["a:1", "b:1"]);
   });
-
-  it("skips endpoints with an open breaker, and reports the time until the next probe", () => {
-    const pool = new EndpointPool(["a:1", "b:1"], breaker, () => 1);
-    for (const endpoint of ["a:1", "a:1", "b:1", "b:1"]) pool.failed(endpoint, 0);
-    expect(pool.candidates(50, "a:1")).toEqual([]);
-    expect(pool.candidates(100).sort()).toEqual(["a:1", "b:1"]);
-  });
 });
 
 describe("the members that a server lists", () => {
   it("learns members' endpoints and drops those of removed members, but keeps configured endpoints", () => {
-    const pool = new EndpointPool(["a:1", "b:1"], breaker, () => 0);
+    const pool = new EndpointPool(["a:1", "b:1"], () => 0);
     pool.learnMembers(["b:1", "c:1"]);
     expect(pool.endpoints).toEqual(["a:1", "b:1", "c:1"]);
     pool.learnMembers(["d:1"]);

@@ -1,7 +1,6 @@
 import { bounds } from "../bounds.js";
 import { InvalidArgument, type QuorateError } from "../errors/quorate-error.js";
 import { type ChannelSecurity, channelSecurity } from "./channel-security.js";
-import { type BreakerOptions, CircuitBreaker } from "./circuit-breaker.js";
 import { FleetPacing } from "./fleet-pacing.js";
 import { HistoryBinding } from "./history-binding.js";
 import { Proximity } from "./proximity.js";
@@ -36,6 +35,9 @@ export type SessionPlace =
   | "reconnecting"
   | undefined;
 
+/** `session` has changed; the session has left a failing node; the distances to the nodes were measured. */
+type PoolEvent = "session" | "failover" | "survey";
+
 /**
  * Tracks a client's known endpoints, their health and distance, and the expected history ID. The session,
  * keepalives, unary calls and watches share one pool, so what any of them learns is visible to all.
@@ -49,25 +51,21 @@ export class EndpointPool {
   readonly proximity = new Proximity();
   /** The leader's endpoint in the latest member list; "" for none. */
   leader = "";
-  readonly #breakers = new Map<string, CircuitBreaker>();
-  readonly #breakerOptions: BreakerOptions;
-  readonly #random: () => number;
+  /** The known endpoints, and until when each is tried after the others because it has failed. */
+  readonly #demotedUntilMs = new Map<string, number>();
   /** The endpoints that the application configured. They are never removed. */
   readonly given: readonly string[];
   /** The endpoints that the members advertise; empty until a server has listed them. */
   #members: readonly string[] = [];
   #session: SessionPlace;
-  readonly #listeners = { session: new Set<() => void>(), survey: new Set<() => void>() };
-  readonly #learns: boolean;
+  readonly #listeners: Partial<Record<PoolEvent, Set<() => void>>> = {};
+  /** Whether the pool adds endpoints that servers advertise. */
+  readonly learns: boolean;
   #rotation: number;
-  /** Until when each endpoint that has failed is tried after the others. */
-  readonly #suspectedUntilMs = new Map<string, number>();
   #suspectedAtMs = Number.NEGATIVE_INFINITY;
 
-  /** `learns`: whether to learn the members' endpoints from servers. */
   constructor(
     endpoints: readonly string[],
-    breaker: BreakerOptions,
     random: () => number,
     learns = true,
     history = new HistoryBinding(),
@@ -75,26 +73,19 @@ export class EndpointPool {
   ) {
     this.history = history;
     this.security = security;
-    this.#learns = learns;
-    this.#breakerOptions = breaker;
-    this.#random = random;
+    this.learns = learns;
     this.given = endpoints;
     for (const endpoint of endpoints) this.#add(endpoint);
     // Clients that start together should not all begin with the same node.
     this.#rotation = Math.floor(random() * endpoints.length);
   }
 
-  /** Whether the pool adds endpoints that servers advertise. */
-  get learns(): boolean {
-    return this.#learns;
-  }
-
   get endpoints(): string[] {
-    return [...this.#breakers.keys()];
+    return [...this.#demotedUntilMs.keys()];
   }
 
   get hasSeveral(): boolean {
-    return this.#breakers.size > 1;
+    return this.#demotedUntilMs.size > 1;
   }
 
   /** Whether the endpoint appears to be a load balancer for all members, such as a Kubernetes Service. */
@@ -116,7 +107,7 @@ export class EndpointPool {
   /** Whether reconnecting to the same endpoint after this error might reach a different, working node. */
   needsRedial(endpoint: string, error: QuorateError): boolean {
     if (mayBeForeign(error)) return true;
-    return (error.code === "NO_QUORUM" || error.code === "DEADLINE_EXCEEDED") && this.isBalancer(endpoint);
+    return (error.code === "NO_QUORUM" || error.code === "DEADLINE_EXCEEDED") && !this.isOneNode(endpoint);
   }
 
   get session(): SessionPlace {
@@ -128,24 +119,32 @@ export class EndpointPool {
     this.notify("session");
   }
 
-  /** Calls `listener` after each change of `session`, or each survey, until the result is called. */
-  on(event: "session" | "survey", listener: () => void): () => void {
+  /** Calls `listener` after each such event, until the result is called. */
+  on(event: PoolEvent, listener: () => void): () => void {
+    this.#listeners[event] ??= new Set();
     this.#listeners[event].add(listener);
-    return () => this.#listeners[event].delete(listener);
+    return () => this.#listeners[event]?.delete(listener);
   }
 
-  notify(event: "session" | "survey"): void {
-    for (const listener of [...this.#listeners[event]]) listener();
+  /** Resolves at the next such event. */
+  next(event: PoolEvent): Promise<void> {
+    return new Promise((resolve) => {
+      const forget = this.on(event, () => resolve(forget()));
+    });
+  }
+
+  notify(event: PoolEvent): void {
+    for (const listener of [...(this.#listeners[event] ?? [])]) listener();
   }
 
   /** Adds a member's endpoint that a server reported. Does nothing if it is empty or the pool is full. */
   learn(endpoint: string): void {
-    if (this.#learns && endpoint !== "") this.#add(endpoint);
+    if (this.learns && endpoint !== "") this.#add(endpoint);
   }
 
   #add(endpoint: string): void {
-    if (this.#breakers.has(endpoint) || this.#breakers.size >= ENDPOINTS_MAX) return;
-    this.#breakers.set(endpoint, new CircuitBreaker(this.#breakerOptions, this.#random));
+    const known = this.#demotedUntilMs;
+    if (!known.has(endpoint) && known.size < ENDPOINTS_MAX) known.set(endpoint, 0);
   }
 
   /**
@@ -155,11 +154,10 @@ export class EndpointPool {
   learnMembers(endpoints: readonly string[]): void {
     if (endpoints.length === 0) return;
     this.#members = endpoints;
-    if (!this.#learns) return;
+    if (!this.learns) return;
     for (const known of this.endpoints) {
       if (this.given.includes(known) || endpoints.includes(known)) continue;
-      this.#breakers.delete(known);
-      this.#suspectedUntilMs.delete(known);
+      this.#demotedUntilMs.delete(known);
       this.proximity.forget(known);
     }
     for (const endpoint of endpoints) this.learn(endpoint);
@@ -167,34 +165,30 @@ export class EndpointPool {
 
   /**
    * Returns the endpoints to try, in order: near ones, far ones, those that have failed recently, and those
-   * that the caller avoids. The near ones rotate, except that `preferred` comes first. Endpoints with an open
-   * circuit breaker are omitted or, for an urgent request, come last.
+   * that the caller avoids. The near ones rotate, except that `preferred` comes first.
    */
   candidates(
     nowMs: number,
     preferred?: string,
     isAvoided: (endpoint: string) => boolean = () => false,
-    isUrgent = false,
   ): string[] {
     const all = this.endpoints;
     const start = this.#rotation++ % all.length;
     const rotated = [...all.slice(start), ...all.slice(0, start)];
-    const isOpen = (endpoint: string): boolean => this.#breakers.get(endpoint)?.state(nowMs) === "open";
     const rank = (endpoint: string): number => {
-      if (isOpen(endpoint)) return 5;
       // The next connection to a load balancer may reach another node.
       if (endpoint === preferred && this.isBalancer(endpoint)) return 0;
       if (isAvoided(endpoint)) return 4;
-      if (nowMs < (this.#suspectedUntilMs.get(endpoint) ?? nowMs)) return 3;
+      if (nowMs < (this.#demotedUntilMs.get(endpoint) ?? 0)) return 3;
       if (this.proximity.isFar(endpoint)) return 2;
       return endpoint === preferred ? 0 : 1;
     };
-    return rotated.filter((each) => isUrgent || !isOpen(each)).sort((a, b) => rank(a) - rank(b));
+    return rotated.sort((a, b) => rank(a) - rank(b));
   }
 
   /** Reports that a node does not serve one of the client's connections. It is then tried last. */
   suspect(endpoint: string, nowMs: number): void {
-    this.#demote(endpoint, nowMs);
+    this.failed(endpoint, nowMs);
     this.#suspectedAtMs = nowMs;
   }
 
@@ -204,18 +198,12 @@ export class EndpointPool {
   }
 
   succeeded(endpoint: string): void {
-    this.#breakers.get(endpoint)?.succeeded();
-    this.#suspectedUntilMs.delete(endpoint);
+    if (this.#demotedUntilMs.has(endpoint)) this.#demotedUntilMs.set(endpoint, 0);
   }
 
   /** Reports that a connection to the endpoint broke or could not be opened. */
   failed(endpoint: string, nowMs: number): void {
-    this.#breakers.get(endpoint)?.failed(nowMs);
-    this.#demote(endpoint, nowMs);
-  }
-
-  #demote(endpoint: string, nowMs: number): void {
-    if (this.#breakers.has(endpoint)) this.#suspectedUntilMs.set(endpoint, nowMs + bounds.moveRetryMs);
+    if (this.#demotedUntilMs.has(endpoint)) this.#demotedUntilMs.set(endpoint, nowMs + bounds.moveRetryMs);
     // A survey's dials would compete with those of the recovering fleet.
     this.proximity.failed(endpoint, nowMs + this.pacing.surveySpreadMs);
   }

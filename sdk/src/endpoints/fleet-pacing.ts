@@ -128,7 +128,7 @@ export class FleetPacing {
     return bounds.redialMs + 2 * this.reconnectWindowMs;
   }
 
-  /** The timeout of a handshake or a hello, in milliseconds. It limits a node to four pending attempts. */
+  /** The timeout of a handshake or a hello, in milliseconds. It limits the pending attempts at a node. */
   get attemptTimeoutMs(): number {
     return 8 * this.redialMs;
   }

@@ -1,8 +1,17 @@
+import { Metadata } from "@grpc/grpc-js";
 import { metadataNames } from "@quorate/proto";
 import { HistoryChanged } from "../errors/quorate-error.js";
 
-/** The metadata key for the history ID that a unary request expects, or that a response belongs to. */
-export const historyHeader = metadataNames.history;
+/** Returns the metadata of a call that expects this history ID; "" for any. */
+export function metadataFor(history: string): Metadata {
+  const metadata = new Metadata();
+  if (history !== "") metadata.set(metadataNames.history, history);
+  return metadata;
+}
+
+/** Returns the history ID that a response belongs to; "" for none. */
+export const historyIn = (headers: Metadata): string =>
+  headers.get(metadataNames.history)[0]?.toString() ?? "";
 
 /**
  * The history ID that a client is bound to: the configured one, or else the first one in a response.

@@ -1,10 +1,9 @@
 import { expect, it, vi } from "vitest";
-import { breakerOptions } from "./circuit-breaker.js";
 import { EndpointPool } from "./endpoint-pool.js";
 
 function inFleet(clusterSessions: number, place: number) {
   vi.spyOn(performance, "now").mockReturnValue(0);
-  const pool = new EndpointPool(["a:1", "b:1"], breakerOptions, () => 0);
+  const pool = new EndpointPool(["a:1", "b:1"], () => 0);
   pool.pacing.joined({ nodeSessions: 1, clusterSessions }, 10_000, place);
   return { pool, surveys: (nowMs: number) => pool.proximity.takeSurvey("a:1", nowMs, pool.pacing.surveyMs) };
 }

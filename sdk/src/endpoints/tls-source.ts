@@ -107,11 +107,19 @@ export class TlsSource {
       ...(key === undefined ? {} : { key: Buffer.from(key) }),
     };
     const options = { ...files, serverName };
+    // OpenSSL accepts a truncated file, and then trusts nobody.
+    const isNewCa = this.#usable !== undefined && !isDeepStrictEqual(options.ca, this.#usable.options.ca);
+    if (isNewCa && files.ca !== undefined && !isComplete(files.ca)) throw new Error("ca is incomplete");
     if (!isDeepStrictEqual(options, this.#usable?.options)) {
       this.#usable = { options, context: createSecureContext(files) };
     }
     this.#failure = undefined;
   }
+}
+
+/** Whether a PEM file has a block, and its last block has an end. */
+function isComplete(pem: Buffer): boolean {
+  return /-----END [A-Z0-9 ]+-----/.test(pem.toString("latin1", Math.max(0, pem.lastIndexOf("-----BEGIN"))));
 }
 
 function reasonOf(error: unknown): string {

@@ -7,7 +7,6 @@ import { fakeCluster } from "../../test-support/fake-cluster.js";
 import type { FakeNode } from "../../test-support/fake-node.js";
 import { FakeStore } from "../../test-support/fake-store.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
-import { breakerOptions } from "../endpoints/circuit-breaker.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { HistoryBinding } from "../endpoints/history-binding.js";
 import { HistoryChanged } from "../errors/quorate-error.js";
@@ -39,7 +38,7 @@ async function silent(): Promise<{ endpoint: string; connections: () => number }
 }
 
 function keepAlives(endpoints: string[], preferred?: string, history?: string): KeepAlives {
-  const pool = new EndpointPool(endpoints, breakerOptions, () => 0, true, new HistoryBinding(history));
+  const pool = new EndpointPool(endpoints, () => 0, true, new HistoryBinding(history));
   const made = new KeepAlives(
     pool,
     { baseMs: 5, maxMs: 20 },

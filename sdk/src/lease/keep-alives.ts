@@ -61,7 +61,8 @@ export class KeepAlives implements Renewer {
   readonly #underWay = new Set<Renewing>();
   /** The endpoint that responded last. */
   #answered: string | undefined;
-  readonly #closed = new LightAbortController();
+  #attempts = new LightAbortController();
+  #isClosed = false;
 
   /**
    * `home` returns the endpoint of the client's session, or undefined while it reconnects. Without `home`,
@@ -82,7 +83,7 @@ export class KeepAlives implements Renewer {
 
   renew(id: LeaseId, options: RenewOptions): Promise<Renewal> {
     return new Promise((resolve, reject) => {
-      if (this.#closed.signal.aborted) {
+      if (this.#isClosed) {
         reject(new Closed("the client is closed"));
         return;
       }
@@ -96,6 +97,8 @@ export class KeepAlives implements Renewer {
             this.#batches.tryEndpoint(endpoint, leaseId(id), { ...options, timeoutMs }),
           settled: (settle) => {
             this.#underWay.delete(renewing);
+            // Without a session, a hung node must not keep a finished process alive.
+            if (this.#home === undefined && this.#underWay.size === 0) this.#cancelAttempts();
             settle();
           },
         },
@@ -114,9 +117,16 @@ export class KeepAlives implements Renewer {
   }
 
   close(): void {
-    this.#closed.abort();
+    this.#isClosed = true;
+    this.#cancelAttempts();
     for (const renewing of [...this.#underWay]) renewing.fail(new Closed("the client is closed"));
     this.#connections.retire();
+  }
+
+  #cancelAttempts(): void {
+    this.#attempts.abort();
+    this.#attempts = new LightAbortController();
+    this.#connections.retire(({ respondedAtMs }) => respondedAtMs === undefined);
   }
 
   /** Sends one keepalive request to one node. Never rejects. */
@@ -125,7 +135,7 @@ export class KeepAlives implements Renewer {
     ids: readonly bigint[],
     limits: BatchLimits,
   ): Promise<RenewedLeases | QuorateError> {
-    if (this.#closed.signal.aborted) return new Closed("the client is closed");
+    if (this.#isClosed) return new Closed("the client is closed");
     const sentAtMs = performance.now();
     // The session's stream is much cheaper than a call, and needs no other connection.
     const answer = await (this.#session.idleStream?.(endpoint)?.(ids) ?? this.#call(endpoint, ids, limits));
@@ -148,7 +158,7 @@ export class KeepAlives implements Renewer {
   ): Promise<StreamKeepAliveResult> {
     const pool = this.#pool;
     const connection = this.#connections.get(endpoint, REDIAL_AFTER_HEDGE_DELAYS * hedgeDelayMs);
-    const { signal } = this.#closed;
+    const { signal } = this.#attempts;
     connection.hold();
     try {
       const error = await connection.dialled;

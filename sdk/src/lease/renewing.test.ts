@@ -1,5 +1,4 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { breakerOptions } from "../endpoints/circuit-breaker.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { type QuorateError, Unavailable } from "../errors/quorate-error.js";
 import { LeaseKeeper } from "./lease-keeper.js";
@@ -17,7 +16,7 @@ async function renewingSession() {
     new Promise((resolve, reject) => {
       const renewing = new Renewing(
         {
-          pool: new EndpointPool(["a:1", "b:1", "c:1"], breakerOptions, () => 0),
+          pool: new EndpointPool(["a:1", "b:1", "c:1"], () => 0),
           backoff: { baseMs: 20, maxMs: 1_000 },
           home: () => session.endpoint,
           preferred: undefined,

@@ -98,7 +98,7 @@ export class Renewing {
     }
     for (let round = 0; !this.#over; round++) {
       const startedAtMs = performance.now();
-      const endpoints = pool.candidates(startedAtMs, preferred, (endpoint) => endpoint === home?.(), true);
+      const endpoints = pool.candidates(startedAtMs, preferred, (endpoint) => endpoint === home?.());
       for (const endpoint of this.#rejections.sorted(endpoints))
         if (!this.#over && !staysHome?.()) await this.#tryOther(endpoint);
       const pauseMs = startedAtMs + backoffMs(round, backoff, Math.random) - performance.now();

@@ -5,9 +5,9 @@ import { warn } from "../process/warning.js";
 import { type ClientInfo, ownClientInfo } from "./client-info.js";
 
 /**
- * The state of a client. `connected`: operations are being sent. `suspended`: the client is reconnecting, and
- * operations wait. `expired`: the session is gone; calls wait if a new session is being opened, and fail
- * otherwise. `closed`: the application closed the client.
+ * The state of a client. `connected`: operations are being sent. `suspended`: the client is reconnecting, or
+ * no keepalive has succeeded within the TTL; operations wait. `expired`: the session is gone; calls wait if a
+ * new session is being opened, and fail otherwise. `closed`: the application closed the client.
  */
 export type ConnectionState = "connected" | "suspended" | "expired" | "closed";
 

@@ -6,6 +6,11 @@ export interface BackoffOptions {
   readonly maxMs: number;
 }
 
+/** Returns an interval within a quarter of `meanMs`, so that clients that started together drift apart. */
+export function jitteredMs(meanMs: number): number {
+  return meanMs * (0.75 + Math.random() / 2);
+}
+
 /**
  * How long to pause before attempt `attempt` + 1, in milliseconds: uniformly between 0 and
  * min(maxMs, baseMs * 2^attempt). Full jitter spreads clients that failed together.

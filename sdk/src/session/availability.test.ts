@@ -119,6 +119,34 @@ describe.each(versions)(
   },
 );
 
+it("a watch that a silent node has not served fails after its timeout, unless the node recovers", async () => {
+  const link = await FakeLink.to(await startNode());
+  const client = await open(link.endpoint, { session: false, followLeader: false });
+  const watch = client.watch("/a", { initial: true, progress: true, unservedTimeoutMs: 3_000 });
+  await watch.next();
+  const next = watch.next().catch((error: unknown) => error);
+  link.darken();
+  await pause(2_000);
+  link.heal();
+  expect(await Promise.race([next, pause(5_000).then(() => "open")])).toBe("open");
+  link.darken();
+  expect(await elapsedMs(next)).toBeLessThan(3_000 + PROMISED_MS);
+  expect(await next).toMatchObject({ code: "UNAVAILABLE" });
+});
+
+it("a session is suspended once it may have expired, and resumes at its next renewal", async () => {
+  const link = await FakeLink.to(await startNode());
+  const changes: string[] = [];
+  const onStateChange = (change: string): void => void changes.push(change);
+  const client = await open(link.endpoint, { followLeader: false, sessionTtlMs: 2_000, onStateChange });
+  link.darken();
+  await eventually(() => client.sessionSignal.aborted);
+  expect([client.state, changes]).toEqual(["suspended", ["connected", "suspended"]]);
+  link.heal();
+  await eventually(() => client.state === "connected");
+  expect(changes).toEqual(["connected", "suspended", "resumed"]);
+});
+
 describe("a session stays on its node", () => {
   it("through a short pause, without dialling another", async () => {
     const { first, second, client } = await twoSites();

@@ -1,11 +1,11 @@
 import type { Operation } from "@quorate/proto";
 import { bounds } from "../bounds.js";
 import {
+  checkedBytes,
   converted,
   isPage,
   type OperationRequest,
   type OperationResponse,
-  operationBytes,
 } from "../calls/operation.js";
 import { callName } from "../errors/call-name.js";
 import {
@@ -14,7 +14,6 @@ import {
   type MutationId,
   OutcomeUnknown,
   type QuorateError,
-  TooLarge,
 } from "../errors/quorate-error.js";
 import type { ClientOptions } from "../options/options.js";
 import type { CallOptions, WithdrawOptions } from "../process/call-options.js";
@@ -65,22 +64,12 @@ export class OperationSender {
     options: CallOptions & WithdrawOptions,
   ): Promise<T> {
     return new Promise<T>((resolve, reject) => {
-      const bytes = operationBytes(request);
-      if (bytes > bounds.operationBytesMax) {
-        reject(
-          new TooLarge(
-            `${callName(request.case)}: the request is too large: about ${bytes} bytes (at most ${bounds.operationBytesMax})`,
-          ),
-        );
-        return;
-      }
+      const bytes = checkedBytes(request);
       const { signal, withdraw } = options;
-      if (signal?.aborted) {
-        reject(
-          new Cancelled(`${callName(request.case)}: aborted before it was sent`, { cause: signal.reason }),
-        );
-        return;
-      }
+      if (signal?.aborted)
+        throw new Cancelled(`${callName(request.case)}: aborted before it was sent`, {
+          cause: signal.reason,
+        });
       const { queue } = this;
       if (queue.isFull) {
         // Reject in a later event-loop iteration. Otherwise a caller that retries in a tight loop would

@@ -1,7 +1,6 @@
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { faults, type Health, MEMBERS, ScriptedNetwork } from "../../test-support/scripted-network.js";
-import { breakerOptions } from "../endpoints/circuit-breaker.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { HistoryChanged } from "../errors/quorate-error.js";
 import { resolveOptions } from "../options/options.js";
@@ -39,7 +38,7 @@ async function opened(
   });
   const network = Object.assign(new ScriptedNetwork(), setup);
   const options = resolveOptions({ sessionTtlMs: network.ttlMs, onStateChange: () => undefined });
-  const open = () => Session.open(new EndpointPool(given, breakerOptions, Math.random), options, undefined);
+  const open = () => Session.open(new EndpointPool(given, Math.random), options, undefined);
   const opening = open();
   await run(network.latencyMs + 20);
   const session = await opening;

@@ -31,6 +31,15 @@ export interface ConnectionOwner {
 type Reason = "opening" | "disconnected" | "failing" | "stalled" | "better";
 
 const NEVER = Number.POSITIVE_INFINITY;
+/**
+ * Milliseconds in which a node commits a new session, even if it must first wait for an election. The next
+ * node gets less, so that two hung nodes behind a proxy fit into the recovery time.
+ */
+const CREATION_MS = { first: 1_400, next: 400 };
+/** A node that has sent nothing for this many milliseconds has missed a heartbeat, even a late one. */
+const SILENT_MS = 1.5 * bounds.silenceTimeoutMs;
+/** The share of a session's remaining TTL that a hello may wait for an election. The others need time too. */
+const ELECTION_SHARE = 1 / 6;
 
 /** The sessions of this process that have lost their streams. */
 export const reconnecting = new Set<SessionConnection>();
@@ -50,6 +59,7 @@ export class SessionConnection {
   #reason: Reason | undefined;
   /** Cancels the pending hellos. */
   #hellos = new LightAbortController();
+  #pendingHellos = 0;
   #renewedAtMs = Number.NEGATIVE_INFINITY;
   /** When the session leaves its node for lack of a renewal, and when because the node stops. */
   #unrenewedAtMs = NEVER;
@@ -66,10 +76,13 @@ export class SessionConnection {
     this.#placement = new SessionPlacement(pool, followLeader);
     this.#unsubscribe = pool.on("survey", () => this.update());
     this.#dialler = new Dialler(this.#connections, {
-      targets: (round) => this.#rejections.sorted(this.#targets(round)),
+      targets: () => this.#rejections.sorted(this.#targets()),
       headStartMs: () => pool.pacing.headStartMs(this.#validMs),
       seeksNearest: () => this.#reason === "opening",
-      send: (connection) => this.#greet(connection),
+      send: (connection) => {
+        this.#pendingHellos += 1;
+        return this.#greet(connection).then(() => void this.#pendingHellos--);
+      },
       patienceMs: (connection) => this.#patienceMs(connection),
       pauseMs: (round, spentMs) => {
         if (this.#reason === "better") return bounds.moveIntervalMs;
@@ -177,11 +190,11 @@ export class SessionConnection {
     return mayMove && this.#placement.betterThan(stream.endpoint).length > 0 ? "better" : undefined;
   }
 
-  #targets(round: number): string[] {
+  #targets(): string[] {
     const current = this.#stream?.endpoint;
     const placement = this.#placement;
     if (current === undefined) return this.#pool.candidates(performance.now());
-    if (this.isSearching) return placement.replacementsOf(current, round === 0 || this.#isConnected);
+    if (this.isSearching) return placement.replacementsOf(current);
     // The session works, so it does not add to the load of a slow cluster.
     if (this.#dialler.hasAttempts) return [];
     return this.#reason === "better" ? placement.betterThan(current) : placement.alternativesTo(current);
@@ -190,15 +203,13 @@ export class SessionConnection {
   #patienceMs({ roundTripMs }: Connection): number {
     // Each hello creates a session, so the first node gets time to commit it. A very distant client greets
     // all nodes, because the leader responds first, which saves it a dial and two long round trips.
-    if (this.#stream === undefined)
-      return 2 * roundTripMs > bounds.dialHeadStartMs ? 0 : 3 * bounds.silenceTimeoutMs;
+    const creationMs = this.#pendingHellos === 0 ? CREATION_MS.first : CREATION_MS.next;
+    if (this.#stream === undefined) return 2 * roundTripMs > bounds.dialHeadStartMs ? 0 : creationMs;
     // A silent node was often the leader, so the next node holds the hello until the election ends.
-    const isSilent =
-      this.#isConnected && performance.now() - this.#stream.heardAtMs > 1.5 * bounds.silenceTimeoutMs;
+    const isSilent = this.#isConnected && performance.now() - this.#stream.heardAtMs > SILENT_MS;
     const electionMs = isSilent ? bounds.silenceTimeoutMs - bounds.dialHeadStartMs : 0;
-    return (
-      this.#pool.pacing.headStartMs(this.#validMs) + Math.max(0, Math.min(electionMs, this.#validMs / 6))
-    );
+    const spareMs = Math.max(0, ELECTION_SHARE * this.#validMs);
+    return this.#pool.pacing.headStartMs(this.#validMs) + Math.min(electionMs, spareMs);
   }
 
   async #greet(connection: Connection): Promise<void> {
@@ -242,10 +253,12 @@ export class SessionConnection {
     pool.learn(endpoint);
     pool.pacing.joined(fleetOf(welcome), Number(welcome.ttlMs), Math.random(), roundTripMs > bounds.nearMs);
     this.#placement.received(welcome.leaderEndpoint, false);
+    const hasFailed = this.#stream?.health.isFailing;
     this.#stream = stream;
     this.#unrenewedAtMs = NEVER;
     this.#stoppingAtMs = stream.isStopping ? performance.now() + pool.pacing.leaveMs : NEVER;
     this.#owner.adopt(dialled);
+    if (hasFailed) pool.notify("failover");
     this.update();
   }
 

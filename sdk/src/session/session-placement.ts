@@ -44,16 +44,13 @@ export class SessionPlacement {
 
   /** Each node is left for slowness only once, or a slow cluster would keep its sessions moving. */
   alternativesTo(current: string): string[] {
-    return this.replacementsOf(current, false).filter(
+    return this.replacementsOf(current).filter(
       (each) => !this.#isAvoided(each) && (each !== current || this.#pool.isBalancer(current)),
     );
   }
 
-  /**
-   * Returns all endpoints, with the failed one last: its connection may be dead while the node is alive. An
-   * urgent search ignores the circuit breakers.
-   */
-  replacementsOf(failed: string, isUrgent: boolean): string[] {
+  /** Returns all endpoints, with the failed one last: its connection may be dead while the node is alive. */
+  replacementsOf(failed: string): string[] {
     const pool = this.#pool;
     // Round-robin order would send all sessions of a failed node to the same node.
     const others = pool.endpoints.filter((each) => each !== failed);
@@ -62,7 +59,7 @@ export class SessionPlacement {
     const preferred = pool.isBalancer(failed)
       ? failed
       : (leader ?? others[Math.floor(Math.random() * others.length)]);
-    return pool.candidates(performance.now(), preferred, (each) => each === failed, isUrgent);
+    return pool.candidates(performance.now(), preferred, (each) => each === failed);
   }
 
   get #wantedLeader(): string | undefined {

@@ -1,8 +1,4 @@
 import { createHash, randomBytes } from "node:crypto";
-import { metadataNames } from "@quorate/proto";
-
-/** Name of the metadata that carries a session's secret. */
-export const sessionSecretHeader = metadataNames.sessionSecret;
 
 /** The secret that only a session's client knows. The session ID is useless without it. */
 export interface SessionSecret {

@@ -23,7 +23,7 @@ export class SessionStates {
     return this.#state === "expired" || this.#state === "closed";
   }
 
-  /** Records that the session has a stream. */
+  /** Records that the session has a stream, and is known to be alive. */
   connected(): void {
     if (this.#state !== "suspended") return;
     this.#state = "connected";
@@ -32,7 +32,7 @@ export class SessionStates {
     this.#report(change);
   }
 
-  /** Records that the stream was lost. */
+  /** Records that the stream was lost, or that the session may have expired. */
   suspended(): void {
     if (this.#state !== "connected") return;
     this.#state = "suspended";

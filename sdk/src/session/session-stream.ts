@@ -2,6 +2,7 @@ import { type ClientDuplexStream, Metadata, type StatusObject } from "@grpc/grpc
 import {
   ErrorCode,
   grpcServiceDefinition,
+  metadataNames,
   type Operation,
   type OperationResult,
   type SessionReply,
@@ -10,6 +11,7 @@ import {
   type SessionWelcome,
 } from "@quorate/proto";
 import { bounds } from "../bounds.js";
+import { isSerializable } from "../calls/operation.js";
 import type { Connection } from "../connection/connection.js";
 import { ConnectionHealth } from "../connection/connection-health.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
@@ -23,9 +25,10 @@ import { onAbort } from "../process/abort-listeners.js";
 import { Deadline } from "../process/deadline.js";
 import { immediately } from "../process/immediate.js";
 import { encodeRequest } from "./request-encoder.js";
-import { sessionSecretHeader } from "./session-secret.js";
 import { StreamKeepAlives } from "./stream-keep-alives.js";
 
+/** Milliseconds for which a replaced stream still delivers responses: as long as a verdict would take. */
+const DRAIN_MS = 2 * bounds.silenceTimeoutMs;
 const abandoned = new Unavailable("the session is no longer needed");
 const connectMethod = grpcServiceDefinition(SessionService).connect;
 
@@ -87,11 +90,13 @@ export class SessionStream {
   #hasHeartbeats = false;
   /** Whether the latest request asked for heartbeats on an idle stream. */
   #isStandingBy = false;
-  /** Whether the latest results were all rejections by a node that is cut off. */
+  /** Whether the node has rejected a request for lack of a quorum, and has shown none since. */
   #isRejected = false;
   /** The operations and close requests without a response. */
   #inFlight = 0;
   #waitingSinceMs = 0;
+  /** The sequence numbers of the serializable reads among them. */
+  readonly #serializable = new Set<bigint>();
   #writable = true;
   #heardAtMs = performance.now();
   readonly #historyId: string;
@@ -116,6 +121,8 @@ export class SessionStream {
         !this.#ended &&
         !this.#call.writableEnded &&
         (this.#inFlight > 0 || this.#isRejected || (this.#isStandingBy && handlers.isStandingBy())),
+      // Until a rejection, heartbeats report whether the pending requests lack a quorum.
+      needsQuorum: () => this.#isRejected,
       bytesBeforePing: () =>
         this.#hasHeartbeats || this.#isRejected ? undefined : handlers.uploadBytes(this),
       onChange: handlers.onHealth,
@@ -127,7 +134,7 @@ export class SessionStream {
     this.#handlers = handlers;
     this.#greeted = greeted;
     const metadata = new Metadata();
-    metadata.set(sessionSecretHeader, secret);
+    metadata.set(metadataNames.sessionSecret, secret);
     this.#call = channel.makeBidiStreamRequest(
       connectMethod.path,
       (request) => encodeRequest(request, onUnsendable),
@@ -226,9 +233,12 @@ export class SessionStream {
   /** `isUrgent`: whether an application waits for the operations. */
   send(operations: Operation[], lowestPending: number, isUrgent = true): void {
     if (this.#inFlight === 0 && !this.#isRejected) this.#waitingSinceMs = performance.now();
+    for (const { sequence, operation } of operations)
+      if (isSerializable(operation)) this.#serializable.add(sequence);
     this.#inFlight += operations.length;
     this.#write(sessionRequest(lowestPending, operations));
-    this.health.wait(isUrgent);
+    this.health.wait();
+    if (isUrgent) this.health.hurry();
   }
 
   /** Starts the heartbeats for a waiter. They stop at the first request after the wait. */
@@ -260,7 +270,8 @@ export class SessionStream {
   /** Asks the server to end the session. */
   sendClose(lowestPending: number): void {
     this.#inFlight += 1;
-    this.health.wait(true);
+    this.health.wait();
+    this.health.hurry();
     this.#write({ ...sessionRequest(lowestPending), close: true });
   }
 
@@ -284,7 +295,7 @@ export class SessionStream {
       return;
     }
     if (!this.#ended) this.#call.end();
-    setTimeout(end, 2 * bounds.silenceTimeoutMs).unref();
+    setTimeout(end, DRAIN_MS).unref();
   }
 
   /** Ends the stream and its channel at once. */
@@ -323,15 +334,17 @@ export class SessionStream {
       this.#greeted = undefined;
     }
     this.#inFlight -= reply.results.length;
-    if (welcome !== undefined || reply.results.some(isServed)) {
+    const isBackground = reply.results.every(isKeepAlive);
+    const needingQuorum = reply.results.filter(({ sequence }) => !this.#serializable.delete(sequence));
+    if (welcome !== undefined || needingQuorum.some(({ result }) => result.case !== "error")) {
       this.#isRejected = false;
-      this.#waitingSinceMs = this.#heardAtMs;
       this.#setStalled(false);
-      this.health.served(undefined, reply.results.every(isKeepAlive));
-    } else if (reply.results.length > 0) {
+      this.health.served({ isBackground });
+    } else if (reply.results.some(isUnserved)) {
       this.#isRejected = true;
       this.health.rejected(this.#waitingSinceMs);
-    }
+    } else if (reply.results.length > 0) this.health.responded({ isBackground });
+    if (!this.#isRejected && reply.results.length > 0) this.#waitingSinceMs = this.#heardAtMs;
     const results = this.#keepAlives.take(reply.results);
     this.#handlers.onReply(this, results === reply.results ? reply : { ...reply, results });
   }
@@ -373,6 +386,6 @@ function isKeepAlive({ result }: OperationResult): boolean {
   return result.case === "keepAlive";
 }
 
-function isServed({ result }: OperationResult): boolean {
-  return result.case !== "error" || !unserved.has(result.value.code);
+function isUnserved({ result }: OperationResult): boolean {
+  return result.case === "error" && unserved.has(result.value.code);
 }

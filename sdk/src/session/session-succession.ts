@@ -3,6 +3,7 @@ import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { isFinal, isRollback } from "../errors/classification.js";
 import { Closed, HistoryChanged, QuorateError } from "../errors/quorate-error.js";
 import type { ClientOptions, StateChange } from "../options/options.js";
+import { jitteredMs } from "../process/backoff.js";
 import type { CallOptions } from "../process/call-options.js";
 import { RefusalPause } from "../process/retry.js";
 import { within } from "../process/timeout.js";
@@ -146,13 +147,11 @@ export class SessionSuccession {
    * The endpoints lead to a different cluster, perhaps temporarily. Calls fail immediately, while the client
    * keeps checking whether its own cluster is back. The retry timer does not keep the process alive.
    */
-  #recheckLater(error: unknown): void {
+  #recheckLater(error: unknown, meanMs = bounds.historyRecheckMs): void {
     if (this.#closing.signal.aborted || (error instanceof QuorateError && isRollback(error))) return;
-    this.#recheck = setTimeout(
-      () => this.#openOnce().catch((next: unknown) => this.#recheckLater(next)),
-      bounds.historyRecheckMs * (0.5 + Math.random()),
-    );
-    this.#recheck.unref();
+    const nextMs = Math.min(2 * meanMs, bounds.historyRecheckMaxMs);
+    const check = () => this.#openOnce().catch((next: unknown) => this.#recheckLater(next, nextMs));
+    this.#recheck = setTimeout(check, jitteredMs(meanMs)).unref();
   }
 
   async #openOnce(): Promise<void> {

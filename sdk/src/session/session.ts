@@ -308,7 +308,10 @@ export class Session implements OperationRunner, Renewer {
       shared: this.#thread?.lease,
       onLapse: () => this.#lapsed(),
       onRenewed: (atMs) => this.#connection.renewed(atMs),
-      onRevival: () => this.#decide(),
+      onRevival: () => {
+        this.#decide();
+        if (this.#current !== undefined) this.#states.connected();
+      },
       onGone: (changed) =>
         this.#expire(changed ?? new SessionExpired(`session ${this.sessionId} does not exist any more`)),
     });
@@ -320,7 +323,8 @@ export class Session implements OperationRunner, Renewer {
    */
   #adopt(dialled: Dialled): void {
     const { stream, welcome, sentAtMs } = dialled;
-    if (this.#keeper === undefined) this.#begin(dialled);
+    const isFirst = this.#keeper === undefined;
+    if (isFirst) this.#begin(dialled);
     const previous = this.#current;
     this.#current = stream;
     this.#lastError = undefined;
@@ -330,9 +334,10 @@ export class Session implements OperationRunner, Renewer {
     });
     // A failed node's requests are resent at once, however recently they were sent.
     previous?.replaced(!previous.isStalled && !previous.health.isFailing && this.#sender.expectsOf(previous));
-    this.#states.connected();
-    // A welcome renews the session for its full TTL.
+    if (isFirst) this.#states.connected();
+    // A welcome renews the session for its full TTL, which has passed if the welcome was very late.
     this.#keeper?.renewed(sentAtMs, Number(welcome.ttlMs));
+    if (!this.lapsed) this.#states.connected();
     this.#renewals.resume();
     if (this.#standingBy > 0) stream.standBy(this.#queue.lowestPending);
     this.#sender.flush();
@@ -408,6 +413,7 @@ export class Session implements OperationRunner, Renewer {
       new SessionExpired(`session ${this.sessionId} may have expired: no keepalive succeeded within its TTL`);
     this.#lost.abort(reason);
     for (const listener of [...this.#lapseListeners]) listener(reason);
+    this.#states.suspended();
   }
 
   /** Ends a session whose cluster is known to have been replaced. */

@@ -166,6 +166,11 @@ export class WatchConnection implements WatchFeed, StreamUser {
     for (const watcher of this.#wanted) watcher.unserved(reason);
   }
 
+  recovered(): void {
+    this.#lastError = undefined;
+    for (const watcher of this.#active.values()) if (watcher.isCreated) watcher.served();
+  }
+
   lost(reason: QuorateError): void {
     this.#disconnect();
     this.unserved(reason);

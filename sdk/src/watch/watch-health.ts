@@ -3,47 +3,61 @@ import type { Connection } from "../connection/connection.js";
 import { ConnectionHealth } from "../connection/connection-health.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 
-/** Derives the health of a watch stream from its requests and replies. */
-export class WatchHealth {
-  readonly #health: ConnectionHealth;
-  /** The IDs of the watches for which the node owes heartbeats. */
-  readonly #awaited = new Set<bigint>();
-  /** The latest of those IDs, until the node is known to have received its request. */
+/**
+ * Milliseconds within which a watch without heartbeats gets a progress notification. Nodes send one every 5 s,
+ * and can take a second more for the first. The rest allows for a busy node.
+ */
+const PROGRESS_MS = 6_500;
+
+/**
+ * Derives the health of a watch stream from its requests and replies.
+ *
+ * If somebody waits for events, the node's heartbeats are the evidence. Lock holders request none, and rely
+ * on progress notifications: a node sends those for only two election timeouts after it has lost its leader.
+ */
+export class WatchHealth extends ConnectionHealth {
+  /** The IDs of all watches, and of those for which the node owes heartbeats. */
+  readonly #ids: { readonly all: Set<bigint>; readonly awaited: Set<bigint>; hasHeartbeats: boolean };
+  /** The latest awaited ID, until the node is known to have received its request. */
   #unconfirmed: bigint | undefined;
-  #hasHeartbeats = true;
 
   constructor(connection: Connection, pool: EndpointPool, onChange: () => void) {
-    this.#health = new ConnectionHealth(connection, pool, {
-      isWaiting: () => this.#awaited.size > 0,
-      bytesBeforePing: () => (this.#hasHeartbeats ? undefined : 0),
+    const ids = { all: new Set<bigint>(), awaited: new Set<bigint>(), hasHeartbeats: true };
+    super(connection, pool, {
+      isWaiting: () => ids.all.size > 0,
+      needsQuorum: () => true,
+      bytesBeforePing: () => (ids.hasHeartbeats || ids.awaited.size === 0 ? undefined : 0),
       onChange,
     });
-  }
-
-  get isFailing(): boolean {
-    return this.#health.isFailing;
+    this.#ids = ids;
   }
 
   sent(request: WatchRequest["request"]): void {
-    if (request.case !== "create" || !request.value.heartbeats) return;
-    this.#unconfirmed = request.value.watchId;
-    this.#awaited.add(request.value.watchId);
-    this.#health.wait(true);
+    if (request.case !== "create") return;
+    const { watchId, heartbeats } = request.value;
+    this.#ids.all.add(watchId);
+    this.wait(heartbeats ? undefined : PROGRESS_MS);
+    if (!heartbeats) return;
+    this.#unconfirmed = watchId;
+    this.#ids.awaited.add(watchId);
+    this.hurry();
   }
 
   received({ watchId, reply }: WatchReply): void {
+    const { all, awaited } = this.#ids;
     if (reply.case === "heartbeat") {
       if (reply.value.hasRequests) this.#unconfirmed = undefined;
-      this.#health.heartbeat(reply.value, this.#unconfirmed === undefined);
+      this.heartbeat(reply.value, this.#unconfirmed === undefined);
       return;
     }
     if (watchId === this.#unconfirmed) this.#unconfirmed = undefined;
-    if (reply.case === "created" && this.#awaited.has(watchId))
-      this.#hasHeartbeats = reply.value.heartbeats === true;
-    if (reply.case === "turn" || reply.case === "ended") this.#awaited.delete(watchId);
-    // A node sends these even while it is cut off.
-    if (reply.case === "progress" || reply.case === "ended") this.#health.settled();
+    if (reply.case === "created" && awaited.has(watchId))
+      this.#ids.hasHeartbeats = reply.value.heartbeats === true;
+    if (reply.case === "turn" || reply.case === "ended") awaited.delete(watchId);
+    if (reply.case === "ended") all.delete(watchId);
+    const isBackground = reply.case === "progress" || reply.case === "ended";
+    if (awaited.size === 0) this.served({ nextMs: PROGRESS_MS, isBackground });
     // An event does not postpone the next heartbeat, or all its watchers would notice a later fault together.
-    else this.#health.served(this.#hasHeartbeats ? 0 : undefined);
+    else if (!isBackground) this.served({ nextMs: this.#ids.hasHeartbeats ? 0 : undefined });
   }
 }

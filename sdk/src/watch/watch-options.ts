@@ -1,8 +1,7 @@
-import { bounds } from "../bounds.js";
 import { InvalidArgument } from "../errors/quorate-error.js";
 import type { WatchOptions } from "./watch-event.js";
 
-/** Throws InvalidArgument when the options contradict each other or are out of their bounds. */
+/** Throws InvalidArgument when the options contradict each other. */
 export function checkWatchOptions(options: WatchOptions): void {
   if (options.initial === true && options.fromRevision !== undefined) {
     throw new InvalidArgument("watch: `initial` and `fromRevision` cannot be combined");
@@ -10,14 +9,5 @@ export function checkWatchOptions(options: WatchOptions): void {
   if (options.events?.length === 0) throw new InvalidArgument("watch: `events` must name at least one kind");
   if (options.knownPaths !== undefined && !(options.onCompacted === "relist" && options.fromRevision)) {
     throw new InvalidArgument('watch: `knownPaths` requires both `fromRevision` and `onCompacted: "relist"`');
-  }
-  const { unservedTimeoutMs = bounds.watchUnservedMs } = options;
-  if (
-    unservedTimeoutMs !== Number.POSITIVE_INFINITY &&
-    !(unservedTimeoutMs >= bounds.durationMinMs && unservedTimeoutMs <= bounds.durationMaxMs)
-  ) {
-    throw new InvalidArgument(
-      `unservedTimeoutMs: ${unservedTimeoutMs} is not between ${bounds.durationMinMs} and ${bounds.durationMaxMs} ms`,
-    );
   }
 }

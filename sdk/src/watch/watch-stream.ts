@@ -27,6 +27,8 @@ interface Present {
   readonly call: ClientDuplexStream<WatchRequest, WatchReply>;
   /** Whether the server has accepted a watch on this stream, which shows that the client is authenticated. */
   letIn: boolean;
+  /** Whether the stream must be replaced because the session has left a failing node. */
+  followsSession?: true;
   /** Stops listening to the pool, and releases the connection. */
   readonly forget: () => void;
 }
@@ -46,8 +48,10 @@ export interface StreamUser {
   opened(): void;
   /** Handles a reply for one watch from the current stream. */
   receive(reply: WatchReply): void;
-  /** Called when an endpoint is unreachable. The stream goes on to try other endpoints. */
+  /** Called when the stream is failing or an endpoint is unreachable. The stream tries other endpoints. */
   unserved(reason: QuorateError): void;
+  /** Called when a failing stream is served again. */
+  recovered(): void;
   /** Called when the stream breaks. It is reopened if any watch still needs it. */
   lost(reason: QuorateError): void;
   /** Called when the stream fails with an error that reconnecting cannot fix. */
@@ -108,6 +112,12 @@ export class WatchStream {
       if (this.#isYielding && this.#isSearching) this.#dialler.start();
       this.followLeader();
     });
+    // Without heartbeats, the fault that has moved the session could go unnoticed here for seconds.
+    pool.on("failover", () => {
+      if (this.#present === undefined || user.isAwaited) return;
+      this.#present.followsSession = true;
+      this.#search();
+    });
     this.#served = served;
     this.#user = user;
   }
@@ -136,7 +146,8 @@ export class WatchStream {
 
   /** Starts a search after `delayMs` if the watches need another node, and stops it if they do not. */
   update(delayMs = 0): void {
-    const needsNode = this.#user.wantsStream && (this.#present?.health.isFailing ?? true);
+    const { health, followsSession = false } = this.#present ?? {};
+    const needsNode = this.#user.wantsStream && (followsSession || (health?.isFailing ?? true));
     if (needsNode === this.#isSearching) return;
     this.#isSearching = needsNode;
     if (needsNode) this.#dialler.start(delayMs);
@@ -144,6 +155,11 @@ export class WatchStream {
       this.#dialler.stop();
       this.#connections.retire();
     }
+  }
+
+  /** Like `update`, but lock holders let the sessions reconnect first. */
+  #search(): void {
+    this.update(this.#user.isAwaited ? 0 : this.#pool.pacing.reconnectWindowMs);
   }
 
   /** Moves the stream to the leader if its watches prefer that, at most once for each change of leader. */
@@ -185,8 +201,11 @@ export class WatchStream {
   async #tryNode(connection: Connection): Promise<void> {
     if (this.isOpen && !(await this.#hasQuorum(connection))) return;
     if (connection.closed.aborted) return;
-    if (this.isOpen) this.#user.lost(new Unavailable(`${this.endpoint}: the node is not responding`));
+    const left = this.#present;
+    if (left) this.#user.lost(left.health.failure ?? new Unavailable("the watch is moving with its session"));
     this.#attach(connection);
+    // A proxy may have sent the ping to a healthy node, and the stream to the failed one.
+    if (left) this.#present?.health.wait(this.#pool.pacing.redialMs);
   }
 
   async #hasQuorum(connection: Connection): Promise<boolean> {
@@ -205,7 +224,12 @@ export class WatchStream {
       {},
     );
     const { endpoint } = connection;
-    const health = new WatchHealth(connection, this.#pool, () => this.update());
+    const health = new WatchHealth(connection, this.#pool, () => {
+      if (health !== this.#present?.health) return;
+      if (health.failure === undefined) this.#user.recovered();
+      else this.#user.unserved(health.failure);
+      this.#search();
+    });
     const forgetSurveys = this.#pool.on("survey", () => {
       if (this.#pool.proximity.isFar(endpoint)) this.#move("a nearer node");
     });
@@ -245,6 +269,7 @@ export class WatchStream {
     if (present.health.isFailing) return;
     this.#pool.succeeded(present.endpoint);
     this.#served(present.endpoint);
+    this.#connections.resetPacing();
     this.#avoided.clear();
     this.#rejections.clear();
     this.#failures = 0;

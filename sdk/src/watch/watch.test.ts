@@ -317,7 +317,6 @@ describe("a watch", () => {
     for (const node of cutOff) node.watches.refusal = ErrorCode.NO_QUORUM;
     gone.stop();
     await using watch = client.watch("/a", { fromRevision: 1 });
-    // Long enough for the stopped node's circuit breaker to open.
     await eventually(() => cutOff.reduce((sum, node) => sum + node.watches.creates.length, 0) >= 8);
     await client.put("/a", "1");
     await gone.start();

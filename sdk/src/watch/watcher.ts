@@ -70,6 +70,8 @@ export class Watcher extends Handle implements Watch<Delivered> {
   #restarts = 0;
   /** The history ID in the last create request; "" for none. */
   named = "";
+  /** Whether a node has accepted that request. */
+  isCreated = false;
   /** The history ID that a server reported. */
   #history: string | undefined;
   /** When the server first rejected the start revision as being in the future. */
@@ -160,6 +162,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
   /** Builds the request that starts the watch, or resumes it after the last event received. */
   create(watchId: bigint, historyId: string): WatchCreate {
     this.named = historyId;
+    this.isCreated = false;
     this.#initialEntries = [];
     this.#initialBytes = 0;
     this.#dropParts();
@@ -202,7 +205,8 @@ export class Watcher extends Handle implements Watch<Delivered> {
   created(revision: number, stream: object): void {
     this.futureSinceMs = undefined;
     this.refusals = 0;
-    this.#served();
+    this.isCreated = true;
+    this.served();
     this.#options.onServed?.(stream);
     if (this.#position === undefined && this.#options.initial !== true) this.#position = revision;
   }
@@ -226,7 +230,8 @@ export class Watcher extends Handle implements Watch<Delivered> {
     });
   }
 
-  #served(): void {
+  /** Cancels the timeout that `unserved` has started. */
+  served(): void {
     this.#unserved?.cancel();
     this.#unserved = undefined;
     this.#lastError = undefined;
@@ -337,7 +342,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
   end(error: QuorateError | undefined): void {
     if (this.#over !== undefined) return;
     this.#over = { error };
-    this.#served();
+    this.served();
     this.#forget?.();
     this.#initialEntries = [];
     this.#dropParts();
@@ -399,7 +404,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
   #checkBounds(): void {
     if (this.#paused || !this.#buffer.isFull) return;
     this.#paused = true;
-    this.#served();
+    this.served();
     this.#feed.pause(this);
   }
 }

@@ -3,6 +3,7 @@ import { autopilotMutations } from "./autopilot.js";
 import { availabilityMutations } from "./availability.js";
 import { clientCallMutations } from "./client-calls.js";
 import { cloneMutations } from "./clones.js";
+import { connectionMutations } from "./connections.js";
 import { containerMutations } from "./containers.js";
 import { copyMutations } from "./copies.js";
 import { discoveryMutations } from "./discovery.js";
@@ -73,6 +74,7 @@ export const mutations: readonly Mutation[] = [
   ...clientCallMutations,
   ...serviceMutations,
   ...availabilityMutations,
+  ...connectionMutations,
   ...historyMutations,
   ...successorMutations,
   ...storageMutations,

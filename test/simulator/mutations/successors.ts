@@ -79,8 +79,8 @@ export const successorMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/client/history-succession.ts",
-        find: "RETURN_CHECK_MS = 10_000",
-        replace: "RETURN_CHECK_MS = 10_000_000",
+        find: "jitteredMs(bounds.historyRecheckMaxMs)",
+        replace: "jitteredMs(1_000 * bounds.historyRecheckMaxMs)",
       },
     ],
   },

@@ -1,6 +1,5 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { channelSecurity } from "../../endpoints/channel-security.js";
-import { breakerOptions } from "../../endpoints/circuit-breaker.js";
 import { EndpointPool } from "../../endpoints/endpoint-pool.js";
 import { HistoryBinding } from "../../endpoints/history-binding.js";
 import { TlsSource } from "../../endpoints/tls-source.js";
@@ -27,7 +26,7 @@ let { token, tls = {} } = data;
 const lease = new SharedLease(data);
 const security = channelSecurity(data.tls && new TlsSource(() => tls), { token: () => token ?? "" });
 const history = new HistoryBinding(data.history);
-const pool = new EndpointPool(data.endpoints, breakerOptions, Math.random, true, history, security);
+const pool = new EndpointPool(data.endpoints, Math.random, true, history, security);
 const keepAlives = new KeepAlives(pool, resolveOptions({}).backoff, undefined, { secret });
 let renewing = false;
 /**
