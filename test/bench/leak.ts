@@ -9,8 +9,9 @@ import { QuorateSystem } from "./systems/quorate.js";
 import { residentBytes } from "./systems/usage.js";
 
 const USAGE = `npm run bench -- leak [--minutes 60]
-Runs three nodes with TLS and a constant amount of data, while connections, sessions, leases, locks and
-watches of both APIs come and go. Fails if a node's memory grows in the second half.`;
+Runs three nodes with mutual TLS, revoked certificates and a constant amount of data, while connections,
+sessions, leases, locks and watches of both APIs come and go. Fails if a node's live heap or resident memory
+grows in the second half.`;
 
 const MIB = 1024 * 1024;
 /** The live heap rises and falls by 6 MiB every two minutes. Fewer samples can miss its low points. */
@@ -42,7 +43,9 @@ export async function benchLeak(args: string[]): Promise<void> {
   }
   const minutes = Number(values.minutes);
   if (!(minutes > 0)) throw new Error("--minutes must be a positive number");
-  using certificates = await CertificateFolder.make(["n1", "n2", "n3"], ["bench"]);
+  using certificates = await CertificateFolder.make(["n1", "n2", "n3", "former"], ["bench"]);
+  // Nodes read the certificates of their connections only if a list revokes something. This fills both lists.
+  await certificates.run("revoke", "former");
   const tls = certificates.clientTls("bench");
   await using system = await QuorateSystem.start({
     etcd: true,

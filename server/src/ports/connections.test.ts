@@ -13,7 +13,7 @@ it("reads each connection's certificate once, and only when a list revokes somet
   const [revoked, valid] = [new X509Certificate(one.ann), new X509Certificate(one.bob)];
   const peers = Array.from({ length: 300 }, (_, at) => {
     const socket = new TLSSocket(new Socket());
-    const read = vi.spyOn(socket, "getPeerX509Certificate").mockReturnValue(at % 2 === 0 ? revoked : valid);
+    const read = vi.spyOn(socket, "getPeerCertificate").mockReturnValue(at % 2 === 0 ? revoked : valid);
     connections.admit(socket, new RevocationLists("", []));
     return { socket, read };
   });

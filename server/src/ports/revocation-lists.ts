@@ -72,6 +72,13 @@ export class RevocationLists {
     }
   }
 
+  /** Whether a configured CA signed the certificate, so that `revokes` needs no presented chain. */
+  hasIssuerOf(certificate: X509Certificate): boolean {
+    return this.#authorities.some(
+      (each) => certificate.checkIssued(each) && certificate.verify(each.publicKey),
+    );
+  }
+
   /**
    * Whether any certificate in the presented chain is revoked, either directly or because all of its possible
    * issuers are.
