@@ -42,8 +42,8 @@ ENV UV_THREADPOOL_SIZE=16 \
     QUORATE_DATA_DIR=/data \
     TMPDIR=/data
 COPY --from=build /out /quorate
-COPY deploy/container/healthcheck /usr/local/bin/
-RUN ln -s /quorate/node_modules/@quorate/cli/bundle/main.js /usr/local/bin/quorate && mkdir /data && chown 1000:1000 /data
+COPY deploy/container/healthcheck deploy/container/quorate /usr/local/bin/
+RUN mkdir /data && chown 1000:1000 /data
 # The user `node`, as a number, so that Kubernetes can verify that it is not root.
 USER 1000:1000
 VOLUME /data

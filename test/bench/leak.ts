@@ -52,7 +52,7 @@ export async function benchLeak(args: string[]): Promise<void> {
     tls,
     // The history is data too, and must be full well before the second half.
     flags: (name) => [...certificates.flagsOf(name), "--history-revisions-kept", "5000"],
-    env: { NODE_OPTIONS: `--expose-gc --import=data:text/javascript,${encodeURIComponent(PROBE)}` },
+    env: { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(PROBE)}` },
   });
   const clients = { started: 0, failed: 0 };
   const samples: Sample[][] = [];

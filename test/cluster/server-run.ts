@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { appendFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { nodeFlags } from "@quorate/common/node-flags";
 import { eventually } from "../eventually.js";
 
 /** The server's executable, run as an operator would. */
@@ -45,7 +46,8 @@ export class ServerRun implements AsyncDisposable {
   #stderr = "";
 
   constructor(flags: readonly string[], { program = SERVER, env, limit, onStderr }: ServerRunOptions = {}) {
-    const command = [process.execPath, "--import", FOLLOW_PARENT, program, ...flags];
+    const node = [process.execPath, ...nodeFlags(env ?? process.env)];
+    const command = [...node, "--import", FOLLOW_PARENT, program, ...flags];
     const [file = "", ...args] =
       limit === undefined ? command : ["sh", "-c", `ulimit ${limit}; exec "$@"`, "sh", ...command];
     // The server's stdin is a pipe that closes when this process exits for any reason.

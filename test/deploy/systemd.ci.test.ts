@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
@@ -13,9 +13,7 @@ it("the systemd unit is valid and tightly sandboxed", ({ skip }) => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-systemd-"));
   try {
     const unit = join(folder, "quorate.service");
-    const text = readFileSync(deployed("systemd/quorate.service"), "utf8");
-    // Verification requires the executable to exist, and `quorate` may not be installed.
-    writeFileSync(unit, text.replace("ExecStart=quorate", `ExecStart=${process.execPath}`));
+    copyFileSync(deployed("systemd/quorate.service"), unit);
     // systemd ignores unknown settings, with a warning on stderr.
     const { stderr } = spawnSync("systemd-analyze", ["verify", unit], { encoding: "utf8" });
     expect(stderr.split("\n").filter((line) => line.includes("quorate.service"))).toEqual([]);

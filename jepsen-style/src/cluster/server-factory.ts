@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { nodeFlags } from "#common/node-flags";
 import type { Certificates } from "./security.js";
 import { ServerProcess } from "./server-process.js";
 import { UnsyncedWrites } from "./unsynced-writes.js";
@@ -45,6 +46,7 @@ export class ServerFactory {
       name,
       command: [
         process.execPath,
+        ...nodeFlags(process.env),
         ...["--import", new URL("./follow-run.js", import.meta.url).href],
         ...(unsynced === undefined ? [] : UnsyncedWrites.nodeOptions),
         program ?? fileURLToPath(import.meta.resolve("@quorate/server/main")),

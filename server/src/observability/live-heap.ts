@@ -1,6 +1,5 @@
 import { constants, type PerformanceEntry, PerformanceObserver } from "node:perf_hooks";
-import { getHeapStatistics, setFlagsFromString } from "node:v8";
-import { runInNewContext } from "node:vm";
+import { getHeapStatistics } from "node:v8";
 
 /**
  * Below this fraction of the limit, memory is ample, so live objects need not be distinguished from garbage.
@@ -69,7 +68,8 @@ export class LiveHeap {
    * for about a second per GB.
    */
   collect(): void {
-    collectGarbage();
+    // Node.js can be built without the inspector. The measurement then waits for a collection by V8.
+    collectGarbage().catch(() => undefined);
   }
 
   #usedShare(): number {
@@ -85,13 +85,18 @@ export class LiveHeap {
   }
 }
 
-/** Runs a full garbage collection synchronously. */
-export function collectGarbage(): void {
-  setFlagsFromString("--expose-gc");
-  const collect: unknown = runInNewContext("gc");
-  // Restore the flag. With changed flags, V8 rejects Node.js's code cache, and threads start more slowly.
-  setFlagsFromString("--no-expose-gc");
-  if (typeof collect === "function") collect();
+/**
+ * Runs a full garbage collection: synchronously with `--expose-gc`, and otherwise in a later turn, in about
+ * three times as long.
+ */
+export async function collectGarbage(): Promise<void> {
+  if (globalThis.gc !== undefined) return void globalThis.gc();
+  // A session within the process opens no port.
+  const session = new (await import("node:inspector/promises")).Session();
+  session.connect();
+  await session.post("HeapProfiler.collectGarbage");
+  // Disconnecting while V8 delivers the response would deadlock.
+  setImmediate(() => session.disconnect());
 }
 
 function isOfWholeHeap(entry: PerformanceEntry & { readonly detail?: { readonly kind?: number } }): boolean {

@@ -4,7 +4,7 @@ import { Worker } from "node:worker_threads";
 
 const MIB = 1024 * 1024;
 /** V8's young generation consists of two semi-spaces plus a large-object space the size of one semi-space. */
-export const SEMI_SPACES = 3;
+const SEMI_SPACES = 3;
 
 /**
  * Measures the part of V8's heap limit that long-lived objects cannot use. It ranges from 3 to 192 MiB,
@@ -27,7 +27,7 @@ export async function youngGenerationBytes(): Promise<number> {
 }
 
 /** Returns the value of a numeric V8 flag that the user gave to Node.js. The last occurrence wins. */
-export function givenFlag(name: string): number | undefined {
+function givenFlag(name: string): number | undefined {
   const flags = [process.env.NODE_OPTIONS ?? "", ...process.execArgv].join(" ").replaceAll("_", "-");
   const value = [...flags.matchAll(new RegExp(`--${name}[= ]"?(\\d+)`, "g"))].at(-1)?.[1];
   return value === undefined ? undefined : Number(value);

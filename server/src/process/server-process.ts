@@ -22,7 +22,7 @@ import { CorruptData, SqliteMissing, UnusableDataDirectory } from "../storage/er
 import type { NodeStorage } from "../storage/node-storage.js";
 import { SystemRefusal } from "../storage/system-refusal.js";
 import { VERSION } from "../version.js";
-import { tuneGarbageCollector } from "./garbage-collector.js";
+import { runtimeWarning } from "./runtime-warning.js";
 
 const EXIT_OK = 0;
 const EXIT_FATAL = 1;
@@ -49,6 +49,8 @@ async function main(storage: NodeStorage): Promise<void> {
     logLevels,
   );
   for (const slip of slips) logger.warn(slip);
+  const warning = runtimeWarning(process.versions.node);
+  if (warning !== undefined) logger.warn(warning);
   process.on("SIGUSR2", () => logLevels.toggle());
   if (options.unsafeSkipReadIndex) {
     logger.warn(
@@ -112,7 +114,6 @@ async function serve(
   });
   const turns = new TurnMeter(logger);
   const youngBytes = await youngGenerationBytes();
-  const onStateLoaded = tuneGarbageCollector(youngBytes);
   running = await startServer(options, logger, onFatal, storage, {
     names,
     auditSink: auditLog,
@@ -132,7 +133,6 @@ async function serve(
   });
   // Start only now: long iterations delay no client while the state loads.
   turns.start();
-  onStateLoaded();
 }
 
 /** Loads the scheduled backup code, if backups are configured. */

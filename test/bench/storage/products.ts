@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { nodeFlags } from "@quorate/common/node-flags";
 import { CLI, root } from "../../cli/cli-run.js";
 
 /** The name, data directory and `host:port` addresses of a node. */
@@ -42,7 +43,8 @@ const members = (nodes: readonly Place[], scheme = ""): string =>
 
 export const quorate: Product = {
   serve: (node, origin) => [
-    ...[process.execPath, join(root, "server/bundle/main.js"), "--name", node.name, "--data-dir", node.dir],
+    ...[process.execPath, ...nodeFlags(process.env), join(root, "server/bundle/main.js")],
+    ...["--name", node.name, "--data-dir", node.dir],
     ...["--etcd-listen", node.etcd, "--peer-listen", node.peer, "--client-listen", node.client],
     ...["--http-listen", node.http, "--space-bytes-max", SPACE_BYTES, "--log-level", "warn"],
     ...(origin.kind === "founded" ? ["--initial-cluster", members(origin.founders)] : []),

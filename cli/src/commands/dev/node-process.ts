@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";
+import { nodeFlags } from "@quorate/common/node-flags";
 import type { NodePlan } from "./node-plan.js";
 
 /** The exit status of a node process. */
@@ -29,7 +30,8 @@ export class NodeProcess {
     const log = openSync(plan.logPath, "a");
     try {
       const preload = new URL("./follow-parent.js", import.meta.url).href;
-      this.#child = spawn(process.execPath, ["--import", preload, server, ...plan.flags], {
+      const args = [...nodeFlags(process.env), "--import", preload, server, ...plan.flags];
+      this.#child = spawn(process.execPath, args, {
         stdio: ["pipe", log, log],
         // In its own process group: Ctrl-C in the terminal reaches only the parent, which stops the nodes
         // gracefully.
