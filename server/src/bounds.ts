@@ -283,10 +283,7 @@ const values = {
   formatsWaitMs: 3_000,
   formatsPollMs: 50,
 
-  /**
-   * Milliseconds within which a session or watch ends after its token or permission was revoked or has
-   * expired.
-   */
+  /** Milliseconds within which a session or watch ends after its token has expired. */
   authPollMs: 500,
   /** Maximum number of users and, separately, of roles; and the maximum number of tokens. */
   authNamesMax: 10_000,

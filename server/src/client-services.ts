@@ -82,6 +82,7 @@ export class ClientServices {
     const requestLog = new RequestLog({ thresholdMs, logger, settling: () => node.settling });
     const operations = new Operations(node, bounds.minRevisionWaitMs, { audit, tracer, requestLog });
     const callers = new Callers(node, options, issuer);
+    node.onStateChange = () => callers.stateChanged();
     const guard = new Guard(callers, node, audit);
     this.#parts = parts;
     this.operations = operations;

@@ -174,6 +174,8 @@ const pureFolders = ["server/src/raft/", "server/src/state-machine/"];
 const insiders = [
   ...["test/simulator/", "test/docs/", "test/deploy/", "test/promises/", "test/bench/turns/fill/"],
   "test/cli/cli-run.ts",
+  // Turns off a timer of the server.
+  "test/cluster/credential-changes.ci.test.ts",
 ];
 
 /** The modules of `test` that the tests of every workspace may import. */

@@ -77,6 +77,8 @@ export class Node {
   /** Why the node does not participate in the cluster yet; undefined once it does. */
   #absence: string | undefined = "this node is starting";
   readonly #stopListeners = new Set<() => void>();
+  /** Called after a snapshot is installed, and after each entry is applied, before its results are sent. */
+  onStateChange = (): void => undefined;
 
   private constructor(parts: NodeAssembly) {
     this.#parts = parts;
@@ -221,7 +223,10 @@ export class Node {
    */
   #dispatch(ready: Ready): void {
     const { membership, outbox, snapshotInstallation, logQueue, reads } = this.#parts;
-    if (ready.persist?.snapshot !== undefined) snapshotInstallation.install(ready.persist.snapshot);
+    if (ready.persist?.snapshot !== undefined) {
+      snapshotInstallation.install(ready.persist.snapshot);
+      this.onStateChange();
+    }
     membership.link();
     outbox.send(ready.messages);
     logQueue.add(ready.persist, ready.afterPersist);
@@ -252,6 +257,7 @@ export class Node {
       applyBarrier.begin();
       yield;
     }
+    this.onStateChange();
     this.#raft.applied(index);
     const { revision, hash } = machine;
     order.applied({ index, revision, hash, batch, isConfiguration, ...done });

@@ -112,6 +112,16 @@ export const rightMutations: readonly Mutation[] = [
     ["server/src/operations/auth/callers.test.ts"],
   ),
   permissionBug(
+    "credentials-change-late",
+    "a session keeps its identity for a while after a change of credentials was applied",
+    {
+      file: "server/src/node/node.ts",
+      find: "    this.onStateChange();\n    this.#raft.applied(index);",
+      replace: "    this.#raft.applied(index);",
+    },
+    ["test/cluster/credential-changes.ci.test.ts"],
+  ),
+  permissionBug(
     "certificate-contradicted",
     "a token is taken from who has the certificate of another user",
     { file: callers, find: "certified !== undefined && certified !== caller.user", replace: "false" },

@@ -1,4 +1,6 @@
 import { beforeEach, describe, expect, it, vi } from "vitest";
+import { bounds } from "../../bounds.js";
+import { nextTurn } from "../../node/next-turn.js";
 import type { Fresh } from "../../node/requests/reads.js";
 import { hashOf } from "../../node/tokens/fresh-token.js";
 import { authKey, authOnKey, authValue, type CommandBody } from "../../state-machine/index.js";
@@ -246,6 +248,29 @@ describe("a client that disconnects during authentication", () => {
     reads[0]?.();
     expect(found).toMatchObject([{ message: expect.stringContaining("different users") }]);
   });
+});
+
+it("a change rechecks every open stream, also those that an unfinished recheck has passed", async () => {
+  let nowMs = 0;
+  const now = vi.spyOn(performance, "now").mockImplementation(() => nowMs);
+  const looks: string[] = [];
+  const forgets = ["a", "b"].map((name) =>
+    callers.whileOpen(() => {
+      looks.push(name);
+      nowMs += bounds.readsTurnMs;
+    }),
+  );
+  callers.stateChanged();
+  expect(looks).toEqual(["a"]);
+  setToken();
+  callers.stateChanged();
+  await nextTurn();
+  await nextTurn();
+  change(put("/other", "1"));
+  callers.stateChanged();
+  for (const forget of forgets) forget();
+  now.mockRestore();
+  expect(looks).toEqual(["a", "b", "a"]);
 });
 
 it("an open stream is rechecked periodically, and becomes invalid when its token or user is deleted", () => {

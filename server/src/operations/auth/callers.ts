@@ -1,6 +1,7 @@
 import { bounds } from "../../bounds.js";
 import type { Node } from "../../node/node.js";
 import { hashOf } from "../../node/tokens/fresh-token.js";
+import type { Auth } from "../../state-machine/index.js";
 import { type Problem, problemOf, RequestError } from "../errors.js";
 import { type LimiterBounds, Limiters } from "../limits/limiters.js";
 import type { Credentials } from "./credentials.js";
@@ -98,9 +99,11 @@ export class Callers {
   readonly #issuer: Issuer | undefined;
   readonly #renewals = new TokenRenewals();
   readonly #lasting = new Set<() => void>();
+  /** The streams that wait for their recheck, in order. */
+  readonly #due = new Set<() => void>();
   #rechecks: NodeJS.Timeout | undefined;
-  #seenVersion = 0;
-  #isPolling = false;
+  #seen: { readonly auth: Auth; readonly version: number } | undefined;
+  #isRechecking = false;
 
   constructor(node: IdentifyingNode, limits: LimiterBounds = unlimited, issuer?: Issuer) {
     this.#node = node;
@@ -240,43 +243,52 @@ export class Callers {
   }
 
   /**
-   * For a stream: calls `recheck` periodically, since permissions change and tokens expire, until the
-   * returned function is called.
+   * For a stream: calls `recheck` when credentials or permissions change, and periodically, since tokens
+   * expire, until the returned function is called.
    */
   whileOpen(recheck: () => void): () => void {
     this.#lasting.add(recheck);
-    this.#rechecks ??= setInterval(() => this.#recheck(), bounds.authPollMs).unref();
+    this.#rechecks ??= setInterval(() => {
+      if (this.#node.machine.auth.isOn) this.#recheckAll();
+    }, bounds.authPollMs).unref();
     return () => {
       this.#lasting.delete(recheck);
+      this.#due.delete(recheck);
       if (this.#lasting.size > 0) return;
       clearInterval(this.#rechecks);
       this.#rechecks = undefined;
     };
   }
 
-  #recheck(): void {
+  /** Rechecks the open streams if credentials or permissions have changed since the last call. */
+  stateChanged(): void {
     const { auth } = this.#node.machine;
-    if (!auth.isOn && auth.version === this.#seenVersion) return;
-    if (this.#isPolling) return;
-    this.#seenVersion = auth.version;
-    this.#isPolling = true;
-    this.#recheckFrom([...this.#lasting], 0);
+    if (auth === this.#seen?.auth && auth.version === this.#seen.version) return;
+    this.#seen = { auth, version: auth.version };
+    this.#recheckAll();
+  }
+
+  #recheckAll(): void {
+    for (const recheck of this.#lasting) this.#due.add(recheck);
+    if (!this.#isRechecking) this.#recheckDue();
   }
 
   /**
    * Spreads the rechecks over several event-loop iterations, because there may be thousands of streams with
    * thousands of watches each.
    */
-  #recheckFrom(rechecks: readonly (() => void)[], first: number): void {
+  #recheckDue(): void {
+    this.#isRechecking = true;
     const untilMs = performance.now() + bounds.readsTurnMs;
-    for (const [at, recheck] of rechecks.slice(first).entries()) {
+    for (const recheck of this.#due) {
       if (performance.now() >= untilMs) {
-        setImmediate(() => this.#recheckFrom(rechecks, first + at));
+        setImmediate(() => this.#recheckDue());
         return;
       }
-      if (this.#lasting.has(recheck)) recheck();
+      this.#due.delete(recheck);
+      recheck();
     }
-    this.#isPolling = false;
+    this.#isRechecking = false;
   }
 }
 
