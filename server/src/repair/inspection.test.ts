@@ -1,4 +1,4 @@
-import { copyFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
 import Database from "better-sqlite3";
@@ -121,6 +121,33 @@ it("inspection includes data that is only in a killed node's write-ahead log", a
   expect(inspected(survivor).problems).toEqual([]);
   copyFileSync(survivor.file("wal"), survivor.file("state.db-wal"));
   expect(inspected(survivor).problems).toEqual([expect.stringMatching(/change 3 does not match/)]);
+});
+
+it("inspection accepts a log without a file only from a member that has not participated", async () => {
+  using survivor = await survivorOf();
+  for (const name of ["log", "state.db"]) rmSync(survivor.file(name), { recursive: true });
+  mkdirSync(survivor.file("log"));
+  expect(inspected(survivor).problems).toEqual([expect.stringMatching(/contains no log file/)]);
+  writeFileSync(
+    survivor.file("identity.json"),
+    JSON.stringify({ format: 3, ...identity, standing: "fresh" }),
+  );
+  expect(inspected(survivor).problems).toEqual([]);
+});
+
+it("inspection undoes an unfinished write with the state's journal, as a starting node does", async () => {
+  using survivor = await survivorOf();
+  copyFileSync(survivor.file("state.db"), survivor.file("open.db"));
+  const db = new Database(survivor.file("open.db"));
+  db.pragma("journal_mode = DELETE");
+  // A small cache makes SQLite write to the file before the commit.
+  db.pragma("cache_size = 1");
+  db.exec("BEGIN; UPDATE change SET value = zeroblob(100000)");
+  copyFileSync(survivor.file("open.db"), survivor.file("state.db"));
+  expect(inspected(survivor).problems).toEqual([expect.stringMatching(/is damaged/)]);
+  copyFileSync(survivor.file("open.db-journal"), survivor.file("state.db-journal"));
+  db.close();
+  expect(inspected(survivor)).toMatchObject({ problems: [], state: { keys: 10 } });
 });
 
 it("inspection detects files that do not belong together", async () => {

@@ -18,15 +18,18 @@ export interface InspectedLog {
   readonly damage: string | undefined;
 }
 
-/** Reads a log as a starting node would, but writes nothing and does no cleanup. */
-export function inspectLog(path: string): InspectedLog {
+/**
+ * Reads a log as a starting node would, but writes nothing and does no cleanup. The log of a member that
+ * `isFresh` may have no file yet.
+ */
+export function inspectLog(path: string, isFresh: boolean): InspectedLog {
   const folder = new SegmentFolder(path);
   const walk = new LogWalk(folder.segments);
   let scanned: Scanned | undefined;
   let damage: string | undefined;
   try {
-    if (folder.numbers.length === 0) throw new CorruptData(`${path} contains no log file`);
-    scanned = scanLog(walk.segments, (record) => walk.follow(record));
+    if (folder.numbers.length > 0) scanned = scanLog(walk.segments, (record) => walk.follow(record));
+    else if (!isFresh) throw new CorruptData(`${path} contains no log file`);
   } catch (error) {
     if (!(error instanceof CorruptData)) throw error;
     damage = error.message;

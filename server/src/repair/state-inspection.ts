@@ -8,8 +8,8 @@ import { refusalBehind } from "../storage/refusal-kind.js";
 import { StateFile } from "../storage/state/state-file.js";
 import type { StateReport } from "./report.js";
 
-/** File suffixes of a SQLite database. The latest writes may be only in the WAL file. */
-const PARTS = ["", "-wal"];
+/** File suffixes of a SQLite database. The WAL has the latest writes; a journal undoes an unfinished one. */
+const PARTS = ["", "-wal", "-journal"];
 
 /** Copies a database that is not in use, with copy-on-write if the file system supports it. */
 export function copyDatabase(from: string, to: string): void {
