@@ -34,7 +34,7 @@ const inProcess = {
   env: { NODE_EXTRA_CA_CERTS: "" },
   // Node.js loads compiled files much faster than vitest transforms them. Mocks of `node:fs` do not reach
   // them, so the shared module that writes to the disk is an exception.
-  server: { deps: { external: [/\/dist\//], inline: [/\/make-directory\.js$/] } },
+  server: { deps: { external: [/\/dist\//], inline: [/\/(?:make-directory|sync-path)\.js$/] } },
   // More workers than cores, since most tests wait for a process, a lease or an election.
   maxWorkers: 4,
   // Timeouts only detect hangs, so they allow for a busy machine.

@@ -1,10 +1,11 @@
 import { existsSync, mkdirSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
+import { syncPath } from "./sync-path.js";
 
 /**
- * Creates a directory and its missing parents. Does not use the `recursive` option: with it, Node.js never
- * returns if the system refuses to create a directory below an existing one, as in /proc or where directories
- * are mounted on demand.
+ * Durably creates a directory and its missing parents. Does not use the `recursive` option: with it, Node.js
+ * never returns if the system refuses to create a directory below an existing one, as in /proc or where
+ * directories are mounted on demand.
  */
 export function makeDirectory(path: string, mode = 0o777): void {
   const parent = dirname(resolve(path));
@@ -13,7 +14,9 @@ export function makeDirectory(path: string, mode = 0o777): void {
     mkdirSync(path, { mode });
   } catch (error) {
     if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) throw error;
+    return;
   }
+  syncPath(parent);
 }
 
 /** Like {@link makeDirectory}, but only the owner can access the directories that it creates. */

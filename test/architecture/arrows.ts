@@ -179,7 +179,7 @@ const insiders = [
 ];
 
 /** The modules of `test` that the tests of every workspace may import. */
-const sharedTestModules = ["test/eventually.js", "test/warnings.js"];
+const sharedTestModules = ["test/eventually.js", "test/file-steps.js", "test/warnings.js"];
 
 /**
  * Returns whether the file must be pure. Tests are exempt, because they read scripts and use the test runner.

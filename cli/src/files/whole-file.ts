@@ -1,5 +1,6 @@
 import { closeSync, existsSync, fsyncSync, openSync, realpathSync, renameSync, statSync } from "node:fs";
 import { dirname } from "node:path";
+import { syncPath } from "@quorate/common/sync-path";
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
 import { temporaryPath } from "../signals/temporary-path.js";
@@ -34,6 +35,7 @@ export async function writeWhole<Result>(
   fsyncSync(opened);
   closeSync(opened);
   renameSync(draft, file);
+  syncPath(dirname(file));
   return result;
 }
 

@@ -1,6 +1,7 @@
 import { open, readdir, rename, rm, stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import { makePrivateDirectory } from "@quorate/common/make-directory";
+import { isSyncUnsupported } from "@quorate/common/sync-path";
 import { blockBytesLater } from "../storage/block-bytes.js";
 
 /** A backup in the folder. */
@@ -86,9 +87,12 @@ export class BackupFolder {
   }
 
   async #sync(): Promise<void> {
-    const directory = await open(this.#path, "r");
-    await directory.sync();
-    await directory.close();
+    try {
+      await using directory = await open(this.#path, "r");
+      await directory.sync();
+    } catch (error) {
+      if (!isSyncUnsupported(error)) throw error;
+    }
   }
 }
 

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { makePrivateDirectory } from "@quorate/common/make-directory";
+import { syncPath } from "@quorate/common/sync-path";
 import { syncDirectory } from "./durable-file.js";
 import { UnusableDataDirectory } from "./errors.js";
 import { type Identity, IdentityFile } from "./identity/identity-file.js";
@@ -56,6 +57,7 @@ export function openDataDirectory(path: string): DataDirectory {
     // A previous process may have crashed between a rename and its sync, so make the directory durable before
     // relying on its contents.
     syncDirectory(path);
+    syncPath(dirname(path));
   } catch (cause) {
     if (refusalBehind(cause) !== undefined) throw cause;
     throw new UnusableDataDirectory(`cannot create the data directory ${path}: ${String(cause)}`, { cause });

@@ -17,6 +17,8 @@ export function replaceDatabase(stateFile: string, file: string, close: () => vo
     // Remove SQLite's auxiliary files: the closed database no longer needs them, and they would be mistaken
     // for the new one's. The rename is atomic, so a state file always exists.
     for (const suffix of ["-wal", "-shm"]) rmSync(stateFile + suffix, { force: true });
+    // If only the rename survived a power cut, SQLite would apply the old write-ahead log to the new file.
+    syncDirectory(dirname(stateFile));
     renameSync(file, stateFile);
   });
   syncDirectory(dirname(stateFile));

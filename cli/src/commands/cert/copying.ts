@@ -1,6 +1,7 @@
 import { chmodSync, chownSync, copyFileSync, renameSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { makeDirectory } from "@quorate/common/make-directory";
+import { syncPath } from "@quorate/common/sync-path";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 
@@ -20,8 +21,10 @@ export function copyTo(folder: string, files: ReadonlyMap<string, string>): void
         chownSync(draft, old.uid, old.gid);
         chmodSync(draft, old.mode);
       }
+      syncPath(draft);
       renameSync(draft, join(folder, name));
     }
+    syncPath(folder);
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new CommandFailure(exitCode.usage, reason, { cause });

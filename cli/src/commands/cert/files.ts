@@ -2,6 +2,7 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { makeDirectory } from "@quorate/common/make-directory";
+import { syncPath } from "@quorate/common/sync-path";
 import type { Options } from "../../arguments/option.js";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { CommandFailure } from "../../errors/command-failure.js";
@@ -65,6 +66,7 @@ export function writeIssued(
     makeDirectory(dir);
     writeFileSync(paths.key, key, { mode: 0o600 });
     writeFileSync(paths.cert, cert);
+    for (const path of [paths.key, paths.cert, dir]) syncPath(path);
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new CommandFailure(exitCode.usage, reason, { cause });

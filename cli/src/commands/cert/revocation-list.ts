@@ -1,10 +1,11 @@
 import type { X509Certificate } from "node:crypto";
-import { existsSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { X509Crl } from "@peculiar/x509";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { readPem } from "../../files/pem.js";
+import { writeWhole } from "../../files/whole-file.js";
 import { algorithm, type Issued, library, pemText, signingKeyOf } from "./authority.js";
 import { parsed } from "./files.js";
 
@@ -66,8 +67,8 @@ export async function revoke(
     signingKey: await signingKeyOf(authority),
   });
   // Replaced atomically: a node may read it at any moment.
-  writeFileSync(`${path}.new`, pemText(x509.PemConverter.encode(renewed.rawData, "X509 CRL")));
-  renameSync(`${path}.new`, path);
+  const pem = pemText(x509.PemConverter.encode(renewed.rawData, "X509 CRL"));
+  await writeWhole(path, (draft) => writeFileSync(draft, pem));
   return path;
 }
 
