@@ -137,10 +137,16 @@ describe("the chart", () => {
   });
 
   it("gives Argo CD a job that runs with every sync, and cannot block the next one", ({ skip }) => {
-    expect(found(renderChart({}, skip, [...connected, "--no-hooks"]), "Job")).toMatchObject({
-      metadata: { annotations: { "argocd.argoproj.io/hook": "Sync" } },
-      spec: { activeDeadlineSeconds: 300 },
-    });
+    const job = found<Job & KubernetesObject>(renderChart({}, skip, [...connected, "--no-hooks"]), "Job");
+    const annotations = { "argocd.argoproj.io/sync-options": "Force=true,Replace=true" };
+    expect(job.metadata.annotations).toEqual(annotations);
+    // Argo CD would report a job that has deleted itself as missing.
+    expect(job.spec).not.toHaveProperty("ttlSecondsAfterFinished");
+    // Argo CD runs Helm's hooks of installations and upgrades as its own, and waits for them.
+    const hooks = renderChart({}, skip, connected).map(
+      ({ metadata }) => metadata.annotations?.["helm.sh/hook"],
+    );
+    expect(hooks.join()).not.toMatch(/install|upgrade/);
   });
 
   it("gives the pods of jobs and tests the nodes' settings, which `jobs` overrides", ({ skip }) => {

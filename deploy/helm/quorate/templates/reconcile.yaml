@@ -58,21 +58,15 @@ metadata:
   name: {{ trunc 47 $name | trimSuffix "-" }}-reconcile-{{ print $name $metadata $pod $replicas .Release.Revision | sha256sum | trunc 5 }}
   labels: {{- include "quorate.labels" . | nindent 4 }}
   {{- if include "quorate.runsHooks" . }}
-  # Argo CD always renders revision 1, and runs a job of the same name again only if it is a hook.
+  # Argo CD always renders revision 1, so it must create a job of the same name anew. As a hook, a stuck job would block the next sync.
   annotations:
-    argocd.argoproj.io/hook: Sync
-    argocd.argoproj.io/hook-delete-policy: BeforeHookCreation
+    argocd.argoproj.io/sync-options: Force=true,Replace=true
   {{- end }}
 spec:
   backoffLimit: 1000
   {{- if not (include "quorate.runsHooks" .) }}
   # `kubectl apply` deletes no old jobs, and would not run this one again.
   ttlSecondsAfterFinished: 0
-  {{- else if not (lookup "batch/v1" "Job" .Release.Namespace "") }}
-  {{- /* Helm would have got a list, even an empty one. */}}
-  # Argo CD starts no sync, not even one that repairs the cluster, while a hook runs. It does not delete hooks of other names.
-  activeDeadlineSeconds: 300
-  ttlSecondsAfterFinished: 86400
   {{- end }}
   template:
     metadata: {{- $metadata | nindent 6 }}
