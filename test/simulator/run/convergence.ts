@@ -22,12 +22,10 @@ export const WATCHES_SETTLE_MS = 6_000;
 const DEAD_CONNECTIONS_FOUND_MS = 14_000;
 /** Time allowed for active watches to deliver the remaining events, and for nodes to apply them. */
 const LAST_DELIVERIES_MS = 2_000;
-/**
- * Additional milliseconds for the last leases to end while leaders change. That can take twice the TTL, and
- * the probes' sessions have one of a minute.
- */
+/** Additional milliseconds for the last leases to end while leaders change, which can take twice the TTL. */
 const ROTATION_MAX_MS = 30_000;
-const PROBES_ROTATION_MAX_MS = 120_000;
+/** The same for the sessions of probes, whose TTL can be a minute. Under one leader, they need half of it. */
+const PROBES_EXPIRY_MS = 120_000;
 /** Milliseconds between two checks for convergence. */
 const POLL_INTERVAL_MS = 250;
 
@@ -68,13 +66,12 @@ export class Convergence {
     for (const node of this.#run.cluster.nodes.values()) this.#run.cluster.boot(node);
     // Operations continue for a while: the healed cluster must serve new ones as well.
     const stopMs = this.#run.world.nowMs + SERVES_ON_MS;
-    const rotationMs = this.#run.options.workloads.includes("probes")
-      ? PROBES_ROTATION_MAX_MS
-      : ROTATION_MAX_MS;
+    const probesMs = this.#run.options.workloads.includes("probes") ? PROBES_EXPIRY_MS : 0;
+    const rotationMs = Math.max(ROTATION_MAX_MS, probesMs);
     if (this.#run.options.leadershipMs > 0) this.#rotateLeaders(stopMs, livenessMs + rotationMs);
     else this.#run.runUntil(stopMs);
     this.#run.clients.stopping = true;
-    this.#waitFor(() => this.#unsettled(), livenessMs);
+    this.#waitFor(() => this.#unsettled(), livenessMs + probesMs / 2);
     if (this.#run.failed) return;
     this.#settleWatches();
     passToPreferredLeader(this.#run);
