@@ -651,6 +651,11 @@ const values = {
    * exceeds any pause of a live program, but soon frees the memory held for a dead one.
    */
   clientStalledMs: 60_000,
+  /**
+   * Milliseconds of a ping's round trip from which a client's link counts as saturated. This exceeds the
+   * delay of an empty link. Below it, HTTP/2's default window carries a piece within `clientStalledMs`.
+   */
+  clientQueuedMs: 3_000,
   /** Milliseconds between two checks of memory use: memory fills faster than a disk. */
   memoryPollMs: 200,
 

@@ -3,7 +3,7 @@
  * piece for as long as the client does not read it.
  */
 const PIECES_BYTES = 4_194_304;
-const PIECE_BYTES_MAX = 262_144;
+export const PIECE_BYTES_MAX = 262_144;
 export const PIECE_BYTES_MIN = 32_768;
 /** Maximum number of queued pieces written per event-loop iteration: about 10 ms. */
 const TURN_PIECES_MAX = PIECES_BYTES / PIECE_BYTES_MIN;

@@ -1,6 +1,8 @@
+import type { Http2Session } from "node:http2";
 import type { Writable } from "node:stream";
 import { bounds } from "../bounds.js";
-import { PIECE_BYTES_MIN, type WriteCallback, writeInPieces } from "./piecewise-writes.js";
+import { PIECE_BYTES_MAX, PIECE_BYTES_MIN, type WriteCallback, writeInPieces } from "./piecewise-writes.js";
+import { ping, sessionOf } from "./pings.js";
 
 type Chunk = { readonly chunk: Buffer | string; readonly encoding: BufferEncoding };
 
@@ -20,7 +22,7 @@ export function tolerateStall(output: Writable, holdsLittle: () => boolean): voi
  * clients see INTERNAL, after which the SDK and clientv3 resume their watches.
  *
  * Node.js reports only the completion of a write, so large writes are split to observe a slow client's
- * progress.
+ * progress. A stream that waits for its share of a saturated connection is not stalled.
  */
 export function destroyWhenStalled(output: Writable): void {
   const { _write: write, _writev: writev } = output;
@@ -47,8 +49,23 @@ const BUFFER = "buffer" as BufferEncoding;
 
 function timed(output: Writable, done: WriteCallback): WriteCallback {
   if (output.destroyed) return done;
-  const timer = setInterval(destroyUnlessTolerated, bounds.clientStalledMs, output).unref();
-  const cancel = (): void => clearInterval(timer);
+  const session = sessionOf(output);
+  let sentBytes = bytesSentOn(session);
+  let isPending = true;
+  const destroy = (): void => {
+    if (isPending && tolerated.get(output)?.() !== true)
+      output.destroy(new Error("the client stopped reading"));
+  };
+  const timer = setInterval(() => {
+    const earlierBytes = sentBytes;
+    sentBytes = bytesSentOn(session);
+    if (session !== undefined && sentBytes - earlierBytes >= PIECE_BYTES_MAX) ifUnsaturated(session, destroy);
+    else destroy();
+  }, bounds.clientStalledMs).unref();
+  const cancel = (): void => {
+    isPending = false;
+    clearInterval(timer);
+  };
   output.on("close", cancel);
   return (error) => {
     cancel();
@@ -57,6 +74,20 @@ function timed(output: Writable, done: WriteCallback): WriteCallback {
   };
 }
 
-function destroyUnlessTolerated(output: Writable): void {
-  if (tolerated.get(output)?.() !== true) output.destroy(new Error("the client stopped reading"));
+/**
+ * Node.js does not report a stream's own flow control window, so this rules out the other reasons to wait: a
+ * queue on the link, which delays a ping, and a connection window that runs out. `unsaturated` is called
+ * after a delay, in which a stream that has just got its turn completes its write.
+ */
+function ifUnsaturated(session: Http2Session, unsaturated: () => void): void {
+  const windowEnd = bytesSentOn(session) + (session.state.remoteWindowSize ?? 0);
+  let hasRoom = false;
+  ping(session, (roundTripMs) => {
+    hasRoom = roundTripMs < bounds.clientQueuedMs && bytesSentOn(session) < windowEnd;
+  });
+  setTimeout(() => hasRoom && unsaturated(), bounds.clientQueuedMs).unref();
+}
+
+function bytesSentOn(session: Http2Session | undefined): number {
+  return session?.destroyed === false ? (session.socket?.bytesWritten ?? 0) : 0;
 }

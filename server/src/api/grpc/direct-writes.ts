@@ -1,7 +1,7 @@
-import type { Http2Session } from "node:http2";
 import { Writable } from "node:stream";
 import { Metadata, type ServerUnaryCall } from "@grpc/grpc-js";
 import { writeInPieces } from "../../transport/piecewise-writes.js";
+import { ping, sessionOf } from "../../transport/pings.js";
 import { tolerateStall } from "../../transport/stall-timeout.js";
 import { EncodedMessage } from "./encoded-message.js";
 
@@ -53,19 +53,9 @@ export function tolerateSlowReader(call: Call & Writable, holdsLittle: () => boo
   tolerateStall(stream, () => !call.writableEnded && !stream.writableEnded && holdsLittle());
 }
 
-/** A connection's calls share a ping: with ten pending, gRPC's own ping would fail, and close it. */
-const pings = new WeakMap<Http2Session, (() => void)[]>();
-
-/** Calls `responded` if the client acknowledges an HTTP/2 ping, which flow control does not hold back. */
+/** Calls `responded` if the call's client acknowledges a ping. */
 export function pingClient(call: Call, responded: () => void): void {
-  const session: Http2Session | undefined = Reflect.get(streamOf(call), "session");
-  if (session === undefined || session.destroyed) return;
-  const waiting = pings.get(session) ?? [];
-  pings.set(session, waiting);
-  if (waiting.push(responded) > 1) return;
-  session.ping((error) => {
-    for (const each of waiting.splice(0)) if (!error) each();
-  });
+  ping(sessionOf(streamOf(call)), responded);
 }
 
 function responseStreamOf(call: Call): Writable {

@@ -1,0 +1,22 @@
+import type { Http2Session } from "node:http2";
+import type { Writable } from "node:stream";
+
+/** A connection's calls share a ping: with ten pending, gRPC's own ping would fail, and close it. */
+const pings = new WeakMap<Http2Session, ((roundTripMs: number) => void)[]>();
+
+/** Returns the connection of an open HTTP/2 stream, and undefined for any other output. */
+export function sessionOf(output: Writable): Http2Session | undefined {
+  return Reflect.get(output, "session");
+}
+
+/** Calls `responded` if the client acknowledges an HTTP/2 ping, which flow control does not hold back. */
+export function ping(session: Http2Session | undefined, responded: (roundTripMs: number) => void): void {
+  if (session === undefined || session.destroyed) return;
+  const waiting = pings.get(session) ?? [];
+  pings.set(session, waiting);
+  if (waiting.push(responded) > 1) return;
+  const sentAtMs = performance.now();
+  session.ping((error) => {
+    for (const each of waiting.splice(0)) if (!error) each(performance.now() - sentAtMs);
+  });
+}
