@@ -40,11 +40,12 @@ import type {
 } from "./operation-request.js";
 import type { Client, Origin } from "./origin.js";
 import { QuorumCheck } from "./quorum-check.js";
-import { type HistoryPage, historyPage } from "./reads/history-page.js";
+import { type HistoryPage, historyBytes, historyPage } from "./reads/history-page.js";
 import type { WholeList } from "./reads/key-reads.js";
 import { type Freshness, KeyReads } from "./reads/key-reads.js";
 import { ReadPace } from "./reads/read-pace.js";
 import { type SubtreeStat, statSubtree } from "./reads/subtree-walk.js";
+import { withinMemory } from "./reads/within-memory.js";
 import { RevisionTimes } from "./revision-times.js";
 import type { ReceivedResults } from "./sessions/acknowledgements.js";
 import { type OutcomeQuery, queryOutcome } from "./sessions/outcome-query.js";
@@ -180,11 +181,10 @@ export class Operations {
         const answer = (): void => {
           const { machine } = this.#node;
           const scope = { key: range.key, recursive: false };
-          operation.end(
-            machine.auth.refusalOfScope(client.user, "read", scope) ?? historyPage(machine, range, limit),
-          );
+          end(machine.auth.refusalOfScope(client.user, "read", scope) ?? historyPage(machine, range, limit));
         };
-        this.pace.make(answer, (failure) => operation.end(failure), client);
+        const end = withinMemory(this.pace, client, historyBytes, answer, (page) => operation.end(page));
+        this.pace.make(answer, end, client);
       },
     );
   }
@@ -254,8 +254,10 @@ export class Operations {
           return;
         }
         const answer = (): void =>
-          operation.end(leaseState(this.#node.machine, client.user, { ...request, lease }, outcome[0] ?? 0));
-        this.pace.make(answer, (failure) => operation.end(failure), client);
+          end(leaseState(this.#node.machine, client.user, { ...request, lease }, outcome[0] ?? 0));
+        const bytesOf = ({ keys }: LeaseState): number => keys.reduce((sum, key) => sum + key.length, 0);
+        const end = withinMemory(this.pace, client, bytesOf, answer, (state) => operation.end(state));
+        this.pace.make(answer, end, client);
       };
       this.#node.renewLeases([lease], true, found);
     });

@@ -2,6 +2,7 @@ import type { TraceParent } from "../node/traces/tracer.js";
 import { CallMemory } from "./limits/call-memory.js";
 import type { Limiter } from "./limits/limiters.js";
 import type { MutationLimits } from "./limits/mutation-limits.js";
+import type { Reservation } from "./limits/response-memory.js";
 import type { PresentedSecret } from "./session-secret.js";
 
 /** Tracks the queued writes of a stream that supports backpressure. */
@@ -22,10 +23,12 @@ export interface Client {
   /** Whether the client has stopped waiting. Reads that have not started are then skipped. */
   readonly isGone: boolean;
   /**
-   * Calls `read` once its response can be buffered, or the client is gone. If `read` responds, it must do so
-   * synchronously.
+   * On a session stream: calls `read` once the stream can buffer its response, or the client is gone. If
+   * `read` responds, it must do so synchronously.
    */
-  whenWritable(read: () => void): void;
+  whenWritable?(read: () => void): void;
+  /** Releases `memory` once the next response is sent. Absent for a stream that paces its own reads. */
+  readonly keepUntilSent?: ((memory: Reservation) => void) | undefined;
   /** On a session stream: the lowest pending sequence that the client reported last. */
   readonly lowestPending?: number;
   /** Present on a session stream, whose writes wait under load instead of being shed. */
@@ -83,7 +86,7 @@ export class RequestClient implements Client {
     return this.#isGone();
   }
 
-  whenWritable(read: () => void): void {
-    this.limiter.whenWritable(read);
+  get keepUntilSent(): Client["keepUntilSent"] {
+    return this.memory?.keep.bind(this.memory);
   }
 }

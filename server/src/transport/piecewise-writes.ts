@@ -1,12 +1,12 @@
 /**
  * The bytes that all large writes of the process have in progress, and the limits of one piece. TLS copies a
- * piece for as long as the client does not read it.
+ * piece into a buffer that the connection keeps, so a fleet must get small ones even while few are served.
  */
-const PIECES_BYTES = 4_194_304;
+const PIECES_BYTES = 1_048_576;
 export const PIECE_BYTES_MAX = 262_144;
 export const PIECE_BYTES_MIN = 32_768;
 /** Maximum number of queued pieces written per event-loop iteration: about 10 ms. */
-const TURN_PIECES_MAX = PIECES_BYTES / PIECE_BYTES_MIN;
+const TURN_PIECES_MAX = 128;
 
 /** The outputs with a write in progress. */
 const outputs = new Set<Output>();

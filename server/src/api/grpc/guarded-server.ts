@@ -11,6 +11,7 @@ import {
   status,
 } from "@grpc/grpc-js";
 import { metadataNames } from "@quorate/proto";
+import { bounds } from "../../bounds.js";
 import type { Failure } from "../../node/failure.js";
 import { type Caller, isCaller, nobody } from "../../operations/auth/callers.js";
 import type { Credentials } from "../../operations/auth/credentials.js";
@@ -248,18 +249,21 @@ class GuardedCalls {
       callback(this.#toError(problemOf(thrown)));
       return;
     }
-    // A large response is already accounted for by its memory reservation.
-    const length = clientOf(call).memory?.isReserved === true ? 0 : bytes.length;
-    const refusal = limiter.refusalOfResponse(length);
-    if (refusal !== undefined) {
-      callback(this.#toError(row.changes ? answerUntold : refusal));
-      return;
+    // A read has already counted its response.
+    const { memory, address } = clientOf(call);
+    if (bytes.length > bounds.unreadSmallBytes && memory?.isCounted === false) {
+      const room = limiter.takeAnyRoom(address, bytes.length);
+      if ("kind" in room) {
+        callback(this.#toError(row.changes ? answerUntold : room));
+        return;
+      }
+      memory.keep(room);
     }
     const held = (): void => {
-      limiter.hold(length);
+      limiter.hold();
       // gRPC emits "cancelled" at the end of every call, a successful one too: when the whole response was
       // read.
-      call.once("cancelled", () => limiter.taken(length));
+      call.once("cancelled", () => limiter.end());
     };
     callback(null, { bytes, held } satisfies EncodedResponse);
   }

@@ -194,12 +194,15 @@ async function begin(client: ClientHttp2Session, user: string, name: string, pat
 
 it("unread responses are limited per user, and other users are still served", async () => {
   vi.spyOn(bounds, "unreadBytesMax", "get").mockReturnValue(5 * RESPONSE_BYTES);
+  vi.spyOn(bounds, "largeResponsesBytesMax", "get").mockReturnValue(2 * RESPONSE_BYTES);
   const { limiters, url, stop } = await answeringNode();
   const idler = connect(url, { settings: { initialWindowSize: 0 } });
   const reader = connect(url);
   try {
-    const held = [await begin(idler, "idler", "Get"), await begin(idler, "idler", "Put")];
-    expect(held.map(({ refusal }) => refusal)).toEqual([undefined, undefined]);
+    const held = [];
+    // The second write cannot wait, and borrows the memory of unpaged responses.
+    for (const name of ["Get", "Put", "Put"]) held.push(await begin(idler, "idler", name));
+    expect(held.map(({ refusal }) => refusal)).toEqual([undefined, undefined, undefined]);
     const waiting = begin(idler, "idler", "Get");
     // The write has already been executed at this point.
     expect((await begin(idler, "idler", "Put")).refusal).toBe("OUTCOME_UNKNOWN");

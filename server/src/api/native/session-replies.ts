@@ -2,7 +2,7 @@ import type { OperationResult, SessionReply, Written } from "@quorate/proto";
 import { bounds } from "../../bounds.js";
 import type { Problem } from "../../operations/errors.js";
 import type { UnsentBytes } from "../../operations/limits/unsent-bytes.js";
-import { Outflow, type ReplyStream } from "../grpc/outflow.js";
+import { Outflow, type ReplyMemory, type ReplyStream } from "../grpc/outflow.js";
 import { toWireError } from "./errors.js";
 import type { History } from "./history-binding.js";
 import { responseBytes } from "./responses/response-bytes.js";
@@ -24,6 +24,8 @@ export class SessionReplies {
   #results: Written<OperationResult>[] = [];
   /** Size of each result, in bytes. */
   #resultBytes: number[] = [];
+  /** The memory of the results. */
+  readonly #memory: ReplyMemory[] = [];
   /** Reads that run once the client has read more of its responses. */
   readonly #waitingReads: (() => void)[] = [];
   #isReadingOn = false;
@@ -50,6 +52,12 @@ export class SessionReplies {
   whenWritable(read: () => void): void {
     if (this.#outflow.blocked && !this.#isClosed) this.#waitingReads.push(read);
     else read();
+  }
+
+  /** Releases `memory` once the next response is sent, or the stream ends. */
+  keepUntilSent(memory: ReplyMemory): void {
+    if (this.#isClosed) memory.release();
+    else this.#memory.push(memory);
   }
 
   /** Queues the response to an operation. */
@@ -79,7 +87,8 @@ export class SessionReplies {
       bytes += resultBytes[end] ?? 0;
       if (bytes < bounds.sessionReplyBytesMax && end < results.length - 1) continue;
       const reply = this.#replyOf(results.slice(start, end + 1));
-      this.#outflow.write(queuedMs > 0 ? { ...reply, queuedMs } : reply, bytes);
+      const memory = end === results.length - 1 ? this.#takeMemory() : undefined;
+      this.#outflow.write(queuedMs > 0 ? { ...reply, queuedMs } : reply, bytes, memory);
       start = end + 1;
       bytes = 0;
     }
@@ -99,9 +108,20 @@ export class SessionReplies {
   close(): void {
     this.#isClosed = true;
     this.#outflow.close();
+    this.#takeMemory()?.release();
     this.#results = [];
     this.#resultBytes = [];
     for (const read of this.#waitingReads.splice(0)) read();
+  }
+
+  #takeMemory(): ReplyMemory | undefined {
+    if (this.#memory.length === 0) return undefined;
+    const taken = this.#memory.splice(0);
+    return {
+      release: () => {
+        for (const memory of taken) memory.release();
+      },
+    };
   }
 
   /**

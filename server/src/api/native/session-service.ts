@@ -12,6 +12,7 @@ import { overloaded, stopping } from "../../node/failure.js";
 import type { Caller, Callers } from "../../operations/auth/callers.js";
 import { type Problem, problemOf, RequestError } from "../../operations/errors.js";
 import type { Limiter } from "../../operations/limits/limiters.js";
+import type { Reservation } from "../../operations/limits/response-memory.js";
 import type { NodeInfo } from "../../operations/node-info.js";
 import type { Operations } from "../../operations/operations.js";
 import type { Client } from "../../operations/origin.js";
@@ -162,12 +163,17 @@ class SessionCall implements Client, WaitingStream {
     this.#replies.whenWritable(read);
   }
 
+  keepUntilSent(memory: Reservation): void {
+    this.#replies.keepUntilSent(memory);
+  }
+
   heartbeatState(): ReturnType<WaitingStream["heartbeatState"]> {
     const hasRequests = this.#inFlight > 0 || this.#isReceiving;
     this.#isReceiving = false;
     if (this.#state !== "open" || !(hasRequests || this.#isStandingBy)) return undefined;
-    // Reads wait while their client downloads earlier responses.
-    if (this.#call.writableLength > 0) this.#progressAtMs = performance.now();
+    // Reads wait while their client downloads earlier responses, or for memory.
+    if (this.#call.writableLength > 0 || this.limiter.isAwaitingRoom(this.address))
+      this.#progressAtMs = performance.now();
     const isSlow = this.#inFlight > 0 && performance.now() - this.#progressAtMs >= STALLED_MS;
     // A follower can confirm reads while the writes that it forwards are lost. A slow leader slows all.
     return { hasRequests, stalled: isSlow && this.#node.status.role !== "leader" };

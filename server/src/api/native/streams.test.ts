@@ -1,3 +1,5 @@
+import { once } from "node:events";
+import { connect } from "node:http2";
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import {
   Client,
@@ -134,6 +136,7 @@ class StubNode {
 let node: StubNode;
 let server: Server;
 let client: Client;
+let port: number;
 let streamWatches: () => number;
 let sessions: OpenSessions;
 let callers: Callers;
@@ -158,7 +161,7 @@ beforeEach(async () => {
     new LostRevisions(pino({ enabled: false })),
     heartbeats,
   );
-  const port = await new Promise<number>((resolve, reject) => {
+  port = await new Promise<number>((resolve, reject) => {
     server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (error, bound) => {
       if (error === null) resolve(bound);
       else reject(error);
@@ -605,6 +608,67 @@ function gets(from: number, count: number): SessionRequest {
     })),
   });
 }
+
+/** Opens a session on its own connection, and gets a value. The response stays unread until `read`. */
+async function slowReader() {
+  const { path, requestSerialize, responseDeserialize } = grpcServiceDefinition(SessionService).connect;
+  const connection = connect(`http://127.0.0.1:${port}`).on("error", () => undefined);
+  const stream = connection.request({ ":method": "POST", ":path": path, "content-type": "application/grpc" });
+  const send = (message: SessionRequest): void => {
+    const body = requestSerialize(message);
+    stream.write(Buffer.concat([Buffer.of(0, 0, 0, 0, body.length), body]));
+  };
+  send(create(SessionRequestSchema, { hello: { heartbeats: true } }));
+  await once(
+    stream.on("error", () => undefined),
+    "data",
+  );
+  stream.pause();
+  send(gets(1, 1));
+  let received = Buffer.alloc(0);
+  return {
+    isServed: () => stream.readableLength > 10_000,
+    close: () => connection.destroy(),
+    read: () => stream.on("data", (piece) => (received = Buffer.concat([received, piece]))).resume(),
+    replies() {
+      const replies: SessionReply[] = [];
+      for (let at = 0, end = 0; at + 5 <= received.length; at = end) {
+        end = at + 5 + received.readUInt32BE(at + 1);
+        if (end <= received.length) replies.push(responseDeserialize(received.subarray(at + 5, end)));
+      }
+      return replies;
+    },
+  };
+}
+
+it("sessions that read one value at once share the node's memory, and small reads pass them", async () => {
+  const room = bounds.unreadBytesMax / MIB;
+  node.fill(1);
+  const fleet: Awaited<ReturnType<typeof slowReader>>[] = [];
+  while (fleet.length < room + 10) fleet.push(await slowReader());
+  await eventually(() => node.valuesRead >= fleet.length);
+  const served = await settled(() => fleet.filter(({ isServed }) => isServed()).length);
+  expect(served).toBeLessThanOrEqual(room);
+
+  node.state.run(put("/small", new Uint8Array(30_000)));
+  const other = await openSession();
+  const operation = { case: "get", value: { path: "/small" } } as const;
+  other.write(create(SessionRequestSchema, { operations: [{ sequence: 1n, operation }] }));
+  await new Promise((done) => other.on("data", ({ results }: SessionReply) => results.length > 0 && done(0)));
+  other.cancel();
+
+  // A follower that reported the wait as a stall would send the whole fleet to the leader.
+  const waiting = fleet.filter(({ isServed }) => !isServed());
+  for (const { read } of waiting) read();
+  const heartbeats = () => waiting[0]?.replies().flatMap(({ heartbeat }) => heartbeat ?? []) ?? [];
+  await eventually(() => heartbeats().length >= 5);
+  expect(heartbeats().filter(({ stalled }) => stalled)).toEqual([]);
+
+  // Both a response that is read and a client that disconnects free memory.
+  for (const { close } of fleet.slice(0, 2)) close();
+  await eventually(() => waiting.every(({ replies }) => replies().some(({ results }) => results.length > 0)));
+  for (const { close } of fleet) close();
+});
 
 describe("a session stream", () => {
   it("a session stream reads values only as fast as its client consumes them, and delivers all", async () => {

@@ -6,6 +6,8 @@ export class CallMemory {
   readonly #limiter: Limiter;
   readonly #onEnd: (ended: () => void) => void;
   #reservation: Reservation | undefined;
+  #kept: Reservation | undefined;
+  #awaitsEnd = false;
 
   /**
    * `onEnd` registers a callback for when the response is sent or the client disconnects. It runs immediately
@@ -20,8 +22,27 @@ export class CallMemory {
     return this.#reservation !== undefined;
   }
 
-  /** Frees the reservation, so that the call can wait for a larger one. */
+  /** Whether the response is counted in any budget. */
+  get isCounted(): boolean {
+    return this.isReserved || this.#kept !== undefined;
+  }
+
+  /** Holds the memory of a paged result, in place of an earlier one, until the call ends. */
+  keep(memory: Reservation): void {
+    this.#kept?.release();
+    this.#kept = memory;
+    if (this.#awaitsEnd) return;
+    this.#awaitsEnd = true;
+    this.#onEnd(() => {
+      this.#awaitsEnd = false;
+      this.#kept?.release();
+    });
+  }
+
+  /** Frees the call's memory, so that it can wait for more, or for something else. */
   release(): void {
+    this.#kept?.release();
+    this.#kept = undefined;
     this.#reservation?.release();
     this.#reservation = undefined;
   }

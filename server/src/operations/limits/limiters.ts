@@ -2,7 +2,7 @@ import { bounds } from "../../bounds.js";
 import type { Failure } from "../../node/failure.js";
 import type { Node } from "../../node/node.js";
 import { networkOf } from "../../options/addresses.js";
-import { type Reservation, ResponseMemory } from "./response-memory.js";
+import { type Lane, type Reservation, ResponseMemory } from "./response-memory.js";
 import { UnsentBytes } from "./unsent-bytes.js";
 
 /** The limits of each user at a node; 0 for none. Callers without a user are limited by address. */
@@ -17,7 +17,8 @@ export type LimitedBy = "rate" | "in flight" | "answers";
 
 /** Bytes of responses that clients have yet to read. */
 interface UnreadResponses {
-  bytes: number;
+  /** Responses of at most a page or a value, on sessions and unary calls. */
+  readonly paged: ResponseMemory;
   /** Separate accounting for large responses. */
   readonly large: ResponseMemory;
   /** Memory for building small responses. It is never held while a client reads. */
@@ -28,11 +29,19 @@ interface UnreadResponses {
 
 function noResponses(): UnreadResponses {
   return {
-    bytes: 0,
+    paged: new ResponseMemory(bounds.unreadBytesMax),
     large: new ResponseMemory(),
     small: new ResponseMemory(bounds.smallResponsesBytesMax),
     streams: new UnsentBytes(),
   };
+}
+
+/** A connection's small responses have their own lane, so that they wait only for each other. */
+function laneOf(address: string, bytes: number): Lane {
+  const assuredBytes = bounds.streamUnsentBytesMin;
+  return bytes > assuredBytes
+    ? { name: address, assuredBytes: 0 }
+    : { name: `${address} small`, assuredBytes };
 }
 
 /** Once there are this many limiters, those that were idle for a second are forgotten. */
@@ -108,13 +117,6 @@ export class Limiter {
   readonly #refused: Map<LimitedBy, number>;
   /** Shared by all limiters. */
   readonly #unread: UnreadResponses;
-  #unreadBytes = 0;
-  /**
-   * Reads that wait for the client to consume earlier responses. Invariant: this is empty unless some
-   * response is unread.
-   */
-  readonly #waiting: (() => void)[] = [];
-  #isWaking = false;
   #inFlight = 0;
   /** The tokens in the bucket; undefined before the first rate-limited request. */
   #tokens: number | undefined;
@@ -166,15 +168,31 @@ export class Limiter {
     this.#inFlight -= count;
   }
 
-  /**
-   * Returns an error if a response of this size cannot be sent now. A user's unread responses may take no
-   * more memory than remains free, so some is always left however many users stop reading. Small responses
-   * are always allowed, since an error would be just as large.
-   */
-  refusalOfResponse(bytes: number): Failure | undefined {
-    const leftBytes = bounds.unreadBytesMax - this.#unread.bytes;
-    if (bytes <= bounds.unreadSmallBytes || this.#unreadBytes + bytes <= leftBytes) return undefined;
+  /** Counts a response that cannot wait in whichever budget has room, or returns an error. */
+  takeAnyRoom(address: string, bytes: number): Reservation | Failure {
+    if (this.hasRoom(address, bytes)) return this.takeRoom(address, bytes);
+    if (this.#unread.large.fits(this, bytes)) return this.#unread.large.take(this, bytes);
     return this.#refusal("answers", "unread responses at this node");
+  }
+
+  /** Whether a response fits now. `address` (host:port) identifies its connection. */
+  hasRoom(address: string, bytes: number): boolean {
+    return this.#unread.paged.fits(this, bytes, laneOf(address, bytes));
+  }
+
+  /** Counts a response that is about to be sent. */
+  takeRoom(address: string, bytes: number): Reservation {
+    return this.#unread.paged.take(this, bytes, laneOf(address, bytes));
+  }
+
+  /** Reserves memory for a response that does not fit now. */
+  awaitRoom(address: string, bytes: number, granted: () => void): Reservation {
+    return this.#unread.paged.reserve(this, bytes, granted, laneOf(address, bytes));
+  }
+
+  /** Whether a large read of this connection waits for memory. */
+  isAwaitingRoom(address: string): boolean {
+    return this.#unread.paged.isBlocked(address);
   }
 
   /** Reserves memory for a large response: see {@link ResponseMemory.reserve}. */
@@ -197,49 +215,9 @@ export class Limiter {
     return this.#unread.streams;
   }
 
-  /** Records an unread response of `bytes` bytes. It counts as in flight until `taken` is called. */
-  hold(bytes: number): void {
+  /** Counts an unread response as in flight, until `end` is called. */
+  hold(): void {
     this.#inFlight += 1;
-    this.#unreadBytes += bytes;
-    this.#unread.bytes += bytes;
-  }
-
-  /** Releases a response counted by `hold`, once the client has read it or disconnected. */
-  taken(bytes: number): void {
-    this.#inFlight -= 1;
-    this.#unreadBytes -= bytes;
-    this.#unread.bytes -= bytes;
-    this.#wake();
-  }
-
-  /**
-   * Calls `read` once a response of any size fits the user's memory share. So a client that keeps reading is
-   * never rejected, however many requests it sends at once. If `read` responds, it must do so synchronously.
-   */
-  whenWritable(read: () => void): void {
-    if (this.#hasRoom) read();
-    else this.#waiting.push(read);
-  }
-
-  /** Runs waiting reads while memory is available, for a few milliseconds per event-loop iteration. */
-  #wake(): void {
-    if (this.#isWaking || this.#waiting.length === 0 || !this.#hasRoom) return;
-    this.#isWaking = true;
-    setImmediate(() => {
-      const beganMs = performance.now();
-      while (this.#hasRoom && performance.now() - beganMs < bounds.readsTurnMs) {
-        const read = this.#waiting.shift();
-        if (read === undefined) break;
-        read();
-      }
-      this.#isWaking = false;
-      this.#wake();
-    });
-  }
-
-  get #hasRoom(): boolean {
-    const leftBytes = bounds.unreadBytesMax - this.#unread.bytes;
-    return this.#unreadBytes === 0 || this.#unreadBytes + bounds.grpcMessageBytesMax <= leftBytes;
   }
 
   /** Whether the limiter can be evicted, because it is equivalent to a new one. */

@@ -1,6 +1,6 @@
 import { bounds } from "../../bounds.js";
 
-/** The memory of one large response, from before it is built until its call ends. */
+/** The memory of one response, until it is sent or its client is gone. */
 export interface Reservation {
   /** Sets the reserved bytes to the response's real size, without waiting. */
   resize(bytes: number): void;
@@ -8,26 +8,38 @@ export interface Reservation {
   release(): void;
 }
 
+/** Responses that share a fate: when their client stops reading, they all stay in memory. */
+export interface Lane {
+  readonly name: string;
+  /** The bytes that the lane may hold even if no memory is free. */
+  readonly assuredBytes: number;
+}
+
 interface Claim {
   readonly owner: object;
-  readonly granted: () => void;
+  readonly lane: Lane | undefined;
   bytes: number;
 }
 
+/** The part of its owner's memory that counts against an empty lane. One owner gets at most four fifths. */
+const EMPTY_LANE_WEIGHT = 1 / 4;
+
 /**
- * A node's memory budget for unpaginated responses. A request reserves memory before allocating anything, and
- * waits if not enough is free.
+ * A node's memory budget for responses. A read that does not fit waits, and holds no data meanwhile.
  *
  * Invariant: a reservation is granted only if its owner's new total does not exceed the memory that was free,
- * so a user who does not read responses cannot starve the others. The limit is exceeded only if a response
- * grows after its reservation.
+ * so a user who does not read responses cannot starve the others. An empty lane may go further, so that a
+ * client cannot starve the other clients of its user either.
  */
 export class ResponseMemory {
   readonly #bytesMax: number;
   #freeBytes: number;
-  readonly #owned = new Map<object, number>();
-  /** In order of arrival. */
-  readonly #waiting = new Set<Claim>();
+  /** The bytes of each owner, and of each lane by its name. */
+  readonly #held = new Map<object | string, number>();
+  /** In order of arrival, with the function to call when the claim is granted. */
+  readonly #waiting = new Map<Claim, () => void>();
+  /** The lanes, and owners without one, whose next request did not fit. Each keeps its order. */
+  readonly #blocked = new Set<object | string>();
   #isScheduled = false;
 
   constructor(bytesMax = bounds.largeResponsesBytesMax) {
@@ -37,20 +49,40 @@ export class ResponseMemory {
 
   /** Whether `bytes` are free for this owner, and no other request is waiting. */
   isAvailable(owner: object, bytes: number): boolean {
-    return this.#waiting.size === 0 && this.#fits(owner, bytes);
+    return this.#waiting.size === 0 && this.fits(owner, bytes);
   }
 
-  #fits(owner: object, bytes: number): boolean {
-    return (this.#owned.get(owner) ?? 0) + bytes <= this.#freeBytes;
+  /** Whether the rule allows these bytes now. */
+  fits(owner: object, bytes: number, lane?: Lane): boolean {
+    const owned = this.#heldBy(owner);
+    if (lane === undefined) return owned + bytes <= this.#freeBytes;
+    const held = this.#heldBy(lane.name);
+    return held < lane.assuredBytes || owned * (held > 0 ? 1 : EMPTY_LANE_WEIGHT) + bytes <= this.#freeBytes;
+  }
+
+  /** Whether a request of the lane with this name waits for memory. */
+  isBlocked(lane: string): boolean {
+    return this.#blocked.has(lane);
+  }
+
+  /** Counts `bytes` at once, whether or not they fit. */
+  take(owner: object, bytes: number, lane?: Lane): Reservation {
+    const claim = { owner, lane, bytes };
+    this.#add(claim, bytes);
+    return this.#reservationOf(claim);
   }
 
   /** Reserves `bytes`, capped at the total limit, and then calls `granted` asynchronously. */
-  reserve(owner: object, bytes: number, granted: () => void): Reservation {
-    const claim = { owner, bytes: Math.min(bytes, this.#bytesMax), granted };
-    this.#waiting.add(claim);
+  reserve(owner: object, bytes: number, granted: () => void, lane?: Lane): Reservation {
+    const claim = { owner, lane, bytes: Math.min(bytes, this.#bytesMax) };
+    this.#waiting.set(claim, granted);
     this.#schedule();
+    return this.#reservationOf(claim);
+  }
+
+  #reservationOf(claim: Claim): Reservation {
     const resize = (to: number): void => {
-      if (!this.#waiting.has(claim)) this.#add(owner, to - claim.bytes);
+      if (!this.#waiting.has(claim)) this.#add(claim, to - claim.bytes);
       claim.bytes = to;
       this.#schedule();
     };
@@ -73,24 +105,30 @@ export class ResponseMemory {
   }
 
   #grant(): void {
-    // An owner's requests keep their order, so that its smaller ones cannot starve a larger one.
-    const blocked = new Set<object>();
-    for (const claim of this.#waiting) {
-      const { owner, bytes } = claim;
-      if (blocked.has(owner) || !this.#fits(owner, bytes)) {
-        blocked.add(owner);
+    this.#blocked.clear();
+    for (const [claim, granted] of this.#waiting) {
+      const { owner, lane, bytes } = claim;
+      const queue = lane?.name ?? owner;
+      if (this.#blocked.has(queue) || !this.fits(owner, bytes, lane)) {
+        this.#blocked.add(queue);
         continue;
       }
       this.#waiting.delete(claim);
-      this.#add(owner, bytes);
-      claim.granted();
+      this.#add(claim, bytes);
+      granted();
     }
   }
 
-  #add(owner: object, bytes: number): void {
-    const owned = (this.#owned.get(owner) ?? 0) + bytes;
-    if (owned === 0) this.#owned.delete(owner);
-    else this.#owned.set(owner, owned);
+  #heldBy(holder: object | string): number {
+    return this.#held.get(holder) ?? 0;
+  }
+
+  #add({ owner, lane }: Claim, bytes: number): void {
+    for (const holder of lane === undefined ? [owner] : [owner, lane.name]) {
+      const held = this.#heldBy(holder) + bytes;
+      if (held === 0) this.#held.delete(holder);
+      else this.#held.set(holder, held);
+    }
     this.#freeBytes -= bytes;
   }
 }

@@ -27,10 +27,19 @@ export function historyPage(
   const changes: Change[] = [];
   let more = false;
   for (const change of found) {
-    const bytes = change.key.length + (change.entry?.value.length ?? 0) + ENTRY_OVERHEAD_BYTES;
+    const bytes = changeBytes(change);
     more = changes.length >= max || (!byteBudget.take(bytes) && changes.length > 0);
     if (more) break;
     changes.push(change);
   }
   return { kind: "history", revision: machine.revision, changes, more };
+}
+
+/** The size of a page in a response, in bytes. */
+export function historyBytes({ changes }: HistoryPage): number {
+  return changes.reduce((sum, change) => sum + changeBytes(change), 0);
+}
+
+function changeBytes({ key, entry }: Change): number {
+  return key.length + (entry?.value.length ?? 0) + ENTRY_OVERHEAD_BYTES;
 }

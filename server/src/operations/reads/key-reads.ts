@@ -1,7 +1,7 @@
 import { bounds } from "../../bounds.js";
 import { type Failure, unawaited } from "../../node/failure.js";
 import type { Node } from "../../node/node.js";
-import type { Range, RangeResult, Steps } from "../../state-machine/index.js";
+import { type Range, type RangeResult, resultBytes, type Steps } from "../../state-machine/index.js";
 import type { Problem } from "../errors.js";
 import type { InFlightOperation } from "../in-flight-operation.js";
 import type { RequestLog } from "../observers/request-log.js";
@@ -9,8 +9,9 @@ import { readingBounded } from "./bounded-read.js";
 import { deferringValues } from "./deferred-values.js";
 import { ListCache } from "./list-cache.js";
 import type { ReadPace } from "./read-pace.js";
-import { readInSteps } from "./reserved-steps.js";
+import { pagedBytes, readInSteps } from "./reserved-steps.js";
 import { readingWhole, type Selection } from "./whole-read.js";
+import { withinMemory } from "./within-memory.js";
 
 /**
  * The consistency level of a read. `linearizable` sees every previously acknowledged write. A number reads
@@ -49,23 +50,18 @@ export class KeyReads {
 
   get(operation: InFlightOperation<RangeResult>, range: Range, freshness: Freshness): void {
     const { client } = operation.origin;
+    const { node, pace } = this.#parts;
     const get = (): void => {
-      const { machine } = this.#parts.node;
-      operation.end(machine.auth.refusalOf(client.user, range) ?? advised(machine.read(range), freshness));
+      const { machine } = node;
+      end(machine.auth.refusalOf(client.user, range) ?? advised(machine.read(range), freshness));
     };
+    const read = (): void => this.#afterApply(end, get);
+    const end = withinMemory<RangeResult>(pace, client, resultBytes, read, (found) => operation.end(found));
+    const readUnlessGone = (): void => (client.isGone ? end(unawaited) : read());
     this.#whenFresh(operation, freshness, () => {
-      if (this.#parts.node.machine.mayReadStorage(range)) {
-        this.#parts.pace.make(
-          () => this.#afterApply(operation, get),
-          (failure) => operation.end(failure),
-          client,
-        );
-        return;
-      }
-      client.whenWritable(() => {
-        if (client.isGone) operation.end(unawaited);
-        else this.#afterApply(operation, get);
-      });
+      if (node.machine.mayReadStorage(range)) pace.make(read, end, client);
+      else if (client.whenWritable === undefined) readUnlessGone();
+      else client.whenWritable(readUnlessGone);
     });
   }
 
@@ -81,16 +77,18 @@ export class KeyReads {
     const defer = whole?.streamsValues === true ? this.#defer : undefined;
     const { node, pace } = this.#parts;
     const { client } = operation.origin;
-    const refuse = (failure: Failure): void => operation.end(failure);
+    const read = (): void => this.#afterApply(end, list);
+    const bytesOf = (found: RangeResult): number => pagedBytes(client, bytesMax, found);
+    const end = withinMemory(pace, client, bytesOf, read, (found) => operation.end(found));
     const list = (): void => {
       const refusal = node.machine.auth.refusalOf(client.user, range);
       if (refusal !== undefined) {
-        operation.end(refusal);
+        end(refusal);
         return;
       }
       const kept = isCached ? this.#kept.find(node.machine, range, bytesMax) : undefined;
       if (kept !== undefined) {
-        operation.end(kept);
+        end(kept);
         return;
       }
       const done = (outcome: RangeResult | Problem): void => {
@@ -99,7 +97,7 @@ export class KeyReads {
         const hasRest = outcome.kind === "range" && outcome.more && range.revision !== 0;
         if (hasRest) node.heldHistory.readOn(range.revision, performance.now());
         if (outcome.kind === "range" && isCached) this.#kept.keep(node.machine, range, bytesMax, outcome);
-        operation.end(advised(outcome, freshness));
+        end(advised(outcome, freshness));
       };
       const begin = (bytes: number): Steps<RangeResult | Problem> =>
         whole === undefined
@@ -107,9 +105,7 @@ export class KeyReads {
           : readingWhole(() => node.machine, range, bytes, { selection: whole.selection, defer });
       readInSteps<RangeResult>(pace, { client, bytesMax, canGrow: true, begin, done });
     };
-    this.#whenFresh(operation, freshness, () =>
-      pace.make(() => this.#afterApply(operation, list), refuse, client),
-    );
+    this.#whenFresh(operation, freshness, () => pace.make(read, end, client));
   }
 
   #whenFresh(operation: InFlightOperation<RangeResult>, freshness: Freshness, read: () => void): void {
@@ -123,10 +119,10 @@ export class KeyReads {
   }
 
   /** Waits again for any partly applied entry, since the read may have been queued. */
-  #afterApply(operation: InFlightOperation<RangeResult>, read: () => void): void {
+  #afterApply(refuse: (failure: Failure) => void, read: () => void): void {
     const { node, requestLog } = this.#parts;
     node.afterApply((failure) => {
-      if (failure !== undefined) operation.end(failure);
+      if (failure !== undefined) refuse(failure);
       else if (requestLog === undefined) read();
       else requestLog.reading(read);
     });

@@ -5,8 +5,9 @@ import { type Problem, RequestError } from "../errors.js";
 import type { Origin } from "../origin.js";
 import { expired } from "../session-secret.js";
 import type { ReadPace } from "./read-pace.js";
-import { readInSteps } from "./reserved-steps.js";
+import { pagedBytes, readInSteps } from "./reserved-steps.js";
 import { readingTxn, txnBytesMax } from "./txn-read.js";
+import { withinMemory } from "./within-memory.js";
 
 type ReadingNode = Pick<Node, "machine" | "read">;
 
@@ -41,9 +42,17 @@ export function readTxn(
     }
     return overtaken;
   }
-  const read = { client, bytesMax: txnBytesMax(readsWhole), begin, done };
+  const bytesMax = txnBytesMax(readsWhole);
+  const read = (): void => readInSteps<TxnResult>(pace, { client, bytesMax, begin, done: end });
+  const end = withinMemory<TxnResult>(
+    pace,
+    client,
+    (found) => pagedBytes(client, bytesMax, found),
+    read,
+    done,
+  );
   node.read((failure) => {
-    if (failure === undefined) pace.make(() => readInSteps<TxnResult>(pace, read), done, client);
+    if (failure === undefined) pace.make(read, end, client);
     else done(failure);
   });
 }

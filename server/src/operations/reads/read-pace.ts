@@ -64,7 +64,7 @@ export class ReadPace {
   }
 
   #make(read: PacedRead): void {
-    if (read.client === undefined) this.#makeNow(read);
+    if (read.client?.whenWritable === undefined) this.#makeNow(read);
     else read.client.whenWritable(() => this.#makeNow(read));
   }
 

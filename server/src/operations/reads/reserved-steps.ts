@@ -56,6 +56,13 @@ export function readInSteps<Found extends RangeResult | TxnResult>(
   go(begin(bytesMax));
 }
 
+/** The bytes of a result that count as a paged response: none if it has, or will get, its own reservation. */
+export function pagedBytes({ memory }: Client, bytesMax: number, found: RangeResult | TxnResult): number {
+  const bytes = resultBytes(found);
+  if (memory === undefined || bytesMax <= bounds.responseBytesMax) return bytes;
+  return memory.isReserved || bytes > bounds.unreservedBytesMax ? 0 : bytes;
+}
+
 /** Completes a read if its result needs no reservation, and otherwise calls `tooLarge`. */
 function readIfSmall<Found extends RangeResult | TxnResult>(
   pace: Pick<ReadPace, "makeLater">,

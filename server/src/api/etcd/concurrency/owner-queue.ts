@@ -60,6 +60,8 @@ export class OwnerQueue {
     const { entries, revision } = await outcomeOf<RangeResult>((done) =>
       this.#operations.readWhole({ client }, range, done),
     );
+    // The entries are not the response, and the call may wait for a long time.
+    client.memory?.release();
     const sorted = entries
       .flatMap(({ entry }) => entry ?? [])
       .sort((left, right) => left.createRevision - right.createRevision);

@@ -1,0 +1,32 @@
+import { expect, it } from "vitest";
+import { bounds } from "../../../bounds.js";
+import { HeldHistory } from "../../../node/maintenance/held-history.js";
+import { Limiters } from "../../../operations/limits/limiters.js";
+import { partialNode } from "../../../operations/node.test-support.js";
+import { Operations } from "../../../operations/operations.js";
+import { RequestClient } from "../../../operations/origin.js";
+import { put, TestMachine } from "../../../state-machine/machine.test-support.js";
+import { OwnerQueue } from "./owner-queue.js";
+
+it("calls that have read a long queue hold no memory while they wait in it", async () => {
+  const state = new TestMachine();
+  const valueBytes = 500_000;
+  state.run(put("/election/1", new Uint8Array(valueBytes)));
+  const limiter = new Limiters({ userRequestsPerSecondMax: 0, userRequestsInFlightMax: 0 }, state).of("", "");
+  const queue = new OwnerQueue(
+    new Operations(
+      partialNode({
+        machine: state.machine,
+        read: (fresh) => fresh(),
+        afterApply: (read) => read(),
+        heldHistory: new HeldHistory(),
+        onStop: () => () => undefined,
+      }),
+    ),
+  );
+  const ends: (() => void)[] = [];
+  const client = new RequestClient("", "host:1", limiter, undefined, (ended) => ends.push(ended));
+  for (let count = 0; count < 3; count++) await queue.read("/election", client);
+  expect(limiter.hasRoom("host:1", bounds.unreadBytesMax)).toBe(true);
+  expect(ends).toHaveLength(1);
+});

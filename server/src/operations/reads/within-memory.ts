@@ -1,0 +1,38 @@
+import { bounds } from "../../bounds.js";
+import { isProblem, type Problem } from "../errors.js";
+import type { Reservation } from "../limits/response-memory.js";
+import type { Client } from "../origin.js";
+import type { ReadPace } from "./read-pace.js";
+
+/**
+ * Returns the function that ends a read. If the node has no memory for the response, it drops the result, and
+ * calls `again` as a paced read once that much is reserved. Reading first lets small responses pass, whose
+ * size no request tells. `done` must respond synchronously.
+ */
+export function withinMemory<Found extends { readonly kind: string }>(
+  pace: Pick<ReadPace, "make">,
+  client: Client,
+  bytesOf: (found: Found) => number,
+  again: () => void,
+  done: (outcome: Found | Problem) => void,
+): (outcome: Found | Problem) => void {
+  let reservation: Reservation | undefined;
+  let reservedBytes = 0;
+  const granted = (): void => pace.make(again, end, client);
+  const end = (outcome: Found | Problem): void => {
+    const bytes = isProblem(outcome) ? 0 : bytesOf(outcome);
+    // The reservation is exchanged for one of the real size. A result may have grown a little meanwhile.
+    reservation?.release();
+    if (bytes > bounds.unreadSmallBytes && client.keepUntilSent !== undefined) {
+      const { limiter, address } = client;
+      if (bytes > 2 * reservedBytes && !limiter.hasRoom(address, bytes)) {
+        reservedBytes = bytes;
+        reservation = limiter.awaitRoom(address, bytes, granted);
+        return;
+      }
+      client.keepUntilSent(limiter.takeRoom(address, bytes));
+    }
+    done(outcome);
+  };
+  return end;
+}
