@@ -170,9 +170,9 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
       "the node stops reading the stream's requests",
     ],
     [
-      "Unread responses to unary requests, per node",
-      bytes(server.unreadBytesMax),
-      "reads wait; `OUTCOME_UNKNOWN` for writes",
+      "Other unread responses to reads and unary requests, per node",
+      `${bytes(server.unreadBytesMax)}: half for one connection, and four fifths for one user`,
+      `reads above ${bytes(server.streamUnsentBytesMin)} wait. A unary write uses the memory of large etcd responses, and gets \`OUTCOME_UNKNOWN\` if that is full too`,
     ],
     ["Time that a read waits for its `minRevision`", time(server.minRevisionWaitMs), "`FUTURE_REVISION`"],
   ],
@@ -284,7 +284,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     [
       "Time that a client may leave the next 256 KiB of any response unread (over HTTP/1, about 2 MiB)",
       time(server.clientStalledMs),
-      "the stream is reset, a watch or `RangeStream` only at its limit of unread responses; the SDK resumes after its last event",
+      "the stream is reset, a watch or `RangeStream` only at its limit of unread responses; the SDK resumes after its last event. A stream that waits for its share of a saturated connection is kept",
     ],
     [
       "Events that an SDK watch buffers",
