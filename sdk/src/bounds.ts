@@ -87,7 +87,9 @@ const values = {
    * the first interval after which the client then checks whether the original has returned.
    */
   historyRecheckMs: 2_000,
-  /** The intervals double up to this mean. Each check dials every endpoint, for as long as the client runs. */
+  /**
+   * The intervals double up to this mean. Each check dials every endpoint, for as long as the client runs.
+   */
   historyRecheckMaxMs: 12_000,
   /**
    * Minimum interval between moves of the session stream to another endpoint, in case leadership changes

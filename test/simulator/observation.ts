@@ -266,7 +266,9 @@ interface OfProbe extends AtClient {
 export interface WaitTerms {
   /** When the probe started to wait, which may be before anything was due. */
   readonly sinceMs: number;
+  /** Which probe waits, for the report of a violation. */
   readonly probe?: number;
+  readonly plan?: ProbePlan;
   /** Whether the probe has one address for all nodes. */
   readonly isBalanced?: boolean;
   readonly addition?: Addition | undefined;
@@ -366,7 +368,12 @@ export type ClientEvent =
   | (AtClient & { readonly kind: "waitEnded"; readonly wait: number })
   | (OfProbe & { readonly kind: "probeStarted"; readonly plan: ProbePlan })
   | (OfProbe & { readonly kind: "probeState"; readonly state: StateChange })
-  | (OfProbe & { readonly kind: "probeLeaseLost"; readonly ttlMs: number })
+  /** The probe's lease or watch has ended, because no node served it for `timeoutMs`. */
+  | (OfProbe & {
+      readonly kind: "probeTimedOut";
+      readonly what: "lease" | "watch";
+      readonly timeoutMs: number;
+    })
   /** The probe's activities have ended. `dialsMs` are the times of its dials. */
   | (OfProbe & { readonly kind: "probeStopped"; readonly dialsMs: readonly number[] })
   /** The timers, dials and connections that the probe's client has left `after` its last call or `close`. */

@@ -95,6 +95,7 @@ export class CallAttempts<Request extends Message, Response extends Message> {
   #isSending = false;
   #isOver = false;
   #isServed = false;
+  #hasMetSilence = false;
 
   /** `only` restricts the call to one endpoint. @throws InvalidArgument if the request cannot be encoded. */
   constructor(
@@ -146,7 +147,8 @@ export class CallAttempts<Request extends Message, Response extends Message> {
       this.#deadline.cancel();
       for (const cancel of this.#running) cancel();
       this.#dialler.stop();
-      // The dials that lost the race would keep a finished process alive. Those of a failed call may help the next.
+      // The dials that lost the race would keep a finished process alive. Those of a failed call may help the
+      // next.
       if (this.#isServed || this.#call.isBackground)
         this.#parts.connections.retire(({ isAbandoned }) => isAbandoned);
     }
@@ -189,7 +191,8 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     const needsQuorum = mutation || !(isSerializable || unbound || isBackground);
     const { pool } = this.#parts;
     const { endpoint } = connection;
-    const { health, calls, quorumCalls } = callHealthOf(connection, pool);
+    const shared = callHealthOf(connection, pool);
+    const { health, calls, quorumCalls } = shared;
     const left = Math.max(1, this.#untried.size);
     const remainingMs = this.#deadline.leftMs;
     // A mutation is never timed out early to try another node, since that would make its outcome unknown.
@@ -201,6 +204,7 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     const bypass = (failure: QuorateError): void => {
       if (mutation || isBypassed) return;
       isBypassed = true;
+      this.#hasMetSilence = true;
       this.#isSending = false;
       this.#failed(endpoint, failure);
       next();
@@ -220,7 +224,7 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     calls.set(bypass, this.#bytes.length);
     if (needsQuorum) quorumCalls.add(bypass);
     // A proxy accepts connections for hung nodes too, and the recovery time does not allow two full waits.
-    health.wait(this.#options.timeoutMs - remainingMs > bounds.silenceTimeoutMs ? 0 : undefined);
+    health.wait(this.#hasMetSilence ? 0 : undefined);
     const attempt = await sent;
     calls.delete(bypass);
     quorumCalls.delete(bypass);
@@ -235,6 +239,7 @@ export class CallAttempts<Request extends Message, Response extends Message> {
       return;
     }
     const { error, fromServer } = attempt.failure;
+    if (!fromServer && error.code === "DEADLINE_EXCEEDED") shared.timedOutAtMs = performance.now();
     if (fromServer) pool.succeeded(endpoint);
     else if (!this.#options.signal?.aborted) pool.failed(endpoint, performance.now());
     if (fromServer && !isTransient(error)) health.responded({ isBackground });
@@ -274,6 +279,7 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     if (error.code === "UNAUTHENTICATED" && this.#call.expensive) throw error;
     const slow = error.code === "DEADLINE_EXCEEDED" && passable;
     if (!isTransient(error) && !slow && !mayBeForeign(error)) throw error;
+    this.#hasMetSilence ||= slow;
     this.#failed(endpoint, slow ? new Unavailable(error.message, { cause: error }) : error);
   }
 

@@ -12,6 +12,10 @@ export interface CallHealth {
   readonly calls: Map<FailureListener, number>;
   /** Those of the calls that need a quorum. */
   readonly quorumCalls: Set<FailureListener>;
+  /**
+   * When a call last timed out. The check continues, or short timeouts would keep a dead connection in use.
+   */
+  timedOutAtMs: number;
 }
 
 const known = new WeakMap<Connection, CallHealth>();
@@ -23,7 +27,7 @@ export function callHealthOf(connection: Connection, pool: EndpointPool): CallHe
   const calls = new Map<FailureListener, number>();
   const quorumCalls = new Set<FailureListener>();
   const health = new ConnectionHealth(connection, pool, {
-    isWaiting: () => calls.size > 0,
+    isWaiting: (): boolean => calls.size > 0 || (connection.respondedAtMs ?? 0) < created.timedOutAtMs,
     needsQuorum: () => quorumCalls.size > 0,
     bytesBeforePing: () => [...calls.values()].reduce((max, bytes) => Math.max(max, bytes), 0),
     onChange: () => {
@@ -32,6 +36,7 @@ export function callHealthOf(connection: Connection, pool: EndpointPool): CallHe
       if (failure !== undefined) for (const notify of [...calls.keys()]) notify(failure);
     },
   });
-  known.set(connection, { health, calls, quorumCalls });
-  return { health, calls, quorumCalls };
+  const created = { health, calls, quorumCalls, timedOutAtMs: 0 };
+  known.set(connection, created);
+  return created;
 }

@@ -116,9 +116,11 @@ function textBytes(text: string): number {
 /** Returns `operationBytes`. Throws TooLarge if no server could receive the operation. */
 export function checkedBytes(request: OperationRequest): number {
   const bytes = operationBytes(request);
-  if (bytes <= bounds.operationBytesMax) return bytes;
-  const size = `about ${bytes} bytes (at most ${bounds.operationBytesMax})`;
-  throw new TooLarge(`${callName(request.case)}: the request is too large: ${size}`);
+  if (bytes > bounds.operationBytesMax) {
+    const size = `about ${bytes} bytes (at most ${bounds.operationBytesMax})`;
+    throw new TooLarge(`${callName(request.case)}: the request is too large: ${size}`);
+  }
+  return bytes;
 }
 
 /** Estimates an operation's encoded size. The estimate is at least the total size of its paths and values. */

@@ -65,8 +65,9 @@ const UPLOAD_BYTES_PER_MS = 150;
  * - `suspect`: the same, but only for one step, because another connection of the client has just failed.
  * - `failing`: the user looks for another node. A heartbeat that reports no quorum leads here at once.
  *
- * From each state, `served` leads to `waiting` or `idle`. A verdict closes nothing: the user leaves only once
- * another connection works, so a wrong verdict costs a dial, and a node that recovers first keeps its clients.
+ * From each state, `served` leads to `waiting` or `idle`. A verdict ends no call: the user leaves only once
+ * another connection works, so a wrong verdict costs a dial, and a node that recovers first keeps its
+ * clients.
  */
 export class ConnectionHealth {
   readonly #connection: Connection;
@@ -129,7 +130,9 @@ export class ConnectionHealth {
     if (before.name === "failing") this.#user.onChange();
   }
 
-  /** Called for a response that a node without a quorum could have sent too. It suffices if none is needed. */
+  /**
+   * Called for a response that a node without a quorum could have sent too. It suffices if none is needed.
+   */
   responded(service?: Service): void {
     const state = this.#state;
     if (state.name !== "failing" && !this.#user.needsQuorum()) this.served(service);

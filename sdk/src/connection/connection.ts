@@ -22,6 +22,8 @@ export class Connection {
   pendingSinceMs: number | undefined = performance.now();
   /** Undefined until the dial has succeeded. */
   respondedAtMs: number | undefined;
+  /** When the dial failed, unless the client gave it up. */
+  failedAtMs: number | undefined;
   /** Called if the TCP handshake takes longer than a near node's would. */
   onDistant: (() => void) | undefined;
   readonly #closed = new LightAbortController();
@@ -39,7 +41,8 @@ export class Connection {
           this.responded();
           pool.proximity.measured(this);
         } else if (!this.#isRetired) {
-          pool.failed(endpoint, performance.now());
+          this.failedAtMs = performance.now();
+          pool.failed(endpoint, this.failedAtMs);
           this.retire();
         }
         return error;

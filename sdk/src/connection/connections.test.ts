@@ -7,6 +7,7 @@ import { fakeCluster } from "../../test-support/fake-cluster.js";
 import { FakeLink } from "../../test-support/fake-link.js";
 import { steadyClock } from "../../test-support/steady-clock.js";
 import type { Quorate } from "../client/quorate.js";
+import * as channels from "../endpoints/channel.js";
 import { pause } from "../process/retry.js";
 
 steadyClock();
@@ -136,20 +137,59 @@ it("rejected hellos leave no listeners on their connection", async () => {
   expect(warn).not.toHaveBeenCalled();
 });
 
-it("a put without a session is sent again if its stream was refused", async () => {
+it("a put without a session is not sent again if its stream was refused, which a proxy may do late", async () => {
   const server = createServer();
   let streams = 0;
   server.on("stream", (stream) => {
     stream.on("error", () => undefined);
-    if (++streams === 1) return stream.close(constants.NGHTTP2_REFUSED_STREAM);
-    stream.respond({ "content-type": "application/grpc" }, { waitForTrailers: true });
-    stream.on("wantTrailers", () => stream.sendTrailers({ "grpc-status": "0" }));
-    // An empty PutResponse.
-    stream.resume().end(Buffer.alloc(5));
+    streams += 1;
+    stream.close(constants.NGHTTP2_REFUSED_STREAM);
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void server.close());
   const client = await open(`127.0.0.1:${server.address().port}`, { ...patient, session: false });
-  await client.put("/a", "1");
-  expect(streams).toBe(2);
+  await expect(client.put("/a", "1")).rejects.toMatchObject({ code: "OUTCOME_UNKNOWN" });
+  expect(streams).toBe(1);
+});
+
+it("a call that times out at an only address keeps its connection if the node still serves", async () => {
+  const node = await startNode();
+  const link = await FakeLink.to(node);
+  const client = await open(link.endpoint, { ...patient, session: false });
+  await client.get("/a");
+  node.onOperation = () => ({ kind: "ignore" });
+  await expect(client.get("/a", { timeoutMs: 200 })).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED" });
+  node.onOperation = () => ({ kind: "serve" });
+  await pause(2_000);
+  await client.get("/a");
+  expect(link.connections).toBe(1);
+});
+
+it("a call that times out at an only address leaves a hung node, however short its timeout", async () => {
+  const link = await FakeLink.to(await startNode());
+  const client = await open(link.endpoint, { ...patient, session: false });
+  await client.get("/a");
+  link.forget();
+  await expect(client.get("/a", { timeoutMs: 200 })).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED" });
+  await pause(2_000);
+  await client.get("/a", { timeoutMs: 900 });
+});
+
+it("calls keep a connection on which the dial and each response are slow", async () => {
+  const link = await FakeLink.to(await startNode(), 300);
+  link.handshakeMs = 600;
+  const client = await open(link.endpoint, { ...patient, session: false });
+  for (let call = 0; call < 3; call++) await client.get("/a");
+  expect(link.connections).toBeLessThanOrEqual(2);
+});
+
+it("a busy client rarely dials a node that is down, and still reports why", async () => {
+  const node = await startNode();
+  node.stop();
+  const dials = vi.spyOn(channels, "openChannel").mock.calls;
+  const client = await open(node.endpoint, { ...patient, session: false });
+  const startedAtMs = performance.now();
+  for (let call = 0; call < 10; call++)
+    await expect(client.get("/a", { timeoutMs: 200 })).rejects.toThrow("connection refused");
+  expect(dials.length).toBeLessThanOrEqual(4 + (performance.now() - startedAtMs) / 250);
 });

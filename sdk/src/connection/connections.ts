@@ -5,6 +5,14 @@ import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { Connection } from "./connection.js";
 
 /**
+ * After this many failed dials of an endpoint in a row, all of a client's searches share the latest failure
+ * for `ms` instead of dialling. That is less than a quarter of the promised recovery time.
+ */
+const DIAL_PAUSE = { failures: 3, ms: 400 };
+/** For each client and endpoint, the latest dial, and how many dials before it have failed in a row. */
+const latestDials = new WeakMap<EndpointPool, Map<string, { dial: Connection; failures: number }>>();
+
+/**
  * The connections for one kind of traffic. Sessions, watches, calls and keepalives each have their own, so
  * that they cannot block each other.
  *
@@ -27,7 +35,9 @@ export class Connections {
     this.#security = security;
   }
 
-  /** Returns a connection, which may still be dialling. `redialMs` is the first of the intervals. */
+  /**
+   * Returns a connection, whose dial may be pending or have failed. `redialMs` is the first of the intervals.
+   */
   get(endpoint: string, redialMs = this.#pool.redialMs(endpoint)): Connection {
     // A zone or a NAT fails several connections together, and a mutation cannot leave a dead one.
     this.retire((each) => !each.isUsable || (isIdle(each) && this.#pool.isSuspect(each)));
@@ -43,9 +53,15 @@ export class Connections {
     const redialAtMs = (newest?.pendingSinceMs ?? 0) + Math.min(capMs, redialMs * 2 ** (own.length - 1));
     const nowMs = performance.now();
     if (newest !== undefined && nowMs < redialAtMs) return newest;
+    const dials = latestDials.get(this.#pool) ?? new Map<string, { dial: Connection; failures: number }>();
+    const latest = dials.get(endpoint);
+    const failures = latest?.dial.failedAtMs === undefined ? 0 : latest.failures + 1;
+    if (latest && failures >= DIAL_PAUSE.failures && nowMs - (latest.dial.failedAtMs ?? 0) < DIAL_PAUSE.ms)
+      return latest.dial;
     const dialAtMs = Math.max(this.#nextDialAtMs, nowMs - (bounds.dialBurst - 1) * bounds.dialIntervalMs);
     this.#nextDialAtMs = dialAtMs + bounds.dialIntervalMs;
     const connection = new Connection(this.#pool, endpoint, this.#security, this.#use, dialAtMs - nowMs);
+    latestDials.set(this.#pool, dials.set(endpoint, { dial: connection, failures }));
     this.#open.add(connection);
     connection.closed.addEventListener("abort", () => this.#open.delete(connection));
     return connection;

@@ -106,8 +106,7 @@ export class EndpointPool {
 
   /** Whether reconnecting to the same endpoint after this error might reach a different, working node. */
   needsRedial(endpoint: string, error: QuorateError): boolean {
-    if (mayBeForeign(error)) return true;
-    return (error.code === "NO_QUORUM" || error.code === "DEADLINE_EXCEEDED") && !this.isOneNode(endpoint);
+    return mayBeForeign(error) || (error.code === "NO_QUORUM" && !this.isOneNode(endpoint));
   }
 
   get session(): SessionPlace {

@@ -62,9 +62,8 @@ function trailer(metadata: Metadata, name: string): string | undefined {
 export interface CallFailure {
   readonly error: QuorateError;
   /**
-   * True if the error came from a Quorate server (it has the `quorate-error` trailer), or the call was
-   * rejected unread, so that an outcome of "did not happen" is reliable. False for other errors from gRPC
-   * itself, such as a broken connection.
+   * True if the error came from a Quorate server (it has the `quorate-error` trailer), so that an outcome of
+   * "did not happen" is reliable. False for errors from gRPC itself, such as a broken connection.
    */
   readonly fromServer: boolean;
 }
@@ -90,11 +89,8 @@ export function failureOfStatus(
   }
   const details = connectionProblem(status.details);
   const message = `${endpoint}: ${details || (grpcStatus[status.code] ?? `gRPC status ${status.code}`)}`;
-  // HTTP/2 guarantees that a refused stream was not processed. grpc-js reports it only in these words.
-  return {
-    error: errorOfGrpc(status.code, message),
-    fromServer: status.details === "Stream refused by server",
-  };
+  // Even REFUSED_STREAM proves nothing: HAProxy sends it for requests that it has already forwarded.
+  return { error: errorOfGrpc(status.code, message), fromServer: false };
 }
 
 /**

@@ -25,10 +25,10 @@ it("requires a session that cannot have been renewed to be suspended", () => {
   expect(at(12_000)).toBeUndefined();
 });
 
-it("rejects the loss of a lease only if its client could be served", () => {
+it.each(["lease", "watch"])("rejects the timeout of a %s only if its client could be served", (what) => {
   const { tell, poll } = started();
   const lostAt = (nowMs) => {
-    tell({ kind: "probeLeaseLost", ttlMs: 10_000 });
+    tell({ kind: "probeTimedOut", what, timeoutMs: 10_000 });
     return violationOf(() => poll(nowMs, { ledSinceMs: 1_000 }));
   };
   expect([lostAt(3_000), lostAt(8_000)]).toEqual([undefined, "CLIENT"]);

@@ -14,8 +14,8 @@ interface RunningProbe {
   readonly plan: ProbePlan;
   readonly startedMs: number;
   isConnected: boolean;
-  /** The TTL of a lease that the probe has lost since the last check. */
-  lostTtlMs: number | undefined;
+  /** The timeouts since the last check. */
+  readonly timeouts: Extract<ClientEvent, { kind: "probeTimedOut" }>[];
 }
 
 /** The name under which a run counts the outages that were judged for an activity on a path. */
@@ -24,9 +24,9 @@ export function pairCounter(path: string, activity: string): string {
 }
 
 /**
- * CLIENT: a session that cannot have been renewed for its TTL is not reported as connected. A lease is not
- * lost while its client can be served. A client dials at a limited rate. Without a session, it does not keep
- * its process alive after its last call; once it is closed, it has no timer, dial or connection.
+ * CLIENT: a session that cannot have been renewed for its TTL is not reported as connected. No lease or watch
+ * times out while its client can be served. A client dials at a limited rate. Without a session, it does not
+ * keep its process alive after its last call; once it is closed, it has no timer, dial or connection.
  */
 export class ClientPromises {
   readonly #bounds: ProgressBounds;
@@ -42,14 +42,14 @@ export class ClientPromises {
       case "probeStarted": {
         const { plan, trueMs: startedMs } = event;
         const host = hostOf(event.client);
-        this.#probes.set(event.probe, { host, plan, startedMs, isConnected: false, lostTtlMs: undefined });
+        this.#probes.set(event.probe, { host, plan, startedMs, isConnected: false, timeouts: [] });
         return;
       }
       case "probeState":
         if (probe !== undefined) probe.isConnected = event.state === "connected" || event.state === "resumed";
         return;
-      case "probeLeaseLost":
-        if (probe !== undefined) probe.lostTtlMs = event.ttlMs;
+      case "probeTimedOut":
+        probe?.timeouts.push(event);
         return;
       case "probeStopped":
         this.#probes.delete(event.probe);
@@ -72,7 +72,7 @@ export class ClientPromises {
     for (const [id, probe] of this.#probes) {
       const status = clients.find(({ host }) => host === probe.host);
       if (status === undefined) continue;
-      const { plan, isConnected, lostTtlMs } = probe;
+      const { plan, isConnected, timeouts } = probe;
       const { lostSinceMs = nowMs } = status;
       if (isConnected && nowMs - lostSinceMs > this.#bounds.lapsedMs(plan.sessionTtlMs))
         violated("CLIENT", "a session that may have expired is reported as connected", {
@@ -82,9 +82,16 @@ export class ClientPromises {
         });
       const isBalanced = hasSharedAddress(plan.path);
       const servableMs = nowMs - (servableSinceMs(status, isBalanced) ?? nowMs);
-      if (lostTtlMs !== undefined && servableMs > RENEWAL_SHARE * lostTtlMs)
-        violated("CLIENT", "a lease is lost although its client can be served", { id, plan, servableMs });
-      probe.lostTtlMs = undefined;
+      for (const { what, timeoutMs } of timeouts.splice(0)) {
+        const withinMs =
+          what === "lease" ? RENEWAL_SHARE * timeoutMs : this.#bounds.waitMs(status, { isBalanced });
+        if (withinMs < Math.min(servableMs, timeoutMs))
+          violated("CLIENT", `a ${what} times out although its client can be served`, {
+            id,
+            plan,
+            servableMs,
+          });
+      }
       if (probe.startedMs >= status.faultMs) continue;
       const isDue = (activity: Activity): boolean =>
         servableMs > this.#bounds.waitMs(status, { isBalanced, addition: additionOf(plan, activity) });

@@ -15,7 +15,9 @@ const PROMISED_PER_SESSION_MS = 2;
 /** On links with longer round trips than this, the promise grows by a number of round trips. */
 const PROMISED_ROUND_TRIP_MS = 10;
 const PROMISED_ROUND_TRIPS = 20;
-/** What the promise adds behind one address, for a call that was sent to a hung node, and for a lock holder. */
+/**
+ * What the promise adds behind one address, for a call that was sent to a hung node, and for a lock holder.
+ */
 const ADDED_MS = { balanced: 1_000, timeout: 5_000, twoTimeouts: 10_000, holder: 8_000, move: 0 };
 /** Time for a client that has found a working node to receive something that has only just become due. */
 const DELIVERY_MS = 250;
@@ -132,10 +134,10 @@ type Wait = Extract<ClientEvent, { kind: "waitBegan" }>;
 
 /**
  * The PROGRESS invariant, which holds during faults. A probe that can reach a working majority gets its
- * responses, free locks and watch events within the promised time, resumes its session, and learns of a broken
- * lock or a release request. Other workloads, whose own pauses and timeouts are not observed, and elections
- * have looser limits. A node that cannot reach a majority cancels its watches. A watch that no node can serve
- * fails within its configured timeout.
+ * responses, free locks and watch events within the promised time, resumes its session, and learns of a
+ * broken lock or a release request. Other workloads, whose own pauses and timeouts are not observed, and
+ * elections have looser limits. A node that cannot reach a majority cancels its watches. A watch that no node
+ * can serve fails within its configured timeout.
  */
 export class Progress {
   readonly #bounds: ProgressBounds;

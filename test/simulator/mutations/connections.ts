@@ -28,8 +28,8 @@ export const connectionMutations: readonly Mutation[] = [
   }),
   outage("only-address-is-one-node", "calls at one address stay on a cut-off node", "PROGRESS", {
     file: "sdk/src/endpoints/endpoint-pool.ts",
-    find: "&& !this.isOneNode(endpoint);",
-    replace: "&& this.isBalancer(endpoint);",
+    find: "&& !this.isOneNode(endpoint)",
+    replace: "&& this.isBalancer(endpoint)",
   }),
   outage("open-stream-serves-watch", "behind a proxy, a watch that no node serves never fails", "PROGRESS", {
     file: watchStream,
@@ -61,7 +61,7 @@ export const connectionMutations: readonly Mutation[] = [
   },
   {
     name: "each-call-dials",
-    wrong: "a busy client dials without a limit while its cluster is down",
+    wrong: "a busy client dials without a limit while its cluster has no quorum",
     violates: ["CLIENT"],
     caughtBy: "unit tests",
     tests: ["sdk/src/connection/connections.test.ts"],

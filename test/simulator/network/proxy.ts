@@ -98,7 +98,9 @@ export class ClientProxy {
     return connection;
   }
 
-  /** Relays one stream on a connection of its own, which has no pings and no timeout. `streams` gets its end. */
+  /**
+   * Relays one stream on a connection of its own, which has no pings and no timeout. `streams` gets its end.
+   */
   #relay(
     downstream: Connection,
     address: string | undefined,

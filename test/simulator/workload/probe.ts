@@ -1,4 +1,5 @@
-import { connect, type Quorate, type StateChange } from "@quorate/sdk";
+import { connect, type Quorate, QuorateError, type StateChange } from "@quorate/sdk";
+import { isTransient } from "../../../sdk/src/errors/classification.js";
 import { SessionStream } from "../../../sdk/src/session/session-stream.js";
 import { hasSharedAddress, SHARED_ADDRESS } from "../network/paths.js";
 import { currentProcess } from "../world/world.js";
@@ -14,7 +15,7 @@ const READ_THINK_MS = [100, 500, 3_000] as const;
 /** Mean milliseconds for which a lock is held before another client breaks it or requests its release. */
 const HOLD_MS = 4_000;
 const LEASE_TTL_MS = 10_000;
-const UNSERVED_MS = [3_000, Number.POSITIVE_INFINITY] as const;
+const UNSERVED_MS = [4_000, Number.POSITIVE_INFINITY] as const;
 
 /** Runs a call of the client that writes what the probes watch, and contends for their locks. */
 export type Partner = <Result>(call: (client: Quorate) => Promise<Result>) => Promise<Result>;
@@ -51,6 +52,7 @@ export class Probe {
     this.#waits = new ProbeWaits(recorder, () => ending() || recorder.trueMs > untilMs, {
       isBalanced: hasSharedAddress(plan.path),
       probe: id,
+      plan,
     });
   }
 
@@ -131,6 +133,10 @@ export class Probe {
             recorder.tell({ kind: "sentinelHeard", sentinel });
             saw(revision);
           }
+        } catch (error) {
+          if (error instanceof QuorateError && isTransient(error))
+            recorder.tell({ kind: "probeTimedOut", probe: this.#id, what: "watch", timeoutMs: unservedMs });
+          throw error;
         } finally {
           recorder.tell({ kind: "sentinelEnded", sentinel, code: undefined });
         }
@@ -206,7 +212,12 @@ export class Probe {
     if (lease === undefined) return;
     onAbort(lease.signal, () => {
       if (waits.stopped.aborted || !this.#isAlone) return;
-      this.#surroundings.recorder.tell({ kind: "probeLeaseLost", probe: this.#id, ttlMs: LEASE_TTL_MS });
+      this.#surroundings.recorder.tell({
+        kind: "probeTimedOut",
+        probe: this.#id,
+        what: "lease",
+        timeoutMs: LEASE_TTL_MS,
+      });
     });
     await waits.until(lease.signal);
     await lease.revoke().catch(waits.failed);

@@ -20,7 +20,9 @@ const FINISH_MS = 1_250;
 /** Milliseconds after `close` in which a client may still close a session that it had started to open. */
 const CLOSE_MS = 4_250;
 
-/** Milliseconds for which measuring the distance to a hung node may keep a process alive: a ping and a dial. */
+/**
+ * Milliseconds for which measuring the distance to a hung node may keep a process alive: a ping and a dial.
+ */
 const SURVEY_MS = 16_000;
 
 /** When each process last started to measure the distance to the nodes. */
