@@ -13,7 +13,6 @@ import { StateProgress } from "./durability/state-progress.js";
 import { orderOf, type Parts } from "./event-order.js";
 import { Lessor } from "./leases/lessor.js";
 import { PendingRevocations } from "./leases/pending-revocations.js";
-import { Capacity } from "./maintenance/capacity.js";
 import { DiskSpace } from "./maintenance/disk-space.js";
 import { HeldHistory } from "./maintenance/held-history.js";
 import { LowSpaceControl } from "./maintenance/low-space-control.js";
@@ -153,7 +152,11 @@ export function assemble(setting: NodeSetting): NodeAssembly {
   const raft = new Raft(raftConfigOf(options, memberList.applied), log, state.machine.appliedIndex);
   const disk = new DiskSpace({ directory: directory.path, minBytes: options.diskSpaceMinBytes, logger });
   const memory = new MemorySpace({ heap: options.heap, state, logger });
-  const capacity = new Capacity([disk, memory]);
+  const capacity = {
+    get isLow() {
+      return disk.isLow || memory.isLow;
+    },
+  };
   const traced = tracer === undefined ? undefined : new TracedEntries(tracer);
   const heldHistory = new HeldHistory();
   const roundTrips = new PeerRoundTrips();

@@ -34,21 +34,11 @@ export class PeerOutbox {
     this.#queueOfRaft(to, notice);
     this.flush();
   });
-  readonly #turns: Turns;
-  readonly #capacity: PeerOutboxParts["capacity"];
-  readonly #watches: PeerOutboxParts["watches"];
-  readonly #heldHistory: PeerOutboxParts["heldHistory"];
-  readonly #roundTrips: PeerOutboxParts["roundTrips"];
-  readonly #traced: TracedEntries | undefined;
+  readonly #parts: PeerOutboxParts;
   #opened: Peers | undefined;
 
-  constructor({ turns, capacity, watches, heldHistory, roundTrips, traced }: PeerOutboxParts) {
-    this.#traced = traced;
-    this.#turns = turns;
-    this.#capacity = capacity;
-    this.#watches = watches;
-    this.#heldHistory = heldHistory;
-    this.#roundTrips = roundTrips;
+  constructor(parts: PeerOutboxParts) {
+    this.#parts = parts;
   }
 
   /** The peer connections. Undefined until this node starts participating in the cluster. */
@@ -63,7 +53,7 @@ export class PeerOutbox {
   /** Sends a message at the end of the next turn. */
   queue(to: number, message: PeerMessageContent): void {
     this.#opened?.queue(to, create(PeerMessageSchema, { message }));
-    this.#turns.schedule();
+    this.#parts.turns.schedule();
   }
 
   /**
@@ -80,12 +70,12 @@ export class PeerOutbox {
 
   #queueOfRaft(to: number, message: Message): void {
     const sent = toPeerMessage(message, {
-      diskLow: this.#capacity.isLow,
-      unwatched: this.#watches.count === 0,
+      diskLow: this.#parts.capacity.isLow,
+      unwatched: this.#parts.watches.count === 0,
       heldRevision: this.#heldRevision(message.kind),
     });
-    this.#traced?.addTo(sent);
-    if (message.kind === "heartbeat") this.#roundTrips.sent(to, performance.now());
+    this.#parts.traced?.addTo(sent);
+    if (message.kind === "heartbeat") this.#parts.roundTrips.sent(to, performance.now());
     this.#opened?.queue(to, sent);
   }
 
@@ -94,8 +84,10 @@ export class PeerOutbox {
    * own reads, or the leader's value would be echoed back forever.
    */
   #heldRevision(kind: Outgoing["message"]["kind"]): number {
-    if (kind === "heartbeat") return this.#heldHistory.oldest(performance.now());
-    return kind === "heartbeatResult" ? this.#heldHistory.own(performance.now()) : Number.POSITIVE_INFINITY;
+    if (kind === "heartbeat") return this.#parts.heldHistory.oldest(performance.now());
+    return kind === "heartbeatResult"
+      ? this.#parts.heldHistory.own(performance.now())
+      : Number.POSITIVE_INFINITY;
   }
 
   /** Sends the queued messages. */

@@ -31,8 +31,8 @@ export const hearingMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/node/members/leadership/leader-tracker.ts",
-        find: "    if (this.#raft.isHeard) this.#ledAtMs",
-        replace: "    if (this.#raft.leader !== 0) this.#ledAtMs",
+        find: "    if (this.#parts.raft.isHeard) this.#ledAtMs",
+        replace: "    if (this.#parts.raft.leader !== 0) this.#ledAtMs",
       },
     ],
   },

@@ -137,8 +137,8 @@ export const serviceMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/node/watches/leaderless-watches.ts",
-        find: "if (isCutOff && this.#watches.count > 0)",
-        replace: "if (isCutOff && this.#watches.count < 0)",
+        find: "if (isCutOff && watches.count > 0)",
+        replace: "if (isCutOff && watches.count < 0)",
       },
     ],
   },

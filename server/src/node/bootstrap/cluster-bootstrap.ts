@@ -38,27 +38,15 @@ export interface ClusterBootstrapParts {
  * could help elect a leader that lacks committed entries.
  */
 export class ClusterBootstrap {
-  readonly #others: readonly PeerAddress[];
-  readonly #handshake: Omit<Handshake, "to">;
-  readonly #logger: Logger;
-  readonly #dialling: Dialling;
-  readonly #onWaiting: (reason: string) => void;
-  readonly #directory: string;
-  readonly #self: Pick<Identity, "name" | "memberId">;
+  readonly #parts: ClusterBootstrapParts;
   /** Members that have not confirmed yet, each with the error from the last attempt. */
   readonly #waiting = new Map<string, string>();
   readonly #timers = new Set<NodeJS.Timeout>();
   #progress: NodeJS.Timeout | undefined;
   #stopped = false;
 
-  constructor({ others, handshake, logger, dialling, onWaiting, directory, self }: ClusterBootstrapParts) {
-    this.#others = others;
-    this.#handshake = handshake;
-    this.#logger = logger;
-    this.#dialling = dialling;
-    this.#onWaiting = onWaiting;
-    this.#directory = directory;
-    this.#self = self;
+  constructor(parts: ClusterBootstrapParts) {
+    this.#parts = parts;
   }
 
   /**
@@ -66,11 +54,11 @@ export class ClusterBootstrap {
    * @throws UnusableDataDirectory if a member has recorded a different data directory for this node.
    */
   async run(): Promise<void> {
-    for (const { name } of this.#others) this.#waiting.set(name, NOT_CONTACTED);
+    for (const { name } of this.#parts.others) this.#waiting.set(name, NOT_CONTACTED);
     this.#tellProgress();
     this.#progress = setInterval(() => this.#logProgress(), PROGRESS_INTERVAL_MS);
     try {
-      await Promise.all(this.#others.map((peer) => this.#acquaint(peer)));
+      await Promise.all(this.#parts.others.map((peer) => this.#acquaint(peer)));
     } finally {
       this.stop();
     }
@@ -86,7 +74,7 @@ export class ClusterBootstrap {
   async #acquaint({ id, name, address }: PeerAddress): Promise<void> {
     for (let retryMs = RETRY_MIN_MS; ; retryMs = Math.min(2 * retryMs, RETRY_MAX_MS)) {
       const known = await this.#ask(address, id, name);
-      if (known === this.#handshake.incarnation) break;
+      if (known === this.#parts.handshake.incarnation) break;
       if (known !== undefined) throw this.#forgotten(name);
       await this.#pause(retryMs);
     }
@@ -100,18 +88,18 @@ export class ClusterBootstrap {
    */
   async #ask(address: string, id: number, name: string): Promise<string | undefined> {
     try {
-      return await introduceTo(address, this.#dialling, { ...this.#handshake, to: id });
+      return await introduceTo(address, this.#parts.dialling, { ...this.#parts.handshake, to: id });
     } catch (error) {
-      if (reportsRemoval(error, this.#handshake)) {
+      if (reportsRemoval(error, this.#parts.handshake)) {
         throw new UnusableDataDirectory(
-          `${name} reports that ${memberLabel(this.#self)} was removed from the cluster: ${this.#directory} was left empty. To rejoin the cluster, ${addAdvice(this.#self.name)}`,
+          `${name} reports that ${memberLabel(this.#parts.self)} was removed from the cluster: ${this.#parts.directory} was left empty. To rejoin the cluster, ${addAdvice(this.#parts.self.name)}`,
         );
       }
       const problem = callProblem(error);
       const before = this.#waiting.get(name);
       this.#waiting.set(name, problem);
       if (before !== problem) {
-        this.#logger.info({ member: name, problem }, this.#words());
+        this.#parts.logger.info({ member: name, problem }, this.#words());
         this.#tellProgress();
       }
       return undefined;
@@ -138,16 +126,15 @@ export class ClusterBootstrap {
     if (this.#waiting.size === 0) return;
     const problems = [...this.#waiting].filter(([, problem]) => problem !== NOT_CONTACTED);
     const told = problems.map(([name, problem]) => `; ${name}: ${problem}`);
-    this.#onWaiting([this.#words(), ...told].join(""));
+    this.#parts.onWaiting([this.#words(), ...told].join(""));
   }
 
   #logProgress(): void {
-    this.#logger.info({ problems: Object.fromEntries(this.#waiting) }, this.#words());
+    this.#parts.logger.info({ problems: Object.fromEntries(this.#waiting) }, this.#words());
   }
 
   #forgotten(informant: string): UnusableDataDirectory {
-    const directory = this.#directory;
-    const self = this.#self;
+    const { directory, self } = this.#parts;
     return new UnusableDataDirectory(
       `this node's data directory is new, but ${informant} knows a different one for this member: ${memberLabel(self)} has lost its votes and its log, and must not vote again under this id. ${directory} was left empty. Restore the latest data directory of that member, or ${replaceAdvice(self.name)}. If \`quorate inspect\` shows that the other members have no keys either, empty all their directories instead`,
     );

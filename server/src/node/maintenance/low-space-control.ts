@@ -3,14 +3,13 @@ import type { Logger } from "pino";
 import type { Raft } from "../../raft/index.js";
 import type { MemberList } from "../members/member-list.js";
 import type { Part } from "../part.js";
-import type { Capacity } from "./capacity.js";
 
 /** The dependencies of the low-space control. */
 export interface LowSpaceParts {
   readonly self: number;
   readonly raft: Pick<Raft, "configuration" | "isSilent">;
   readonly memberList: Pick<MemberList, "formatOf">;
-  readonly capacity: Pick<Capacity, "isLow">;
+  readonly capacity: { readonly isLow: boolean };
   readonly logger: Logger;
 }
 

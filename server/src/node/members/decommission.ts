@@ -25,31 +25,24 @@ export interface DecommissionParts {
  * delay.
  */
 export class Decommission implements Part {
-  readonly #identity: Identity;
-  readonly #directory: DataDirectory;
-  readonly #logger: Logger;
-  readonly #delayMs: number;
-  readonly #ended: (error: MemberRemoved) => void;
+  readonly #parts: DecommissionParts;
   #timer: NodeJS.Timeout | undefined;
   #removal: MemberRemoved | undefined;
 
-  constructor({ identity, directory, logger, delayMs, ended }: DecommissionParts) {
-    this.#identity = identity;
-    this.#directory = directory;
-    this.#logger = logger;
-    this.#delayMs = delayMs;
-    this.#ended = ended;
+  constructor(parts: DecommissionParts) {
+    this.#parts = parts;
   }
 
   /** Starts the shutdown. Called once this member's removal is committed. */
   begin(reason: string): void {
     if (this.#timer !== undefined) return;
     // Persist the removal first, so that a restart does not treat this directory as that of a lagging member.
-    this.#directory.identityFile.write({ ...this.#identity, standing: "removed" });
-    this.#logger.warn({ reason }, "this member was removed from the cluster: shutting down permanently");
+    const { directory, identity, logger, ended, delayMs } = this.#parts;
+    directory.identityFile.write({ ...identity, standing: "removed" });
+    logger.warn({ reason }, "this member was removed from the cluster: shutting down permanently");
     const removal = new MemberRemoved(reason);
     this.#removal = removal;
-    this.#timer = setTimeout(() => this.#ended(removal), this.#delayMs);
+    this.#timer = setTimeout(() => ended(removal), delayMs);
   }
 
   /**
@@ -62,8 +55,8 @@ export class Decommission implements Part {
 
   /** Marks the data directory as invalid, so that no process starts from it again. */
   disqualify(reason: string): void {
-    this.#logger.fatal({ reason }, "the state of this node differs from that of the majority");
-    this.#directory.identityFile.write({ ...this.#identity, standing: "diverged" });
+    this.#parts.logger.fatal({ reason }, "the state of this node differs from that of the majority");
+    this.#parts.directory.identityFile.write({ ...this.#parts.identity, standing: "diverged" });
   }
 
   /**
@@ -72,8 +65,7 @@ export class Decommission implements Part {
    * look newer. Returns the fatal error.
    */
   disown(reason: string): UnusableDataDirectory {
-    const identity = this.#identity;
-    const directory = this.#directory;
+    const { identity, directory } = this.#parts;
     const { identityFile, path } = directory;
     const member = memberLabel(identity);
     const found = identityFile.read();

@@ -32,40 +32,31 @@ export interface ProposalRouteParts {
  */
 export class ProposalRoute {
   readonly #held: HeldProposals;
-  readonly #self: number;
-  readonly #raft: Raft;
-  readonly #proposals: Proposals;
-  readonly #outbox: ProposalRouteParts["outbox"];
-  readonly #traced: TracedEntries | undefined;
+  readonly #parts: ProposalRouteParts;
   /**
    * When this node's outgoing leadership transfer was first observed. Cleared once a leader is known again.
    */
   #handingOverSinceMs: number | undefined;
 
-  constructor({ self, raft, proposals, outbox, traced }: ProposalRouteParts) {
-    this.#traced = traced;
-    this.#self = self;
-    this.#raft = raft;
-    this.#held = new HeldProposals(raft);
-    this.#proposals = proposals;
-    this.#outbox = outbox;
+  constructor(parts: ProposalRouteParts) {
+    this.#parts = parts;
+    this.#held = new HeldProposals(parts.raft);
   }
 
   /** Proposes the mutations that were collected in this turn. */
   propose(nowMs: number): void {
-    const raft = this.#raft;
-    const proposals = this.#proposals;
+    const { raft, proposals } = this.#parts;
     if (this.#isHandingOver(nowMs) || !proposals.hasCollected) return;
     const batches = proposals.takeBatches(nowMs);
     // Treat a leader that does not receive this node's messages as absent.
     const leader = raft.isLed ? raft.leader : 0;
-    if (leader === this.#self) {
+    if (leader === this.#parts.self) {
       for (const { id, bytes, ofLeases, traces } of batches) {
         const proposal = raft.propose(bytes, ofLeases);
         if (!proposal.accepted) proposals.fail(id, failureOf(proposal.reason));
         else if (traces !== undefined) {
           const commits = traces.map((trace) => trace.step("commit"));
-          this.#traced?.appended(proposal.index, commits);
+          this.#parts.traced?.appended(proposal.index, commits);
         }
       }
     } else if (leader === 0) {
@@ -75,7 +66,7 @@ export class ProposalRoute {
       for (const { bytes, traces } of batches) {
         const proposed = traces?.map((trace) => trace.step("propose"));
         const beside = proposed === undefined ? {} : { traces: tracesOf(proposed) };
-        this.#outbox.queue(leader, { case: "propose", value: { batches: [bytes], ...beside } });
+        this.#parts.outbox.queue(leader, { case: "propose", value: { batches: [bytes], ...beside } });
       }
     }
   }
@@ -85,7 +76,7 @@ export class ProposalRoute {
    * Returns false after a timeout.
    */
   #isHandingOver(nowMs: number): boolean {
-    const raft = this.#raft;
+    const { raft } = this.#parts;
     const wasHandingOver = this.#handingOverSinceMs !== undefined;
     if (!raft.isTransferring && (raft.leader !== 0 || !wasHandingOver)) {
       this.#handingOverSinceMs = undefined;
@@ -108,23 +99,26 @@ export class ProposalRoute {
 
   #proposeFor(from: number, { batches, traces }: Pick<Propose, "batches" | "traces">): void {
     for (const [at, bytes] of batches.entries()) {
-      const proposal = this.#raft.propose(bytes);
+      const proposal = this.#parts.raft.propose(bytes);
       if (proposal.accepted) {
-        if (traces !== undefined && at === 0) this.#traced?.appendedFor(proposal.index, traces);
+        if (traces !== undefined && at === 0) this.#parts.traced?.appendedFor(proposal.index, traces);
         continue;
       }
       // Batches are appended without decoding. A rejected batch is decoded only to get its ID.
       const batchIds = [BigInt(decodeBatch(bytes).batchId)];
       const overloaded = proposal.reason === "overloaded";
       const transferring = proposal.reason === "transferring";
-      this.#outbox.queue(from, { case: "proposeRejected", value: { batchIds, overloaded, transferring } });
+      this.#parts.outbox.queue(from, {
+        case: "proposeRejected",
+        value: { batchIds, overloaded, transferring },
+      });
     }
   }
 
   /** Handles the leader's rejection of forwarded batches, which are known not to have been applied. */
   rejected({ value }: Extract<PeerMessage["message"], { case: "proposeRejected" }>): void {
     const reason = value.overloaded ? "overloaded" : value.transferring ? "transferring" : "notLeader";
-    for (const id of value.batchIds) this.#proposals.fail(Number(id), failureOf(reason));
+    for (const id of value.batchIds) this.#parts.proposals.fail(Number(id), failureOf(reason));
   }
 }
 

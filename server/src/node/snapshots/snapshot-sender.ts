@@ -66,11 +66,8 @@ interface Job {
  * can resume: every attempt begins by asking the follower how far it got.
  */
 export class SnapshotSender {
-  readonly #state: StateKeeper;
-  readonly #file: string;
-  readonly #logger: Logger;
+  readonly #parts: SnapshotSenderParts;
   readonly #limits: SnapshotLimits;
-  readonly #onProgress: SnapshotSenderParts["onProgress"];
   /** Pending transfers. The first is in progress. */
   readonly #jobs: Job[] = [];
   #copy: SnapshotCopy | undefined;
@@ -84,12 +81,9 @@ export class SnapshotSender {
   #delivered = { index: Number.POSITIVE_INFINITY, untilMs: 0 };
   #logStart = 0;
 
-  constructor({ state, file, logger, onProgress, limits = bounds }: SnapshotSenderParts) {
-    this.#state = state;
-    this.#file = file;
-    this.#logger = logger;
-    this.#limits = limits;
-    this.#onProgress = onProgress;
+  constructor(parts: SnapshotSenderParts) {
+    this.#parts = parts;
+    this.#limits = parts.limits ?? bounds;
   }
 
   /**
@@ -129,7 +123,7 @@ export class SnapshotSender {
 
   get #usesReserve(): boolean {
     try {
-      if (this.#copy !== undefined) this.#state.checkReserve();
+      if (this.#copy !== undefined) this.#parts.state.checkReserve();
       return false;
     } catch {
       return true;
@@ -199,9 +193,10 @@ export class SnapshotSender {
   async #usableCopy(): Promise<SnapshotCopy> {
     if (this.#copyIsStale) this.#dropCopy();
     if (this.#copy === undefined) {
-      this.#copyIndex = this.#state.machine.appliedIndex;
+      this.#copyIndex = this.#parts.state.machine.appliedIndex;
       try {
-        this.#copy = await SnapshotCopy.of(this.#state, this.#file, this.#limits.snapshotChunkBytesMax);
+        const { state, file } = this.#parts;
+        this.#copy = await SnapshotCopy.of(state, file, this.#limits.snapshotChunkBytesMax);
       } catch (error) {
         this.#copyIndex = Number.POSITIVE_INFINITY;
         throw error;
@@ -220,7 +215,7 @@ export class SnapshotSender {
       copy?.remove();
     } catch (error) {
       // The leftover file is removed by the next copy or the next start.
-      this.#logger.warn({ err: error }, "could not delete a temporary snapshot file");
+      this.#parts.logger.warn({ err: error }, "could not delete a temporary snapshot file");
     }
   }
 
@@ -239,7 +234,7 @@ export class SnapshotSender {
     const first = await call.begin(pieceOf(job, copy, 0, NOTHING), this.#limits.snapshotPieceTimeoutMs);
     const offset = Number(first.nextOffset);
     const reason = "the log no longer holds the entries that the member lacks";
-    this.#logger.info({ ...factsOf(job, copy), offset, reason }, "sending a snapshot");
+    this.#parts.logger.info({ ...factsOf(job, copy), offset, reason }, "sending a snapshot");
     if (!first.installed) await this.#sendFrom(offset, job, copy, call);
   }
 
@@ -254,7 +249,7 @@ export class SnapshotSender {
     for await (const data of copy.pieces(start, () => window.nextBytes)) {
       if (job.link.isClosed) throw new Error(CLOSED);
       if (this.#copyIsStale) throw new Error(OVERTAKEN);
-      this.#state.checkReserve();
+      this.#parts.state.checkReserve();
       const piece = pieceOf(job, copy, sent, data);
       sent += data.length;
       const isLast = sent === copy.size;
@@ -266,12 +261,12 @@ export class SnapshotSender {
         if (!installed && Number(nextOffset) !== offset) {
           throw new Error(`the peer requested offset ${nextOffset} after ${offset}`);
         }
-        this.#onProgress?.(job.link.peer);
+        this.#parts.onProgress?.(job.link.peer);
         if (installed) return;
         if (performance.now() - loggedMs < bounds.snapshotProgressMs) continue;
         loggedMs = performance.now();
         const percent = Math.floor((100 * offset) / copy.size);
-        this.#logger.info({ ...factsOf(job, copy), offset, percent }, "snapshot transfer in progress");
+        this.#parts.logger.info({ ...factsOf(job, copy), offset, percent }, "snapshot transfer in progress");
       }
     }
     if (sent < copy.size) throw new Error(`the copy of the state ends at ${sent} of ${copy.size} bytes`);

@@ -16,18 +16,15 @@ export interface LeaderlessWatchesParts {
  * receiving nothing.
  */
 export class LeaderlessWatches implements Part {
-  readonly #leadership: LeaderTracker;
-  readonly #watches: WatchHub;
-  readonly #leaderlessMsMax: number;
+  readonly #parts: LeaderlessWatchesParts;
 
-  constructor({ leadership, watches, leaderlessMsMax }: LeaderlessWatchesParts) {
-    this.#leadership = leadership;
-    this.#watches = watches;
-    this.#leaderlessMsMax = leaderlessMsMax;
+  constructor(parts: LeaderlessWatchesParts) {
+    this.#parts = parts;
   }
 
   tick(nowMs: number): void {
-    const isCutOff = this.#leadership.leaderlessMs(nowMs) >= this.#leaderlessMsMax;
-    if (isCutOff && this.#watches.count > 0) this.#watches.endAll("NO_QUORUM", noQuorum.message);
+    const { leadership, watches, leaderlessMsMax } = this.#parts;
+    const isCutOff = leadership.leaderlessMs(nowMs) >= leaderlessMsMax;
+    if (isCutOff && watches.count > 0) watches.endAll("NO_QUORUM", noQuorum.message);
   }
 }

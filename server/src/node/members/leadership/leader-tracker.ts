@@ -47,10 +47,7 @@ const reasons: Readonly<Record<ElectionCause, string>> = {
  * listeners of changes.
  */
 export class LeaderTracker implements Part {
-  readonly #self: number;
-  readonly #raft: Raft;
-  readonly #memberList: LeaderTrackerParts["memberList"];
-  readonly #logger: Logger;
+  readonly #parts: LeaderTrackerParts;
   readonly #listeners = new Set<() => void>();
   #seenTerm = 0;
   #seenLeader = 0;
@@ -65,11 +62,8 @@ export class LeaderTracker implements Part {
   /** When this node last had a leader that received its messages, in monotonic milliseconds; 0 for never. */
   #ledAtMs = 0;
 
-  constructor({ self, raft, memberList, logger }: LeaderTrackerParts) {
-    this.#self = self;
-    this.#raft = raft;
-    this.#memberList = memberList;
-    this.#logger = logger;
+  constructor(parts: LeaderTrackerParts) {
+    this.#parts = parts;
   }
 
   /** The number of leader changes that this node has observed. A re-election does not count. */
@@ -79,7 +73,7 @@ export class LeaderTracker implements Part {
 
   /** Client endpoint of the leader; "" when unknown. */
   get endpoint(): string {
-    return this.#memberList.clientEndpointOf(this.#raft.leader);
+    return this.#parts.memberList.clientEndpointOf(this.#parts.raft.leader);
   }
 
   /** Client endpoints of the members; the same object until they change. */
@@ -89,7 +83,7 @@ export class LeaderTracker implements Part {
 
   /** Refreshes the members' endpoints. They rarely change, so polling is enough. */
   tick(): void {
-    const endpoints = this.#memberList.clientEndpoints();
+    const endpoints = this.#parts.memberList.clientEndpoints();
     if (endpoints.join() !== this.#members.join()) this.#members = endpoints;
   }
 
@@ -106,7 +100,7 @@ export class LeaderTracker implements Part {
    * reattached to the leader. Calls the listeners in the same cases, and when an endpoint changed.
    */
   notice(changed: () => void): void {
-    const { term, leader, isDetached } = this.#raft;
+    const { term, leader, isDetached } = this.#parts.raft;
     const { endpoint } = this;
     const isNewLeadership = term !== this.#seenTerm || leader !== this.#seenLeader;
     const another = isNewLeadership || isDetached !== this.#seenDetached;
@@ -128,17 +122,17 @@ export class LeaderTracker implements Part {
   }
 
   #log(isNewLeadership: boolean): void {
-    const { term, leader, isUnheard, isStalled, isDiskStalled, electionCause } = this.#raft;
-    const name = this.#memberList.nameOf(leader);
+    const { term, leader, isUnheard, isStalled, isDiskStalled, electionCause } = this.#parts.raft;
+    const name = this.#parts.memberList.nameOf(leader);
     const reason = reasons[electionCause];
-    const facts = { term, leader: name, self: leader === this.#self };
+    const facts = { term, leader: name, self: leader === this.#parts.self };
     // Check the disk first: a node that cannot sync a new term does not respond, so it also loses contact
     // with the leader.
-    if (isDiskStalled) this.#logger.warn(facts, DISK_STALLED);
-    else if (isUnheard) this.#logger.warn(facts, "this node's messages do not reach the leader");
-    else if (isStalled) this.#logger.warn(facts, "the leader's log entries do not reach this node");
-    else if (isNewLeadership) this.#logger.info({ ...facts, reason }, "leadership changed");
-    else this.#logger.info(facts, "this node follows the leader again");
+    if (isDiskStalled) this.#parts.logger.warn(facts, DISK_STALLED);
+    else if (isUnheard) this.#parts.logger.warn(facts, "this node's messages do not reach the leader");
+    else if (isStalled) this.#parts.logger.warn(facts, "the leader's log entries do not reach this node");
+    else if (isNewLeadership) this.#parts.logger.info({ ...facts, reason }, "leadership changed");
+    else this.#parts.logger.info(facts, "this node follows the leader again");
     const note = { timeMs: Date.now(), term, leader: leader === 0 ? "" : name, cause: electionCause, reason };
     if (this.#latest[0]?.term === term && this.#latest[0]?.leader === note.leader) return;
     this.#latest = [note, ...this.#latest].slice(0, LATEST_MAX);
@@ -155,7 +149,7 @@ export class LeaderTracker implements Part {
    * election would reset the time, even for a node that cannot send.
    */
   leaderlessMs(nowMs: number): number {
-    if (this.#raft.isHeard) this.#ledAtMs = nowMs;
+    if (this.#parts.raft.isHeard) this.#ledAtMs = nowMs;
     return this.#ledAtMs === 0 ? 0 : nowMs - this.#ledAtMs;
   }
 }
