@@ -60,6 +60,7 @@ export class PeerCalls implements PeerReceiver {
    */
   greeted(caller: Caller, source: string): void {
     this.#parts.outbox.peers?.accepted(caller, source);
+    this.#parts.agreement.greeted(caller.id);
   }
 
   /**

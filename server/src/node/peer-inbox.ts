@@ -11,7 +11,6 @@ import type { LinkSurvey } from "./members/leadership/link-survey.js";
 import type { PeerRoundTrips } from "./peer-round-trips.js";
 import type { ProposalRoute } from "./requests/proposal-route.js";
 import type { StateAgreement } from "./state-check/state-agreement.js";
-import { fromAgreementMessage } from "./state-check/state-agreement-wiring.js";
 import type { TracedEntries } from "./traces/traced-entries.js";
 
 /** The receivers of incoming messages. */
@@ -86,7 +85,7 @@ export class PeerInbox {
       case "stateSample":
       case "stateAnswer":
       case "stateVerdict":
-        this.#parts.agreement.receive(from, fromAgreementMessage(message), performance.now());
+        this.#parts.agreement.receive(from, message, performance.now());
         return;
       default:
         this.#parts.logger.warn({ from, message: message.case }, "ignored a message of an unknown kind");

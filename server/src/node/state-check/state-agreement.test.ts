@@ -15,6 +15,7 @@ class Nodes {
   readonly down = new Set<number>();
   leader = 1;
   nowMs = 0;
+  delivered = 0;
   readonly #inFlight: { from: number; to: number; message: AgreementMessage }[] = [];
 
   constructor(count: number, voters: number = count) {
@@ -68,6 +69,7 @@ class Nodes {
     for (let next = this.#inFlight.shift(); next !== undefined; next = this.#inFlight.shift()) {
       const { from, to, message } = next;
       if (this.down.has(from)) continue;
+      this.delivered += 1;
       this.#guarded(to, () => this.agreements.get(to)?.receive(from, message, this.nowMs));
     }
   }
@@ -91,6 +93,23 @@ describe("state divergence", () => {
       nodes.pass(200);
     }
     expect(nodes.stopped.size).toBe(0);
+  });
+
+  it("compares each index once with a member that agrees", () => {
+    const nodes = new Nodes(3);
+    nodes.apply();
+    nodes.pass(5_000);
+    expect(nodes.delivered).toBe(4);
+  });
+
+  it("detects a member that restarts with another state at the same index", () => {
+    const nodes = new Nodes(3);
+    nodes.apply();
+    nodes.pass(200);
+    nodes.agreements.get(3)?.applied({ index: 1, hash: "0000000000000000" });
+    nodes.agreements.get(1)?.greeted(3);
+    nodes.pass(100);
+    expect([...nodes.stopped.keys()]).toEqual([3]);
   });
 
   it("a follower that diverges from the majority stops as certainly corrupt, and reports the mismatch", () => {
@@ -171,11 +190,12 @@ describe("state divergence", () => {
       leader: () => 1,
       voters: () => [1, 2, 3],
       others: () => [],
-      send: (_to, { index }) => asked.push(index),
+      send: (_to, { value }) => asked.push(Number(value.index)),
       intervalMs: 100,
       timeoutMs: 1_000,
     });
-    for (let index = 1; index <= 200; index += 1) counting.receive(1, { kind: "sample", index, hash: "" }, 0);
+    for (let index = 1n; index <= 200n; index += 1n)
+      counting.receive(1, { case: "stateSample", value: { index, hash: "" } }, 0);
     for (let index = 1; index <= 200; index += 1) counting.applied({ index, hash: String(index) });
     expect(asked).toHaveLength(bounds.stateSamplesKept);
     expect(asked[0]).toBe(200 - bounds.stateSamplesKept + 1);
@@ -185,7 +205,7 @@ describe("state divergence", () => {
   it("ignores state comparison messages from a node that is not the leader", () => {
     const nodes = new Nodes(3);
     nodes.apply();
-    const verdict = { kind: "verdict", index: 1, hash: "other", majority: true } as const;
+    const verdict = { case: "stateVerdict", value: { index: 1n, hash: "other", majority: true } } as const;
     expect(() => nodes.agreements.get(3)?.receive(2, verdict, 0)).not.toThrow();
     expect(() => nodes.agreements.get(3)?.receive(1, verdict, 0)).toThrow("state of this node at index 1");
   });

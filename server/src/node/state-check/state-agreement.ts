@@ -5,8 +5,10 @@ import { StateHashes } from "./state-hashes.js";
 
 /** The messages by which nodes compare their states. */
 export type AgreementMessage =
-  | { readonly kind: "sample" | "answer"; readonly index: number; readonly hash: string }
-  | { readonly kind: "verdict"; readonly index: number; readonly hash: string; readonly majority: boolean };
+  | { readonly case: "stateSample" | "stateAnswer"; readonly value: HashAt }
+  | { readonly case: "stateVerdict"; readonly value: HashAt & { readonly majority: boolean } };
+
+type HashAt = { readonly index: bigint; readonly hash: string };
 
 /** The dependencies of `StateAgreement`. */
 export interface AgreementParts {
@@ -35,7 +37,9 @@ interface Round {
 
 /**
  * Continuously compares the states of all nodes. The leader sends its state hash at some index, each other
- * node responds with its own hash once it has applied that index, and the leader tallies the results.
+ * node responds with its own hash once it has applied that index, and the leader tallies the results. A
+ * process's hash at an index never changes, so a member that has agreed is asked again only for another
+ * index, or after it has opened a new stream.
  *
  * Invariant: nodes that applied the same index have the same state. On a mismatch, every node that may be
  * wrong stops. If a majority of voters agrees on a hash, all nodes with a different hash stop, even the
@@ -87,17 +91,20 @@ export class StateAgreement implements Part {
 
   /** @throws StateDivergence when this node must stop. */
   receive(from: number, message: AgreementMessage, nowMs: number): void {
-    switch (message.kind) {
-      case "sample":
-        this.#sampled(from, message.index);
-        return;
-      case "answer":
-        this.#answered(from, message.index, message.hash, nowMs);
-        return;
-      case "verdict":
-        this.#judged(from, message);
-        return;
+    const [index, { hash }] = [Number(message.value.index), message.value];
+    switch (message.case) {
+      case "stateSample":
+        return this.#sampled(from, index);
+      case "stateAnswer":
+        return this.#answered(from, index, hash, nowMs);
+      case "stateVerdict":
+        return this.#judged(from, index, hash, message.value.majority);
     }
+  }
+
+  /** Called when a member opens a stream. It may have restarted with another state at the same index. */
+  greeted(member: number): void {
+    this.#rounds.get(this.#own.newestIndex)?.hashes.delete(member);
   }
 
   #sample(): void {
@@ -111,7 +118,10 @@ export class StateAgreement implements Part {
         this.#rounds.delete(oldest);
       }
     }
-    for (const to of this.#parts.others()) this.#parts.send(to, { kind: "sample", index, hash });
+    for (const to of this.#parts.others()) {
+      if (this.#rounds.get(index)?.hashes.get(to) !== hash)
+        this.#parts.send(to, { case: "stateSample", value: { index: BigInt(index), hash } });
+    }
   }
 
   #sampled(from: number, index: number): void {
@@ -130,7 +140,8 @@ export class StateAgreement implements Part {
     const hash = this.#own.at(index);
     // The hash is missing if a snapshot skipped this index or the request came too late. In that case, wait
     // for the next round.
-    if (hash !== undefined) this.#parts.send(to, { kind: "answer", index, hash });
+    if (hash !== undefined)
+      this.#parts.send(to, { case: "stateAnswer", value: { index: BigInt(index), hash } });
   }
 
   #answered(from: number, index: number, hash: string, nowMs: number): void {
@@ -167,13 +178,14 @@ export class StateAgreement implements Part {
   }
 
   #accuse({ index, hashes }: Round, right: string, majority: boolean): void {
+    const value = { index: BigInt(index), hash: right, majority };
     for (const [member, hash] of hashes) {
       if (hash === right || member === this.#parts.self) continue;
-      this.#parts.send(member, { kind: "verdict", index, hash: right, majority });
+      this.#parts.send(member, { case: "stateVerdict", value });
     }
   }
 
-  #judged(from: number, { index, hash, majority }: Extract<AgreementMessage, { kind: "verdict" }>): void {
+  #judged(from: number, index: number, hash: string, majority: boolean): void {
     if (from !== this.#parts.leader()) return;
     const own = this.#own.at(index);
     if (own !== undefined && own !== hash) throw new StateDivergence(index, own, hash, majority);
