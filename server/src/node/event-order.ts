@@ -65,17 +65,8 @@ type Listeners<Event extends keyof PartEvents> = {
 
 /** Notifies the parts that handle an event, in the order written here. */
 export function orderOf(parts: Parts): PartEvents {
-  const {
-    administration,
-    agreement,
-    autopilot,
-    leaderlessWatches,
-    decommission,
-    disk,
-    leadership,
-    leases,
-    maintenance,
-  } = parts;
+  const { administration, agreement, autopilot, leaderlessWatches, decommission } = parts;
+  const { disk, leadership, leases, maintenance } = parts;
   const { membership, memory, preference, proposals, publisher, readiness, reads, revisionWaits } = parts;
   const { diskStall, lowSpace, lowSpaceHandOver, survey, badLinkWarning, watches, applyBarrier } = parts;
 
@@ -176,8 +167,8 @@ export function orderOf(parts: Parts): PartEvents {
     leaderUnreachable() {
       for (const part of leaderUnreachable) part.leaderUnreachable();
     },
-    tick(nowMs) {
-      for (const part of tick) part.tick(nowMs);
+    tick(nowMs, ticks) {
+      for (const part of tick) part.tick(nowMs, ticks);
     },
     stop() {
       for (const part of stop) part.stop();

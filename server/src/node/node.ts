@@ -67,8 +67,8 @@ export class Node {
   #unfinished: Generator<void, void> | undefined;
   /** Committed entries that were taken from Raft, and wait for the storage or for a tick. */
   #unapplied: readonly LogEntry[] = [];
-  /** Whether the parts have yet to be notified of a tick. */
-  #isTickDue = false;
+  /** The number of ticks of which the parts have yet to be notified. */
+  #ticksDue = 0;
   /**
    * Ready batches taken from Raft while an entry was partly applied. Their reads and outgoing snapshots wait
    * until it is finished.
@@ -119,10 +119,8 @@ export class Node {
       this.#turnWhileApplying();
       return;
     }
-    if (this.#isTickDue) {
-      this.#isTickDue = false;
-      this.#parts.order.tick(performance.now());
-    }
+    if (this.#ticksDue > 0) this.#parts.order.tick(performance.now(), this.#ticksDue);
+    this.#ticksDue = 0;
     // Check for a leader change before proposing. A change fails the pending batches, and must not affect the
     // new ones.
     this.#noticeLeader();
@@ -196,7 +194,7 @@ export class Node {
     for (const entry of this.#unapplied) {
       // Checked for each entry: its size in the log says nothing about the stored bytes that it changes.
       flusher.flushIfDue();
-      if (flusher.isBehind || this.#isTickDue || this.#raft.hasSnapshotToInstall) break;
+      if (flusher.isBehind || this.#ticksDue > 0 || this.#raft.hasSnapshotToInstall) break;
       yield* this.#applying(entry);
       applied += 1;
     }
@@ -273,12 +271,23 @@ export class Node {
     if (this.#raft.leadsUpToDate) leases.lead();
   }
 
-  /** Advances Raft's clock, notifies the parts, and does the resulting work at once. */
-  #tick(): void {
-    if (this.#raft.leader !== 0 || !this.#parts.logQueue.areVotesSyncing) this.#raft.tick();
-    this.#parts.progress.measure();
-    this.#isTickDue = true;
-    this.#turn();
+  /** Starts the ticks. Each advances Raft's clock; the parts are notified when the node wakes for one. */
+  #startTicks(): void {
+    const raft = this.#raft;
+    const { logQueue, progress, leases, survey, options } = this.#parts;
+    const tickMs = tickMsOf(options);
+    this.#turns.drive({
+      tickMs,
+      count: () => {
+        if (raft.leader !== 0 || !logQueue.areVotesSyncing) raft.tick();
+        progress.measure();
+      },
+      act: (ticks) => {
+        this.#ticksDue = ticks;
+        this.#turn();
+      },
+      idleTicks: () => (survey.isRunning ? 1 : Math.min(raft.idleTicks, Math.ceil(leases.idleMs / tickMs))),
+    });
   }
 
   // ---- Lifecycle ----
@@ -290,12 +299,12 @@ export class Node {
 
   /** Starts participating in the cluster. */
   start(peers: Peers): void {
-    const { outbox, membership, options } = this.#parts;
+    const { outbox, membership } = this.#parts;
     this.#absence = undefined;
     outbox.open(peers);
     membership.link();
     this.#raft.reportStarted();
-    this.#turns.tickEvery(tickMsOf(options), () => this.#tick());
+    this.#startTicks();
     this.#turns.schedule();
   }
 

@@ -27,8 +27,8 @@ export interface PartEvents {
   leaderChanged(): void;
   /** Messages to the leader were lost, so requests to it may never be answered. It may still lead. */
   leaderUnreachable(): void;
-  /** A tick of Raft's clock has passed. `nowMs` is monotonic. */
-  tick(nowMs: number): void;
+  /** Ticks of Raft's clock have passed: one, or several on an idle node. `nowMs` is monotonic. */
+  tick(nowMs: number, ticks: number): void;
   /** The node is stopping. Pending requests must be completed now. */
   stop(): void;
 }

@@ -48,7 +48,7 @@ export class PeerCalls implements PeerReceiver {
 
   receive(from: number, messages: readonly PeerMessage[]): void {
     if (this.#absence() !== undefined) return;
-    this.#parts.turns.guardAndSchedule(() => {
+    this.#parts.turns.input(() => {
       this.#parts.inbox.receive(from, messages);
       this.#rollbacks.check();
     });
@@ -113,7 +113,7 @@ export class PeerCalls implements PeerReceiver {
    * waiting for the election timeout.
    */
   disconnected(peer: number): void {
-    this.#parts.raft.reportDisconnected(peer);
+    this.#parts.turns.input(() => this.#parts.raft.reportDisconnected(peer));
   }
 
   /**

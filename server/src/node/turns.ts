@@ -15,13 +15,37 @@ export interface TurnsParts {
   readonly onFatal: (error: unknown) => void;
 }
 
-/** Schedules a node's work to run at most once per event-loop iteration. Stops permanently after an error. */
+/** What the ticks of a node drive. */
+export interface Ticked {
+  readonly tickMs: number;
+  /** Counts one tick. */
+  count(): void;
+  /** Does the periodic work, `ticks` ticks after it was last done. */
+  act(ticks: number): void;
+  /** Returns the number of ticks until the first one that must be acted on. */
+  idleTicks(): number;
+}
+
+/** The longest sleep of an idle node, in milliseconds, unless a single tick is longer. */
+const SLEEP_MS_MAX = 100;
+
+/**
+ * Schedules a node's work to run at most once per event-loop iteration. Stops permanently after an error.
+ *
+ * A wake-up costs more than the work of a tick, so an idle node sleeps through several ticks. Invariants:
+ * - The ticks that have passed are counted before a peer's input is handled, so sleeping changes no timeout.
+ * - The node wakes for the first tick that must be acted on, even if input has changed which one that is.
+ * - A pause of the process counts as one sleep, however long it lasts.
+ */
 export class Turns {
   readonly #parts: TurnsParts;
   #turn: () => void = () => undefined;
   #isScheduled = false;
   #isOver = false;
+  #ticked: Ticked | undefined;
   #tickTimer: NodeJS.Timeout | undefined;
+  /** The current sleep: when it began, how many ticks it lasts, and how many of them were counted. */
+  #sleep = { sinceMs: 0, ticks: 1, counted: 0 };
 
   constructor(parts: TurnsParts) {
     this.#parts = parts;
@@ -43,7 +67,7 @@ export class Turns {
     this.#isScheduled = true;
     setImmediate(() => {
       this.#isScheduled = false;
-      this.guard(this.#turn);
+      this.#run(this.#turn);
     });
   }
 
@@ -52,8 +76,51 @@ export class Turns {
     setImmediate(() => this.guardAndSchedule(work));
   }
 
-  tickEvery(intervalMs: number, tick: () => void): void {
-    this.#tickTimer = setInterval(() => this.guard(tick), intervalMs);
+  /** Starts the ticks, with their first sleep. Each wake-up starts the next one. */
+  drive(ticked: Ticked): void {
+    this.#ticked = ticked;
+    const ticks = Math.max(1, Math.min(ticked.idleTicks(), Math.floor(SLEEP_MS_MAX / ticked.tickMs)));
+    this.#sleep = { sinceMs: performance.now(), ticks, counted: 0 };
+    this.#setTimer(ticked, 0);
+  }
+
+  /** Counts the ticks that have passed in the current sleep. The last one is left to the timer. */
+  #countTicks(): void {
+    const sleep = this.#sleep;
+    if (sleep.ticks === 1 || this.#ticked === undefined) return;
+    const passed = Math.floor((performance.now() - sleep.sinceMs) / this.#ticked.tickMs);
+    for (; sleep.counted < Math.min(passed, sleep.ticks - 1); sleep.counted++) this.#ticked.count();
+  }
+
+  #setTimer(ticked: Ticked, sleptMs: number): void {
+    const { ticks } = this.#sleep;
+    const wake = (): void => {
+      for (let tick = this.#sleep.counted; tick < ticks; tick++) ticked.count();
+      this.drive(ticked);
+      ticked.act(ticks);
+    };
+    clearTimeout(this.#tickTimer);
+    this.#tickTimer = setTimeout(() => this.#run(wake), Math.max(1, ticks * ticked.tickMs - sleptMs));
+  }
+
+  /** Runs a turn, and shortens the sleep if the turn has left something to do. */
+  #run(turn: () => void): void {
+    this.guard(() => {
+      this.#countTicks();
+      turn();
+      const sleep = this.#sleep;
+      if (sleep.ticks === 1 || this.#ticked === undefined || this.#isOver) return;
+      const ticks = sleep.counted + Math.max(1, this.#ticked.idleTicks());
+      if (ticks >= sleep.ticks) return;
+      sleep.ticks = ticks;
+      this.#setTimer(this.#ticked, performance.now() - sleep.sinceMs);
+    });
+  }
+
+  /** Runs `work`, which gives Raft input from a peer, and schedules a turn. */
+  input(work: () => void): void {
+    this.guard(() => this.#countTicks());
+    this.guardAndSchedule(work);
   }
 
   /** Runs `work` and schedules a turn. */
@@ -90,7 +157,7 @@ export class Turns {
   end(): boolean {
     if (this.#isOver) return false;
     this.#isOver = true;
-    clearInterval(this.#tickTimer);
+    clearTimeout(this.#tickTimer);
     return true;
   }
 }

@@ -112,7 +112,7 @@ export class RaftCore {
   /** Ticks since this node started. */
   ticks = 0;
   ticksSinceElection = 0;
-  #ticksSinceHeartbeat = 0;
+  ticksSinceHeartbeat = 0;
   #electionTimeoutTicks = 0;
 
   messages: Outgoing[] = [];
@@ -341,7 +341,7 @@ export class RaftCore {
     this.snapshotsTo = [];
     this.appendWaiting = false;
     this.readRoundWaiting = false;
-    this.#ticksSinceHeartbeat = 0;
+    this.ticksSinceHeartbeat = 0;
     for (const read of this.reads.abandon()) this.refuseRead(read.from, read.context);
     this.resetElectionTimer();
   }
@@ -369,9 +369,9 @@ export class RaftCore {
 
   /** Advances the heartbeat timer by one tick. Returns true if a heartbeat is due. */
   heartbeatDue(): boolean {
-    this.#ticksSinceHeartbeat++;
-    if (this.#ticksSinceHeartbeat < this.config.heartbeatTicks) return false;
-    this.#ticksSinceHeartbeat = 0;
+    this.ticksSinceHeartbeat++;
+    if (this.ticksSinceHeartbeat < this.config.heartbeatTicks) return false;
+    this.ticksSinceHeartbeat = 0;
     for (const progress of this.progress.values()) progress.mayResume = true;
     return true;
   }

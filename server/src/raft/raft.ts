@@ -222,6 +222,20 @@ export class Raft {
     return core.ticks - core.ledSinceTick >= core.config.electionTicks;
   }
 
+  /**
+   * The number of ticks that the driver may delay and then deliver together, if it does so before any input.
+   * It is at most 1 while there is no leader, or entries are on their way.
+   *
+   * Invariant: only the last of these ticks can send a message, or change the role or `isUnheard`.
+   */
+  get idleTicks(): number {
+    const { config, log, leader, early, transfer, leaderContact, ticks } = this.#core;
+    if (leader === 0 || early.isNext || transfer !== undefined || log.applied < log.lastIndex) return 1;
+    if (!this.isLeader && leaderContact.isLost(ticks + config.heartbeatTicks)) return 1;
+    const toHeartbeat = config.heartbeatTicks - (this.isLeader ? this.#core.ticksSinceHeartbeat : 0);
+    return Math.min(toHeartbeat, config.electionTicks - this.#core.ticksSinceElection);
+  }
+
   /** Advances the node's logical clock by one tick. */
   tick(): void {
     const core = this.#core;

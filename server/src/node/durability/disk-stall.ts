@@ -60,8 +60,9 @@ export class DiskStall implements Part {
     this.#parts = parts;
   }
 
-  tick(): void {
-    const { raft, progress, electionTimeoutMs } = this.#parts;
+  tick(_nowMs: number, ticks = 1): void {
+    const { raft, progress, tickMs, electionTimeoutMs } = this.#parts;
+    this.#clockMs += ticks * tickMs;
     const lagMs = this.#measure();
     const { isWriterStalled } = progress;
     raft.reportDisk(
@@ -103,9 +104,8 @@ export class DiskStall implements Part {
    * unless this node's disk is much slower than the majority's.
    */
   #measure(): number {
-    const { raft, tickMs, electionTimeoutMs } = this.#parts;
+    const { raft, electionTimeoutMs } = this.#parts;
     const { lastIndex, commitIndex } = raft.status();
-    this.#clockMs += tickMs;
     this.#appended.note(lastIndex, this.#clockMs);
     this.#committed.note(commitIndex, this.#clockMs);
     const appendedMs = this.#appended.passedMs(raft.applicableIndex);

@@ -312,6 +312,12 @@ export class LeaseTimers {
     return timer === undefined ? 0 : Math.max(1, Math.ceil(timer.deadlineMs - nowMs));
   }
 
+  /** The time before which `tick` has nothing to do. */
+  get dueMs(): number {
+    if (this.#inherited !== undefined) return 0;
+    return Math.min(this.#expiries.first?.dueMs ?? Infinity, this.#checkpoints.first?.dueMs ?? Infinity);
+  }
+
   /**
    * Returns a bounded batch of expiries and checkpoints to propose. The rest follow in later ticks, once the
    * previous batch has settled. Checkpoints are included only if `checkpoints` is set. Pending renewals delay

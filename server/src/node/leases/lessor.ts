@@ -248,6 +248,11 @@ export class Lessor implements Part {
     this.#renewals.failAll(noQuorum);
   }
 
+  /** Milliseconds for which no lease expires or needs a checkpoint. Negative if one is overdue. */
+  get idleMs(): number {
+    return this.#clock.dueMs - performance.now();
+  }
+
   tick(nowMs: number): void {
     const clock = this.#clock;
     const { self, raft, state, memberList, requests, logger, timeoutMs } = this.#parts;

@@ -53,10 +53,10 @@ export class BadLinkWarning implements Part {
     this.#overdueMs = 0;
   }
 
-  tick(): void {
+  tick(_nowMs: number, ticks = 1): void {
     const { raft, survey, tickMs, electionTimeoutMs } = this.#parts;
     if (!raft.isLeader) return;
-    this.#clockMs += tickMs;
+    this.#clockMs += ticks * tickMs;
     const { lastIndex, commitIndex } = raft.status();
     if (commitIndex >= this.#pending.index) this.#pending = { index: lastIndex, sinceMs: this.#clockMs };
     if (this.#clockMs - this.#pending.sinceMs >= SLOW_TIMEOUTS * electionTimeoutMs) {

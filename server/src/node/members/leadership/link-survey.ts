@@ -68,9 +68,14 @@ export class LinkSurvey implements Part {
     return this.#links.get(id)?.latePercent(this.#clockMs);
   }
 
-  tick(): void {
-    this.#clockMs += this.#parts.tickMs;
-    if (this.#clockMs >= this.#untilMs) {
+  /** Whether probes are being timed, which needs every tick. */
+  get isRunning(): boolean {
+    return this.#clockMs < this.#untilMs;
+  }
+
+  tick(_nowMs: number, ticks = 1): void {
+    this.#clockMs += ticks * this.#parts.tickMs;
+    if (!this.isRunning) {
       this.#links.clear();
       this.#scores.clear();
     } else if (this.#clockMs >= this.#nextProbeMs) this.#probe();
