@@ -4,8 +4,10 @@ import type { Logger } from "pino";
 import { bounds } from "../bounds.js";
 import { type TurnTask, takeLargestShare } from "../node/turn-shares.js";
 
-/** Minimum milliseconds between two samples. An iteration may be overestimated by up to this much. */
+/** Minimum milliseconds of work between two samples. An iteration may be overestimated by up to this much. */
 const SAMPLE_MS = 10;
+/** Idle time delays a sample by at most this many milliseconds, so that a long iteration is reported soon. */
+const IDLE_MS_MAX = 250;
 /** Garbage collections are reported late, so an iteration is evaluated this many samples after its end. */
 const SAMPLES_LATE = 2;
 
@@ -23,8 +25,9 @@ interface TurnSample {
 
 /**
  * Measures event-loop iterations in CPU time, so that other load on the machine does not count. It samples at
- * the end of the first iteration after {@link SAMPLE_MS}, so the CPU time between two samples belongs to that
- * iteration, except for up to {@link SAMPLE_MS}.
+ * the end of the first iteration after {@link SAMPLE_MS} of work, so the CPU time between two samples belongs
+ * to that iteration, except for up to {@link SAMPLE_MS}. Idle time does not count, because a sample costs
+ * about as much as an idle node's tick.
  */
 export class TurnMeter {
   readonly #logger: Pick<Logger, "debug" | "warn">;
@@ -50,8 +53,9 @@ export class TurnMeter {
     // Unlike a timer, an unref'd immediate does not wake an idle process.
     const afterTurn = (): void => {
       const nowMs = performance.now();
-      if (nowMs >= (this.#last?.nowMs ?? 0) + SAMPLE_MS)
-        this.sample(nowMs, cpuMs(), performance.nodeTiming.idleTime);
+      const idleMs = performance.nodeTiming.idleTime;
+      const waitedMs = Math.min(idleMs - (this.#last?.idleMs ?? idleMs), IDLE_MS_MAX);
+      if (nowMs - waitedMs >= (this.#last?.nowMs ?? 0) + SAMPLE_MS) this.sample(nowMs, cpuMs(), idleMs);
       next = setImmediate(afterTurn).unref();
     };
     afterTurn();
