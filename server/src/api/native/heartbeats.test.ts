@@ -7,8 +7,11 @@ afterEach(() => void vi.useRealTimers());
 
 /** A node whose `waiters` have just started to wait. A quorum check takes `confirmMs`. */
 function nodeWith(waiters: number, clients = waiters) {
-  const node = { confirmMs: 1, isAwaited: true, isRead: true };
-  const confirm = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, node.confirmMs));
+  const node = { confirmMs: 1, isAwaited: true, isRead: true, checks: 0 };
+  const confirm = (): Promise<void> => {
+    node.checks += 1;
+    return new Promise((resolve) => setTimeout(resolve, node.confirmMs));
+  };
   const heartbeats = new Heartbeats(confirm, () => clients);
   const streams = Array.from({ length: waiters }, () => {
     const received: (StreamHeartbeat & { atMs: number })[] = [];
@@ -71,6 +74,28 @@ it("tells the only waiter among 2,000 clients of a lost quorum with its next hea
   await vi.advanceTimersByTimeAsync(4_500);
   expect(received.map(({ noQuorum }) => noQuorum)).toEqual([false, false, true]);
 });
+
+it("checks the quorum twice a second, however many clients wait", async () => {
+  const { node } = nodeWith(200);
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(node.checks).toBe(20);
+});
+
+it.each([0, 100, 200, 300, 400])(
+  "tells 200 waiters of a quorum lost at phase %i ms within a second and an interval, but not within 900 ms",
+  async (phaseMs) => {
+    let draws = 0;
+    vi.spyOn(Math, "random").mockImplementation(() => (draws++ % 200) / 200);
+    const { node, streams } = nodeWith(200);
+    await vi.advanceTimersByTimeAsync(5_001 + phaseMs);
+    node.confirmMs = 3_600_000;
+    const lostAtMs = performance.now();
+    await vi.advanceTimersByTimeAsync(5_000);
+    const toldMs = streams.map((got) => (got.find(({ noQuorum }) => noQuorum)?.atMs ?? Infinity) - lostAtMs);
+    expect(Math.min(...toldMs)).toBeGreaterThanOrEqual(900);
+    expect(Math.max(...toldMs)).toBeLessThanOrEqual(1_000 + 500 + 2 * 200);
+  },
+);
 
 it("reports no problem when a distant quorum takes 800 ms to confirm", async () => {
   const { node, received } = nodeWith(1);

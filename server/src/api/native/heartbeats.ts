@@ -7,6 +7,8 @@ const FIRST_MS = 300;
 /** The interval in milliseconds, and its growth for each client. The promised recovery time allows both. */
 const INTERVAL_MS = 500;
 const CLIENT_MS = 2;
+/** Milliseconds between two quorum checks while they succeed. Half a tick less, since timers are inexact. */
+const CHECK_MS = INTERVAL_MS - TICK_MS / 2;
 /** Ticks without a confirmed quorum before clients are told. Their dials would delay a shorter election. */
 const UNCONFIRMED_TICKS_MAX = 9;
 /** A node that is short of CPU time adds this multiple of its ticks' delay to the interval, up to a limit. */
@@ -32,6 +34,10 @@ interface Wait {
  *
  * Invariant: a waiting client gets each heartbeat when the previous one announced it. The streams' phases are
  * random, so the clients of a failed node notice the failure, and dial, one after another.
+ *
+ * Invariant: a lost quorum is reported within the same time as if every heartbeat started a quorum check.
+ * Heartbeats share the next check, and if that one fails, the heartbeats that report it are sent earlier by
+ * as long as the first of them has waited for it.
  */
 export class Heartbeats {
   readonly #confirmQuorum: () => Promise<void>;
@@ -41,7 +47,11 @@ export class Heartbeats {
   #ticks = 0;
   #tickedAtMs = 0;
   #lateMs = 0;
-  #checkedTick = 0;
+  #checkedAtMs = Number.NEGATIVE_INFINITY;
+  /** When the first heartbeat since the last quorum check was sent. */
+  #uncheckedSinceMs: number | undefined;
+  /** The milliseconds from that heartbeat to the check of `#unconfirmedSinceTick`. */
+  #deferredMs = 0;
   /** The tick of the first quorum check since the last successful one. */
   #unconfirmedSinceTick: number | undefined;
 
@@ -74,20 +84,21 @@ export class Heartbeats {
     this.#tickedAtMs = nowMs;
     this.#ticks += 1;
     let isAwaited = false;
-    const isCheckDue = (this.#ticks - this.#checkedTick) * TICK_MS >= INTERVAL_MS;
     for (const [stream, wait] of this.#waits) {
       // Without checks between heartbeats, a few waiters among many clients would be told an interval late.
-      isAwaited ||= isCheckDue && !wait.isFirst;
+      isAwaited ||= !wait.isFirst;
+      const sinceTick = Math.max(this.#unconfirmedSinceTick ?? this.#ticks, wait.sinceTick);
+      if (this.#ticks - sinceTick === UNCONFIRMED_TICKS_MAX) wait.dueAtMs -= this.#deferredMs;
       if (wait.dueAtMs > nowMs + TICK_MS / 2) continue;
       const state = stream.heartbeatState();
       if (state === undefined) this.#waits.delete(stream);
       // Heartbeats must not pile up for a client that does not read.
       if (state === undefined || wait.isSending) continue;
       isAwaited = true;
+      this.#uncheckedSinceMs ??= nowMs;
       // After a pause, all streams are due together.
       const phase = wait.isFirst || lateMs > TICK_MS ? Math.random() : 1;
       const intervalMs = INTERVAL_MS + phase * CLIENT_MS * this.#clientCount();
-      const sinceTick = Math.max(this.#unconfirmedSinceTick ?? this.#ticks, wait.sinceTick);
       const heartbeat: StreamHeartbeat = {
         $typeName: "quorate.v1.StreamHeartbeat",
         nextMs: Math.round(intervalMs + LAG_FACTOR * lagMs),
@@ -102,15 +113,19 @@ export class Heartbeats {
         wait.isSending = false;
       });
     }
-    if (isAwaited || this.#unconfirmedSinceTick !== undefined) this.#checkQuorum();
+    const isCheckDue = isAwaited && nowMs - this.#checkedAtMs >= CHECK_MS;
+    if (isCheckDue || this.#unconfirmedSinceTick !== undefined) this.#checkQuorum(nowMs);
     if (this.#waits.size > 0) return;
     clearInterval(this.#timer);
     this.#timer = undefined;
   }
 
-  #checkQuorum(): void {
-    this.#checkedTick = this.#ticks;
+  #checkQuorum(nowMs: number): void {
+    const waitedMs = nowMs - (this.#uncheckedSinceMs ?? nowMs);
+    if (this.#unconfirmedSinceTick === undefined) this.#deferredMs = waitedMs;
     this.#unconfirmedSinceTick ??= this.#ticks;
+    this.#uncheckedSinceMs = undefined;
+    this.#checkedAtMs = nowMs;
     this.#confirmQuorum().then(
       () => {
         this.#unconfirmedSinceTick = undefined;
