@@ -12,7 +12,7 @@ import {
 } from "./members/membership-change.js";
 import type { Message } from "./message.js";
 import { hearsFromMajority, replicatesToMajority } from "./quorum.js";
-import { requestRead, sendReadRound } from "./read-index.js";
+import { confirmsItself, requestRead, sendReadRound } from "./read-index.js";
 import type { Persist, Ready } from "./ready.js";
 import { broadcastAppend, maybeCommit, sendEntries } from "./replication.js";
 import type { Rollback } from "./rollback.js";
@@ -334,6 +334,16 @@ export class Raft {
     if (core.role === "leader") requestRead(core, core.config.id, context);
     else if (this.isLed) core.send(core.leader, { kind: "readIndex", context });
     else core.refuseRead(core.config.id, context);
+  }
+
+  /**
+   * Whether this leader's state is as current as a read index for a request that `from` sent in `term`. That
+   * needs no heartbeats if the two nodes form a majority, and every committed entry is applied.
+   */
+  isConfirmedBy(from: number, term: number): boolean {
+    const core = this.#core;
+    const isApplied = this.leadsUpToDate && core.log.applied >= core.log.committed;
+    return isApplied && term === core.term && confirmsItself(core, from);
   }
 
   /** Reports that messages to `peer` were lost, so that the leader probes its log position again. */

@@ -57,3 +57,32 @@ describe("a read at a follower", () => {
     expect(served(network, 1)).toEqual([]);
   });
 });
+
+describe("a request that a follower forwards", () => {
+  test("confirms the leader of three voters, but only if it was sent in the leader's term", () => {
+    const { raft } = led(3).node(1);
+    const terms = [0, raft.term, raft.term + 1];
+    expect(terms.map((term) => raft.isConfirmedBy(2, term))).toEqual([false, true, false]);
+  });
+
+  test("confirms nothing if the two nodes are no majority, or the receiver does not lead", () => {
+    const { raft } = led(5).node(1);
+    expect(raft.isConfirmedBy(2, raft.term)).toBe(false);
+    const three = led(3);
+    three.join(4);
+    three.addLearner(1, 4);
+    three.settle();
+    expect(three.node(1).raft.isConfirmedBy(4, raft.term)).toBe(false);
+    expect(three.node(2).raft.isConfirmedBy(3, raft.term)).toBe(false);
+  });
+
+  test("confirms nothing while a committed entry is not applied", () => {
+    const network = led(3);
+    const { raft } = network.node(1);
+    network.node(1).slow = true;
+    network.propose(1, "a");
+    network.settle();
+    expect(raft.status().commitIndex).toBeGreaterThan(raft.appliedIndex);
+    expect(raft.isConfirmedBy(2, raft.term)).toBe(false);
+  });
+});

@@ -21,7 +21,7 @@ export function requestRead(raft: RaftCore, from: number, context: number): void
  * majority, as with three voters. A follower sends requests only to the leader of its own term, so the
  * request itself confirms the leadership. It does not confirm other reads, which may have begun later.
  */
-function confirmsItself(raft: RaftCore, from: number): boolean {
+export function confirmsItself(raft: RaftCore, from: number): boolean {
   const requester = raft.progress.get(from);
   if (requester === undefined) return false;
   return majorityReached(raft, 1, (progress) => Number(progress === requester)) === 1;

@@ -1,3 +1,5 @@
+import { create } from "@bufbuild/protobuf";
+import { RenewLeasesSchema } from "@quorate/proto";
 import { pino } from "pino";
 import { afterEach, expect, test, vi } from "vitest";
 import { bounds } from "../../bounds.js";
@@ -27,7 +29,7 @@ function leading(
   const proposed: Proposed[] = [];
   const keeper = new Lessor({
     self: 1,
-    raft: { leader: 1, term: 1, leadsUpToDate: true },
+    raft: { leader: 1, term: 1, leadsUpToDate: true, isConfirmedBy: (_from, term) => term === 1 },
     state: t,
     memberList: { understands: () => true },
     requests: { read, proposeOfLeases: (command, settled) => proposed.push({ command, settled }) },
@@ -269,4 +271,20 @@ test("a leader deposed while applying an entry does not answer keepalives early"
   Object.assign(raft, { leader: 2, term: 2, leadsUpToDate: false });
   keeper.renewAhead();
   expect(answers).toEqual([]);
+});
+
+test("a forwarded keepalive waits for a read index unless it confirms the leadership itself", () => {
+  const t = new TestMachine();
+  const leaseIds = [BigInt(t.lease({ ttlMs: 60_000 }))];
+  const reads: Fresh[] = [];
+  const sent: unknown[] = [];
+  const outbox: LessorParts["outbox"] = { queue: (_to, { value }) => void sent.push(value) };
+  const { keeper } = leading(t, (fresh) => void reads.push(fresh), { outbox });
+  for (const term of [0n, 1n]) {
+    const value = create(RenewLeasesSchema, { context: term, leaseIds, term });
+    keeper.receive(2, { case: "renewLeases", value });
+  }
+  expect(sent).toEqual([{ context: 1n, rejected: false, ttlsMs: [60_000n] }]);
+  for (const fresh of reads) fresh();
+  expect(sent).toMatchObject([{ context: 1n }, { context: 0n, ttlsMs: [60_000n] }]);
 });

@@ -23,7 +23,7 @@ type Message = Extract<PeerMessage["message"], { case: "renewLeases" | "renewLea
 export interface LessorParts {
   /** This node's member ID. */
   readonly self: number;
-  readonly raft: Pick<Raft, "leader" | "term" | "leadsUpToDate">;
+  readonly raft: Pick<Raft, "leader" | "term" | "leadsUpToDate" | "isConfirmedBy">;
   readonly state: Pick<StateKeeper, "machine">;
   readonly memberList: Pick<MemberList, "understands">;
   readonly requests: Pick<Requests, "read" | "proposeOfLeases">;
@@ -110,12 +110,17 @@ export class Lessor implements Part {
       const context = BigInt(this.#renewals.begin(done, performance.now()));
       outbox.queue(leader, {
         case: "renewLeases",
-        value: { context, leaseIds: ids.map(BigInt), peek },
+        value: { context, leaseIds: ids.map(BigInt), peek, term: BigInt(raft.term) },
       });
     }
   }
 
-  #renewHere(ids: readonly LeaseId[], peek: boolean, done: Renewed): void {
+  /**
+   * Invariant: a lease is renewed only if a majority was in this leader's term after the keepalive reached
+   * its first node. Any later leader is elected after that, so its timers start after the client's.
+   * `isConfirmed` says that forwarding the keepalive has shown this already.
+   */
+  #renewHere(ids: readonly LeaseId[], peek: boolean, done: Renewed, isConfirmed = false): void {
     const { raft, requests } = this.#parts;
     const { term } = raft;
     if (!peek) this.#clock.renewalBegins(ids, term, performance.now());
@@ -143,7 +148,8 @@ export class Lessor implements Part {
       else if (this.#mustReset(ids)) this.#resetAndRenew(ids, done);
       else done(this.#clock.renew(ids, performance.now()) ?? expiryUndecided);
     };
-    requests.read(fresh, !peek, peek ? undefined : onConfirmed);
+    if (isConfirmed) fresh();
+    else requests.read(fresh, !peek, peek ? undefined : onConfirmed);
   }
 
   /**
@@ -204,13 +210,14 @@ export class Lessor implements Part {
       return;
     }
     const { raft, self, outbox } = this.#parts;
-    const { context, leaseIds, peek } = message.value;
+    const { context, leaseIds, peek, term } = message.value;
     const answer = (outcome: readonly number[] | Failure): void => {
       const rejected = "kind" in outcome;
       const value = { context, rejected, ttlsMs: rejected ? [] : outcome.map(BigInt) };
       outbox.queue(from, { case: "renewLeasesResult", value });
     };
-    if (raft.leader === self) this.#renewHere(leaseIds.map(leaseIdOf), peek, answer);
+    const isConfirmed = raft.isConfirmedBy(from, Number(term));
+    if (raft.leader === self) this.#renewHere(leaseIds.map(leaseIdOf), peek, answer, isConfirmed);
     else answer(noQuorum);
   }
 

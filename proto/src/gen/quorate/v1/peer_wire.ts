@@ -1432,6 +1432,9 @@ export function readProposeRejected(r: WireReader, end: number): ProposeRejected
 
 export function writeRenewLeases(w: WireWriter, m: Written<RenewLeases>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.term != 0) {
+    w.uint64(m.term, 32);
+  }
   if (m.peek !== false) {
     w.bool(m.peek, 24);
   }
@@ -1451,6 +1454,7 @@ export function readRenewLeases(r: WireReader, end: number): RenewLeases {
     context: 0n,
     leaseIds: [],
     peek: false,
+    term: 0n,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -1462,6 +1466,9 @@ export function readRenewLeases(r: WireReader, end: number): RenewLeases {
         break;
       case 24:
         m.peek = r.bool();
+        break;
+      case 32:
+        m.term = r.uint64();
         break;
       default:
         r.leave();
