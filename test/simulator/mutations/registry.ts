@@ -16,6 +16,7 @@ import { frameMutations } from "./frames.js";
 import { groupCommitMutations } from "./group-commit.js";
 import { hearingMutations } from "./hearing.js";
 import { historyMutations } from "./histories.js";
+import { idlingMutations } from "./idling.js";
 import { jobMutations } from "./jobs.js";
 import { leaseMutations } from "./leases.js";
 import { loadMutations } from "./load.js";
@@ -68,6 +69,7 @@ export const mutations: readonly Mutation[] = [
   ...etcdGuaranteeMutations,
   ...jobMutations,
   ...hearingMutations,
+  ...idlingMutations,
   ...stallMutations,
   ...loadMutations,
   ...frameMutations,
