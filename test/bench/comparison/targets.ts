@@ -154,6 +154,8 @@ export const targets: readonly Target[] = [
   found("sessions", "bytesEach", 50_000),
   found("sessions", "servedMs", 7_000),
   found("sessions", "lost", 0),
+  belowRelease("idle-clients", "aloneCores", 0.6, "0.4.0"),
+  belowRelease("idle-clients", "watchedCores", 0.7, "0.4.0"),
   belowRelease("idle-clients", "nodeCores", 0.6, "0.3.0"),
   belowRelease("idle-clients", "clientCores", 0.5, "0.3.0"),
   found("connections", "acceptedMs", 1_000),

@@ -1,4 +1,4 @@
-// The counterpart of idle.ts, with etcd's Go client: etcd-idle COUNT ENDPOINT,ENDPOINT,...
+// The counterpart of idle.ts, with etcd's Go client: etcd-idle COUNT ENDPOINT,ENDPOINT,... WATCH_EVERY
 package main
 
 import (
@@ -44,6 +44,8 @@ func campaign(client *clientv3.Client, election int) {
 func main() {
 	count, err := strconv.Atoi(os.Args[1])
 	must(err)
+	watchEvery, err := strconv.Atoi(os.Args[3])
+	must(err)
 	var client *clientv3.Client
 	var watches []clientv3.WatchChan
 	for i := 0; i < count; i++ {
@@ -53,7 +55,7 @@ func main() {
 			DialKeepAliveTime: 10 * time.Second,
 		})
 		must(err)
-		if i%2 == 0 {
+		if i%watchEvery == 0 {
 			watches = append(watches, client.Watch(clientv3.WithRequireLeader(ctx), key))
 		} else {
 			campaign(client, i/2%elections)

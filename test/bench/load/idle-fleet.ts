@@ -7,7 +7,7 @@ const KEY = "/bench/idle/key";
 /** The number of elections, as in etcd-idle.go. */
 const ELECTIONS = 10;
 
-/** SDK clients that only wait: half watch one key, and the others are candidates in a few elections. */
+/** SDK clients that only wait: some watch one key, and the others are candidates in a few elections. */
 export class IdleFleet implements AsyncDisposable {
   readonly #clients: Quorate[] = [];
   /** The latest revision that each watcher has seen. */
@@ -16,14 +16,14 @@ export class IdleFleet implements AsyncDisposable {
   #candidates = 0;
   #leaders = 0;
 
-  /** Connects the clients a few at a time, and waits until they are served. */
-  async start(count: number, connect: () => Promise<Quorate>): Promise<void> {
+  /** Connects the clients a few at a time, and waits until they are served. By default, half watch. */
+  async start(count: number, connect: () => Promise<Quorate>, watchEvery = 2): Promise<void> {
     await forEach([...Array(count).keys()], CONNECTING, async (index) => {
       const client = await connect();
       this.#clients.push(client);
       this.#mustLast(client.sessionSignal);
       if (index === 0) await client.put(KEY, "");
-      const waiting = index % 2 === 0 ? this.#watch(client) : this.#campaign(client);
+      const waiting = index % watchEvery === 0 ? this.#watch(client) : this.#campaign(client);
       waiting.catch((error: unknown) => this.#failures.push(error));
       await eventually(() => this.#seen.get(client) !== 0 || this.#failures.length > 0, "a watch to start");
     });

@@ -1,14 +1,14 @@
-// Runs an `IdleFleet` with default options: `node idle.js COUNT ENDPOINT,… [SDK]`. Prints a line once all
-// clients wait. For each line on stdin, it verifies that they are still served, and prints another.
+// Runs an `IdleFleet` with default options: `node idle.js COUNT ENDPOINT,… WATCH_EVERY [SDK]`. Prints a line
+// once all clients wait. For each line on stdin, it verifies that they are still served, and prints another.
 
 import { createInterface } from "node:readline";
 import { IdleFleet } from "./idle-fleet.js";
 import { sdkOf } from "./scenario.js";
 
-const [count = "", endpoints = "", sdk] = process.argv.slice(2);
+const [count = "", endpoints = "", watchEvery = "", sdk] = process.argv.slice(2);
 const { connect } = await sdkOf({ sdk });
 const fleet = new IdleFleet();
-await fleet.start(Number(count), () => connect(endpoints));
+await fleet.start(Number(count), () => connect(endpoints), Number(watchEvery));
 
 process.stdout.write("\n");
 for await (const _ of createInterface(process.stdin)) {

@@ -18,12 +18,19 @@ const SIZES = {
   quick: { count: 100, settleMs: 5_000, sliceMs: 3_333 },
 };
 const SLICES = 3;
+const WATCHERS = 100;
 
-/** Measures the CPU time that waiting clients cost while nothing happens. */
+/** Measures the CPU time that a cluster and its waiting clients use while nothing happens. */
 export const idleClients: Trial = {
-  title: "idle clients that watch a key or stand by in an election",
-  figures: { count: "clients", nodeCores: "CPU cores of all nodes", clientCores: "CPU cores of all clients" },
-  seconds: (quick) => (quick ? 40 : 190),
+  title: "an idle cluster, and clients that watch a key or stand by in an election",
+  figures: {
+    aloneCores: "CPU cores of all nodes without clients",
+    watchedCores: `CPU cores of all nodes with ${WATCHERS} watchers`,
+    count: "clients",
+    nodeCores: "CPU cores of all nodes with these clients",
+    clientCores: "CPU cores of all clients",
+  },
+  seconds: (quick) => (quick ? 100 : 510),
   async run(systems, quick) {
     const outcomes: Outcome<Figures>[] = [];
     for (const system of systems) outcomes.push(await measure(system, quick));
@@ -37,29 +44,40 @@ async function measure({ name, start }: Installed, quick: boolean): Promise<Outc
   const { count, settleMs, sliceMs } = quick ? SIZES.quick : SIZES.usual;
   try {
     await using system = await start();
-    using clients = startClients(system, count);
-    await clients.line();
-    await sleep(settleMs);
-    const runs: Figures[] = [];
-    for (let slice = 0; slice < SLICES; slice++) {
-      const [nodeCores, clientCores] = await Promise.all([
-        cores(system.pids, sliceMs),
-        cores([clients.pid], sliceMs),
-      ]);
-      runs.push({ count, nodeCores, clientCores });
-    }
-    // Clients that have failed are cheap, so the figures count only if all are still served.
-    await clients.prompt();
+    const slices = async (pids: readonly number[]): Promise<number[]> => {
+      await sleep(settleMs);
+      const used: number[] = [];
+      while (used.length < SLICES) used.push(await cores(pids, sliceMs));
+      return used;
+    };
+    const withClients = async (size: number, watchEvery: number): Promise<number[][]> => {
+      using clients = startClients(system, size, watchEvery);
+      await clients.line();
+      const used = await Promise.all([slices(system.pids), slices([clients.pid])]);
+      // Clients that have failed are cheap, so the figures count only if all are still served.
+      await clients.prompt();
+      return used;
+    };
+    const alone = await slices(system.pids);
+    const [watched] = await withClients(WATCHERS, 1);
+    const [nodes, clients] = await withClients(count, 2);
+    const runs = alone.map((aloneCores, slice) => ({
+      aloneCores,
+      watchedCores: watched?.[slice] ?? Number.NaN,
+      count,
+      nodeCores: nodes?.[slice] ?? Number.NaN,
+      clientCores: clients?.[slice] ?? Number.NaN,
+    }));
     return outcomeOf(client, runs);
   } catch (error) {
     return outcomeOf(client, [], String(error));
   }
 }
 
-function startClients({ name, endpoints, sdk }: System, count: number): LoadProcess {
-  if (name === "quorate") return LoadProcess.start("idle", count, endpoints, sdk);
+function startClients({ name, endpoints, sdk }: System, count: number, watchEvery: number): LoadProcess {
+  if (name === "quorate") return LoadProcess.start("idle", count, endpoints, String(watchEvery), sdk);
   const program = compiledGo("etcd-idle", mkdtempSync(join(tmpdir(), "idle-")));
-  return new LoadProcess([program, String(count), endpoints.join(",")]);
+  return new LoadProcess([program, String(count), endpoints.join(","), String(watchEvery)]);
 }
 
 async function cores(pids: readonly number[], forMs: number): Promise<number> {
