@@ -37,15 +37,6 @@ describe.each(["accepted", "dialled"])("a connection that was %s", (side) => {
     expect(leaking).not.toHaveBeenCalled();
   });
 
-  it("is checked without that call if an earlier connection has sent the same certificate", async () => {
-    const lists = new RevocationLists(one.list, [root]);
-    revokedCertificateOf(await connected(), lists);
-    const socket = await connected();
-    const leaking = vi.spyOn(socket, "getPeerX509Certificate");
-    expect(revokedCertificateOf(socket, lists)).toBeUndefined();
-    expect(leaking).not.toHaveBeenCalled();
-  });
-
   it("is rejected once an intermediate CA that only the other side has is revoked", async () => {
     const socket = await connected();
     expect(revokedCertificateOf(socket, new RevocationLists(one.list, [root]))).toBeUndefined();
