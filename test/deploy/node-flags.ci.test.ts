@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { nodeFlags } from "@quorate/common/node-flags";
@@ -21,7 +21,8 @@ const folder = mkdtempSync(join(tmpdir(), "quorate-flags-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Stands in for `quorate`. Prints its V8 flags in the order in which Node.js applies them. */
-const program = join(folder, "quorate");
+const program = join(folder, "main.js");
+symlinkSync(program, join(folder, "quorate"));
 writeFileSync(
   program,
   `const flags = [...(process.env.NODE_OPTIONS ?? "").split(" "), ...process.execArgv];
@@ -30,8 +31,8 @@ writeFileSync(
   { mode: 0o755 },
 );
 
-function outputOf(shell: string, args: readonly string[], NODE_OPTIONS?: string): string {
-  const env = { PATH: `${folder}:${dirname(process.execPath)}:/usr/bin:/bin`, NODE_OPTIONS };
+function outputOf(shell: string, args: readonly string[], NODE_OPTIONS?: string, bin = folder): string {
+  const env = { PATH: `${bin}:${dirname(process.execPath)}:/usr/bin:/bin`, NODE_OPTIONS };
   return execFileSync(shell, args, { env, encoding: "utf8" });
 }
 
@@ -41,9 +42,9 @@ function inImage(args: readonly string[], options?: string): string {
   return outputOf("bash", [script, ...args], options);
 }
 
-function bySystemd(args: readonly string[], options?: string): string {
+function bySystemd(args: readonly string[], options?: string, bin?: string): string {
   const [, script = ""] = /^ExecStart=sh -c '(.*)'$/m.exec(textOf("systemd/quorate.service")) ?? [];
-  return outputOf("sh", ["-c", script.replaceAll("$$", "$"), ...args], options);
+  return outputOf("sh", ["-c", script.replaceAll("$$", "$"), ...args], options, bin);
 }
 
 async function byDev(flags: readonly string[], options?: string): Promise<string> {
@@ -94,4 +95,10 @@ it("a node warns when it starts on a version of Node.js that the manual advises 
   const flags = ["--name", "n1", "--initial-cluster", "n1=127.0.0.1:1", "--data-dir", hook];
   const { log } = await runServer(flags, { NODE_OPTIONS: `--require ${hook}` });
   expect(log).toContain("Node.js 24.16.0 has a memory error");
+});
+
+it("the systemd unit also starts a `quorate` that is a wrapper script", () => {
+  const bin = mkdtempSync(join(folder, "shim-"));
+  writeFileSync(join(bin, "quorate"), `#!/bin/sh\nexec node ${program} "$@"\n`, { mode: 0o755 });
+  expect(JSON.parse(bySystemd([], undefined, bin))).toEqual({ flags: [], args: ["server"] });
 });
