@@ -131,3 +131,20 @@ it("the gateway audits user and role changes with their outcomes", async () => {
     ["root", "PERMISSION_DENIED"],
   ]);
 });
+
+it("the calls of pipelined requests end when their connection closes", async () => {
+  const clients = [];
+  let ended = 0;
+  const to = await gatewayWith(
+    unary(KV.method.range, open, (_request, { client }) => {
+      clients.push(client);
+      client.keepUntilSent({ release: () => ended++ });
+      return new Promise(() => undefined);
+    }),
+  );
+  to.write("POST /v3/kv/range HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\n{}".repeat(20));
+  await eventuallyPasses(() => expect(clients).toHaveLength(20));
+  to.destroy();
+  await eventuallyPasses(() => expect(ended).toBe(20));
+  expect(clients.filter(({ isGone }) => !isGone)).toEqual([]);
+});

@@ -17,6 +17,7 @@ import { inJson } from "../responses/long-writing.js";
 import { type Serving, toEtcdError } from "../serving.js";
 import { errorBody, httpStatusOf, streamErrorBody } from "./gateway-errors.js";
 import { Documents, requestOf, responseJson } from "./json.js";
+import { closeWithConnection } from "./pipelined-responses.js";
 import type { Reports } from "./reports.js";
 import { type Line, outputOf, responseLines } from "./response-lines.js";
 import { Routes } from "./routes.js";
@@ -41,6 +42,7 @@ export function createGateway(
   const authorizer = new GatewayAuthorizer(serving, guard, state);
   const routes = new Routes(methods);
   const server = createServer((request, response) => {
+    closeWithConnection(request, response);
     const [path = "", query = ""] = (request.url ?? "").split("?");
     if (request.method === "GET" || request.method === "HEAD") {
       const report = reports.find(path, new URLSearchParams(query));
