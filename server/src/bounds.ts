@@ -186,11 +186,12 @@ const values = {
   sharedReplyBytesMin: 262_144,
   sharedReplyBusyBytesMin: 8_192,
   /**
-   * Maximum total bytes of paged responses that a node's clients have not read yet. With their copies and
-   * garbage they take up to four times as much, which must fit a node of 512 MiB. A response of at most
-   * `unreadSmallBytes` is always sent, since an error would be just as large.
+   * Maximum total bytes of paged responses that a node's clients have not read yet, and their maximum share
+   * of the heap limit: with their copies and garbage, they take about three times as much. A response of at
+   * most `unreadSmallBytes` is always sent, since an error would be just as large.
    */
-  unreadBytesMax: 67_108_864,
+  unreadBytesMax: 268_435_456,
+  unreadHeapShare: 1 / 8,
   unreadSmallBytes: 1_024,
   /** Maximum number of concurrent gRPC health watches. Each has a timer that polls for changes. */
   healthWatchesMax: 1_024,

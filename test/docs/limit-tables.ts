@@ -171,7 +171,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     ],
     [
       "Other unread responses to reads and unary requests, per node",
-      `${bytes(server.unreadBytesMax)}: half for one connection, and four fifths for one user`,
+      `1/${1 / server.unreadHeapShare} of the heap limit, at most ${bytes(server.unreadBytesMax)}. Beyond half of that, each connection gets one large response at a time`,
       `reads above ${bytes(server.streamUnsentBytesMin)} wait. A unary write uses the memory of large etcd responses, and gets \`OUTCOME_UNKNOWN\` if that is full too`,
     ],
     ["Time that a read waits for its `minRevision`", time(server.minRevisionWaitMs), "`FUTURE_REVISION`"],

@@ -143,6 +143,7 @@ let callers: Callers;
 let limits: { userRequestsPerSecondMax: number; userRequestsInFlightMax: number };
 
 beforeEach(async () => {
+  vi.spyOn(bounds, "unreadBytesMax", "get").mockReturnValue(64 * MIB);
   node = new StubNode();
   server = new Server();
   limits = { userRequestsPerSecondMax: 0, userRequestsInFlightMax: 150 };

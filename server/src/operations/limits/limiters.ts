@@ -1,3 +1,4 @@
+import { getHeapStatistics } from "node:v8";
 import { bounds } from "../../bounds.js";
 import type { Failure } from "../../node/failure.js";
 import type { Node } from "../../node/node.js";
@@ -28,8 +29,9 @@ interface UnreadResponses {
 }
 
 function noResponses(): UnreadResponses {
+  const heapShareBytes = Math.floor(bounds.unreadHeapShare * getHeapStatistics().heap_size_limit);
   return {
-    paged: new ResponseMemory(bounds.unreadBytesMax),
+    paged: new ResponseMemory(Math.min(bounds.unreadBytesMax, heapShareBytes)),
     large: new ResponseMemory(),
     small: new ResponseMemory(bounds.smallResponsesBytesMax),
     streams: new UnsentBytes(),

@@ -28,8 +28,8 @@ const EMPTY_LANE_WEIGHT = 1 / 4;
  * A node's memory budget for responses. A read that does not fit waits, and holds no data meanwhile.
  *
  * Invariant: a reservation is granted only if its owner's new total does not exceed the memory that was free,
- * so a user who does not read responses cannot starve the others. An empty lane may go further, so that a
- * client cannot starve the other clients of its user either.
+ * so a user who does not read responses cannot starve the others. With lanes, half of the budget is kept for
+ * those that hold nothing, so a few slow clients cannot starve any other, whoever owns them.
  */
 export class ResponseMemory {
   readonly #bytesMax: number;
@@ -57,7 +57,8 @@ export class ResponseMemory {
     const owned = this.#heldBy(owner);
     if (lane === undefined) return owned + bytes <= this.#freeBytes;
     const held = this.#heldBy(lane.name);
-    return held < lane.assuredBytes || owned * (held > 0 ? 1 : EMPTY_LANE_WEIGHT) + bytes <= this.#freeBytes;
+    const reserveBytes = held > 0 ? this.#bytesMax / 2 : owned * EMPTY_LANE_WEIGHT;
+    return held < lane.assuredBytes || reserveBytes + bytes <= this.#freeBytes;
   }
 
   /** Whether a request of the lane with this name waits for memory. */

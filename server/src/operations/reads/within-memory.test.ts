@@ -97,6 +97,11 @@ it("a client that stops reading leaves memory for its user's other clients, and 
   expect(await unread([call(get, 0, "other")])).toHaveLength(1);
 });
 
+it("a few slow clients with many calls each leave room for another's read", async () => {
+  for (const user of ["a", "b", "c", "d", "e", "f"]) await unread(calls(40, () => call(get, 0, user)));
+  expect(await unread([call(get, 0, "other")])).toHaveLength(1);
+});
+
 it("small responses wait only for the unread small responses of their own connection", async () => {
   await unread(calls(100, (at) => call(get, 0, `user ${at}`)));
   await unread(calls(100, (at) => call(getSmall, 1, `user ${at}`)));

@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { bounds } from "../../../bounds.js";
 import { HeldHistory } from "../../../node/maintenance/held-history.js";
 import { Limiters } from "../../../operations/limits/limiters.js";
@@ -9,6 +9,7 @@ import { put, TestMachine } from "../../../state-machine/machine.test-support.js
 import { OwnerQueue } from "./owner-queue.js";
 
 it("calls that have read a long queue hold no memory while they wait in it", async () => {
+  using _ = vi.spyOn(bounds, "unreadBytesMax", "get").mockReturnValue(8_000_000);
   const state = new TestMachine();
   const valueBytes = 500_000;
   state.run(put("/election/1", new Uint8Array(valueBytes)));
