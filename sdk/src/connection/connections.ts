@@ -5,12 +5,12 @@ import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { Connection } from "./connection.js";
 
 /**
- * After this many failed dials of an endpoint in a row, all of a client's searches share the latest failure
- * for `ms` instead of dialling. That is less than a quarter of the promised recovery time.
+ * Milliseconds for which a session or a watch does not dial a node again after a failed dial. They search for
+ * as long as an outage lasts. A call or a keepalive has a deadline, and may need its last moment.
  */
-const DIAL_PAUSE = { failures: 3, ms: 400 };
-/** For each client and endpoint, the latest dial, and how many dials before it have failed in a row. */
-const latestDials = new WeakMap<EndpointPool, Map<string, { dial: Connection; failures: number }>>();
+const DIAL_PAUSE_MS = 400;
+/** For each client, the latest dial of each endpoint. */
+const latestDials = new WeakMap<EndpointPool, Map<string, Connection>>();
 
 /**
  * The connections for one kind of traffic. Sessions, watches, calls and keepalives each have their own, so
@@ -49,19 +49,21 @@ export class Connections {
     }
     const newest = own.at(-1);
     // Each connection to an only address may reach another node, so its interval stops growing.
-    const capMs = this.#pool.isOneNode(endpoint) ? Infinity : Math.max(redialMs, this.#pool.pacing.redialMs);
+    const isOneNode = this.#pool.isOneNode(endpoint);
+    const capMs = isOneNode ? Infinity : Math.max(redialMs, this.#pool.pacing.redialMs);
     const redialAtMs = (newest?.pendingSinceMs ?? 0) + Math.min(capMs, redialMs * 2 ** (own.length - 1));
     const nowMs = performance.now();
     if (newest !== undefined && nowMs < redialAtMs) return newest;
-    const dials = latestDials.get(this.#pool) ?? new Map<string, { dial: Connection; failures: number }>();
-    const latest = dials.get(endpoint);
-    const failures = latest?.dial.failedAtMs === undefined ? 0 : latest.failures + 1;
-    if (latest && failures >= DIAL_PAUSE.failures && nowMs - (latest.dial.failedAtMs ?? 0) < DIAL_PAUSE.ms)
-      return latest.dial;
     const dialAtMs = Math.max(this.#nextDialAtMs, nowMs - (bounds.dialBurst - 1) * bounds.dialIntervalMs);
+    const dials = latestDials.get(this.#pool) ?? new Map<string, Connection>();
+    const latest = dials.get(endpoint);
+    const pauseMs = isOneNode && this.#use !== "calls" ? DIAL_PAUSE_MS : 0;
+    // The earlier failure says more than a dial that waits for its turn.
+    if (latest?.failedAtMs !== undefined && (nowMs < dialAtMs || nowMs < latest.failedAtMs + pauseMs))
+      return latest;
     this.#nextDialAtMs = dialAtMs + bounds.dialIntervalMs;
     const connection = new Connection(this.#pool, endpoint, this.#security, this.#use, dialAtMs - nowMs);
-    latestDials.set(this.#pool, dials.set(endpoint, { dial: connection, failures }));
+    latestDials.set(this.#pool, dials.set(endpoint, connection));
     this.#open.add(connection);
     connection.closed.addEventListener("abort", () => this.#open.delete(connection));
     return connection;

@@ -91,6 +91,18 @@ it("limits its connections and the rate of its dials for any sequence of faults"
   await fc.assert(property, RUNS);
 });
 
+it("does not pause between the dials of an only address, which may each reach another node", async () => {
+  const { network, session } = await opened({}, ["service:1"]);
+  network.dials.length = 0;
+  network.healthOf = (endpoint) =>
+    endpoint === "service:1" && network.dials.filter((each) => each === endpoint).length > 5
+      ? "healthy"
+      : "down";
+  network.current?.break();
+  await run(1_500);
+  expect(session.state).toBe("connected");
+});
+
 it("closes every connection when the session ends, and dials no more", async () => {
   const property = fc.asyncProperty(setups, scripts, scripts, async (setup, open, closing) => {
     const { network, session } = await opened(setup);

@@ -5,7 +5,7 @@ import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 
 /**
  * Milliseconds within which a watch without heartbeats gets a progress notification. Nodes send one every 5
- * s, and can take a second more for the first. The rest allows for a busy node.
+ * s, and can take over a second more for the first. The rest allows for a busy node.
  */
 const PROGRESS_MS = 6_500;
 

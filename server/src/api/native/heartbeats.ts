@@ -37,7 +37,7 @@ interface Wait {
  *
  * Invariant: a lost quorum is reported within the same time as if every heartbeat started a quorum check.
  * Heartbeats share the next check, and if that one fails, the heartbeats that report it are sent earlier by
- * as long as the first of them has waited for it.
+ * as long as the first of them has waited for it. The streams of those few ticks are then told together.
  */
 export class Heartbeats {
   readonly #confirmQuorum: () => Promise<void>;
