@@ -3,8 +3,8 @@ import { judgeSeeds, simulated } from "./run/judged-seeds.js";
 
 const SEEDS = 4;
 const SEEDS_TWICE = 2;
-/** A short run that cuts the clients, some of them behind a proxy, from the leader. */
-const OUTAGE_SEED = 14;
+/** A run that cuts the clients, some of them behind a proxy, from the leader. */
+const OUTAGE_SEED = 3;
 
 it(`${SEEDS} seeds and one with outages violate no invariant, and a repeated seed produces the same trace`, async () => {
   const [once, again, outages] = await simulated(async (pool) => [

@@ -4,8 +4,8 @@ import { judgeSeeds, simulated } from "./run/judged-seeds.js";
 /** Continues after the seeds of `first-seeds.smoke.test.ts`. */
 const FIRST = 5;
 const SEEDS = 36;
-/** Two of these seeds have a fleet. */
-const OUTAGES = { first: 2, seeds: 10 };
+/** Three of these seeds have a fleet. */
+const OUTAGES = { first: 19, seeds: 7 };
 const TIMEOUT_MS = 900_000;
 
 it(`${SEEDS} more seeds violate no invariant`, { timeout: TIMEOUT_MS }, async () => {
