@@ -134,6 +134,19 @@ it("a watch that a silent node has not served fails after its timeout, unless th
   expect(await next).toMatchObject({ code: "UNAVAILABLE" });
 });
 
+it("a node that ends a watch for lack of a quorum does not restart its timeout", async () => {
+  const node = await startNode();
+  const client = await open(node, { session: false, followLeader: false });
+  const watch = client.watch("/a", { initial: true, progress: true, unservedTimeoutMs: 6_000 });
+  await watch.next();
+  const waitedMs = elapsedMs(expect(watch.next()).rejects.toMatchObject({ code: "NO_QUORUM" }));
+  node.onPing = ErrorCode.NO_QUORUM;
+  node.watches.refusal = ErrorCode.NO_QUORUM;
+  await pause(4_000);
+  node.watches.end(ErrorCode.NO_QUORUM);
+  expect(await waitedMs).toBeLessThan(6_000 + PROMISED_MS);
+});
+
 it("a session is suspended once it may have expired, and resumes at its next renewal", async () => {
   const link = await FakeLink.to(await startNode());
   const changes: string[] = [];

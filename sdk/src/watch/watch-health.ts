@@ -25,7 +25,7 @@ export class WatchHealth extends ConnectionHealth {
     const ids = { all: new Set<bigint>(), awaited: new Set<bigint>(), hasHeartbeats: true };
     super(connection, pool, {
       isWaiting: () => ids.all.size > 0,
-      needsQuorum: () => true,
+      needsQuorum: () => ids.awaited.size > 0,
       bytesBeforePing: () => (ids.hasHeartbeats || ids.awaited.size === 0 ? undefined : 0),
       onChange,
     });
@@ -56,7 +56,8 @@ export class WatchHealth extends ConnectionHealth {
     if (reply.case === "turn" || reply.case === "ended") awaited.delete(watchId);
     if (reply.case === "ended") all.delete(watchId);
     const isBackground = reply.case === "progress" || reply.case === "ended";
-    if (awaited.size === 0) this.served({ nextMs: PROGRESS_MS, isBackground });
+    if (reply.case === "ended") this.responded({ nextMs: PROGRESS_MS, isBackground });
+    else if (awaited.size === 0) this.served({ nextMs: PROGRESS_MS, isBackground });
     // An event does not postpone the next heartbeat, or all its watchers would notice a later fault together.
     else if (!isBackground) this.served({ nextMs: this.#ids.hasHeartbeats ? 0 : undefined });
   }
