@@ -119,7 +119,8 @@ it("does not count an automatic refresh of the members as the application's acti
   const served = vi.spyOn(ConnectionHealth.prototype, "served");
   await client.removeMember("n4");
   // Only a ping's response, which a slow machine may add, names the next deadline.
-  const responses = () => served.mock.calls.filter(([nextMs]) => nextMs === undefined);
+  const responses = () =>
+    served.mock.calls.map(([service]) => service ?? {}).filter((each) => !("nextMs" in each));
   await eventuallyPasses(() => expect(responses()).toHaveLength(2));
-  expect(responses().map(([, isIdle = false]) => isIdle)).toEqual([false, true]);
+  expect(responses().map(({ isBackground = false }) => isBackground)).toEqual([false, true]);
 });

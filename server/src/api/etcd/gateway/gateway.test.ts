@@ -136,7 +136,7 @@ it("the calls of pipelined requests end when their connection closes", async () 
   const clients = [];
   let ended = 0;
   const to = await gatewayWith(
-    unary(KV.method.range, open, (_request, { client }) => {
+    unary(KV.method.range, open, (_request, client) => {
       clients.push(client);
       client.keepUntilSent({ release: () => ended++ });
       return new Promise(() => undefined);
