@@ -209,6 +209,8 @@ export class TestCluster implements AsyncDisposable {
       return true;
     } catch (error) {
       if (error instanceof SpaceExceeded) return false;
+      // A busy machine can cause an election. One more filler does no harm.
+      if (error instanceof OutcomeUnknown) return this.#puts(bytes);
       throw error;
     }
   }
