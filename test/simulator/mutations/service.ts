@@ -14,7 +14,7 @@ const appendsForHeartbeats: readonly Edit[] = [
     file: "server/src/raft/core.ts",
     find: "  heartbeatDue(): boolean {",
     replace:
-      "  postponeHeartbeat(): void {\n    this.#ticksSinceHeartbeat = 0;\n  }\n\n  heartbeatDue(): boolean {",
+      "  postponeHeartbeat(): void {\n    this.ticksSinceHeartbeat = 0;\n  }\n\n  heartbeatDue(): boolean {",
   },
 ];
 
