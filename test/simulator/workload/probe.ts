@@ -220,6 +220,6 @@ export class Probe {
       });
     });
     await waits.until(lease.signal);
-    await lease.revoke().catch(waits.failed);
+    await lease[Symbol.asyncDispose]().catch(waits.failed);
   }
 }
