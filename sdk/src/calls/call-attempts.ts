@@ -239,7 +239,8 @@ export class CallAttempts<Request extends Message, Response extends Message> {
       return;
     }
     const { error, fromServer } = attempt.failure;
-    if (!fromServer && error.code === "DEADLINE_EXCEEDED") shared.timedOutAtMs = performance.now();
+    if (!fromServer && (error.code === "DEADLINE_EXCEEDED" || this.#options.signal?.aborted))
+      shared.gaveUpAtMs = performance.now();
     if (fromServer) pool.succeeded(endpoint);
     else if (!this.#options.signal?.aborted) pool.failed(endpoint, performance.now());
     if (fromServer && !isTransient(error)) health.responded({ isBackground });

@@ -13,9 +13,10 @@ export interface CallHealth {
   /** Those of the calls that need a quorum. */
   readonly quorumCalls: Set<FailureListener>;
   /**
-   * When a call last timed out. The check continues, or short timeouts would keep a dead connection in use.
+   * When a call last timed out or was aborted. The check continues, or short timeouts would keep a dead
+   * connection in use.
    */
-  timedOutAtMs: number;
+  gaveUpAtMs: number;
 }
 
 const known = new WeakMap<Connection, CallHealth>();
@@ -27,7 +28,7 @@ export function callHealthOf(connection: Connection, pool: EndpointPool): CallHe
   const calls = new Map<FailureListener, number>();
   const quorumCalls = new Set<FailureListener>();
   const health = new ConnectionHealth(connection, pool, {
-    isWaiting: (): boolean => calls.size > 0 || (connection.respondedAtMs ?? 0) < created.timedOutAtMs,
+    isWaiting: (): boolean => calls.size > 0 || (connection.respondedAtMs ?? 0) < created.gaveUpAtMs,
     needsQuorum: () => quorumCalls.size > 0,
     bytesBeforePing: () => [...calls.values()].reduce((max, bytes) => Math.max(max, bytes), 0),
     onChange: () => {
@@ -36,7 +37,7 @@ export function callHealthOf(connection: Connection, pool: EndpointPool): CallHe
       if (failure !== undefined) for (const notify of [...calls.keys()]) notify(failure);
     },
   });
-  const created = { health, calls, quorumCalls, timedOutAtMs: 0 };
+  const created = { health, calls, quorumCalls, gaveUpAtMs: 0 };
   known.set(connection, created);
   return created;
 }

@@ -18,6 +18,16 @@ const uses: [string, boolean, (client: Quorate) => Promise<unknown>][] = [
   ["call", false, (client) => client.put("/a", "1")],
   ["watch", false, (client) => client.watch("/", { initial: true, progress: true }).next()],
 ];
+/** `AbortSignal.timeout` does not follow the test's clock. */
+function abortedAfter(ms) {
+  const controller = new AbortController();
+  setTimeout(() => controller.abort(), ms);
+  return controller.signal;
+}
+const limits = [
+  ["timeout", (timeoutMs) => ({ timeoutMs }), "DEADLINE_EXCEEDED"],
+  ["signal", (ms) => ({ signal: abortedAfter(ms) }), "CANCELLED"],
+];
 const patient = {
   followLeader: false,
   connectTimeoutMs: 20_000,
@@ -81,6 +91,24 @@ it("a dial continues for later calls after its call has timed out", async () => 
   await expect(client.get("/a", { timeoutMs: 50 })).rejects.toThrow("no connection within 50 ms");
   await Promise.all([client.get("/a"), client.get("/b")]);
   expect(link.connections).toBe(1);
+});
+
+it.each(limits)("a dial continues for later keepalives after a %s has ended the first", async (_, within) => {
+  const node = await startNode();
+  const lease = await (await open(node)).lease(60_000);
+  const link = await FakeLink.to(node);
+  link.handshakeMs = 1_000;
+  const client = await open(link.endpoint, { ...patient, session: false });
+  await expect(client.keepLeaseAlive(lease.id, within(100))).rejects.toThrow("keepLeaseAlive");
+  await pause(2_000);
+  await client.keepLeaseAlive(lease.id, { timeoutMs: 900 });
+});
+
+it("watches that end before their dials start do not delay the next watch", async () => {
+  const client = await open(await startNode(), { ...patient, session: false });
+  for (let count = 0; count < 200; count++) await client.watch("/a").return();
+  const watch = client.watch("/", { initial: true, progress: true, unservedTimeoutMs: 2_000 });
+  await expect(watch.next()).resolves.toMatchObject({ done: false });
 });
 
 it("a put without a session outlasts a long pause of its node, and its connection closes afterwards", async () => {
@@ -165,12 +193,12 @@ it("a call that times out at an only address keeps its connection if the node st
   expect(link.connections).toBe(1);
 });
 
-it("a call that times out at an only address leaves a hung node, however short its timeout", async () => {
+it.each(limits)("a call with a short %s leaves a hung only address", async (_, within, code) => {
   const link = await FakeLink.to(await startNode());
   const client = await open(link.endpoint, { ...patient, session: false });
   await client.get("/a");
   link.forget();
-  await expect(client.get("/a", { timeoutMs: 200 })).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED" });
+  await expect(client.get("/a", within(200))).rejects.toMatchObject({ code });
   await pause(2_000);
   await client.get("/a", { timeoutMs: 900 });
 });

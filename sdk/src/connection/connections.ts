@@ -65,7 +65,11 @@ export class Connections {
     const connection = new Connection(this.#pool, endpoint, this.#security, this.#use, dialAtMs - nowMs);
     latestDials.set(this.#pool, dials.set(endpoint, connection));
     this.#open.add(connection);
-    connection.closed.addEventListener("abort", () => this.#open.delete(connection));
+    connection.closed.addEventListener("abort", () => {
+      this.#open.delete(connection);
+      // A dial that never started gives its turn back, or short-lived watches would delay later ones.
+      if (performance.now() < dialAtMs) this.#nextDialAtMs -= bounds.dialIntervalMs;
+    });
     return connection;
   }
 

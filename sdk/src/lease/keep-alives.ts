@@ -82,30 +82,25 @@ export class KeepAlives implements Renewer {
   }
 
   renew(id: LeaseId, options: RenewOptions): Promise<Renewal> {
+    if (this.#isClosed) return Promise.reject(new Closed("the client is closed"));
     return new Promise((resolve, reject) => {
-      if (this.#isClosed) {
-        reject(new Closed("the client is closed"));
-        return;
-      }
-      const renewing = new Renewing(
-        {
-          pool: this.#pool,
-          backoff: this.#backoff,
-          home: this.#home,
-          preferred: this.#answered,
-          tryEndpoint: (endpoint, timeoutMs) =>
-            this.#batches.tryEndpoint(endpoint, leaseId(id), { ...options, timeoutMs }),
-          settled: (settle) => {
-            this.#underWay.delete(renewing);
-            // Without a session, a hung node must not keep a finished process alive.
-            if (this.#home === undefined && this.#underWay.size === 0) this.#cancelAttempts();
-            settle();
-          },
+      const renewing = new Renewing(options, {
+        pool: this.#pool,
+        backoff: this.#backoff,
+        home: this.#home,
+        preferred: this.#answered,
+        tryEndpoint: (endpoint, timeoutMs) =>
+          this.#batches.tryEndpoint(endpoint, leaseId(id), { ...options, timeoutMs }),
+        settled: (result) => {
+          this.#underWay.delete(renewing);
+          // Without a session, a hung node must not keep a finished process alive. But the dial of a failed
+          // `keepLeaseAlive` may help the next, whose timeout can be shorter than a handshake.
+          const keepsDials = result instanceof Error && !options.isLasting;
+          if (this.#home === undefined && this.#underWay.size === 0 && !keepsDials) this.#cancelAttempts();
+          if (result instanceof Error) reject(result);
+          else resolve(result);
         },
-        options,
-        resolve,
-        reject,
-      );
+      });
       this.#underWay.add(renewing);
       renewing.begin();
     });
@@ -119,7 +114,7 @@ export class KeepAlives implements Renewer {
   close(): void {
     this.#isClosed = true;
     this.#cancelAttempts();
-    for (const renewing of [...this.#underWay]) renewing.fail(new Closed("the client is closed"));
+    for (const renewing of [...this.#underWay]) renewing.settle(new Closed("the client is closed"));
     this.#connections.retire();
   }
 

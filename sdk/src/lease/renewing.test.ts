@@ -14,19 +14,14 @@ async function renewingSession() {
   const attempts: { readonly endpoint: string; readonly fail: (error: QuorateError) => void }[] = [];
   const renew: Renewer["renew"] = (_id, limits) =>
     new Promise((resolve, reject) => {
-      const renewing = new Renewing(
-        {
-          pool: new EndpointPool(["a:1", "b:1", "c:1"], () => 0),
-          backoff: { baseMs: 20, maxMs: 1_000 },
-          home: () => session.endpoint,
-          preferred: undefined,
-          tryEndpoint: (endpoint) => new Promise((fail) => attempts.push({ endpoint, fail })),
-          settled: (settle) => settle(),
-        },
-        limits,
-        resolve,
-        reject,
-      );
+      const renewing = new Renewing(limits, {
+        pool: new EndpointPool(["a:1", "b:1", "c:1"], () => 0),
+        backoff: { baseMs: 20, maxMs: 1_000 },
+        home: () => session.endpoint,
+        preferred: undefined,
+        tryEndpoint: (endpoint) => new Promise((fail) => attempts.push({ endpoint, fail })),
+        settled: (result) => (result instanceof Error ? reject(result) : resolve(result)),
+      });
       session.resume = () => renewing.resume();
       renewing.begin();
     });

@@ -23,7 +23,7 @@ interface RenewingOptions {
   readonly preferred: string | undefined;
   readonly tryEndpoint: (endpoint: string, timeoutMs: number) => Promise<Renewal | QuorateError>;
   /** Called once, when the renewal succeeds or fails. */
-  readonly settled: (settle: () => void) => void;
+  readonly settled: (result: Renewal | QuorateError) => void;
 }
 
 /**
@@ -35,8 +35,6 @@ interface RenewingOptions {
 export class Renewing {
   readonly #options: RenewingOptions;
   readonly #limits: RenewOptions;
-  readonly #resolve: (renewal: Renewal) => void;
-  readonly #reject: (error: QuorateError) => void;
   readonly #deadline: Deadline;
   readonly #rejections: Rejections;
   /** The wait before one more node is tried. */
@@ -52,19 +50,12 @@ export class Renewing {
   #forget: (() => void) | undefined;
   #over = false;
 
-  constructor(
-    options: RenewingOptions,
-    limits: RenewOptions,
-    resolve: (renewal: Renewal) => void,
-    reject: (error: QuorateError) => void,
-  ) {
+  constructor(limits: RenewOptions, options: RenewingOptions) {
     this.#options = options;
     this.#limits = limits;
-    this.#resolve = resolve;
-    this.#reject = reject;
     this.#rejections = new Rejections(options.pool, () => limits.isLasting === true);
     this.#deadline = new Deadline(limits.timeoutMs, () => {
-      this.fail(gaveUp(`keepLeaseAlive: gave up after ${duration(limits.timeoutMs)}`, this.#lastError));
+      this.settle(gaveUp(`keepLeaseAlive: gave up after ${duration(limits.timeoutMs)}`, this.#lastError));
     });
   }
 
@@ -73,7 +64,7 @@ export class Renewing {
     this.#forget =
       signal &&
       onceAborted(signal, () =>
-        this.fail(new Cancelled("keepLeaseAlive: aborted", { cause: signal.reason })),
+        this.settle(new Cancelled("keepLeaseAlive: aborted", { cause: signal.reason })),
       );
     if (!this.#over) void this.#run();
   }
@@ -83,10 +74,6 @@ export class Renewing {
     clearTimeout(this.#retry);
     const endpoint = this.#options.home?.();
     if (endpoint !== undefined) void this.#tryHome(endpoint);
-  }
-
-  fail(error: QuorateError): void {
-    this.#settle(() => this.#reject(error));
   }
 
   async #run(): Promise<void> {
@@ -139,27 +126,23 @@ export class Renewing {
     const sentAtMs = performance.now();
     const answer = await this.#options.tryEndpoint(endpoint, this.#deadline.leftMs);
     if (this.#over) return undefined;
-    if (!(answer instanceof Error)) return this.#settle(() => this.#resolve(answer));
-    if (final.has(answer.code)) return this.#settle(() => this.#reject(answer));
+    if (!(answer instanceof Error) || final.has(answer.code)) return this.settle(answer);
     this.#lastError = mostInformativeError(this.#lastError, answer);
     this.#limits.onAttemptError?.(answer);
     if (!mayBeForeign(answer)) return answer;
     this.#rejections.add(endpoint, answer);
     if (!this.#rejections.isFinal(answer)) return answer;
-    return this.#settle(() =>
-      answer instanceof HistoryChanged
-        ? this.#resolve({ ttlMs: 0, sentAtMs, changed: answer })
-        : this.#reject(answer),
-    );
+    return this.settle(answer instanceof HistoryChanged ? { ttlMs: 0, sentAtMs, changed: answer } : answer);
   }
 
-  #settle(settle: () => void): undefined {
+  /** Ends the renewal, unless it has ended. */
+  settle(result: Renewal | QuorateError): undefined {
     if (this.#over) return;
     this.#over = true;
     this.#hedge.wake();
     clearTimeout(this.#retry);
     this.#deadline.cancel();
     this.#forget?.();
-    this.#options.settled(settle);
+    this.#options.settled(result);
   }
 }

@@ -67,4 +67,12 @@ export const connectionMutations: readonly Mutation[] = [
     tests: ["sdk/src/connection/connections.test.ts"],
     edits: [{ file: "sdk/src/connection/connections.ts", find: ", dialAtMs - nowMs", replace: "" }],
   },
+  {
+    name: "cancelled-dial-keeps-its-turn",
+    wrong: "short-lived watches delay the dials of later watches without a limit",
+    violates: ["PROGRESS"],
+    caughtBy: "unit tests",
+    tests: ["sdk/src/connection/connections.test.ts"],
+    edits: [{ file: "sdk/src/connection/connections.ts", find: "-= bounds.dialIntervalMs", replace: "-= 0" }],
+  },
 ];

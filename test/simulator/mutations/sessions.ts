@@ -27,8 +27,8 @@ export const sessionMutations: readonly Mutation[] = [
     edits: [
       {
         file: renewing,
-        find: "if (final.has(answer.code))",
-        replace: "if (this.#limits.timeoutMs > 0)",
+        find: "final.has(answer.code)",
+        replace: "this.#limits.timeoutMs > 0",
       },
     ],
   },
