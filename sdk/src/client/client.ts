@@ -135,7 +135,7 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
     this.#keepAlives = new KeepAlives(pool, options.backoff);
     // Without a session, an idle stream would keep a finished process alive.
     const idleMs = sessions === undefined ? 0 : bounds.idleWatchStreamMs;
-    this.#watches = new WatchConnections(pool, options, served, idleMs);
+    this.#watches = new WatchConnections({ pool, options, served, idleMs });
     this.#routes = new CallRoutes({
       pool,
       options,

@@ -1,5 +1,4 @@
 import type { WatchReply, Error as WireError } from "@quorate/proto";
-import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import {
   Cancelled,
   Closed,
@@ -9,10 +8,9 @@ import {
   QuorateError,
 } from "../errors/quorate-error.js";
 import { errorOfWire } from "../errors/wire-error.js";
-import type { ClientOptions } from "../options/options.js";
 import type { WatcherOptions } from "./watch-event.js";
 import { checkWatchOptions } from "./watch-options.js";
-import { type StreamUser, WatchStream } from "./watch-stream.js";
+import { type StreamUser, type WatchParts, WatchStream } from "./watch-stream.js";
 import { Watcher, type WatchFeed } from "./watcher.js";
 
 /**
@@ -25,10 +23,8 @@ const RESTART_MS = 50;
  * Multiplexes watches on one stream. When the stream is replaced, each watch resumes after its last event.
  */
 export class WatchConnection implements WatchFeed, StreamUser {
-  readonly #pool: EndpointPool;
-  readonly #options: ClientOptions;
+  readonly #parts: WatchParts;
   readonly #stream: WatchStream;
-  readonly #idleMs: number;
   /** Active watches by their id on the stream; a watch gets a new id each time it is started. */
   readonly #active = new Map<bigint, Watcher>();
   readonly #ids = new Map<Watcher, bigint>();
@@ -48,20 +44,9 @@ export class WatchConnection implements WatchFeed, StreamUser {
   #closed = false;
   #nextId = 1n;
 
-  /**
-   * `served` is called with the endpoint each time that it serves a watch. `idleMs` is how long the stream
-   * stays open without watches.
-   */
-  constructor(
-    pool: EndpointPool,
-    options: ClientOptions,
-    served: (endpoint: string) => void,
-    idleMs: number,
-  ) {
-    this.#idleMs = idleMs;
-    this.#pool = pool;
-    this.#options = options;
-    this.#stream = new WatchStream(pool, options, served, this);
+  constructor(parts: WatchParts) {
+    this.#parts = parts;
+    this.#stream = new WatchStream(parts, this);
   }
 
   /** The number of open watches, including paused ones. */
@@ -103,7 +88,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
   /** Ends the watch if it specifies a different history ID from the client's. */
   #endsForHistory(watcher: Watcher): boolean {
     try {
-      this.#pool.history.named(watcher.wanted);
+      this.#parts.pool.history.named(watcher.wanted);
       return false;
     } catch (error) {
       if (!(error instanceof QuorateError)) throw error;
@@ -151,8 +136,8 @@ export class WatchConnection implements WatchFeed, StreamUser {
     if (this.#wanted.size > 0 || this.#active.size > 0 || !this.#stream.isOpen) return;
     // Clear any earlier idle timer, which would otherwise close the stream under a later watch.
     clearTimeout(this.#idle);
-    if (this.#idleMs === 0) this.#disconnect();
-    else this.#idle = setTimeout(() => this.#disconnect(), this.#idleMs);
+    if (this.#parts.idleMs === 0) this.#disconnect();
+    else this.#idle = setTimeout(() => this.#disconnect(), this.#parts.idleMs);
   }
 
   opened(): void {
@@ -186,7 +171,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
     if (this.#retries.has(watcher)) return;
     const watchId = this.#nextId++;
     try {
-      const value = watcher.create(watchId, this.#pool.history.named(watcher.wanted));
+      const value = watcher.create(watchId, this.#parts.pool.history.named(watcher.wanted));
       this.#stream.send({ case: "create", value });
       this.#active.set(watchId, watcher);
       this.#ids.set(watcher, watchId);
@@ -211,7 +196,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
   receive({ watchId, reply, historyId }: WatchReply): void {
     const watcher = this.#active.get(watchId);
     if (watcher !== undefined && reply.case !== "ended") {
-      const mismatch = this.#pool.history.mismatch(historyId, watcher.named, this.#stream.endpoint);
+      const mismatch = this.#parts.pool.history.mismatch(historyId, watcher.named, this.#stream.endpoint);
       if (mismatch !== undefined) {
         this.#stranger(watcher, mismatch);
         return;
@@ -255,8 +240,8 @@ export class WatchConnection implements WatchFeed, StreamUser {
       case "UNAVAILABLE":
         // This node cannot serve watches, so move them all. A node that only lacks a quorum can still serve
         // other calls, but the session may be idle on it, and a lock waiter will need the session.
-        if (error.code === "UNAVAILABLE") this.#pool.failed(this.#stream.endpoint, performance.now());
-        else this.#pool.suspect(this.#stream.endpoint, performance.now());
+        if (error.code === "UNAVAILABLE") this.#parts.pool.failed(this.#stream.endpoint, performance.now());
+        else this.#parts.pool.suspect(this.#stream.endpoint, performance.now());
         this.#stream.replace(error);
         return;
       case "HISTORY_CHANGED":
@@ -285,7 +270,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
    * move to another node. If every node has a different history ID, all watches fail.
    */
   #stranger(watcher: Watcher, error: QuorateError): void {
-    if (watcher.named !== this.#pool.history.id) {
+    if (watcher.named !== this.#parts.pool.history.id) {
       // Only this watch fails, because the application specified its history ID.
       watcher.end(error);
       return;
@@ -301,12 +286,12 @@ export class WatchConnection implements WatchFeed, StreamUser {
   #mayCatchUp(watcher: Watcher): boolean {
     const nowMs = performance.now();
     watcher.futureSinceMs ??= nowMs;
-    return watcher.started || nowMs - watcher.futureSinceMs < this.#options.requestTimeoutMs;
+    return watcher.started || nowMs - watcher.futureSinceMs < this.#parts.options.requestTimeoutMs;
   }
 
   #restartLater(watcher: Watcher, reason: QuorateError): void {
     watcher.unserved(reason);
-    const { maxMs } = this.#options.backoff;
+    const { maxMs } = this.#parts.options.backoff;
     const ceilingMs = Math.min(maxMs, RESTART_MS * 2 ** watcher.refusals);
     watcher.refusals += 1;
     // Wait at least half of the ceiling, so that jitter never makes a retry immediate.

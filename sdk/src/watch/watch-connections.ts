@@ -1,30 +1,20 @@
 import { bounds } from "../bounds.js";
-import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import type { QuorateError } from "../errors/quorate-error.js";
-import type { ClientOptions } from "../options/options.js";
 import { WatchConnection } from "./watch-connection.js";
 import type { WatcherOptions } from "./watch-event.js";
+import type { WatchParts } from "./watch-stream.js";
 import type { Watcher } from "./watcher.js";
 
 /**
  * Distributes the client's watches over as many connections as the server's per-connection limit requires.
  */
 export class WatchConnections {
-  readonly #open: () => WatchConnection;
-  readonly #watchesMax: number;
+  readonly #parts: WatchParts;
   readonly #connections: WatchConnection[] = [];
   #closed: QuorateError | undefined;
 
-  /** `served` and `idleMs`: see {@link WatchConnection}. */
-  constructor(
-    pool: EndpointPool,
-    options: ClientOptions,
-    served: (endpoint: string) => void,
-    idleMs: number,
-    watchesMax = bounds.connectionWatchesMax,
-  ) {
-    this.#open = () => new WatchConnection(pool, options, served, idleMs);
-    this.#watchesMax = watchesMax;
+  constructor(parts: WatchParts) {
+    this.#parts = parts;
   }
 
   watch(path: string, options: WatcherOptions): Watcher {
@@ -38,9 +28,9 @@ export class WatchConnections {
   }
 
   #withCapacity(): WatchConnection {
-    const found = this.#connections.find(({ size }) => size < this.#watchesMax);
+    const found = this.#connections.find(({ size }) => size < bounds.connectionWatchesMax);
     if (found !== undefined) return found;
-    const opened = this.#open();
+    const opened = new WatchConnection(this.#parts);
     if (this.#closed !== undefined) opened.close(this.#closed);
     this.#connections.push(opened);
     return opened;

@@ -21,6 +21,16 @@ import { WatchHealth } from "./watch-health.js";
 
 const watchMethod = grpcServiceDefinition(WatchService).watch;
 
+/** What the watches of one client share. */
+export interface WatchParts {
+  readonly pool: EndpointPool;
+  readonly options: ClientOptions;
+  /** Called with the endpoint each time that it serves a watch. */
+  readonly served: (endpoint: string) => void;
+  /** How long a stream stays open without watches. */
+  readonly idleMs: number;
+}
+
 interface Present {
   readonly endpoint: string;
   readonly health: WatchHealth;
@@ -85,13 +95,7 @@ export class WatchStream {
   /** Where the session was connected when this stream last tried to move to the leader. */
   #followed: SessionPlace;
 
-  /** `served` is called with the endpoint each time that it serves a watch. */
-  constructor(
-    pool: EndpointPool,
-    options: ClientOptions,
-    served: (endpoint: string) => void,
-    user: StreamUser,
-  ) {
+  constructor({ pool, options, served }: WatchParts, user: StreamUser) {
     this.#pool = pool;
     this.#backoff = options.backoff;
     this.#connections = new Connections(pool, "watches");

@@ -89,13 +89,14 @@ export const historyMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/watch/watch-connection.ts",
-        find: "watcher.create(watchId, this.#pool.history.named(watcher.wanted))",
+        find: "watcher.create(watchId, this.#parts.pool.history.named(watcher.wanted))",
         replace: 'watcher.create(watchId, "")',
       },
       {
         file: "sdk/src/watch/watch-connection.ts",
-        find: "const mismatch = this.#pool.history.mismatch(historyId, watcher.named, this.#stream.endpoint);",
-        replace: 'const mismatch = this.#pool.history.mismatch("", watcher.named, this.#stream.endpoint);',
+        find: "const mismatch = this.#parts.pool.history.mismatch(historyId, watcher.named, this.#stream.endpoint);",
+        replace:
+          'const mismatch = this.#parts.pool.history.mismatch("", watcher.named, this.#stream.endpoint);',
       },
     ],
   },

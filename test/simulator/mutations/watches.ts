@@ -32,8 +32,8 @@ export const watchMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/watch/watch-connection.ts",
-        find: "    clearTimeout(this.#idle);\n    if (this.#idleMs === 0) this.#disconnect();",
-        replace: "    if (this.#idleMs === 0) this.#disconnect();",
+        find: "    clearTimeout(this.#idle);\n    if (this.#parts.idleMs === 0) this.#disconnect();",
+        replace: "    if (this.#parts.idleMs === 0) this.#disconnect();",
       },
     ],
   },
