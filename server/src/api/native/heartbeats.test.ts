@@ -97,6 +97,25 @@ it.each([0, 100, 200, 300, 400])(
   },
 );
 
+it.each([0, 100, 200, 300, 400])(
+  "tells 2,000 waiters evenly of a quorum lost at phase %i ms",
+  async (phaseMs) => {
+    let draws = 0;
+    vi.spyOn(Math, "random").mockImplementation(() => (draws++ % 2_000) / 2_000);
+    const { node, streams } = nodeWith(2_000);
+    await vi.advanceTimersByTimeAsync(6_001 + phaseMs);
+    node.confirmMs = 3_600_000;
+    await vi.advanceTimersByTimeAsync(1_000 + 500 + 2 * 2_000);
+    const perTick = new Map();
+    for (const received of streams) {
+      const { atMs } = received.find(({ noQuorum }) => noQuorum);
+      perTick.set(atMs, (perTick.get(atMs) ?? 0) + 1);
+    }
+    // At 2 ms for each client, a tick has 50. No more than two ticks may fall together.
+    expect(Math.max(...perTick.values())).toBeLessThanOrEqual(100);
+  },
+);
+
 it("reports no problem when a distant quorum takes 800 ms to confirm", async () => {
   const { node, received } = nodeWith(1);
   node.confirmMs = 800;

@@ -36,8 +36,8 @@ interface Wait {
  * random, so the clients of a failed node notice the failure, and dial, one after another.
  *
  * Invariant: a lost quorum is reported within the same time as if every heartbeat started a quorum check.
- * Heartbeats share the next check, and if that one fails, the heartbeats that report it are sent earlier by
- * as long as the first of them has waited for it. The streams of those few ticks are then told together.
+ * Heartbeats share the next check, and if that one fails, the heartbeats that report it move closer together.
+ * The last is sent earlier by as long as the check was deferred, and the others in proportion.
  */
 export class Heartbeats {
   readonly #confirmQuorum: () => Promise<void>;
@@ -83,12 +83,14 @@ export class Heartbeats {
     this.#lateMs = lateMs;
     this.#tickedAtMs = nowMs;
     this.#ticks += 1;
+    const lastDueMs = INTERVAL_MS + CLIENT_MS * this.#clientCount() - TICK_MS;
     let isAwaited = false;
     for (const [stream, wait] of this.#waits) {
       // Without checks between heartbeats, a few waiters among many clients would be told an interval late.
       isAwaited ||= !wait.isFirst;
       const sinceTick = Math.max(this.#unconfirmedSinceTick ?? this.#ticks, wait.sinceTick);
-      if (this.#ticks - sinceTick === UNCONFIRMED_TICKS_MAX) wait.dueAtMs -= this.#deferredMs;
+      if (this.#ticks - sinceTick === UNCONFIRMED_TICKS_MAX)
+        wait.dueAtMs -= this.#deferredMs * Math.max(0, (wait.dueAtMs - nowMs) / lastDueMs);
       if (wait.dueAtMs > nowMs + TICK_MS / 2) continue;
       const state = stream.heartbeatState();
       if (state === undefined) this.#waits.delete(stream);
@@ -118,6 +120,7 @@ export class Heartbeats {
     if (this.#waits.size > 0) return;
     clearInterval(this.#timer);
     this.#timer = undefined;
+    this.#uncheckedSinceMs = undefined;
   }
 
   #checkQuorum(nowMs: number): void {
