@@ -40,6 +40,8 @@ export class ResponseMemory {
   readonly #waiting = new Map<Claim, () => void>();
   /** The lanes, and owners without one, whose next request did not fit. Each keeps its order. */
   readonly #blocked = new Set<object | string>();
+  /** The size of the first waiting request of an empty lane. Later requests must leave that much free. */
+  #awaitedBytes = 0;
   #isScheduled = false;
 
   constructor(bytesMax = bounds.largeResponsesBytesMax) {
@@ -58,7 +60,7 @@ export class ResponseMemory {
     if (lane === undefined) return owned + bytes <= this.#freeBytes;
     const held = this.#heldBy(lane.name);
     const reserveBytes = held > 0 ? this.#bytesMax / 2 : owned * EMPTY_LANE_WEIGHT;
-    return held < lane.assuredBytes || reserveBytes + bytes <= this.#freeBytes;
+    return held < lane.assuredBytes || reserveBytes + this.#awaitedBytes + bytes <= this.#freeBytes;
   }
 
   /** Whether a request of the lane with this name waits for memory. */
@@ -107,10 +109,12 @@ export class ResponseMemory {
 
   #grant(): void {
     this.#blocked.clear();
+    this.#awaitedBytes = 0;
     for (const [claim, granted] of this.#waiting) {
       const { owner, lane, bytes } = claim;
       const queue = lane?.name ?? owner;
       if (this.#blocked.has(queue) || !this.fits(owner, bytes, lane)) {
+        if (lane !== undefined && this.#heldBy(lane.name) === 0) this.#awaitedBytes ||= bytes;
         this.#blocked.add(queue);
         continue;
       }

@@ -128,3 +128,15 @@ it("a value that grows while reads wait for it does not multiply their memory", 
   await eventually(async () => (await unread(fleet)).length > 0);
   expect((await unread(fleet)).length).toBeLessThanOrEqual(ROOM / 5);
 });
+
+it("later reads do not take the memory that a larger read waits for", async () => {
+  state.run(put("/larger", new Uint8Array(4 * VALUE_BYTES)));
+  const fleet = calls(ROOM, (at) => call(get, at));
+  await unread(fleet);
+  const larger = call((origin, done) => operations.read(origin, range("/larger"), done), -1);
+  for (let round = 0; round < ROOM; round++) {
+    (await unread(fleet))[0].end();
+    fleet.push(call(get, fleet.length));
+  }
+  expect(await unread([larger])).toHaveLength(1);
+});
