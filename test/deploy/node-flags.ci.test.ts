@@ -100,5 +100,8 @@ it("a node warns when it starts on a version of Node.js that the manual advises 
 it("the systemd unit also starts a `quorate` that is a wrapper script", () => {
   const bin = mkdtempSync(join(folder, "shim-"));
   writeFileSync(join(bin, "quorate"), `#!/bin/sh\nexec node ${program} "$@"\n`, { mode: 0o755 });
-  expect(JSON.parse(bySystemd([], undefined, bin))).toEqual({ flags: [], args: ["server"] });
+  expect(JSON.parse(bySystemd([], undefined, bin))).toEqual({
+    flags: ["--max-semi-space-size=16"],
+    args: ["server"],
+  });
 });
