@@ -629,6 +629,8 @@ const values = {
    * Milliseconds after which the JSON gateway closes an idle connection: far longer than any pool keeps one.
    */
   gatewayIdleMs: 3_600_000,
+  /** Maximum HTTP/1 requests that wait behind another on a connection. Clients that pipeline send dozens. */
+  gatewayPipelinedMax: 1_024,
   /** Maximum number of changes, and their bytes, per event-loop iteration of a scan for lagging watches. */
   watchCatchUpChangesMax: 1_024,
   watchCatchUpBytesMax: 1_048_576,
@@ -657,6 +659,10 @@ const values = {
    * delay of an empty link. Below it, HTTP/2's default window carries a piece within `clientStalledMs`.
    */
   clientQueuedMs: 3_000,
+  /** Milliseconds between two pings of a client's connection, and the timeout of each. */
+  clientPingMs: 30_000,
+  /** The timeout in milliseconds of a ping behind responses. 1 Mbit/s carries 75 MB in that time. */
+  clientQueuedPingMs: 600_000,
   /** Milliseconds between two checks of memory use: memory fills faster than a disk. */
   memoryPollMs: 200,
 

@@ -53,9 +53,6 @@ const grpcOptions = {
   "grpc.enable_channelz": 0,
   "grpc.max_receive_message_length": bounds.grpcMessageBytesMax,
   "grpc.max_send_message_length": bounds.grpcReplyBytesMax,
-  "grpc.keepalive_time_ms": 30_000,
-  // A ping can queue behind a page of 4 MiB, which arrives within this time at 1.2 Mbit/s.
-  "grpc.keepalive_timeout_ms": 30_000,
 } as const;
 
 /** The operations layer of a node, and the three APIs on top of it: native, etcd and the console. */

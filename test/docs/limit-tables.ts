@@ -287,6 +287,16 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
       "the stream is reset, a watch or `RangeStream` only at its limit of unread responses; the SDK resumes after its last event. A stream that waits for its share of a saturated connection is kept",
     ],
     [
+      "Time for a client to acknowledge an HTTP/2 ping",
+      `${time(server.clientPingMs)}; ${time(server.clientQueuedPingMs)} if more than 32 KiB were sent since the last ping`,
+      "the connection is closed",
+    ],
+    [
+      "Pipelined HTTP/1 requests on one connection to the JSON gateway, which serves them in order",
+      count(server.gatewayPipelinedMax),
+      "the connection is closed",
+    ],
+    [
       "Events that an SDK watch buffers",
       `${count(sdk.watchBufferEventsMax)} or ${bytes(sdk.watchBufferBytesMax)}`,
       "the watch pauses, and resumes without a gap",

@@ -1,6 +1,7 @@
 import type { Socket } from "node:net";
 import { type Server, ServerCredentials } from "@grpc/grpc-js";
 import { bounds } from "../bounds.js";
+import { destroyWhenDead } from "../transport/dead-connections.js";
 import type { ExtraProtocol } from "../transport/port.js";
 import { destroyWhenStalled } from "../transport/stall-timeout.js";
 import { tellCaller } from "./authority/repaired-connection.js";
@@ -24,6 +25,7 @@ export function portConnections(name: GrpcPortName, server: Server, extra?: Extr
   const windows = new Windows(bounds.windows[name]);
   eachSession(server, (session) => windows.add(session));
   if (name === "client") {
+    eachSession(server, destroyWhenDead);
     eachSession(server, (session) =>
       session.prependListener("stream", destroyWhenStalled).on("stream", releaseWhenClosed),
     );

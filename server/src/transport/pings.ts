@@ -1,12 +1,17 @@
 import type { Http2Session } from "node:http2";
 import type { Writable } from "node:stream";
 
-/** A connection's calls share a ping: with ten pending, gRPC's own ping would fail, and close it. */
+/** A connection's calls share a ping, because Node.js allows only ten pending ones. */
 const pings = new WeakMap<Http2Session, ((roundTripMs: number) => void)[]>();
 
 /** Returns the connection of an open HTTP/2 stream, and undefined for any other output. */
 export function sessionOf(output: Writable): Http2Session | undefined {
   return Reflect.get(output, "session");
+}
+
+/** Returns the bytes that were written to an open connection, and otherwise 0. */
+export function bytesSentOn(session: Http2Session | undefined): number {
+  return session?.destroyed === false ? (session.socket?.bytesWritten ?? 0) : 0;
 }
 
 /** Calls `responded` if the client acknowledges an HTTP/2 ping, which flow control does not hold back. */

@@ -2,7 +2,7 @@ import type { Http2Session } from "node:http2";
 import type { Writable } from "node:stream";
 import { bounds } from "../bounds.js";
 import { PIECE_BYTES_MAX, PIECE_BYTES_MIN, type WriteCallback, writeInPieces } from "./piecewise-writes.js";
-import { ping, sessionOf } from "./pings.js";
+import { bytesSentOn, ping, sessionOf } from "./pings.js";
 
 type Chunk = { readonly chunk: Buffer | string; readonly encoding: BufferEncoding };
 
@@ -86,8 +86,4 @@ function ifUnsaturated(session: Http2Session, unsaturated: () => void): void {
     hasRoom = roundTripMs < bounds.clientQueuedMs && bytesSentOn(session) < windowEnd;
   });
   setTimeout(() => hasRoom && unsaturated(), bounds.clientQueuedMs).unref();
-}
-
-function bytesSentOn(session: Http2Session | undefined): number {
-  return session?.destroyed === false ? (session.socket?.bytesWritten ?? 0) : 0;
 }

@@ -83,9 +83,10 @@ export class Server {
   ): void {
     const acceptor: Acceptor = {
       process: this.#process,
+      // The client ports send their own pings (transport/dead-connections.ts).
       keepalive: {
-        everyMs: this.#options["grpc.keepalive_time_ms"] ?? 7_200_000,
-        timeoutMs: this.#options["grpc.keepalive_timeout_ms"] ?? 20_000,
+        everyMs: this.#options["grpc.keepalive_time_ms"] ?? bounds.clientPingMs,
+        timeoutMs: this.#options["grpc.keepalive_timeout_ms"] ?? bounds.clientPingMs,
       },
       accept: (connection) => this.#accept(connection),
     };

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import type { Server } from "node:http";
 import { type AddressInfo, connect, type Socket } from "node:net";
+import { create } from "@bufbuild/protobuf";
 import { Auth, KV, Watch, type WatchRequest } from "@quorate/proto/etcd";
 import { afterEach, expect, it } from "vitest";
 import { eventuallyPasses } from "../../../../../test/eventually.js";
@@ -132,7 +133,30 @@ it("the gateway audits user and role changes with their outcomes", async () => {
   ]);
 });
 
-it("the calls of pipelined requests end when their connection closes", async () => {
+const RANGE = "POST /v3/kv/range HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\n{}";
+
+it("pipelined requests all get a response, and only the first in line holds memory", async () => {
+  const held = [];
+  let holding = 0;
+  const to = await gatewayWith(
+    unary(KV.method.range, open, async (_request, client) => {
+      held.push(++holding);
+      client.keepUntilSent({ release: () => holding-- });
+      await new Promise((resolve) => setImmediate(resolve));
+      return create(KV.method.range.output);
+    }),
+  );
+  to.write(`${RANGE}GET /missing HTTP/1.1\r\nHost: x\r\n\r\n`.repeat(100));
+  to.write(RANGE.replace("Host", "Connection: close\r\nHost"));
+  const statuses = (await to.toArray()).join("").match(/(?<=HTTP\/1.1 )\d+/g);
+  expect(statuses.join()).toBe(`${"200,404,".repeat(100)}200`);
+  expect(Math.max(...held)).toBe(1);
+});
+
+it.each([
+  ["the client closes it", (to) => to.destroy()],
+  ["too many wait", (to) => to.on("error", () => undefined).write(RANGE.repeat(bounds.gatewayPipelinedMax))],
+])("a connection with pipelined requests leaves no call behind when %s", async (_, end) => {
   const clients = [];
   let ended = 0;
   const to = await gatewayWith(
@@ -142,9 +166,9 @@ it("the calls of pipelined requests end when their connection closes", async () 
       return new Promise(() => undefined);
     }),
   );
-  to.write("POST /v3/kv/range HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\n{}".repeat(20));
-  await eventuallyPasses(() => expect(clients).toHaveLength(20));
-  to.destroy();
-  await eventuallyPasses(() => expect(ended).toBe(20));
-  expect(clients.filter(({ isGone }) => !isGone)).toEqual([]);
+  to.write(RANGE.repeat(20));
+  await eventuallyPasses(() => expect(clients).toHaveLength(1));
+  end(to);
+  await eventuallyPasses(() => expect(ended).toBe(1));
+  expect(clients.map(({ isGone }) => isGone)).toEqual([true]);
 });

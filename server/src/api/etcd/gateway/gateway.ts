@@ -17,7 +17,7 @@ import { inJson } from "../responses/long-writing.js";
 import { type Serving, toEtcdError } from "../serving.js";
 import { errorBody, httpStatusOf, streamErrorBody } from "./gateway-errors.js";
 import { Documents, requestOf, responseJson } from "./json.js";
-import { closeWithConnection } from "./pipelined-responses.js";
+import { inOrder } from "./pipelined-requests.js";
 import type { Reports } from "./reports.js";
 import { type Line, outputOf, responseLines } from "./response-lines.js";
 import { Routes } from "./routes.js";
@@ -41,8 +41,7 @@ export function createGateway(
 ): Server {
   const authorizer = new GatewayAuthorizer(serving, guard, state);
   const routes = new Routes(methods);
-  const server = createServer((request, response) => {
-    closeWithConnection(request, response);
+  const serve = inOrder((request, response) => {
     const [path = "", query = ""] = (request.url ?? "").split("?");
     if (request.method === "GET" || request.method === "HEAD") {
       const report = reports.find(path, new URLSearchParams(query));
@@ -63,6 +62,7 @@ export function createGateway(
     else if ("serve" in method) serveOne(method, authorizer, request, response);
     else serveStream(method, authorizer, request, response);
   });
+  const server = createServer(serve);
   server.headersTimeout = HEAD_MAX_MS;
   server.keepAliveTimeout = bounds.gatewayIdleMs;
   // A watch's request body may stay open for the lifetime of the watch.

@@ -1,0 +1,31 @@
+import type { Http2Session } from "node:http2";
+import { bounds } from "../bounds.js";
+import { PIECE_BYTES_MIN } from "./piecewise-writes.js";
+import { bytesSentOn, ping } from "./pings.js";
+
+/**
+ * Pings a client's connection, and destroys it if the client has vanished.
+ *
+ * gRPC's own pings have one timeout, but a ping queues behind the responses that were sent before it. A proxy
+ * leaves those in the kernel's buffers while its own client is slow, and the node sees no progress meanwhile.
+ */
+export function destroyWhenDead(session: Http2Session): void {
+  let acknowledgedBytes = 0;
+  /** The time that the pending ping has left; undefined if there is none. */
+  let leftMs: number | undefined;
+  const timer = setInterval(() => {
+    if (leftMs !== undefined) {
+      leftMs -= bounds.clientPingMs;
+      if (leftMs <= 0) session.destroy();
+      return;
+    }
+    const sentBytes = bytesSentOn(session);
+    leftMs =
+      sentBytes - acknowledgedBytes > PIECE_BYTES_MIN ? bounds.clientQueuedPingMs : bounds.clientPingMs;
+    ping(session, () => {
+      acknowledgedBytes = sentBytes;
+      leftMs = undefined;
+    });
+  }, bounds.clientPingMs).unref();
+  session.once("close", () => clearInterval(timer));
+}
