@@ -294,7 +294,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     [
       "Pipelined HTTP/1 requests on one connection to the JSON gateway, which serves them in order",
       count(server.gatewayPipelinedMax),
-      "the connection is closed",
+      "the node stops reading further requests",
     ],
     [
       "Events that an SDK watch buffers",

@@ -188,8 +188,8 @@ export class Limiter {
   }
 
   /** Reserves memory for a response that does not fit now. */
-  awaitRoom(address: string, bytes: number, granted: () => void): Reservation {
-    return this.#unread.paged.reserve(this, bytes, granted, laneOf(address, bytes));
+  awaitRoom(address: string, bytes: number, granted: () => void, isGone: () => boolean): Reservation {
+    return this.#unread.paged.reserve(this, bytes, granted, laneOf(address, bytes), isGone);
   }
 
   /** Whether a large read of this connection waits for memory. */

@@ -18,6 +18,7 @@ export interface Lane {
 interface Claim {
   readonly owner: object;
   readonly lane: Lane | undefined;
+  readonly isGone?: (() => boolean) | undefined;
   bytes: number;
 }
 
@@ -75,9 +76,18 @@ export class ResponseMemory {
     return this.#reservationOf(claim);
   }
 
-  /** Reserves `bytes`, capped at the total limit, and then calls `granted` asynchronously. */
-  reserve(owner: object, bytes: number, granted: () => void, lane?: Lane): Reservation {
-    const claim = { owner, lane, bytes: Math.min(bytes, this.#bytesMax) };
+  /**
+   * Reserves `bytes`, capped at the total limit, and then calls `granted` asynchronously. No memory is kept
+   * free for a request whose client `isGone`.
+   */
+  reserve(
+    owner: object,
+    bytes: number,
+    granted: () => void,
+    lane?: Lane,
+    isGone?: () => boolean,
+  ): Reservation {
+    const claim = { owner, lane, isGone, bytes: Math.min(bytes, this.#bytesMax) };
     this.#waiting.set(claim, granted);
     this.#schedule();
     return this.#reservationOf(claim);
@@ -114,7 +124,8 @@ export class ResponseMemory {
       const { owner, lane, bytes } = claim;
       const queue = lane?.name ?? owner;
       if (this.#blocked.has(queue) || !this.fits(owner, bytes, lane)) {
-        if (lane !== undefined && this.#heldBy(lane.name) === 0) this.#awaitedBytes ||= bytes;
+        if (lane !== undefined && this.#heldBy(lane.name) === 0 && !claim.isGone?.())
+          this.#awaitedBytes ||= bytes;
         this.#blocked.add(queue);
         continue;
       }

@@ -140,3 +140,12 @@ it("later reads do not take the memory that a larger read waits for", async () =
   }
   expect(await unread([larger])).toHaveLength(1);
 });
+
+it("a waiting read whose client has left keeps no memory from later reads", async () => {
+  state.run(put("/larger", new Uint8Array(4 * VALUE_BYTES)));
+  await unread(calls(14, (at) => call(get, at)));
+  const larger = call((origin, done) => operations.read(origin, range("/larger"), done), -1);
+  expect(await unread([larger])).toHaveLength(0);
+  larger.end();
+  expect(await unread([call(get, -2)])).toHaveLength(1);
+});

@@ -27,7 +27,7 @@ export function withinMemory<Found extends { readonly kind: string }>(
       const { limiter, address } = client;
       if (bytes > 2 * reservedBytes && !limiter.hasRoom(address, bytes)) {
         reservedBytes = bytes;
-        reservation = limiter.awaitRoom(address, bytes, granted);
+        reservation = limiter.awaitRoom(address, bytes, granted, () => client.isGone);
         return;
       }
       client.keepUntilSent(limiter.takeRoom(address, bytes));

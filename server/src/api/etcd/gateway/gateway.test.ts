@@ -153,10 +153,23 @@ it("pipelined requests all get a response, and only the first in line holds memo
   expect(Math.max(...held)).toBe(1);
 });
 
-it.each([
-  ["the client closes it", (to) => to.destroy()],
-  ["too many wait", (to) => to.on("error", () => undefined).write(RANGE.repeat(bounds.gatewayPipelinedMax))],
-])("a connection with pipelined requests leaves no call behind when %s", async (_, end) => {
+it("a long pipeline is read only as fast as it is served", async () => {
+  const count = 6 * bounds.gatewayPipelinedMax;
+  let [started, aheadMax] = [0, 0];
+  const to = await gatewayWith(
+    unary(KV.method.range, open, async () => {
+      aheadMax = Math.max(aheadMax, served.bytesRead / RANGE.length - ++started);
+      await new Promise((resolve) => setImmediate(resolve));
+      return create(KV.method.range.output);
+    }),
+  );
+  to.write(RANGE.repeat(count - 1) + RANGE.replace("Host", "Connection: close\r\nHost"));
+  expect((await to.toArray()).join("").match(/HTTP\/1.1 200/g)).toHaveLength(count);
+  // One read of 64 KiB holds about as many of these requests as the limit.
+  expect(aheadMax).toBeLessThan(3 * bounds.gatewayPipelinedMax);
+});
+
+it("a closed connection with pipelined requests leaves no call behind", async () => {
   const clients = [];
   let ended = 0;
   const to = await gatewayWith(
@@ -168,7 +181,7 @@ it.each([
   );
   to.write(RANGE.repeat(20));
   await eventuallyPasses(() => expect(clients).toHaveLength(1));
-  end(to);
+  to.destroy();
   await eventuallyPasses(() => expect(ended).toBe(1));
   expect(clients.map(({ isGone }) => isGone)).toEqual([true]);
 });

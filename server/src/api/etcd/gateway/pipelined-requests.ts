@@ -13,13 +13,19 @@ export function inOrder(serve: RequestListener): RequestListener {
   return (request, response) => {
     if (response.socket !== null) return serve(request, response);
     const { socket } = request;
-    const count = (queued.get(socket) ?? 0) + 1;
-    queued.set(socket, count);
-    if (count > bounds.gatewayPipelinedMax) socket.destroy();
+    // Node.js resumes the socket by itself after each request.
+    if (!queued.has(socket)) socket.on("resume", pauseIfFull);
+    queued.set(socket, (queued.get(socket) ?? 0) + 1);
+    pauseIfFull.call(socket);
     response.once("socket", () => {
       queued.set(socket, (queued.get(socket) ?? 1) - 1);
+      if (queued.get(socket) === bounds.gatewayPipelinedMax) socket.resume();
       // Node.js would finish a response twice if it ended during this event.
       process.nextTick(() => socket.destroyed || serve(request, response));
     });
   };
+}
+
+function pauseIfFull(this: Socket): void {
+  if ((queued.get(this) ?? 0) > bounds.gatewayPipelinedMax) this.pause();
 }
