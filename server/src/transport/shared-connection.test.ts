@@ -61,6 +61,9 @@ it.each([
   await carry(3 * bounds.clientStalledMs);
   expect(streams.filter(({ destroyed }) => destroyed).length).toBe(0);
 
+  // A stream between two pieces has no timeout, and would miss the jump of the clock. The timeout of a piece
+  // listens for the stream's end, as does the whole write.
+  while (streams.some((stream) => stream.listenerCount("close") < 2)) await nextTurn();
   // The client stops reading. The first interval still includes the bytes that were carried last.
   vi.advanceTimersByTime(2 * bounds.clientStalledMs);
   expect(streams.filter(({ destroyed }) => destroyed).length).toBe(200);
