@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { compare, op, PermissionDenied, type Quorate, SpaceExceeded, Unauthenticated } from "@quorate/sdk";
 import { expect, it } from "vitest";
 import { eventually } from "../eventually.js";
+import { allowWarnings } from "../warnings.js";
 import { LocalCluster } from "./local-cluster.js";
 
 /** Creates a user with all permissions on a subtree, and returns a client connected as that user. */
@@ -16,6 +17,7 @@ async function connectAs(cluster: LocalCluster, root: Quorate, name: string, pat
 }
 
 it("permissions apply on every node, including to locks and watches, until they are revoked", async () => {
+  allowWarnings("QUORATE_SESSION_EXPIRED");
   // A call with a revoked token fails at its deadline, which must come before the session expires.
   await using cluster = await LocalCluster.start({ defaultTimeouts: true });
   await using anybody = await cluster.connect();
@@ -81,6 +83,7 @@ it("permissions apply on every node, including to locks and watches, until they 
 });
 
 it("each version of a key shows its author to users who may read the key", async () => {
+  allowWarnings("QUORATE_SESSION_EXPIRED");
   await using cluster = await LocalCluster.start({ defaultTimeouts: true });
   await using anybody = await cluster.connect();
   await anybody.put("/shop/orders", "1");
