@@ -15,6 +15,8 @@ const RECONNECT_SHARE = 1 / 4;
  * at the same time.
  */
 const RANDOM_SHARE = 1 / 3;
+/** Milliseconds of a holder's promised 2 s that a large fleet leaves to its sessions. A dial has the rest. */
+const HOLDER_DELAY_MS = 1_500;
 
 /**
  * Computes a client's reconnect delays from the number of sessions (the "fleet") and the client's random rank
@@ -116,6 +118,19 @@ export class FleetPacing {
    */
   watchReconnectMs(isAwaited: boolean): number {
     return (this.#place + (isAwaited ? 0 : 1)) * this.reconnectWindowMs;
+  }
+
+  /**
+   * The delay in milliseconds before a lock holder's watch leaves a failing node. Its dial would compete with
+   * those of the sessions, which lose their locks if they are late.
+   */
+  get holderDelayMs(): number {
+    return this.reconnectWindowMs + (this.isLarge ? HOLDER_DELAY_MS : 0);
+  }
+
+  /** Returns a watch stream's head start. Parallel dials of many holders would slow a busy cluster further. */
+  watchHeadStartMs(isAwaited: boolean): number {
+    return this.isLarge && !isAwaited ? this.redialMs : this.headStartMs();
   }
 
   /** The delay in milliseconds before the session migrates away from a node that is shutting down. */

@@ -102,10 +102,10 @@ export class WatchStream {
     this.#rejections = new Rejections(pool, () => this.#hasServed || pool.session !== undefined);
     this.#dialler = new Dialler(this.#connections, {
       targets: () => this.#targets(),
-      headStartMs: () => pool.pacing.headStartMs(),
+      headStartMs: () => pool.pacing.watchHeadStartMs(user.isAwaited),
       seeksNearest: () => !this.isOpen && this.#avoided.size === 0,
       send: (connection) => this.#tryNode(connection),
-      patienceMs: () => pool.pacing.headStartMs(),
+      patienceMs: () => pool.pacing.watchHeadStartMs(user.isAwaited),
       pauseMs: (round, spentMs) =>
         backoffMs(round, options.backoff, Math.random) + pool.pacing.watchReconnectMs(true) - spentMs,
       onError: (_, error) => {
@@ -163,7 +163,7 @@ export class WatchStream {
 
   /** Like `update`, but lock holders let the sessions reconnect first. */
   #search(): void {
-    this.update(this.#user.isAwaited ? 0 : this.#pool.pacing.reconnectWindowMs);
+    this.update(this.#user.isAwaited ? 0 : this.#pool.pacing.holderDelayMs);
   }
 
   /** Moves the stream to the leader if its watches prefer that, at most once for each change of leader. */

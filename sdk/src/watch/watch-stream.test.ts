@@ -1,0 +1,46 @@
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { MEMBERS, ScriptedNetwork } from "../../test-support/scripted-network.js";
+import { EndpointPool } from "../endpoints/endpoint-pool.js";
+import { resolveOptions } from "../options/options.js";
+import * as immediates from "../process/immediate.js";
+import { WatchStream } from "./watch-stream.js";
+
+const run = (ms) => vi.advanceTimersByTimeAsync(ms);
+
+beforeEach(() => {
+  vi.useFakeTimers();
+  vi.spyOn(immediates, "immediately").mockImplementation((callback) => setImmediate(callback));
+  vi.spyOn(immediates, "clearImmediately").mockImplementation(clearImmediate);
+});
+afterEach(() => void vi.useRealTimers());
+
+/** Returns the dials of a lock holder's watch from the moment when its session leaves a failing node. */
+async function dialsAfterFailover(clusterSessions) {
+  const network = new ScriptedNetwork();
+  const pool = new EndpointPool(MEMBERS, () => 0);
+  pool.pacing.joined({ nodeSessions: clusterSessions / 3, clusterSessions }, 10_000, 0.5);
+  const holder = { wantsStream: true, isAwaited: false, opened: () => undefined };
+  new WatchStream({ pool, options: resolveOptions({}) }, holder).update();
+  await run(10);
+  network.dials.length = 0;
+  network.dialMs = 500;
+  pool.setSession({ endpoint: MEMBERS[2], isLeader: false });
+  pool.notify("failover");
+  return network.dials;
+}
+
+it("a holder's watch follows its session at once in a small cluster", async () => {
+  const dials = await dialsAfterFailover(3);
+  await run(10);
+  expect(dials).toEqual([MEMBERS[2]]);
+});
+
+it("a holder's watch lets a large fleet's sessions move first, and dials a slow cluster once", async () => {
+  const dials = await dialsAfterFailover(300);
+  await run(1_500);
+  expect(dials).toEqual([]);
+  await run(500);
+  expect(dials).toEqual([MEMBERS[2]]);
+  await run(1_000);
+  expect(dials).toEqual([MEMBERS[2]]);
+});
