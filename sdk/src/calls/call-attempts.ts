@@ -24,7 +24,7 @@ import type { CallOptions } from "../process/call-options.js";
 import { Deadline } from "../process/deadline.js";
 import { callHealthOf } from "./call-health.js";
 import { presentTrace } from "./trace-context.js";
-import { type FailedAttempt, sendUnary } from "./unary-attempt.js";
+import { type FailedAttempt, type ServedAttempt, sendUnary } from "./unary-attempt.js";
 
 /** A read waits for one node at least until the health check would have found that node silent. */
 const SHARE_MIN_MS = 2 * bounds.silenceTimeoutMs + bounds.lastTriesMs;
@@ -250,11 +250,7 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     this.#rejected(endpoint, attempt, timeoutMs < remainingMs || this.#errors.mostInformative !== undefined);
   }
 
-  #answered(
-    endpoint: string,
-    answer: { readonly response: Response; readonly history: string },
-    named: string,
-  ): void {
+  #answered(endpoint: string, answer: ServedAttempt<Response>, named: string): void {
     const { unbound, mutation } = this.#call;
     const mismatch = unbound ? undefined : this.#parts.pool.history.mismatch(answer.history, named, endpoint);
     if (mismatch === undefined) {
@@ -262,8 +258,11 @@ export class CallAttempts<Request extends Message, Response extends Message> {
       this.#isServed = true;
       this.#parts.served(endpoint);
       this.#resolve(answer.response);
-    } else if (mutation) throw unknownHistoryError(this.#name, mismatch);
-    else this.#failed(endpoint, mismatch);
+    } else if (mutation) {
+      // A node that reports no history ID has applied it, and may belong to a different cluster.
+      const doubt = "the request may have been applied before the history ID changed";
+      throw new OutcomeUnknown(`${this.#name}: ${doubt}: ${mismatch.message}`, { cause: mismatch });
+    } else this.#failed(endpoint, mismatch);
   }
 
   /**
@@ -294,31 +293,16 @@ export class CallAttempts<Request extends Message, Response extends Message> {
 }
 
 /**
- * The error for a mutation applied by a node that reports no history ID, and so may belong to a different
- * cluster.
- */
-function unknownHistoryError(name: string, cause: QuorateError): OutcomeUnknown {
-  return new OutcomeUnknown(
-    `${name}: the request may have been applied before the history ID changed: ${cause.message}`,
-    {
-      cause,
-    },
-  );
-}
-
-/**
  * Encodes the request before the first attempt, so that an encoding error is not mistaken for an endpoint
  * failure or an unknown outcome.
  */
-function encoded<Request extends Message, Response extends Message>({
-  method,
-  request,
-}: UnaryCall<Request, Response>): Buffer {
+function encoded<Request extends Message, Response extends Message>(
+  call: UnaryCall<Request, Response>,
+): Buffer {
   try {
-    return method.requestSerialize(request);
+    return call.method.requestSerialize(call.request);
   } catch (cause) {
-    throw new InvalidArgument(`${callName(method.path)}: cannot send the request: ${String(cause)}`, {
-      cause,
-    });
+    const message = `${callName(call.method.path)}: cannot send the request: ${String(cause)}`;
+    throw new InvalidArgument(message, { cause });
   }
 }

@@ -12,14 +12,14 @@ import { onAbort } from "../process/abort-listeners.js";
 import { Deadline } from "../process/deadline.js";
 
 /** The result of one unary call on one channel. */
-export type UnaryAttempt<Response> =
-  | {
-      readonly kind: "answered";
-      readonly response: Response;
-      /** The history ID in the response; "" for none. */
-      readonly history: string;
-    }
-  | FailedAttempt;
+export type UnaryAttempt<Response> = ServedAttempt<Response> | FailedAttempt;
+
+export interface ServedAttempt<Response> {
+  readonly kind: "answered";
+  readonly response: Response;
+  /** The history ID in the response; "" for none. */
+  readonly history: string;
+}
 
 export interface FailedAttempt {
   readonly kind: "failed";

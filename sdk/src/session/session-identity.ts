@@ -1,7 +1,7 @@
+import { createHash, randomBytes } from "node:crypto";
 import type { HistoryBinding } from "../endpoints/history-binding.js";
 import type { MutationId } from "../errors/quorate-error.js";
 import type { ClientInfo } from "../options/client-info.js";
-import { freshSecret } from "./session-secret.js";
 import type { Hello } from "./session-stream.js";
 
 /** Identifies a session to the servers, and its mutations in outcome queries. */
@@ -11,7 +11,9 @@ export class SessionIdentity {
   readonly #history: HistoryBinding;
   readonly #ttlMs: number;
   readonly #client: ClientInfo | undefined;
-  readonly #secret = freshSecret();
+  readonly #secret = randomBytes(16).toString("hex");
+  /** Authorizes only outcome queries. It is included in the ID of each abandoned mutation. */
+  readonly #proof = createHash("sha256").update(this.#secret).digest("hex");
 
   /** `history` holds the history ID that the client expects. */
   constructor(history: HistoryBinding, ttlMs: number, client: ClientInfo | undefined) {
@@ -20,9 +22,9 @@ export class SessionIdentity {
     this.#ttlMs = ttlMs;
   }
 
-  /** The session secret, which proves that this client owns the session. */
+  /** The session secret, which proves that this client owns the session. The ID is useless without it. */
   get secret(): string {
-    return this.#secret.value;
+    return this.#secret;
   }
 
   /** The first message of each of the session's streams. */
@@ -35,8 +37,7 @@ export class SessionIdentity {
 
   mutationId(sequence: number): MutationId {
     const { id: history } = this.#history;
-    const { proof } = this.#secret;
-    return { sessionId: this.id, sequence, proof, ...(history === "" ? {} : { history }) };
+    return { sessionId: this.id, sequence, proof: this.#proof, ...(history === "" ? {} : { history }) };
   }
 
   /** Whether a mutation belongs to the session. */
