@@ -22,9 +22,8 @@ export function parseEndpoints(endpoints: string | readonly string[]): string[] 
     throw new InvalidArgument(`too many endpoints: ${unique.length} (at most ${ENDPOINTS_MAX})`);
   for (const endpoint of unique) {
     const port = /^(?:\[[0-9a-fA-F:.]+\]|[^\s:/]+):(\d{1,5})$/.exec(endpoint)?.[1];
-    if (port === undefined || Number(port) < 1 || Number(port) > 65_535) {
+    if (port === undefined || Number(port) < 1 || Number(port) > 65_535)
       throw new InvalidArgument(`endpoint "${endpoint}": expected host:port`);
-    }
   }
   return unique;
 }

@@ -15,7 +15,7 @@ const RECONNECT_SHARE = 1 / 4;
  * at the same time.
  */
 const RANDOM_SHARE = 1 / 3;
-/** Milliseconds of a holder's promised 2 s that a large fleet leaves to its sessions. A dial has the rest. */
+/** A holder is promised 2 s after its session's move. A large fleet's sessions get so many ms of that. */
 const HOLDER_DELAY_MS = 1_500;
 
 /**

@@ -14,33 +14,42 @@ beforeEach(() => {
 });
 afterEach(() => void vi.useRealTimers());
 
-/** Returns the dials of a lock holder's watch from the moment when its session leaves a failing node. */
-async function dialsAfterFailover(clusterSessions) {
+/** Returns a lock holder's watch, and its dials from the moment when its session leaves a failing node. */
+async function afterFailover(clusterSessions) {
   const network = new ScriptedNetwork();
   const pool = new EndpointPool(MEMBERS, () => 0);
   pool.pacing.joined({ nodeSessions: clusterSessions / 3, clusterSessions }, 10_000, 0.5);
   const holder = { wantsStream: true, isAwaited: false, opened: () => undefined };
-  new WatchStream({ pool, options: resolveOptions({}) }, holder).update();
+  const stream = new WatchStream({ pool, options: resolveOptions({}) }, holder);
+  stream.update();
   await run(10);
   network.dials.length = 0;
   network.dialMs = 500;
   pool.setSession({ endpoint: MEMBERS[2], isLeader: false });
   pool.notify("failover");
-  return network.dials;
+  return { dials: network.dials, holder, stream };
 }
 
 it("a holder's watch follows its session at once in a small cluster", async () => {
-  const dials = await dialsAfterFailover(3);
+  const { dials } = await afterFailover(3);
   await run(10);
   expect(dials).toEqual([MEMBERS[2]]);
 });
 
 it("a holder's watch lets a large fleet's sessions move first, and dials a slow cluster once", async () => {
-  const dials = await dialsAfterFailover(300);
+  const { dials } = await afterFailover(300);
   await run(1_500);
   expect(dials).toEqual([]);
   await run(500);
   expect(dials).toEqual([MEMBERS[2]]);
   await run(1_000);
+  expect(dials).toEqual([MEMBERS[2]]);
+});
+
+it("a holder that starts to wait for an event moves its watch at once", async () => {
+  const { dials, holder, stream } = await afterFailover(300);
+  await run(100);
+  holder.isAwaited = true;
+  stream.update();
   expect(dials).toEqual([MEMBERS[2]]);
 });

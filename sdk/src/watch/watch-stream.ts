@@ -92,6 +92,8 @@ export class WatchStream {
   #hasServed = false;
   #isSearching = false;
   #isYielding = false;
+  /** Whether the search was started with a lock holder's delay. */
+  #isDelayed = false;
   /** Where the session was connected when this stream last tried to move to the leader. */
   #followed: SessionPlace;
 
@@ -152,8 +154,10 @@ export class WatchStream {
   update(delayMs = 0): void {
     const { health, followsSession = false } = this.#present ?? {};
     const needsNode = this.#user.wantsStream && (followsSession || (health?.isFailing ?? true));
-    if (needsNode === this.#isSearching) return;
+    // A holder that starts to wait for something has the usual recovery time.
+    if (needsNode === this.#isSearching && !(this.#isDelayed && this.#user.isAwaited)) return;
     this.#isSearching = needsNode;
+    this.#isDelayed = needsNode && this.isOpen && !this.#user.isAwaited;
     if (needsNode) this.#dialler.start(delayMs);
     else {
       this.#dialler.stop();
@@ -173,8 +177,7 @@ export class WatchStream {
     const leader = this.#leader;
     if (leader === undefined) return;
     this.#followed = session;
-    if (leader === this.endpoint) return;
-    this.#move(`the leader at ${leader}`);
+    if (leader !== this.endpoint) this.#move(`the leader at ${leader}`);
   }
 
   #move(destination: string): void {
