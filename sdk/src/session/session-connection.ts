@@ -27,7 +27,7 @@ export interface ConnectionOwner {
   fail(error: QuorateError): void;
 }
 
-/** Why a session searches for a node. `../connection/README.md` has the conditions. */
+/** Why a session searches for a node. See {@link SessionConnection}. */
 type Reason = "opening" | "disconnected" | "failing" | "stalled" | "better";
 
 const NEVER = Number.POSITIVE_INFINITY;
@@ -44,7 +44,27 @@ const ELECTION_SHARE = 1 / 6;
 /** The sessions of this process that have lost their streams. */
 export const reconnecting = new Set<SessionConnection>();
 
-/** Decides when a session needs another stream, and opens it. The current stream stays in use meanwhile. */
+/**
+ * Decides when a session needs another stream, and opens it. `update` searches for a node while one of these
+ * reasons holds. The first that applies counts, so that a failure takes precedence over an optional move:
+ *
+ * - `opening`: the session has never had a stream.
+ * - `disconnected`: its stream has ended. A node's sessions lose their streams together, so the search starts
+ *   after a random delay that grows with their number, unless the session is closing.
+ * - `failing`: the stream fails its health check, a renewal is overdue, or the node is stopping.
+ * - `stalled`: the node has a quorum, but completes none of the stream's operations.
+ * - `better`: another node is much nearer, or is the leader and about as near.
+ *
+ * The first three try all nodes, and the last two only selected ones. A search has three steps:
+ *
+ * 1. `Dialler` connects to the endpoints from `#targets`, in rounds with pauses between them.
+ * 2. `#greet` sends a hello, which creates or resumes the session. The next node gets one if this fails or
+ *    takes longer than `#patienceMs`. Hellos are staggered because each creates a session while `opening`.
+ * 3. The first node to respond with a welcome wins. `#adopt` cancels the other attempts, and then passes the
+ *    stream to the session. The old stream stays in use until then, so a false alarm interrupts nothing.
+ *
+ * A search also stops when its reason no longer holds. A permanent error (`#isFatal`) ends the session.
+ */
 export class SessionConnection {
   readonly #pool: EndpointPool;
   readonly #owner: ConnectionOwner;

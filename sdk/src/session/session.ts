@@ -32,11 +32,24 @@ import { SessionStates } from "./session-states.js";
 import type { Dialled, SessionStream, StreamHandlers } from "./session-stream.js";
 
 /**
- * A client session. It has one stream at a time, which is replaced when it breaks, and its operations outlive
- * their stream. Keepalives never queue behind operations.
+ * A client session: a lease on the servers, and a queue of numbered operations. It sends on one stream at a
+ * time, which `SessionConnection` replaces when needed. Operations outlive their stream: they are resent
+ * under the same numbers, so each mutation is applied at most once. Keepalives never queue behind them.
  *
- * Invariant: the session ends at the first response that reports its expiry. Its local clock signals a
- * possible expiry no later than the servers expire it.
+ * The session is opening until a node responds to its first message (the hello) with a welcome. Then it is:
+ *
+ * - `connected`: it has a stream, and was renewed within its TTL, by a keepalive or a welcome.
+ * - `suspended`: its stream broke, or it has lapsed, which means that a TTL has passed without a renewal. It
+ *   still accepts operations, and is `connected` again once it has both a stream and a timely renewal.
+ * - `expired`: a server reported its expiry, or it cannot be resumed, for example because the cluster was
+ *   replaced. It rejects new operations, and only `closed` can follow.
+ * - `closed`: `close` has finished. It rejects new operations, waits for the pending ones, and only then asks
+ *   the servers to end the session, since those operations still need it.
+ *
+ * Invariant: the session lapses no later than the servers expire it, because it counts the TTL from when a
+ * renewal was sent. A lapse aborts `lostSignal` and notifies the holders of locks, which may now have another
+ * owner. It does not by itself end the session, which the servers may still have. The first response that
+ * reports the expiry does.
  */
 export class Session implements OperationRunner, Renewer {
   readonly #pool: EndpointPool;

@@ -7,7 +7,22 @@ import { ClusterBootstrap } from "./bootstrap/cluster-bootstrap.js";
 import { survivorCheck } from "./bootstrap/survivor-check.js";
 import type { Node } from "./node.js";
 
-/** Starts a listening node's participation in its cluster: immediately, or once a new cluster has formed. */
+/**
+ * Starts a node's participation in its cluster. The node has already opened its log and listens for peers,
+ * but rejects their Raft messages until the last of these steps:
+ *
+ * 1. An initial member (one of `founders`) whose data directory is still `fresh` waits until every other
+ *    initial member has recorded the directory's random ID, its incarnation. The directory may be new because
+ *    a disk was lost, and a member that has forgotten its votes must not vote again. A peer that knows
+ *    another incarnation therefore fails the start. Members that were added later skip this step.
+ * 2. A `fresh` directory is durably marked `formed`. This follows step 1, so that a node that crashes there
+ *    repeats it. It precedes the first vote, because a `fresh` directory is assumed to hold nothing of value.
+ * 3. `survivorCheck` is installed. Step 1 also succeeds if all initial members have lost their data, and they
+ *    then form a second cluster. The check stops this node if a member that was added to the first cluster
+ *    calls it, and still has a leader.
+ * 4. The node dials its peers and starts Raft's clock. Its calls carry its incarnation and its lineage (the
+ *    process starts on the directory), by which peers detect a lost or copied directory.
+ */
 export class NodeStartup {
   readonly #node: Node;
   readonly #identity: Identity;

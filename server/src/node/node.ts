@@ -30,9 +30,26 @@ import type { Turns } from "./turns.js";
 import type { WatchHub } from "./watches/watch-hub.js";
 
 /**
- * A cluster node. Only this class acts on the output of Raft and the state machine. It processes all pending
- * calls and messages once per event-loop iteration; see `turn` for the steps. `assembly.ts` builds its
- * components, and `event-order.ts` defines which of them are notified of each event.
+ * A cluster node. Only this class acts on the output of Raft and the state machine. `assembly.ts` builds its
+ * components, the parts, and `event-order.ts` defines which of them are notified of each event.
+ *
+ * Calls and messages schedule a turn of the main loop, which handles them as a batch. A turn (`#turn`):
+ *
+ * 1. Notifies the parts of elapsed ticks and of a new leader. A leader change fails the pending proposals, so
+ *    it must be handled before new ones are made.
+ * 2. Submits the queued proposals and linearizable reads.
+ * 3. Takes at most one Ready, which is Raft's batch of work. It installs the Ready's snapshot, sends its
+ *    messages and queues its log writes. Votes and acknowledgements wait until those writes are durable.
+ * 4. Applies the committed entries. For each, it notifies watches before it completes proposals, so that a
+ *    write's events are dispatched before its response.
+ * 5. Handles the Ready's reads and outgoing snapshots, which need the applied state.
+ * 6. Sends the messages that the parts have queued, and starts a write of the state if one is due.
+ *
+ * Step 4 must not block the event loop, or the node would miss heartbeats. So `#work` is a generator, which
+ * can pause inside a large entry and continue in a later iteration. Meanwhile `applyBarrier` queues all reads
+ * of the state, and turns only keep Raft and keepalives running (`#turnWhileApplying`). Step 4 also stops
+ * between entries if a tick is due, a snapshot has arrived, or writes of the state have fallen behind. The
+ * remaining entries wait in `#unapplied`.
  */
 export class Node {
   /** The interface that other nodes call. */

@@ -1,3 +1,23 @@
+// Decides whether to accept a call from another node. Raft assumes that a member never forgets a vote or an
+// acknowledged entry. A member ID cannot show that, so the metadata of a call also has the caller's
+// incarnation (the random ID of its data directory) and lineage (the process starts on that directory).
+//
+// `checkHandshake` checks, in this order:
+//
+// 1. The metadata (`claimed`): the protocol, cluster ID, scope and recipient match, and the caller was not
+//    removed. Two installations can have equal cluster and member IDs. So a caller counts as verified only if
+//    it knows this node's history ID or incarnation, or this node has recorded the caller's incarnation.
+// 2. The certificate, if any (`certified`): it names that member. A node without a known leader may lack the
+//    entry that added or moved the caller, so it can accept one provisionally. `settle` checks it again.
+// 3. This node participates in the cluster. The nodes of a new cluster must reach each other before that, so
+//    their first calls use `identify`, which stops after step 2.
+// 4. The incarnation does not differ from the recorded one. Otherwise the caller has lost its data.
+// 5. The lineage continues the recorded one. Otherwise the directory was copied or restored. This step is
+//    last because it records the start, and an invalid caller must not supersede the real member.
+//
+// A caller may retry after most rejections, but `removal` and `disownedRefusal` stop it permanently. A caller
+// with data gets those only if it is verified, and obeys them only if their trailers name it. So neither a
+// proxy's error nor an unrelated cluster can stop a member.
 import type { PeerCertificate } from "node:tls";
 import { Metadata, type ServerUnaryCall, status } from "@grpc/grpc-js";
 import { idText } from "../raft/index.js";
