@@ -104,7 +104,7 @@ it("doctor reports a revocation list that is corrupt or from another CA, until i
     await eventually(() => isTold(words), `the doctor to say that ${words}`);
   }
   writeFileSync(certificates.file("ca.crl"), own);
-  await eventually(async () => !(await isTold("client port")), "the doctor to be content");
+  await eventually(async () => !(await isTold("client port")), "the doctor's finding to disappear");
   await using bob = await cluster.connect();
   const { certificates: ports } = await bob.report(cluster.endpoints[0] ?? "");
   expect(ports.find(({ port }) => port === "client")?.revoked).toBe(1);

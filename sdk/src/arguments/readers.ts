@@ -135,7 +135,7 @@ export function upTo(max: number): Reader<number> {
   };
 }
 
-/** Validates a timeout. Zero or less means that the deadline has already passed; NaN is rejected. */
+/** Validates a timeout. Zero or less means that the deadline has already passed; NaN counts as omitted. */
 export function timeout(value: unknown): number | undefined {
   if (typeof value !== "number") {
     throw unexpected("a number of milliseconds, or Infinity for no limit", value);

@@ -74,7 +74,7 @@ test("recognizes the loss from the commit index of a leader that reports no ackn
   expect(raft(2).rollback?.kind).toBe("lost");
 });
 
-test("delayed and duplicated messages, rejections among them, are no proof of a loss", () => {
+test("delayed or duplicated messages, including rejections, are not reported as lost entries", () => {
   const sent: Envelope[] = [];
   network.lost = (envelope) => sent.push(envelope) < 0 || envelope.to === 2;
   write(1, "missed");
