@@ -1,25 +1,17 @@
-// Usage: npm run bench -- [checker | console | leak | leases | operations | recipes | start | storage |
-// turns | document] [options]. Every subcommand accepts --help.
+// Usage: npm run bench -- [checker | leak | start | storage | turns | document] [options].
+// Every subcommand accepts --help.
 import { benchChecker } from "./checker/checker.js";
 import { compare } from "./comparison/compare.js";
 import { documentResults } from "./comparison/document.js";
-import { benchConsole } from "./console.js";
 import { benchLeak } from "./leak.js";
-import { benchLeases } from "./leases.js";
 import { leaveNothing } from "./leave-nothing.js";
-import { benchOperations } from "./operations/operations.js";
-import { benchRecipes } from "./recipes/recipes.js";
 import { benchStart } from "./start.js";
 import { benchStorage } from "./storage/storage.js";
 import { benchTurns } from "./turns/turns.js";
 
 const benchmarks = new Map<string, (args: string[]) => void | Promise<void>>([
   ["checker", benchChecker],
-  ["console", benchConsole],
   ["leak", benchLeak],
-  ["leases", benchLeases],
-  ["operations", benchOperations],
-  ["recipes", benchRecipes],
   ["start", benchStart],
   ["storage", benchStorage],
   ["turns", benchTurns],
