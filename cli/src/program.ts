@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import {
   environmentVariable,
   type GlobalOptions,
@@ -17,7 +18,6 @@ import { colorsFor } from "./output/colors.js";
 import { documentFormats, type OutputFormat, outputIn } from "./output/output.js";
 import type { PagedTerminal } from "./output/pager.js";
 import type { Terminal } from "./terminal.js";
-import { packageVersion } from "./version.js";
 
 /**
  * Runs one command line and returns its exit code. Never throws: an error becomes one line on stderr.
@@ -180,4 +180,12 @@ function nestedTerminal(
 
 function stdinTaken(): CommandFailure {
   return new CommandFailure(exitCode.usage, "stdin is used by the shell: specify a file instead");
+}
+
+/** The version of the command line, from its package.json. */
+function packageVersion(): string {
+  const manifest: unknown = JSON.parse(readFileSync(new URL("../package.json", import.meta.url), "utf8"));
+  if (typeof manifest === "object" && manifest !== null && "version" in manifest)
+    return String(manifest.version);
+  return "unknown";
 }

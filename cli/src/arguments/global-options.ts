@@ -2,6 +2,7 @@ import {
   isToken,
   normalizeVariable,
   SYSTEM_CAS,
+  tokenInFile,
   variableNameOf,
   variableOf,
 } from "@quorate/common/variables";
@@ -10,7 +11,6 @@ import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
 import { readPem } from "../files/pem.js";
 import { rereading } from "../files/rereading.js";
-import { readTokenFile } from "../files/token-file.js";
 import { type ColorChoice, colorChoices } from "../output/colors.js";
 import { type OutputFormat, outputFormats } from "../output/output.js";
 import type { Terminal } from "../terminal.js";
@@ -313,4 +313,14 @@ function choiceOf<Choice extends string>(name: string, choices: readonly Choice[
   const choice = choices.find((each) => each === text);
   if (choice !== undefined) return choice;
   throw new CommandFailure(exitCode.usage, `--${name}: "${text}" is not one of ${choices.join(", ")}`);
+}
+
+/** Reads the token in a file. @throws CommandFailure (usage) if the file is unreadable. */
+function readTokenFile(path: string): string {
+  try {
+    return tokenInFile(path);
+  } catch (cause) {
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    throw new CommandFailure(exitCode.usage, `the token cannot be read: ${reason}`, { cause });
+  }
 }

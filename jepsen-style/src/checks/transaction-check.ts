@@ -1,10 +1,10 @@
 import type { HistoryText } from "../history/event-reader.js";
 import { HistoryReader } from "../history/operations.js";
+import type { Operation } from "../models/model.js";
 import { ISOLATION_LEVELS, type Isolation, includes } from "../transactions/isolation.js";
 import { findAnomalies } from "../transactions/list-append.js";
 import { ListLogs } from "../transactions/list-log.js";
-import { missingAppends } from "../transactions/missing-appends.js";
-import { isRead } from "../transactions/transaction.js";
+import { type Append, isRead, type KeyLog, type Transaction } from "../transactions/transaction.js";
 import { happened } from "../transactions/unread-appends.js";
 import { outcomesOf } from "./evidence.js";
 import { InputError, invalidArgument } from "./input-error.js";
@@ -95,4 +95,22 @@ function hasUnorderedAppends({ logs }: ListLogs): boolean {
     const unread = [...appends.values()].filter(({ element }) => !places.has(element));
     return new Set(unread.map(({ transaction }) => transaction).filter(happened)).size > 1;
   });
+}
+
+/**
+ * Returns the committed appends that no read contains, although a read of their key began after the commit.
+ * That is how a lost write looks, but without real-time order the read may simply be ordered first.
+ */
+function missingAppends(operations: readonly Operation<Transaction>[]): Append[] {
+  const lastReadAt = new Map<KeyLog, number>();
+  for (const { call, invokedAt } of operations) {
+    for (const { log } of call.steps.filter(isRead))
+      lastReadAt.set(log, Math.max(invokedAt, lastReadAt.get(log) ?? 0));
+  }
+  return operations.flatMap(({ call, completedAt = Number.POSITIVE_INFINITY }) =>
+    call.steps.filter(
+      (step): step is Append =>
+        !isRead(step) && !step.log.places.has(step.element) && completedAt < (lastReadAt.get(step.log) ?? 0),
+    ),
+  );
 }

@@ -1,8 +1,14 @@
+import { markAsUntransferable } from "node:worker_threads";
 import type { Entry as WireEntry } from "@quorate/proto";
 import { parseJson } from "#common/json";
 import { TooLarge } from "../errors/quorate-error.js";
-import { keptBytes } from "./kept-bytes.js";
 import { exactLeaseId } from "./lease-id.js";
+
+/**
+ * Maximum extra bytes of its message that a value may keep in memory. Node.js's pooled buffers have a similar
+ * overhead.
+ */
+const BESIDES_BYTES_MAX = 16 * 1024;
 
 /** Preserves a byte order mark, so that values are read back exactly as written. */
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
@@ -78,4 +84,16 @@ export class Entry {
 /** Converts an optional entry from its wire form. */
 export function entryOf(wire: WireEntry | undefined): Entry | undefined {
   return wire === undefined ? undefined : new Entry(wire);
+}
+
+/**
+ * Converts a received value to the Buffer returned to the application. The value is a view into a message of
+ * up to several MiB, so a relatively small value is copied to avoid retaining the whole message. Values that
+ * are not copied cannot be transferred to another thread, since that would detach the other views.
+ */
+function keptBytes(received: Uint8Array): Uint8Array {
+  if (received.buffer.byteLength > 2 * received.byteLength + BESIDES_BYTES_MAX) return Buffer.from(received);
+  markAsUntransferable(received.buffer);
+  if (Buffer.isBuffer(received)) return received;
+  return Buffer.from(received.buffer, received.byteOffset, received.byteLength);
 }

@@ -2,11 +2,21 @@ import { constants } from "node:crypto";
 import { readFile, stat } from "node:fs/promises";
 import { createSecureContext, type SecureContextOptions, type SecureVersion } from "node:tls";
 import { authorityExpiry, certificatesOf, expiryOf } from "@quorate/common/certificate-expiry";
+import { type PemKind, pemOf } from "@quorate/common/pem";
 import type { Logger } from "pino";
 import { bounds } from "../bounds.js";
 import { ConfigurationError, NotThereYet } from "../options/configuration-error.js";
-import { type PemFile, pemOf } from "./pem-file.js";
 import { RevocationLists } from "./revocation-lists.js";
+
+/** The files of a port: its certificate, its key, the CAs that it trusts, and their revocation lists. */
+type PemFile = "cert" | "key" | "ca" | "crl";
+
+const contents: Readonly<Record<PemFile, PemKind>> = {
+  cert: "certificate",
+  key: "private key",
+  ca: "certificate",
+  crl: "revocation list",
+};
 
 /** Paths of a port's certificates in PEM, "" for none. */
 export interface CertificatePaths {
@@ -232,7 +242,7 @@ async function textsOf(paths: CertificatePaths, flags: string): Promise<Texts> {
       throw new Problem(`${flags}-${kind}: ${reasonOf(cause)}`, { cause });
     });
     try {
-      return pemOf(bytes, kind);
+      return pemOf(bytes, contents[kind]);
     } catch (cause) {
       throw new ConfigurationError(`${flags}-${kind}: ${path}: ${reasonOf(cause)}`, { cause });
     }

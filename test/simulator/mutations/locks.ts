@@ -29,7 +29,7 @@ export const lockMutations: readonly Mutation[] = [
     tests: ["sdk/src/recipes/ownership/wait-account.test.ts"],
     edits: [
       {
-        file: "sdk/src/recipes/ownership/shared-reads.ts",
+        file: "sdk/src/recipes/ownership/queue-survey.ts",
         find: "reads.get(name) ?? start()",
         replace: "start()",
       },

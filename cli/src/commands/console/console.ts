@@ -1,8 +1,14 @@
+import { spawn } from "node:child_process";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { consoleAddress } from "./console-address.js";
-import { openBrowser } from "./open-browser.js";
+
+/** The command on each platform that opens a URL in the default browser. */
+const openers: Readonly<Record<string, readonly [program: string, ...args: string[]]>> = {
+  darwin: ["open"],
+  win32: ["rundll32", "url.dll,FileProtocolHandler"],
+};
 
 /** `quorate console`: opens the console of a node in a browser. */
 export const consoleCommand = defineCommand({
@@ -49,4 +55,13 @@ async function firstReachable(addresses: readonly string[]): Promise<string> {
     exitCode.unavailable,
     `no node responds at ${problems.join(", ")}: specify the node's --http-listen address, as in \`quorate console http://HOST:7402\``,
   );
+}
+
+/** Opens a URL in the default browser, if one is available. */
+function openBrowser(address: string): void {
+  const [program, ...args] = openers[process.platform] ?? ["xdg-open"];
+  const child = spawn(program, [...args, address], { stdio: "ignore", detached: true });
+  // The URL has been printed, so the user can open it manually if the command is missing.
+  child.on("error", () => undefined);
+  child.unref();
 }

@@ -21,7 +21,9 @@ import {
   TooLarge,
   Unavailable,
 } from "../../errors/quorate-error.js";
+import { compare } from "../../kv/compare.js";
 import { CompareFailed } from "../../kv/compare-failed.js";
+import { op } from "../../kv/op.js";
 import type { MutationOptions } from "../../kv/options.js";
 import type { TxnOutcome } from "../../kv/outcome.js";
 import type { TxnSpec } from "../../kv/txn.js";
@@ -37,7 +39,6 @@ import type { ConfigOptions, PublishOptions } from "./config-options.js";
 import { ConfigReader, type ConfigState, type ReadState } from "./config-reader.js";
 import type { JsonSchema } from "./schemas.js";
 import { type Documents, issuesShown, type PublishedDocuments, type Schemas, validated } from "./schemas.js";
-import { txnSpecOf } from "./transaction.js";
 
 /** The client methods that a configuration uses. */
 export interface ConfigClient extends CachedClient {
@@ -383,4 +384,12 @@ async function validFallback<Of extends Schemas>(
   if (saved === undefined) return undefined;
   const { documents, issues } = await validated(schemas, saved.values);
   return issues === undefined ? { ...saved, documents } : ignoreFallback(path, issuesShown(issues));
+}
+
+/** Converts a configuration transaction to a TxnSpec. */
+function txnSpecOf({ expected, writes }: ConfigTransaction): TxnSpec {
+  return {
+    compares: expected.map(([path, modRevision]) => compare.modRevision(path).equals(modRevision)),
+    then: writes.map(([path, text]) => (text === undefined ? op.delete(path) : op.put(path, text))),
+  };
 }

@@ -5,8 +5,20 @@ import { timeLeft } from "../../process/time-left.js";
 import { within } from "../../process/timeout.js";
 import { readSince } from "./queue.js";
 import type { ContenderReader } from "./queue-client.js";
-import { SharedReads } from "./shared-reads.js";
 import { boundReader, described } from "./who.js";
+
+/** The reads that each client has in progress, by name, so that a burst of its calls needs only a few. */
+class SharedReads<Result> {
+  readonly #running = new WeakMap<object, Map<string, Promise<Result>>>();
+
+  /** Joins the client's read of this name if it is in progress, and otherwise starts it. */
+  join(client: object, name: string, start: () => Promise<Result>): Promise<Result> {
+    const reads = this.#running.get(client) ?? new Map<string, Promise<Result>>();
+    const read = reads.get(name) ?? start().finally(() => reads.delete(name));
+    this.#running.set(client, reads.set(name, read));
+    return read;
+  }
+}
 
 /** The keys to read of each queue. A longer queue is reported as having at least these. */
 const SURVEY_NODES = 32;

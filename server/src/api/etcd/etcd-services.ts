@@ -3,6 +3,7 @@ import { type ServerOptions as GrpcOptions, Server } from "@grpc/grpc-js";
 import { Watch } from "@quorate/proto/etcd";
 import type { BeginBackup } from "../../backup/requested-backup.js";
 import type { Accounts } from "../../operations/auth/accounts.js";
+import type { Callers } from "../../operations/auth/callers.js";
 import type { Guard } from "../../operations/auth/guard.js";
 import { stream as watching } from "../../operations/calls.js";
 import type { NodeInfo } from "../../operations/node-info.js";
@@ -13,8 +14,7 @@ import { addHealthService } from "../grpc/health.js";
 import type { SharedEncodings } from "../grpc/shared-encodings.js";
 import { roleMethods } from "./auth/role-methods.js";
 import { userMethods } from "./auth/user-methods.js";
-import { whileAuthenticated } from "./authenticated-streams.js";
-import { checked } from "./checked-method.js";
+import { checked, type StreamMonitor } from "./checked-method.js";
 import { Alarms } from "./cluster/alarms.js";
 import { maintenanceMethods } from "./cluster/maintenance-methods.js";
 import { MemberEndpoints } from "./cluster/member-endpoints.js";
@@ -22,6 +22,7 @@ import { memberMethods } from "./cluster/member-methods.js";
 import { electionMethods } from "./concurrency/election-methods.js";
 import { lockMethods } from "./concurrency/lock-methods.js";
 import { OwnerQueue } from "./concurrency/owner-queue.js";
+import { etcdErrorOf } from "./errors.js";
 import { FirstRevision } from "./first-revision.js";
 import { createGateway } from "./gateway/gateway.js";
 import { serveOtherRequests } from "./gateway/http2-requests.js";
@@ -112,4 +113,16 @@ export function createEtcdApi(settings: GrpcOptions, parts: EtcdParts): EtcdApi 
   const gateway = createGateway(methods, serving, guard, new Reports(node, alarms), operations.state);
   serveOtherRequests(grpc, (request, response) => gateway.emit("request", request, response));
   return { grpc, gateway };
+}
+
+/**
+ * Ends a stream when its credentials become invalid: when the user is deleted, the password changes, or the
+ * token is revoked or expires.
+ */
+function whileAuthenticated(callers: Pick<Callers, "whileOpen" | "problemOf">): StreamMonitor {
+  return ({ caller }, end) =>
+    callers.whileOpen(() => {
+      const problem = callers.problemOf(caller);
+      if (problem !== undefined) end(etcdErrorOf(problem));
+    });
 }

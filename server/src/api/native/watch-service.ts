@@ -1,5 +1,6 @@
 import type { handleBidiStreamingCall, ServerDuplexStream } from "@grpc/grpc-js";
 import {
+  EventKind,
   grpcServiceDefinition,
   type StreamHeartbeat,
   type WatchCreate,
@@ -8,9 +9,12 @@ import {
   WatchService,
   type Written,
 } from "@quorate/proto";
+import type { WatchSpec } from "../../node/watches/watch.js";
 import type { Guard } from "../../operations/auth/guard.js";
+import { BYTE_KEYS, firstKey } from "../../operations/byte-keys.js";
 import { type Problem, problemOf, RequestError } from "../../operations/errors.js";
 import type { Operations } from "../../operations/operations.js";
+import { directoryKeyOf, keyOf } from "../../operations/path.js";
 import type {
   ClientWatch,
   ClientWatches,
@@ -29,7 +33,6 @@ import type { Heartbeats, WaitingStream } from "./heartbeats.js";
 import { type History, problemOfHistory } from "./history-binding.js";
 import { revision } from "./requests.js";
 import { WatchOutflow } from "./responses/watch-outflow.js";
-import { toSpec } from "./watch-request.js";
 
 type Reply = Written<WatchReply> | EncodedMessage;
 type Call = ServerDuplexStream<WatchRequest, Reply>;
@@ -268,4 +271,18 @@ class WatchReplies implements ClientWatchSink {
       value: { $typeName: "quorate.v1.WatchEnded", error: toWireError(problem) },
     });
   }
+}
+
+/** Converts a create request to a watch spec. */
+function toSpec(request: WatchCreate): WatchSpec {
+  const delivery = {
+    previous: request.previous,
+    puts: !request.exclude.includes(EventKind.PUT),
+    deletes: !request.exclude.includes(EventKind.DELETE),
+    progress: request.progress,
+  };
+  const { path, recursive } = request;
+  // This path selects the whole store, as it does in a list.
+  if (path === BYTE_KEYS && recursive) return { kind: "range", key: firstKey, end: undefined, ...delivery };
+  return { kind: "path", key: recursive ? directoryKeyOf(path) : keyOf(path), recursive, ...delivery };
 }

@@ -1,3 +1,4 @@
+import { levelOf } from "@quorate/common/feature-levels";
 import { hostOf } from "@quorate/proto";
 import { LEADER_PRIORITY_USUAL } from "../../options/server-options.js";
 import {
@@ -19,7 +20,6 @@ import {
   startText,
 } from "../../transport/start-lineage.js";
 import type { StateKeeper } from "../state/state-keeper.js";
-import { formatInUse } from "./format-in-use.js";
 
 /**
  * Process starts of unknown peers are persisted while fewer than this many starts are on disk. Beyond that,
@@ -354,4 +354,23 @@ export class MemberList {
     if (founders.length > 0 && !founders.some((founder) => founder.id === id)) return address;
     return this.#addressBook.get(name) ?? address;
   }
+}
+
+/**
+ * The newest command format whose use is visible in the state, considering only formats that some released
+ * version lacks; 1 if none.
+ *
+ * Invariant: the cluster's format never decreases. The data that reveals a format was written when every
+ * member supported that format, and stays in the state. An older node that joins later cannot read the log or
+ * a snapshot, and must not downgrade the others.
+ */
+function formatInUse(
+  machine: Pick<StateMachine, "member" | "auth" | "historyId" | "clusterLevel" | "hasRandomLeaseIds">,
+  members: readonly Member[],
+): number {
+  if (machine.clusterLevel > 0) return machine.clusterLevel;
+  if (machine.hasRandomLeaseIds) return levelOf("leaseIds");
+  if (members.some(({ id }) => machine.member(id)?.placement !== undefined)) return levelOf("placement");
+  if (machine.auth.isOn) return levelOf("users");
+  return machine.historyId === "" ? 1 : levelOf("historyId");
 }

@@ -1,7 +1,6 @@
 import { type Call, isOperation } from "../calls.js";
 import { errorOf, type Problem, problemOf } from "../errors.js";
-import type { Audit } from "../observers/audit.js";
-import { namesIn, rightsIn } from "../observers/audited-request.js";
+import type { Audit, GivenRights } from "../observers/audit.js";
 import type { Client } from "../origin.js";
 import { type Caller, type Callers, type IdentifyingNode, isCaller } from "./callers.js";
 import type { Credentials } from "./credentials.js";
@@ -122,4 +121,23 @@ export class Guard {
   #refusalOf({ policy }: Call, { user }: Caller): Problem | undefined {
     return policy === "administrator" ? this.#node.machine.auth.refusalOfAdministration(user) : undefined;
   }
+}
+
+/** Returns the paths, users, roles, tokens and members that a request refers to. */
+function namesIn(request: object): string[] {
+  const fields = ["path", "name", "member", "id", "ID", "targetID", "user", "role"] as const;
+  return fields.flatMap((field) => {
+    const given: unknown = Reflect.get(request, field);
+    // The ids of members, as etcd's clients print them.
+    if (typeof given === "bigint") return [given.toString(16)];
+    const name: unknown = typeof given === "object" && given !== null ? Reflect.get(given, "name") : given;
+    return typeof name === "string" && name !== "" ? [name] : [];
+  });
+}
+
+/** Extracts the permissions from a request that replaces a user or role. */
+function rightsIn(request: object): GivenRights {
+  const { user, role } = request as Readonly<Record<string, GivenRights | string | undefined>>;
+  if (typeof user === "object") return { roles: [...new Set(user.roles)] };
+  return typeof role === "object" ? { administrator: role.administrator === true } : {};
 }

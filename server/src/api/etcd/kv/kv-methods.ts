@@ -4,6 +4,7 @@ import { bounds } from "../../../bounds.js";
 import { changes, operationCalls } from "../../../operations/calls.js";
 import { outcomeOf } from "../../../operations/errors.js";
 import type { Operations } from "../../../operations/operations.js";
+import type { Client } from "../../../operations/origin.js";
 import { inTurns } from "../../../operations/reads/paced-steps.js";
 import { ResponseTooLarge } from "../../../operations/reads/whole-read.js";
 import {
@@ -12,6 +13,7 @@ import {
   omitsValues,
   type PutResult,
   type RangeResult,
+  type Result,
   readsPast,
   resultBytes,
   TXN_PAST_BYTES_MAX,
@@ -24,7 +26,6 @@ import { type UnaryMethod, unary } from "../method.js";
 import { numberOf } from "../numbers.js";
 import { streamedIfLarge } from "../responses/long-response.js";
 import { checkMessageLength } from "../responses/message-length.js";
-import { reserved, reservedFor } from "../responses/reserving.js";
 import { translated } from "../translated.js";
 import { buildingRangeResponse, readOptionsOf, toRange } from "./ranges.js";
 import { buildingTxnResponse, toTxn } from "./transactions.js";
@@ -104,4 +105,20 @@ export function kvMethods(operations: Operations, headers: Headers): UnaryMethod
 /** Rewords TOO_LARGE, because etcd's message for it says that the request is too large, not the response. */
 function explained(thrown: unknown): never {
   throw thrown instanceof ResponseTooLarge ? responseTooLarge(thrown) : thrown;
+}
+
+/** Resolves once `bytes` are reserved for the response to a call, or the call has ended. */
+async function reserved({ memory }: Client, bytes: number): Promise<void> {
+  if (memory !== undefined) await new Promise<void>((ready) => memory.reserve(bytes, ready));
+}
+
+/**
+ * Reserves memory for the response to this result, waiting if necessary. Small responses need no reservation.
+ * @throws EtcdError if the response can never fit, or if values were omitted from the result, which etcd's
+ * protocol cannot express. Only a write returns such a result, and that write has been applied.
+ */
+async function reservedFor(client: Client, result: Result): Promise<void> {
+  const bytes = resultBytes(result);
+  if (bytes > bounds.largeResponsesBytesMax || omitsValues(result)) throw appliedButTooLarge();
+  if (bytes > bounds.unreservedBytesMax || client.memory?.isReserved === true) await reserved(client, bytes);
 }
