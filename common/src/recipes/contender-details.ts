@@ -1,11 +1,10 @@
 // What a queue entry does not say about a contender: its process, and its times.
+
 import { type TimelineMark, timeOfRevision } from "../timeline.js";
+import { eachLimited } from "./each-limited.js";
 import { type Contender, minRevisionFor, type QueueLister, type QueueRead } from "./lock-contenders.js";
 import { acquisitionRevision, detachedRemainingMs, type LeaseFacts, type ListQueue } from "./lock-holders.js";
 import type { QueuedEntry } from "./lock-queues.js";
-
-/** Maximum concurrent reads, so that one caller does not starve other clients. */
-const READS_AT_ONCE = 16;
 
 /** Up to this many sessions are looked up one by one. For more, listing all sessions is cheaper. */
 const LOOKUPS_MAX = 50;
@@ -87,18 +86,6 @@ export async function withTimes<Each extends Contender>(
       : 0;
     return { ...each, queuedAt: timeOf(each.token), acquiredAt: timeOf(acquired ?? 0) };
   });
-}
-
-/** Applies `read` to all items with limited concurrency. Returns the results in input order. */
-export async function eachLimited<Item, Result>(
-  items: readonly Item[],
-  read: (item: Item) => Promise<Result>,
-): Promise<Result[]> {
-  const results: Result[] = [];
-  for (let from = 0; from < items.length; from += READS_AT_ONCE) {
-    results.push(...(await Promise.all(items.slice(from, from + READS_AT_ONCE).map(read))));
-  }
-  return results;
 }
 
 /** A rejection handler that rethrows every error except those with this code. */

@@ -1,4 +1,4 @@
-import { eachLimited } from "@quorate/common/recipes/contender-details";
+import { eachLimited } from "@quorate/common/recipes/each-limited";
 import { allContenders, minRevisionFor } from "@quorate/common/recipes/lock-contenders";
 import { queuePositionOf } from "@quorate/common/recipes/lock-queues";
 import { isClaim } from "@quorate/common/recipes/message-queues";

@@ -1,11 +1,11 @@
 import type { JsonObject } from "@bufbuild/protobuf";
+import { eachLimited } from "@quorate/common/recipes/each-limited";
 import { acquisitionRevision, type ListQueue } from "@quorate/common/recipes/lock-holders";
 import { parseSequentialPath } from "@quorate/common/recipes/lock-queues";
 import type { StateReader } from "../../operations/state-reader.js";
 import type { Reader } from "./console-client.js";
 import { queuedEntry } from "./held-entries.js";
 import { textIn } from "./json-request.js";
-import { each } from "./pacing.js";
 
 /** Maximum holders per response. Each takes up to about thirty short reads. */
 const HOLDERS_MAX = 200;
@@ -24,5 +24,5 @@ export async function acquisitions(
   };
   const acquired = async (path: string): Promise<number> =>
     (parseSequentialPath(path)?.revision ?? 0) < oldest ? 0 : acquisitionRevision(path, newest, list);
-  return { revisions: await each(places, (path) => acquired(textIn(path))) };
+  return { revisions: await eachLimited(places, (path) => acquired(textIn(path))) };
 }

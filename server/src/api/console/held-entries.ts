@@ -1,3 +1,4 @@
+import { eachLimited } from "@quorate/common/recipes/each-limited";
 import {
   etcdStart,
   innerQueues,
@@ -15,7 +16,6 @@ import { pathOf } from "../../operations/path.js";
 import type { Entry } from "../../state-machine/index.js";
 import type { Reader } from "./console-client.js";
 import { directoryOf } from "./directories.js";
-import { each } from "./pacing.js";
 
 /** Maximum keys to read from one directory. A lock's holders are at the front of its queue. */
 const DIRECTORY_KEYS_MAX = 1_000;
@@ -68,7 +68,7 @@ async function inQueues(paths: readonly string[], reader: Reader): Promise<Entry
     const position = queuePositionOf(queuedEntry(entry));
     if (position?.kind === "etcd") add(position.key, position.kind);
   }
-  const found = await each([...queues], (path) => contenders(path, reader));
+  const found = await eachLimited([...queues], (path) => contenders(path, reader));
   const requests = await together(
     paths.filter((path) => releaseRequestTarget(path) !== undefined),
     reader,
@@ -97,9 +97,9 @@ async function together(paths: readonly string[], reader: Reader): Promise<Entry
   for (const path of wanted)
     directories.set(directoryOf(path), (directories.get(directoryOf(path)) ?? 0) + 1);
   const shared = [...directories].filter(([, keys]) => keys > 1);
-  const found = await each(shared, ([directory]) => children(directory, reader));
+  const found = await eachLimited(shared, ([directory]) => children(directory, reader));
   const entries = found.flat().filter(({ key }) => wanted.delete(pathOf(key)));
-  const others = await each([...wanted], (path) =>
+  const others = await eachLimited([...wanted], (path) =>
     reader.get(path, { serializable: true }).catch(() => undefined),
   );
   return [...entries, ...others.flatMap((entry) => entry ?? [])];

@@ -1,10 +1,10 @@
 import type { JsonObject } from "@bufbuild/protobuf";
+import { eachLimited } from "@quorate/common/recipes/each-limited";
 import { LeaseService, LeasesRequestSchema, TimeToLiveResponseSchema } from "@quorate/proto";
 import { entryJson, messageJson, type Reader } from "./console-client.js";
 import { findDirectories } from "./directories.js";
 import { heldEntries } from "./held-entries.js";
 import { messageIn, textIn } from "./json-request.js";
-import { each } from "./pacing.js";
 
 /** Maximum leases per response, keys per lease, and keys per response. */
 const LEASES_MAX = 100;
@@ -37,7 +37,7 @@ export async function holdings(request: JsonObject, reader: Reader, clients: Cli
   const page = messageIn(LeasesRequestSchema, { after, limit: LEASES_MAX });
   const listed = await reader.call(LeaseService.method.leases, page);
   const addresses = of === "" ? await clients(listed.leases.map(({ leaseId }) => leaseId)) : undefined;
-  const leases = await each(listed.leases, async ({ leaseId, user }) => {
+  const leases = await eachLimited(listed.leases, async ({ leaseId, user }) => {
     const wanted = { leaseId, keys: true, limit: BigInt(LEASE_KEYS_MAX) };
     return { leaseId, user, state: await reader.call(LeaseService.method.timeToLive, wanted) };
   });

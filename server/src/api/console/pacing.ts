@@ -38,18 +38,3 @@ export function withinRate(): Retry {
 export function isOverRate(thrown: unknown): thrown is RequestError & { readonly retryAfterMs: number } {
   return thrown instanceof RequestError && thrown.code === "OVERLOADED" && thrown.retryAfterMs !== undefined;
 }
-
-/** Maximum concurrent calls, so that one page does not starve other clients. */
-const AT_ONCE = 16;
-
-/** Applies `work` to all items with limited concurrency. Returns the results in input order. */
-export async function each<Item, Result>(
-  items: readonly Item[],
-  work: (item: Item) => Promise<Result>,
-): Promise<Result[]> {
-  const results: Result[] = [];
-  for (let from = 0; from < items.length; from += AT_ONCE) {
-    results.push(...(await Promise.all(items.slice(from, from + AT_ONCE).map(work))));
-  }
-  return results;
-}

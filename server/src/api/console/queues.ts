@@ -1,9 +1,9 @@
 import type { JsonObject } from "@bufbuild/protobuf";
+import { eachLimited } from "@quorate/common/recipes/each-limited";
 import { claimOf, parseLane, QueuePaths, queueDirectories } from "@quorate/common/recipes/message-queues";
 import type { Reader } from "./console-client.js";
 import { findDirectories, nameOf } from "./directories.js";
 import { textIn } from "./json-request.js";
-import { each } from "./pacing.js";
 
 /** Maximum number of lanes (subdirectories of messages) counted per queue. */
 const LANES_MAX = 200;
@@ -52,7 +52,9 @@ async function receivedIn(lane: string, looks: { left: number }, reader: Reader)
   const { nodes } = await reader.list(lane, { ...namesOnly, limit: LANE_LOOKED_MAX });
   const tried = nodes.filter(({ childCount }) => childCount > 0);
   looks.left -= 1 + tried.length;
-  const claims = await each(tried, ({ path }) => reader.list(claimOf(path), { ...namesOnly, limit: 1 }));
+  const claims = await eachLimited(tried, ({ path }) =>
+    reader.list(claimOf(path), { ...namesOnly, limit: 1 }),
+  );
   return claims.filter((claim) => claim.nodes.length > 0).length;
 }
 

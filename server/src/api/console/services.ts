@@ -1,4 +1,5 @@
 import type { JsonObject } from "@bufbuild/protobuf";
+import { eachLimited } from "@quorate/common/recipes/each-limited";
 import { parseSequentialPath } from "@quorate/common/recipes/lock-queues";
 import { indicatesService, parseInstance, servicesRoot } from "@quorate/common/recipes/service-instances";
 import { LeaseService } from "@quorate/proto";
@@ -7,7 +8,6 @@ import type { Entry } from "../../state-machine/index.js";
 import { type Reader, valueText } from "./console-client.js";
 import { type Child, directoryOf, findDirectories, nameOf } from "./directories.js";
 import { textIn } from "./json-request.js";
-import { each } from "./pacing.js";
 
 /**
  * Maximum instances returned per service, and maximum keys read to decide whether a directory is a service.
@@ -62,7 +62,7 @@ export async function services(request: JsonObject, reader: Reader): Promise<Jso
 
 async function leasedPaths(reader: Reader): Promise<string[]> {
   const { leases } = await reader.call(LeaseService.method.leases, { limit: BigInt(LEASES_MAX) });
-  const states = await each(leases, ({ leaseId }) =>
+  const states = await eachLimited(leases, ({ leaseId }) =>
     reader.call(LeaseService.method.timeToLive, { leaseId, keys: true, limit: BigInt(LEASE_KEYS_MAX) }),
   );
   return states.flatMap(({ paths }) => paths).filter((path) => path.startsWith("/"));

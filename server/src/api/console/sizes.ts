@@ -1,9 +1,10 @@
 import { create, type JsonObject } from "@bufbuild/protobuf";
+import { eachLimited } from "@quorate/common/recipes/each-limited";
 import { QuotaSchema } from "@quorate/proto";
 import { toQuota } from "../native/space-service.js";
 import { messageJson, type Reader } from "./console-client.js";
 import { textIn } from "./json-request.js";
-import { each, isOverRate } from "./pacing.js";
+import { isOverRate } from "./pacing.js";
 
 /** Maximum children to measure individually. The rest are combined. */
 const PARTS_MAX = 200;
@@ -17,7 +18,7 @@ export async function sizes(request: JsonObject, reader: Reader): Promise<JsonOb
   const { nodes, more } = await reader.list(path, { keysOnly: true, uncounted: true, limit: PARTS_MAX });
   const all = await reader.stat(path);
   let isCut = false;
-  const measured = await each(nodes, async ({ path: child, childCount }) => {
+  const measured = await eachLimited(nodes, async ({ path: child, childCount }) => {
     if (isCut) return [];
     try {
       const { keys, bytes } = await reader.stat(child);
