@@ -9,17 +9,18 @@ import { hasCode } from "../errors/has-code.js";
 import { quotaTable } from "../output/quota-table.js";
 import { noteRemoved } from "../output/removal-note.js";
 
+/** The positional argument that names the subtree of a quota. */
+const subtreeArgument = {
+  describe: "The root of the subtree; / for all paths",
+  required: true,
+  completes: "key",
+  directory: true,
+} as const;
+
 const quotaSet = defineCommand({
   name: "quota set",
   summary: "Set the quota of a subtree, or replace it",
-  positionals: {
-    path: {
-      describe: "The root of the subtree; / for all paths",
-      required: true,
-      completes: "key",
-      directory: true,
-    },
-  },
+  positionals: { path: subtreeArgument },
   options: {
     keys: { type: "string", describe: "Maximum number of keys" },
     bytes: { type: "string", describe: "Maximum bytes of keys and values" },
@@ -61,14 +62,7 @@ const quotaSet = defineCommand({
 const quotaGet = defineCommand({
   name: "quota get",
   summary: "Show the quota of a subtree; exits 1 if no quota is set on that path",
-  positionals: {
-    path: {
-      describe: "The root of the subtree; / for all paths",
-      required: true,
-      completes: "key",
-      directory: true,
-    },
-  },
+  positionals: { path: subtreeArgument },
   examples: [["quorate quota get /tenants/a", "Show the limits and the usage"]],
   async run(argv, context) {
     const quota = await withClient(context, { session: "none" }, (client) => client.quota.get(argv.path));
@@ -96,14 +90,7 @@ const quotaList = defineCommand({
 const quotaRemove = defineCommand({
   name: "quota rm",
   summary: "Remove the quota of a subtree, if it has one",
-  positionals: {
-    path: {
-      describe: "The root of the subtree; / for all paths",
-      required: true,
-      completes: "key",
-      directory: true,
-    },
-  },
+  positionals: { path: subtreeArgument },
   options: {
     ...fenceOptions,
   },

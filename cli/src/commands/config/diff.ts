@@ -3,7 +3,7 @@ import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { openConfig } from "./documents.js";
+import { configPathArgument, openConfig } from "./documents.js";
 
 /** `quorate config diff PATH [FROM] [TO]`: compares two versions of a configuration. */
 export const configDiff = defineCommand({
@@ -12,12 +12,7 @@ export const configDiff = defineCommand({
   details:
     "If you specify no revisions, shows the latest change. `config versions` lists the available revisions.",
   positionals: {
-    path: {
-      describe: "The configuration, an absolute path",
-      required: true,
-      completes: "key",
-      directory: true,
-    },
+    path: configPathArgument,
     from: { describe: "The revision of the earlier state" },
     to: { describe: "The revision of the later state (default: the current revision)" },
   },

@@ -10,6 +10,14 @@ import { strayCharacterHint } from "../../files/text.js";
 import type { Terminal } from "../../terminal.js";
 import { listAll } from "../keys/listing.js";
 
+/** The positional argument that names a configuration. */
+export const configPathArgument = {
+  describe: "The configuration, an absolute path",
+  required: true,
+  completes: "key",
+  directory: true,
+} as const;
+
 /** How long opening an invalid configuration waits for a node: as long as without a fallback. */
 const REOPEN_TIMEOUT_MS = 30_000;
 

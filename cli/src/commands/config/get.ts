@@ -2,19 +2,14 @@ import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { openConfig, presentStateOf } from "./documents.js";
+import { configPathArgument, openConfig, presentStateOf } from "./documents.js";
 
 /** `quorate config get PATH [NAME]`: prints one or all documents of a configuration. */
 export const configGet = defineCommand({
   name: "config get",
   summary: "Print the documents of a configuration, or one of them",
   positionals: {
-    path: {
-      describe: "The configuration, an absolute path",
-      required: true,
-      completes: "key",
-      directory: true,
-    },
+    path: configPathArgument,
     name: { describe: "Print only this document" },
   },
   examples: [

@@ -4,7 +4,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { strayCharacterHint, textIn } from "../../files/text.js";
 import { wholeFile } from "../../files/whole-input.js";
-import { parseDocument } from "./documents.js";
+import { configPathArgument, parseDocument } from "./documents.js";
 import { schemaOptions } from "./json-schema.js";
 import { publish, publishOptions } from "./publication.js";
 
@@ -15,12 +15,7 @@ export const configPublish = defineCommand({
   details:
     "The file contains an object that maps names to documents, in the format that `config get` prints. Other documents are kept unless you pass --prune. Fails if the configuration changes concurrently, or has changed since --if-revision.",
   positionals: {
-    path: {
-      describe: "The configuration, an absolute path",
-      required: true,
-      completes: "key",
-      directory: true,
-    },
+    path: configPathArgument,
     file: { describe: "The documents, in JSON or YAML; - for stdin", required: true, completes: "file" },
   },
   options: {

@@ -2,7 +2,7 @@ import { fenceOptions, readFence } from "../../arguments/fence-options.js";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
-import { openConfig } from "./documents.js";
+import { configPathArgument, openConfig } from "./documents.js";
 import { checkFlags } from "./flags.js";
 
 /** `quorate config rollback PATH REVISION`: publishes an earlier state again. */
@@ -11,12 +11,7 @@ export const configRollback = defineCommand({
   summary: "Restore all documents to their state at an earlier revision",
   details: "Fails if the configuration changes concurrently.",
   positionals: {
-    path: {
-      describe: "The configuration, an absolute path",
-      required: true,
-      completes: "key",
-      directory: true,
-    },
+    path: configPathArgument,
     revision: { describe: "The revision to restore", required: true },
   },
   options: fenceOptions,

@@ -3,7 +3,7 @@ import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { openConfig } from "./documents.js";
+import { configPathArgument, openConfig } from "./documents.js";
 import { schemaIn } from "./json-schema.js";
 
 /** `quorate config schema PATH [FILE]`: shows or sets the schema that published documents must satisfy. */
@@ -12,12 +12,7 @@ export const configSchema = defineCommand({
   summary: "Set or print the JSON Schema that all published documents must match",
   details: "Setting a schema fails if the current documents do not match it.",
   positionals: {
-    path: {
-      describe: "The configuration, an absolute path",
-      required: true,
-      completes: "key",
-      directory: true,
-    },
+    path: configPathArgument,
     file: {
       describe: "JSON Schema file, in JSON or YAML, for the object that maps names to documents",
       completes: "file",

@@ -1,7 +1,7 @@
 import { fenceOptions, readFence } from "../../arguments/fence-options.js";
 import { defineCommand } from "../../command.js";
 import { textIn } from "../../files/text.js";
-import { parseDocument } from "./documents.js";
+import { configPathArgument, parseDocument } from "./documents.js";
 import { schemaOptions } from "./json-schema.js";
 import { publish, publishOptions } from "./publication.js";
 
@@ -11,12 +11,7 @@ export const configSet = defineCommand({
   summary: "Publish one document of a configuration",
   details: "Fails if the configuration changes concurrently.",
   positionals: {
-    path: {
-      describe: "The configuration, an absolute path",
-      required: true,
-      completes: "key",
-      directory: true,
-    },
+    path: configPathArgument,
     name: { describe: "The document", required: true },
     value: { describe: "JSON or YAML; - for stdin", required: true },
   },

@@ -1,6 +1,6 @@
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
-import { openConfig, presentStateOf } from "./documents.js";
+import { configPathArgument, openConfig, presentStateOf } from "./documents.js";
 import { checkFlags } from "./flags.js";
 import { assertValid, checkOf, readSchema, schemaOptions } from "./json-schema.js";
 
@@ -10,14 +10,7 @@ export const configValidate = defineCommand({
   summary: "Check the documents of a configuration",
   details:
     "Exits with 1 and prints the location of the error if a document is invalid JSON, or does not match --schema or the schema stored by `config schema`.",
-  positionals: {
-    path: {
-      describe: "The configuration, an absolute path",
-      required: true,
-      completes: "key",
-      directory: true,
-    },
-  },
+  positionals: { path: configPathArgument },
   options: schemaOptions,
   examples: [
     [

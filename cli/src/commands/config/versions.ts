@@ -1,20 +1,13 @@
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { tableLines } from "../../output/table.js";
-import { openConfig } from "./documents.js";
+import { configPathArgument, openConfig } from "./documents.js";
 
 /** `quorate config versions PATH`: lists the retained versions of a configuration. */
 export const configVersions = defineCommand({
   name: "config versions",
   summary: "List the versions of a configuration that `config rollback` can restore",
-  positionals: {
-    path: {
-      describe: "The configuration, an absolute path",
-      required: true,
-      completes: "key",
-      directory: true,
-    },
-  },
+  positionals: { path: configPathArgument },
   paged: true,
   examples: [["quorate config versions /config/shop", "List the versions, newest first"]],
   async run({ path }, context) {

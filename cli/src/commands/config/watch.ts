@@ -6,6 +6,7 @@ import { defineCommand } from "../../command.js";
 import { forEachState, runForState } from "../../programs/each-state.js";
 import { untilInterrupted } from "../../signals/interruption.js";
 import { readHeldCommand } from "../lock/hold-options.js";
+import { configPathArgument } from "./documents.js";
 
 /** `quorate config watch PATH`: prints the configuration whenever it changes, until interrupted. */
 export const configWatch = defineCommand({
@@ -13,14 +14,7 @@ export const configWatch = defineCommand({
   summary: "Follow a configuration, until Ctrl-C",
   details:
     "Prints the current documents as one line, and another line after each change. If you specify a command after --, it is run for each version instead, with the documents on stdin and QUORATE_CONFIG_REVISION in its environment. A version with invalid JSON is reported on stderr and skipped.",
-  positionals: {
-    path: {
-      describe: "The configuration, an absolute path",
-      required: true,
-      completes: "key",
-      directory: true,
-    },
-  },
+  positionals: { path: configPathArgument },
   afterDashes: "command…",
   examples: [["quorate config watch /config/shop -- ./reload.sh", "Run a command for each version"]],
   async run({ path }, context) {

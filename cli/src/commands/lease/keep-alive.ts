@@ -4,7 +4,7 @@ import { defineCommand } from "../../command.js";
 import { hasCode } from "../../errors/has-code.js";
 import { span } from "../../output/quantity.js";
 import { interruptedBefore, untilInterrupted } from "../../signals/interruption.js";
-import { leaseId, noSuchLease } from "./lease-id.js";
+import { leaseId, leaseIdArgument, noSuchLease } from "./lease-id.js";
 
 /** Keepalives per TTL: two may fail before the lease expires. */
 const KEEP_ALIVES_PER_TTL = 3;
@@ -17,13 +17,7 @@ const PAUSE_MS_MAX = 86_400_000;
 export const leaseKeepAlive = defineCommand({
   name: "lease keep-alive",
   summary: "Keep a lease alive until Ctrl-C; exits 1 if it expires or is revoked",
-  positionals: {
-    id: {
-      describe: "The lease ID, in decimal or as hexadecimal with the prefix 0x",
-      required: true,
-      completes: "lease",
-    },
-  },
+  positionals: { id: leaseIdArgument },
   options: {
     once: { type: "boolean", describe: "Renew the lease once, then exit" },
   },

@@ -4,6 +4,13 @@ import { wholeNumber } from "../../arguments/whole-number.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 
+/** The positional argument that names a lease. */
+export const leaseIdArgument = {
+  describe: "The lease ID, in decimal or as hexadecimal with the prefix 0x",
+  required: true,
+  completes: "lease",
+} as const;
+
 /**
  * Parses a lease ID given as an argument, in decimal or, after `0x`, in hexadecimal. etcdctl and lock entries
  * omit that prefix, but it is required here because some hexadecimal IDs have only decimal digits.

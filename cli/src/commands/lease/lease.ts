@@ -9,7 +9,7 @@ import { hasCode } from "../../errors/has-code.js";
 import { count, span } from "../../output/quantity.js";
 import { type Column, tableLines } from "../../output/table.js";
 import { leaseKeepAlive } from "./keep-alive.js";
-import { leaseId, noSuchLease } from "./lease-id.js";
+import { leaseId, leaseIdArgument, noSuchLease } from "./lease-id.js";
 
 const columns: readonly Column[] = [
   { heading: "ID", align: "right" },
@@ -57,13 +57,7 @@ function row({ id, exactId, ttlMs, keyCount, session, client }: LeaseInfo): stri
 const leaseGet = defineCommand({
   name: "lease get",
   summary: "Show the remaining TTL of a lease; exits 1 when it does not exist",
-  positionals: {
-    id: {
-      describe: "The lease ID, in decimal or as hexadecimal with the prefix 0x",
-      required: true,
-      completes: "lease",
-    },
-  },
+  positionals: { id: leaseIdArgument },
   options: {
     keys: { type: "boolean", describe: "Also list the keys attached to the lease" },
   },
@@ -117,13 +111,7 @@ const leaseGrant = defineCommand({
 const leaseRevoke = defineCommand({
   name: "lease revoke",
   summary: "Revoke a lease and delete its keys; exits 1 when it does not exist",
-  positionals: {
-    id: {
-      describe: "The lease ID, in decimal or as hexadecimal with the prefix 0x",
-      required: true,
-      completes: "lease",
-    },
-  },
+  positionals: { id: leaseIdArgument },
   options: {
     ...fenceOptions,
   },
