@@ -73,8 +73,6 @@ export type Status = Partial<Json<Omit<v1.StatusResponse, "role">>> & {
   readonly role?: `ROLE_${Exclude<keyof typeof v1.Role, "UNSPECIFIED">}`;
 };
 
-export type Durations = Json<v1.DurationsReport>;
-
 export type Report = Json<v1.ReportResponse>;
 
 export interface Member extends Json<v1.Member> {

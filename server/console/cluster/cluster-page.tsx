@@ -3,6 +3,7 @@ import { useRef, useState } from "preact/hooks";
 import { type Me, type Member, numberOf, type Survey } from "../api/messages.js";
 import { call, NO_RESPONSE } from "../api/request.js";
 import { Advice } from "../parts/advice.js";
+import { Alert } from "../parts/alert.js";
 import { count, counted, moment } from "../parts/quantity.js";
 import { Sparkline } from "../parts/sparkline.js";
 import { useLoaded } from "../parts/use-loaded.js";
@@ -60,11 +61,7 @@ export function ClusterPage({ me }: { readonly me: Me }) {
         {status !== undefined &&
           `, term ${status.term ?? 0}, revision ${count(numberOf(status.revision))}, ${counted(numberOf(status.keyCount), "key")}, ${counted(numberOf(status.leaseCount), "lease")}`}
       </p>
-      {problem !== undefined && problem !== NO_RESPONSE && (
-        <p class="problem" role="alert">
-          {problem}
-        </p>
-      )}
+      {problem !== NO_RESPONSE && <Alert problem={problem} />}
       {mayChange && (
         <section class="card rates" aria-label="Load">
           <Sparkline

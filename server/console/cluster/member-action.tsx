@@ -2,6 +2,7 @@ import { useState } from "preact/hooks";
 import type { Member } from "../api/messages.js";
 import { call } from "../api/request.js";
 import { Confirm } from "../parts/dialog.js";
+import { TextField } from "../parts/text-field.js";
 
 /** An administrative action on a member. */
 export type MemberAction =
@@ -110,24 +111,8 @@ function AddMember({ done, close }: Pick<MemberActionProps, "done" | "close">) {
         The member is added as a learner. Start a node with this name, and with <code>--join</code> set to the
         address of any member. Promote it once it has caught up.
       </p>
-      <label>
-        Name
-        <input
-          value={name}
-          required
-          placeholder="n4"
-          onInput={(event) => setName(event.currentTarget.value)}
-        />
-      </label>
-      <label>
-        Peer address
-        <input
-          value={peerAddress}
-          required
-          placeholder="10.0.0.4:7401"
-          onInput={(event) => setAddress(event.currentTarget.value)}
-        />
-      </label>
+      <TextField label="Name" value={name} placeholder="n4" change={setName} />
+      <TextField label="Peer address" value={peerAddress} placeholder="10.0.0.4:7401" change={setAddress} />
     </Confirm>
   );
 }

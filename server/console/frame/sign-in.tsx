@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
 import type { Me } from "../api/messages.js";
 import { call, messageOf } from "../api/request.js";
+import { Alert } from "../parts/alert.js";
 import { Choice } from "../parts/choice.js";
 
 const ways = { password: "Password", token: "Token" } as const;
@@ -45,11 +46,7 @@ export function SignIn({ done }: { readonly done: (me: Me) => void }) {
             <input name="token" type="password" autocomplete="off" required />
           </label>
         )}
-        {problem !== undefined && (
-          <p class="problem" role="alert">
-            {problem}
-          </p>
-        )}
+        <Alert problem={problem} />
         <button type="submit" class="main" disabled={isBusy}>
           Sign in
         </button>

@@ -7,6 +7,7 @@ import {
   type Rights,
 } from "../api/messages.js";
 import { ApiError, call } from "../api/request.js";
+import { Alert } from "../parts/alert.js";
 import { Choice } from "../parts/choice.js";
 import { CopyButton } from "../parts/copy-button.js";
 import { Icon } from "../parts/icon.js";
@@ -112,11 +113,7 @@ export function KeyPanel({ path, revision, version, changed, tab, choose }: KeyP
           )}
         </div>
       </header>
-      {problem !== undefined && (
-        <p class="problem" role="alert">
-          {problem}
-        </p>
-      )}
+      <Alert problem={problem} />
       {value?.stale === true && (
         <p class="banner risky">
           <strong>Possibly stale.</strong> This node has no quorum, and read the key from its local copy.

@@ -3,6 +3,7 @@ import { useCallback, useEffect, useLayoutEffect, useMemo, useRef, useState } fr
 import { type ChildrenResponse, type Me, numberOf, type Status } from "../api/messages.js";
 import { call, messageOf } from "../api/request.js";
 import { keyAddress } from "../frame/route.js";
+import { Alert } from "../parts/alert.js";
 import { ChangeButton } from "../parts/change-button.js";
 import { Icon } from "../parts/icon.js";
 import { KeyLink } from "../parts/key-link.js";
@@ -128,11 +129,7 @@ export function KeysPage({ path, revision, me }: KeysPageProps) {
             onInput={(event) => event.currentTarget.value === "" && setSought("")}
           />
         </form>
-        {problem !== undefined && (
-          <p class="problem" role="alert">
-            {problem}
-          </p>
-        )}
+        <Alert problem={problem} />
         {drafts.length > 0 && (
           <p class="banner risky" role="status">
             Unsaved changes:{" "}

@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
 import { addressOf } from "../frame/route.js";
 import { Confirm } from "../parts/dialog.js";
+import { TextField } from "../parts/text-field.js";
 import { save } from "./save.js";
 import { fieldOf } from "./value.js";
 
@@ -23,15 +24,7 @@ export function NewKey({ directory, made, close }: NewKeyProps) {
   };
   return (
     <Confirm title="New key" action="Create" run={run} close={close}>
-      <label>
-        Path
-        <input
-          value={path}
-          required
-          spellcheck={false}
-          onInput={(event) => setPath(event.currentTarget.value)}
-        />
-      </label>
+      <TextField label="Path" value={path} spellcheck={false} change={setPath} />
       <label>
         Value
         <textarea

@@ -2,6 +2,7 @@ import { parseTime, timeExamples } from "@quorate/common/point-in-time";
 import { useState } from "preact/hooks";
 import { call, messageOf } from "../api/request.js";
 import { keyAddress } from "../frame/route.js";
+import { Alert } from "../parts/alert.js";
 import { count, moment } from "../parts/quantity.js";
 import { useTimes } from "../parts/use-times.js";
 
@@ -41,11 +42,7 @@ export function TimeTravelField({
           onChange={(event) => void travel(event.currentTarget.value)}
         />
       </label>
-      {problem !== undefined && (
-        <p class="problem" role="alert">
-          {problem}
-        </p>
-      )}
+      <Alert problem={problem} />
     </>
   );
 }

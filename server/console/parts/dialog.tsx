@@ -1,6 +1,7 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { messageOf } from "../api/request.js";
+import { Alert } from "./alert.js";
 import { Icon } from "./icon.js";
 import { useFocusAfter } from "./use-focus.js";
 
@@ -83,11 +84,7 @@ export function Confirm(props: ConfirmProps) {
     <Dialog title={title} close={close}>
       <form onSubmit={send}>
         {children}
-        {problem !== undefined && (
-          <p class="problem" role="alert">
-            {problem}
-          </p>
-        )}
+        <Alert problem={problem} />
         <footer>
           <button type="button" onClick={close}>
             Cancel

@@ -1,3 +1,4 @@
+import { Alert } from "./alert.js";
 import type { Loaded } from "./use-loaded.js";
 
 /** A placeholder for data that is loading or failed to load. */
@@ -9,9 +10,5 @@ export function Waiting({
   readonly text?: string;
 }) {
   if (problem === undefined) return <p class="hint">{text}</p>;
-  return (
-    <p class="problem" role="alert">
-      {problem}
-    </p>
-  );
+  return <Alert problem={problem} />;
 }

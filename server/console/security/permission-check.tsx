@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import { call, messageOf } from "../api/request.js";
+import { Alert } from "../parts/alert.js";
 import { placeOf, type Rule, rights, textOfRule, wireRight } from "./rules.js";
 
 interface Answer {
@@ -65,11 +66,7 @@ export function PermissionCheck() {
           Check
         </button>
       </form>
-      {problem !== undefined && (
-        <p class="problem" role="alert">
-          {problem}
-        </p>
-      )}
+      <Alert problem={problem} />
       {answer !== undefined && (
         <p class={`banner ${answer.allowed ? "fine" : "wrong"}`} role="status">
           <strong>{answer.question}.</strong>{" "}

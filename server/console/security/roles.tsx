@@ -2,6 +2,7 @@ import { useState } from "preact/hooks";
 import { call } from "../api/request.js";
 import { ChangeButton } from "../parts/change-button.js";
 import { Confirm } from "../parts/dialog.js";
+import { TextField } from "../parts/text-field.js";
 import { useLoaded } from "../parts/use-loaded.js";
 import { changedMeanwhile, POLL_MS } from "./concurrent-changes.js";
 import { placeOf, type Rule, rights, textOfRange, textOfRule, wireRight } from "./rules.js";
@@ -107,17 +108,7 @@ function SetRole({ role, done, close }: SetRoleProps) {
       run={run}
       close={close}
     >
-      {role === undefined && (
-        <label>
-          Name
-          <input
-            value={name}
-            required
-            spellcheck={false}
-            onInput={(event) => setName(event.currentTarget.value)}
-          />
-        </label>
-      )}
+      {role === undefined && <TextField label="Name" value={name} spellcheck={false} change={setName} />}
       <label class="check">
         <input type="checkbox" checked={administrator} onChange={() => setAdministrator(!administrator)} />
         Administrator (all permissions)

@@ -2,6 +2,7 @@ import { useState } from "preact/hooks";
 import { call } from "../api/request.js";
 import { ChangeButton } from "../parts/change-button.js";
 import { Confirm } from "../parts/dialog.js";
+import { TextField } from "../parts/text-field.js";
 import { useLoaded } from "../parts/use-loaded.js";
 import { changedMeanwhile, POLL_MS } from "./concurrent-changes.js";
 
@@ -121,17 +122,7 @@ function SetUser({ user, roles, done, close }: SetUserProps) {
       run={run}
       close={close}
     >
-      {user === undefined && (
-        <label>
-          Name
-          <input
-            value={name}
-            required
-            spellcheck={false}
-            onInput={(event) => setName(event.currentTarget.value)}
-          />
-        </label>
-      )}
+      {user === undefined && <TextField label="Name" value={name} spellcheck={false} change={setName} />}
       <fieldset>
         <legend>Roles</legend>
         {roles.length === 0 && <p class="hint">There are no roles yet.</p>}
