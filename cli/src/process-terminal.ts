@@ -2,7 +2,7 @@ import { isatty } from "node:tty";
 import { CommandFailure } from "./errors/command-failure.js";
 import { exitCode, signalExitCode } from "./errors/exit-code.js";
 import { drained } from "./files/drained.js";
-import { wholeInput } from "./files/whole-input.js";
+import { readToEnd } from "./files/read-input.js";
 import { interruptions } from "./signals/interruption.js";
 import type { Terminal } from "./terminal.js";
 
@@ -37,7 +37,7 @@ export function processTerminal(): Terminal {
     closed: closing.signal,
     error: (line) => void process.stderr.write(`${line}\n`),
     input: () => process.stdin,
-    readInput: () => wholeInput(process.stdin, "stdin"),
+    readInput: () => readToEnd(process.stdin, "stdin"),
     // Avoid process.stdin.isTTY, which would create a stream that few commands read.
     canPrompt: isatty(0),
     confirm: async (question) => {

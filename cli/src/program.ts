@@ -125,10 +125,10 @@ async function pagedIn(terminal: Terminal): Promise<PagedTerminal | undefined> {
  * An unsupported format is refused if given on the command line, and ignored if it comes from the environment
  * or a context.
  */
-function formatOf(command: Command, format: OutputFormat, asked: boolean): OutputFormat {
+function formatOf(command: Command, format: OutputFormat, isExplicit: boolean): OutputFormat {
   const formats = command.formats ?? documentFormats;
   if (formats.includes(format)) return format;
-  if (!asked) return formats[0];
+  if (!isExplicit) return formats[0];
   throw new CommandFailure(
     exitCode.usage,
     `--output: ${command.name} does not support ${format}; it supports ${formats.join(", ")}`,

@@ -38,20 +38,20 @@ export function endingSilentConnections<Made extends Connector, Given extends Cr
       silent.add(socket);
       socket.once("close", () => silent.delete(socket));
     };
-    const refuseIfClosed = (): void => {
+    const throwIfClosed = (): void => {
       if (isClosed) throw new Error("the channel was closed");
     };
     const waitForReady = async (): Promise<void> => {
       await connector.waitForReady();
       await nextDial?.(keep);
-      refuseIfClosed();
+      throwIfClosed();
     };
     const connect = async (socket: Socket): ReturnType<Connector["connect"]> => {
-      refuseIfClosed();
+      throwIfClosed();
       keep(socket);
       const made = await connector.connect(socket);
       if (made.secure) silent.delete(socket);
-      else tellUnanswered(socket, () => isClosed);
+      else reportSilentClose(socket, () => isClosed);
       return made;
     };
     const destroy = (): void => {
@@ -69,15 +69,15 @@ export function endingSilentConnections<Made extends Connector, Given extends Cr
  * anything. A TLS port does that, whereas a plaintext port always sends its HTTP/2 settings first, even
  * during shutdown. grpc-js preserves only the text of an error.
  */
-function tellUnanswered(socket: Socket, isClosedHere: () => boolean): void {
+function reportSilentClose(socket: Socket, isClosedHere: () => boolean): void {
   let hasFailed = false;
-  const isUnanswered = (): boolean => socket.bytesRead === 0 && !isClosedHere();
+  const isSilent = (): boolean => socket.bytesRead === 0 && !isClosedHere();
   socket.prependOnceListener("error", (error) => {
     hasFailed = true;
-    if (isUnanswered()) error.message = unansweredWithoutTls;
+    if (isSilent()) error.message = unansweredWithoutTls;
   });
   socket.once("close", () => {
-    if (hasFailed || !isUnanswered() || socket.listenerCount("error") < 2) return;
+    if (hasFailed || !isSilent() || socket.listenerCount("error") < 2) return;
     socket.emit("error", new Error(unansweredWithoutTls));
   });
 }

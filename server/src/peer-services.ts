@@ -34,7 +34,7 @@ export function addPeerServices(server: Server, parts: PeerServicesParts): Frame
   addAcquaintanceService(server, admission, logger, (id, incarnation) =>
     memberList.acquaint(id, incarnation),
   );
-  addAdministrationService(server, admission, (change, answer) => peerCalls.administer(change, answer));
+  addAdministrationService(server, admission, (change, done) => peerCalls.administer(change, done));
   addEnrollment(server, parts);
   const versions = new VersionGate({
     level: () => memberList.recordedLevel,
@@ -52,7 +52,7 @@ function addEnrollment(server: Server, parts: PeerServicesParts): void {
   addDiscoveryService(server, () => ({
     ...installation,
     name: node.name,
-    formed: !isFounding || peerCalls.admission.absence === undefined,
+    formed: !isFounding || peerCalls.admission.waitReason === undefined,
     historyId: memberList.historyId,
     leader: memberList.knownName(node.leader) ?? "",
     leaderAddress: peerCalls.link(node.leader)?.address ?? "",

@@ -8,10 +8,10 @@ import { isLoopback } from "./api/console/guard.js";
 import type { LogLevelSetting } from "./api/native/cluster/log-level-call.js";
 import type { Reported } from "./api/native/cluster/report-call.js";
 import { ClientServices } from "./client-services.js";
-import type { NodeSetting } from "./node/assembly.js";
+import type { NodeInputs } from "./node/assembly.js";
 import type { BackupReport } from "./node/backup-report.js";
 import { Enrollment, needsEnrollment } from "./node/bootstrap/enrollment.js";
-import { establishIdentity, knownIdentity, noteStart, started } from "./node/bootstrap/identity.js";
+import { establishIdentity, knownIdentity, recordStart, started } from "./node/bootstrap/identity.js";
 import { Node } from "./node/node.js";
 import type { NodeOptions, WatchedHeap } from "./node/node-options.js";
 import { NodeStartup } from "./node/node-startup.js";
@@ -20,7 +20,7 @@ import type { Tracer } from "./node/traces/tracer.js";
 import { createHttpServer } from "./observability/http.js";
 import type { MemberNames } from "./observability/member-names.js";
 import type { Measured } from "./observability/metrics.js";
-import { carryOut } from "./operations/auth/administrator-claim.js";
+import { applyClaim } from "./operations/auth/administrator-claim.js";
 import type { Issuer } from "./operations/auth/callers.js";
 import {
   createFirstAdministrator,
@@ -38,7 +38,7 @@ import { CorruptData, SqliteMissing, UnusableDataDirectory } from "./storage/err
 import { ClaimFile } from "./storage/identity/claim-file.js";
 import type { Identity } from "./storage/identity/identity-file.js";
 import type { NodeStorage } from "./storage/node-storage.js";
-import { refusalBehind } from "./storage/refusal-kind.js";
+import { findOsError } from "./storage/os-error.js";
 import { withoutFrames } from "./transport/dialling.js";
 import type { FramedService } from "./transport/frames/framed-service.js";
 import { addInspectionService } from "./transport/inspect-call.js";
@@ -138,7 +138,7 @@ class Server implements RunningServer {
       {
         readiness: () => this.#readiness,
         metrics: async () => {
-          await this.#node?.whole();
+          await this.#node?.entryApplied();
           return this.#measured && renderMetrics?.(this.#measured);
         },
         console: () => this.#clients?.console.serve,
@@ -159,7 +159,7 @@ class Server implements RunningServer {
         (await establishIdentity(directory, this.#known, options, logger, ports.joining));
       const identity = started(stored);
       const node = this.#openNode(identity);
-      noteStart(directory, stored, identity);
+      recordStart(directory, stored, identity);
       if (this.#known === undefined) this.#created = identity;
       const clients = this.#buildServices(node, identity);
       addInspectionService(this.#peerServer, node.peerCalls.admission, clients.inspect);
@@ -278,9 +278,9 @@ class Server implements RunningServer {
       timing: node.peerCalls.admission.timing,
       operations: operations.observers.meter,
       scheduler: operations.scheduler,
-      refusedConnections: ports.refusedConnections,
-      refusedCalls: guard.refused,
-      refusedByLimits: guard.callers.limiters.refused,
+      rejectedConnections: ports.rejectedConnections,
+      rejectedCalls: guard.rejected,
+      limitRejections: guard.callers.limiters.rejected,
       sessions: () => sessions.count,
       certificateExpiries: () => ports.expiries(),
       auditSink,
@@ -353,7 +353,7 @@ function regainAdministration(node: Node, directory: string, audit: Audit | unde
   try {
     const claim = file.read();
     if (claim === undefined) return;
-    void carryOut(claim, { node, audit, logger, forget: () => file.remove() });
+    void applyClaim(claim, { node, audit, logger, forget: () => file.remove() });
   } catch (err) {
     logger.error({ err }, "cannot read the file that `quorate auth regain` wrote");
   }
@@ -371,20 +371,20 @@ function nodeOptions(options: ServerOptions, identity: Identity): NodeOptions {
 
 /** Redirects gRPC's own logging to the debug level, since important problems also surface as errors. */
 function quietGrpc(logger: Logger): void {
-  const tell = (...said: unknown[]): void => logger.debug({ said: said.join(" ") }, "gRPC");
-  setLogger({ error: tell, info: tell, debug: tell });
+  const log = (...args: unknown[]): void => logger.debug({ said: args.join(" ") }, "gRPC");
+  setLogger({ error: log, info: log, debug: log });
 }
 
 /**
  * Opens the node from its data directory. Errors other than recognized ones and operating system errors are
  * reported as data corruption.
  */
-function openNode(setting: NodeSetting): Node {
+function openNode(setting: NodeInputs): Node {
   try {
     return Node.open(setting);
   } catch (cause) {
-    const isSaid = cause instanceof UnusableDataDirectory || cause instanceof SqliteMissing;
-    if (isSaid || refusalBehind(cause) !== undefined) throw cause;
+    const isExplained = cause instanceof UnusableDataDirectory || cause instanceof SqliteMissing;
+    if (isExplained || findOsError(cause) !== undefined) throw cause;
     const problem = cause instanceof Error ? cause.message : String(cause);
     throw new CorruptData(
       `${setting.directory.path} is damaged: ${problem}. Its node must not be started on it again: see \`quorate runbook damaged-data-directory\``,
@@ -394,7 +394,7 @@ function openNode(setting: NodeSetting): Node {
 }
 
 /** Warns at each start about unprotected ports, and about an advertised address that clients cannot use. */
-function warnOfOpenPorts(options: ServerOptions, logger: Logger, asksWhoCalls: boolean): void {
+function warnOfOpenPorts(options: ServerOptions, logger: Logger, isAuthOn: boolean): void {
   const isOpen = ({ host }: ListenAddress): boolean => !isLoopback(host);
   const client = `${options.clientListen.host}:${options.clientListen.port}`;
   if (/^(?:0\.0\.0\.0|\[?::\]?):/.test(options.clientAdvertise)) {
@@ -402,7 +402,7 @@ function warnOfOpenPorts(options: ServerOptions, logger: Logger, asksWhoCalls: b
       `the advertised endpoint ${options.clientAdvertise} is not reachable from other machines: set --client-advertise`,
     );
   }
-  if (isOpen(options.clientListen) && options.clientTlsCa === "" && !asksWhoCalls) {
+  if (isOpen(options.clientListen) && options.clientTlsCa === "" && !isAuthOn) {
     logger.warn(
       `anyone who can reach ${client} can read and write everything: see --client-tls-ca and \`quorate auth enable\``,
     );
@@ -411,7 +411,7 @@ function warnOfOpenPorts(options: ServerOptions, logger: Logger, asksWhoCalls: b
       `anyone who can observe the traffic of ${client} can steal the tokens in it: see --client-tls-cert`,
     );
   }
-  if (exposesKeys(options, asksWhoCalls)) {
+  if (exposesKeys(options, isAuthOn)) {
     const address = `${options.httpListen.host}:${options.httpListen.port}`;
     const access = options.console === "on" ? "read and write" : "read";
     logger.warn(

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
-import { answerOf, habits } from "../../cli/src/command-line/habits.js";
+import { equivalentOf, habits } from "../../cli/src/command-line/habits.js";
 import { markdownTable, withTable } from "./markdown-table.js";
 
 const path = fileURLToPath(new URL("../../docs/migration.md", import.meta.url));
@@ -11,8 +11,8 @@ it("the documented equivalents of other tools' commands match the command line's
   const byAnswer = new Map<string, string[]>();
   // The page is about coordination services.
   for (const habit of habits.filter(([service]) => service !== "kubectl")) {
-    const there = byAnswer.get(answerOf(habit)) ?? [];
-    byAnswer.set(answerOf(habit), [...there, `\`${habit[0]} ${habit[1]}\``]);
+    const there = byAnswer.get(equivalentOf(habit)) ?? [];
+    byAnswer.set(equivalentOf(habit), [...there, `\`${habit[0]} ${habit[1]}\``]);
   }
   // An answer that is only a command has the same meaning.
   const rows = [...byAnswer]

@@ -3,8 +3,8 @@ import { dirname, join } from "node:path";
 import { makeDirectory } from "@quorate/common/make-directory";
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
+import { writeAtomic } from "../files/atomic-write.js";
 import { textIn } from "../files/text.js";
-import { writeWhole } from "../files/whole-file.js";
 import type { Terminal } from "../terminal.js";
 
 /** Values of global options, usually for one cluster, keyed by their command-line names. */
@@ -67,7 +67,7 @@ export async function writeContexts(env: Terminal["env"], contexts: Contexts): P
     );
   }
   makeDirectory(dirname(path));
-  await writeWhole(path, (draft) =>
+  await writeAtomic(path, (draft) =>
     writeFileSync(draft, `${JSON.stringify(contexts, undefined, 2)}\n`, { mode: 0o600 }),
   );
 }

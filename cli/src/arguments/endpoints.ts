@@ -37,7 +37,7 @@ export function requiresTls(lists: string): boolean {
 }
 
 function endpointOf(given: string, option: EndpointOption): string {
-  const refused = (why: string): CommandFailure =>
+  const invalid = (why: string): CommandFailure =>
     new CommandFailure(
       exitCode.usage,
       `--${option.name}: "${given}" ${why}; write host:port, for example 127.0.0.1:${option.port}`,
@@ -46,9 +46,9 @@ function endpointOf(given: string, option: EndpointOption): string {
   // More than one colon outside brackets is an IPv6 address without a port.
   const bare = /^[\da-f]*:[\da-f]*:[\da-f:.]*$/i.test(address) ? `[${address}]` : address;
   const [, host, port] = /^(\[[\da-f:.%]+\]|[\w.-]+)(?::(\d{1,5}))?$/i.exec(bare) ?? [];
-  if (host === undefined) throw refused("is not an endpoint");
+  if (host === undefined) throw invalid("is not an endpoint");
   const number = port === undefined ? option.port : Number(port);
-  if (number < 1 || number > 65_535) throw refused(`needs a port from 1 to 65535`);
+  if (number < 1 || number > 65_535) throw invalid(`needs a port from 1 to 65535`);
   return `${host}:${number}`;
 }
 

@@ -3,8 +3,8 @@ import type { Quorate } from "@quorate/sdk";
 import type { GlobalOptions } from "../arguments/global-options.js";
 import type { Terminal } from "../terminal.js";
 import type { ClientPool } from "./client-pool.js";
-import { warnIfRefused } from "./connection-warning.js";
-import { admitted, explain } from "./reserved.js";
+import { warnIfNotListening } from "./connection-warning.js";
+import { explain, resolveConnection } from "./reserved.js";
 
 /** Milliseconds in which a request leaves the process, and a near cluster usually responds too. */
 const CLOSE_SENT_MS = 10;
@@ -45,10 +45,11 @@ export async function withClient<T>(
   use: (client: Quorate) => Promise<T>,
 ): Promise<T> {
   const { terminal, clients } = context;
-  const options = await admitted(context.options);
+  const options = await resolveConnection(context.options);
   // A lock's session has its own TTL, and must end with the command.
   const shared = needs.session === "lasting" ? undefined : clients;
-  const refusalWarning = terminal?.isStderrTerminal === true ? warnIfRefused(options, terminal) : undefined;
+  const connectionWarning =
+    terminal?.isStderrTerminal === true ? warnIfNotListening(options, terminal) : undefined;
   let client: Quorate | undefined;
   try {
     client =
@@ -63,7 +64,7 @@ export async function withClient<T>(
     explain(error, options);
     throw error;
   } finally {
-    refusalWarning?.abort();
+    connectionWarning?.abort();
     // The outcome is known by now, and a failure to close must not hide it. The session then expires by its
     // TTL.
     if (shared === undefined && client !== undefined) await close(client, needs, terminal);

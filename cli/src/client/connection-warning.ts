@@ -14,27 +14,30 @@ const PROBE_TIMEOUT_MS = 1_000;
  *
  * @returns a controller to abort once the command has received a response.
  */
-export function warnIfRefused({ endpoints, timeoutMs }: GlobalOptions, terminal: Terminal): AbortController {
-  const answered = new AbortController();
+export function warnIfNotListening(
+  { endpoints, timeoutMs }: GlobalOptions,
+  terminal: Terminal,
+): AbortController {
+  const responded = new AbortController();
   const timer = setTimeout(async () => {
-    const refusals = await Promise.all(endpoints.map(refuses));
-    if (answered.signal.aborted || !refusals.every((refused) => refused)) return;
+    const results = await Promise.all(endpoints.map(isPortClosed));
+    if (responded.signal.aborted || !results.every((isClosed) => isClosed)) return;
     terminal.error(
       `quorate: nothing is listening at ${endpoints.join(", ")}; trying for ${span(timeoutMs)} (Ctrl-C to stop)`,
     );
   }, WARNING_DELAY_MS);
-  answered.signal.addEventListener("abort", () => clearTimeout(timer), { once: true });
-  return answered;
+  responded.signal.addEventListener("abort", () => clearTimeout(timer), { once: true });
+  return responded;
 }
 
 /** Whether an endpoint refuses connections, because no process listens there. */
-function refuses(endpoint: string): Promise<boolean> {
+function isPortClosed(endpoint: string): Promise<boolean> {
   const [, host = "", port] = /^\[?(.*?)\]?:(\d+)$/.exec(endpoint) ?? [];
   return new Promise((resolve) => {
     const socket = connect({ host, port: Number(port), timeout: PROBE_TIMEOUT_MS });
-    const done = (refused: boolean): void => {
+    const done = (isClosed: boolean): void => {
       socket.destroy();
-      resolve(refused);
+      resolve(isClosed);
     };
     socket.once("connect", () => done(false));
     socket.once("timeout", () => done(false));

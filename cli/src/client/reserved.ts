@@ -10,7 +10,7 @@ const known = new WeakMap<GlobalOptions, Promise<GlobalOptions>>();
  * Resolves the connection options. A context's token and TLS settings are used only for the context's
  * endpoints, and for endpoints that the context's own cluster lists as members.
  */
-export function admitted(options: GlobalOptions): Promise<GlobalOptions> {
+export function resolveConnection(options: GlobalOptions): Promise<GlobalOptions> {
   const { reserved } = options;
   if (reserved === undefined) return Promise.resolve(options);
   const decided =

@@ -28,8 +28,8 @@ export async function clusterStatus({ endpoints, tls, token }: Reach): Promise<C
   const client = await connect([...endpoints], { session: false, tls, token });
   try {
     const configured = await fetchStatuses(client, endpoints);
-    const answered = [...configured].find(([, response]) => isStatus(response))?.[0];
-    const known = answered === undefined ? [] : await membersKnownAt(answered, { tls, token });
+    const responder = [...configured].find(([, response]) => isStatus(response))?.[0];
+    const known = responder === undefined ? [] : await membersKnownAt(responder, { tls, token });
     const members = "problem" in known ? [] : known;
     const advertised = members.map((member) => member.clientEndpoint);
     const others = advertised.filter((endpoint) => endpoint !== "" && !configured.has(endpoint));

@@ -89,11 +89,11 @@ function isSameNode(a: NodeStatus, b: NodeStatus): boolean {
 function strangers(members: readonly Member[], responses: ReadonlyMap<string, StatusResult>): string[] {
   if (members.length === 0) return [];
   const advertised = new Set(members.map((member) => member.clientEndpoint));
-  const answering = new Set(
+  const responding = new Set(
     [...responses.values()].flatMap((response) => (isStatus(response) ? response.name : [])),
   );
   const silent = members
-    .filter(({ name }) => !answering.has(name))
+    .filter(({ name }) => !responding.has(name))
     .map(({ peerAddress }) => hostOf(peerAddress));
   // In a container network, an endpoint may differ from the one that its member advertises. So also match it
   // by host name against the peer addresses of unreachable members.

@@ -65,9 +65,18 @@ export class Surveyor implements AsyncDisposable {
       const response = responses.get(endpoint);
       const status =
         response !== undefined && isStatus(response) && response.name === name ? response : undefined;
-      const told = status === undefined ? undefined : await reportOf(client, endpoint);
-      const refusal = this.#showsToken ? told?.refusal : undefined;
-      return { name, endpoint, role, problem, status, report: told?.report, clock: told?.clock, refusal };
+      const fetched = status === undefined ? undefined : await reportOf(client, endpoint);
+      const rejection = this.#showsToken ? fetched?.rejection : undefined;
+      return {
+        name,
+        endpoint,
+        role,
+        problem,
+        status,
+        report: fetched?.report,
+        clock: fetched?.clock,
+        rejection,
+      };
     });
     return { ...view, atMs, time, members, nodes: await Promise.all(nodes) };
   }
@@ -80,15 +89,15 @@ export class Surveyor implements AsyncDisposable {
 async function reportOf(
   client: Quorate,
   endpoint: string,
-): Promise<Partial<Pick<SurveyedNode, "report" | "clock" | "refusal">>> {
-  const askedMs = Date.now();
+): Promise<Partial<Pick<SurveyedNode, "report" | "clock" | "rejection">>> {
+  const sentAtMs = Date.now();
   try {
     const report = await client.report(endpoint, { timeoutMs: NODE_STATUS_TIMEOUT_MS });
-    const answeredMs = Date.now();
+    const receivedAtMs = Date.now();
     // The node read its clock at some point between the request and the response.
-    const errorMs = (answeredMs - askedMs) / 2;
-    return { report, clock: { aheadMs: report.time.getTime() - askedMs - errorMs, errorMs } };
+    const errorMs = (receivedAtMs - sentAtMs) / 2;
+    return { report, clock: { aheadMs: report.time.getTime() - sentAtMs - errorMs, errorMs } };
   } catch (error) {
-    return hasCode(error, "UNAUTHENTICATED") ? { refusal: error.message } : {};
+    return hasCode(error, "UNAUTHENTICATED") ? { rejection: error.message } : {};
   }
 }

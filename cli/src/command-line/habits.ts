@@ -105,7 +105,7 @@ export const habits: readonly (readonly [service: string, typed: string, here: s
 ];
 
 /** Describes the Quorate equivalent, with commands marked up. */
-export function answerOf([, , here]: (typeof habits)[number]): string {
+export function equivalentOf([, , here]: (typeof habits)[number]): string {
   return here.replace(/^quorate [^;,]+/, "`$&`");
 }
 

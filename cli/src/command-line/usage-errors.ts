@@ -4,7 +4,7 @@ import type { Catalogue, Command, CommandGroup } from "../command.js";
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
 import { optionsOf, type Topic, usageLine } from "./command-tree.js";
-import { answerOf, findForeignCommand, optionAdvice } from "./habits.js";
+import { equivalentOf, findForeignCommand, optionAdvice } from "./habits.js";
 
 /** Builds a usage error that ends with the command's usage line. Rewords messages that come from yargs. */
 export function wrongUsage(problem: string, command: Command): CommandFailure {
@@ -37,7 +37,7 @@ export function rejectForeignCommand(words: readonly string[], group: CommandGro
   const habit = words.length > (group === undefined ? 0 : 1) ? findForeignCommand(words) : undefined;
   if (habit === undefined) return;
   const [tool, typed] = habit;
-  const equivalent = answerOf(habit);
+  const equivalent = equivalentOf(habit);
   const advice = equivalent.startsWith("none:")
     ? equivalent.replace("none", "it has no equivalent in Quorate")
     : `Quorate's equivalent is ${equivalent}`;

@@ -17,7 +17,7 @@ import type { CommandGroup } from "../command.js";
 import { defineCommand } from "../command.js";
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
-import { noteRemoved } from "../output/removal-note.js";
+import { reportRemoved } from "../output/removal-note.js";
 import { tableLines } from "../output/table.js";
 
 const name = { describe: "Its name", required: true } as const;
@@ -88,7 +88,12 @@ const set = defineCommand({
     });
     // Only the names, because a value may be a token.
     const flagsOf = (saved: object = {}): string[] => Object.keys(saved).map((flag) => `--${flag}`);
-    noteRemoved(terminal, `the context ${argv.name}`, flagsOf(before.contexts[argv.name]), flagsOf(settings));
+    reportRemoved(
+      terminal,
+      `the context ${argv.name}`,
+      flagsOf(before.contexts[argv.name]),
+      flagsOf(settings),
+    );
     output.document(
       { name: argv.name, ...withoutSecret(settings) },
       () =>

@@ -7,7 +7,7 @@ import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
 import { hasCode } from "../errors/has-code.js";
 import { quotaTable } from "../output/quota-table.js";
-import { noteRemoved } from "../output/removal-note.js";
+import { reportRemoved } from "../output/removal-note.js";
 
 /** The positional argument that names the subtree of a quota. */
 const subtreeArgument = {
@@ -49,7 +49,7 @@ const quotaSet = defineCommand({
         ...(keysMax === undefined && before?.keysMax ? [`--keys ${before.keysMax}`] : []),
         ...(bytesMax === undefined && before?.bytesMax ? [`--bytes ${before.bytesMax}`] : []),
       ];
-      noteRemoved(context.terminal, `the quota of ${argv.path}`, omitted, []);
+      reportRemoved(context.terminal, `the quota of ${argv.path}`, omitted, []);
       return after;
     });
     context.output.document(

@@ -1,7 +1,7 @@
 import { decodeTextFile, encodingOf } from "@quorate/common/text-encoding";
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
-import { INPUT_BYTES_MAX, tooLong } from "./whole-input.js";
+import { INPUT_BYTES_MAX, tooLong } from "./read-input.js";
 
 /** What Node.js substitutes for invalid UTF-8. */
 const replacement = "\uFFFD";

@@ -1,7 +1,7 @@
 import type { Terminal } from "../terminal.js";
 
 /** Names on stderr what a command has removed by replacing `subject`: the items that only `before` has. */
-export function noteRemoved(
+export function reportRemoved(
   terminal: Terminal,
   subject: string,
   before: readonly string[],

@@ -92,7 +92,7 @@ const fieldsOf =
   };
 
 const flag: Check = (given) => typeof given === "boolean";
-const whole: Check = (given) => Number.isSafeInteger(given) && Number(given) >= 0;
+const unsigned: Check = (given) => Number.isSafeInteger(given) && Number(given) >= 0;
 const hexadecimal = matching(/^(?:[0-9a-f]{2})+$/);
 const bytes = matching(/^[\0-\xff]*$/);
 
@@ -117,23 +117,23 @@ const shapes: {
   user: {
     id: hexadecimal,
     roles: listOf(isAuthName),
-    requestsPerSecondMax: (given) => given === undefined || whole(given),
+    requestsPerSecondMax: (given) => given === undefined || unsigned(given),
   },
   password: {
     userId: hexadecimal,
     salt: hexadecimal,
     hash: matching(/^[0-9a-f]{64}$/),
-    cost: whole,
-    blockSize: whole,
-    parallelization: whole,
+    cost: unsigned,
+    blockSize: unsigned,
+    parallelization: unsigned,
   },
   token: {
     id: hexadecimal,
     user: isAuthName,
     userId: hexadecimal,
     note: bytes,
-    createdMs: whole,
-    expiresMs: whole,
+    createdMs: unsigned,
+    expiresMs: unsigned,
   },
 };
 

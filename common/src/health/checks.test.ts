@@ -270,10 +270,10 @@ describe("the health checks", () => {
   });
 
   it("reports a rejected token, with the reason, instead of a healthy cluster", () => {
-    const refused = { report: undefined, refusal: "the token is that of root" };
+    const refused = { report: undefined, rejection: "the token is that of root" };
     const [finding] = nodeFindings(survey([refused, refused, refused]));
     expect(finding).toMatchObject({ severity: "wrong", check: "rights" });
-    expect(finding?.problem).toContain(refused.refusal);
+    expect(finding?.problem).toContain(refused.rejection);
   });
 
   it("advises replacing a dead member only while there is a leader", () => {

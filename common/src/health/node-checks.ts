@@ -277,14 +277,14 @@ function missingReports(nodes: readonly NodeSurvey[]): Finding[] {
     status !== undefined && report === undefined ? [name ?? endpoint] : [],
   );
   if (names.length === 0) return [];
-  const refusal = nodes.find((node) => node.refusal !== undefined)?.refusal;
-  if (refusal !== undefined) {
+  const rejection = nodes.find((node) => node.rejection !== undefined)?.rejection;
+  if (rejection !== undefined) {
     return [
       {
         severity: "wrong",
         check: "rights",
         node: null,
-        problem: `your token is rejected: ${refusal}`,
+        problem: `your token is rejected: ${rejection}`,
         advice:
           "Pass a valid token (--token, QUORATE_TOKEN), and do not use another user's client certificate. If no administrator has a token, see `quorate runbook lost-administrator`.",
       },

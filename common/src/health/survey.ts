@@ -94,7 +94,7 @@ export interface NodeSurvey {
   readonly report: ReportInfo | undefined;
   readonly clock: ClockOffset | undefined;
   /** Why the node rejected the caller's token; undefined if it did not. */
-  readonly refusal?: string | undefined;
+  readonly rejection?: string | undefined;
 }
 
 /** The responses of all nodes at one moment. */

@@ -42,14 +42,14 @@ export function publication(
   ]);
   writes.push([paths.successor(stored.nextNumber), kept]);
   const [last] = stored.versions;
-  const isWhole = stored.documents.size > 0 && stored.issues.length === 0;
+  const isValid = stored.documents.size > 0 && stored.issues.length === 0;
   // A copy writes documents and versions at the same revision, whether or not they are equal.
   const isSaved =
     last?.revision === stored.revision &&
     [...stored.documents].every(
       ([name, { value }]) => documentText(value) === documentText(last.documents[name]),
     );
-  const keepsPresent = isWhole && !isSaved;
+  const keepsPresent = isValid && !isSaved;
   if (keepsPresent) {
     writes.push([paths.version(stored.nextNumber), stateText(changed(stored), undefined)]);
   }

@@ -162,17 +162,17 @@ export class Search {
   /** Rule 3: whether some other operation of the window distinguishes `after` from the present state. */
   #enables(n: number, after: number, completion: number): boolean {
     const { definite, indeterminate, next, end } = this.#events;
-    const tells = (op: number): boolean => {
+    const differs = (op: number): boolean => {
       const then = this.#machine.step(after, op);
       return then !== ILLEGAL && then !== this.#machine.step(this.#state, op);
     };
     for (let event = this.#events.first; event !== completion; event = next[event] ?? end) {
-      if (tells(this.#opOf(event))) return true;
+      if (differs(this.#opOf(event))) return true;
     }
     for (let other = 0; other < indeterminate; other++) {
       if (!this.#events.invokedBeforeEvent(other, completion)) break;
       this.#work += 1;
-      if (other !== n && !this.#isTaken(other) && tells(this.#opOf(definite + other))) return true;
+      if (other !== n && !this.#isTaken(other) && differs(this.#opOf(definite + other))) return true;
     }
     return false;
   }

@@ -48,10 +48,10 @@ export async function checkFile(request: CheckRequest, options: FileCheckOptions
   const small = options.threads === undefined ? checkIfSmall(request) : undefined;
   if (small !== undefined) return mergeReports([small], Math.round(performance.now() - startedAt));
   // Transactions span keys, so the check cannot be partitioned by key.
-  const isOneWhole =
+  const isIndivisible =
     request.model.name === "list-append" || (options.threads === undefined && seemsToHaveOneKey(request));
   const mayHave = Math.floor((options.memoryMib ?? MEMORY_MIB.standard) / THREAD_MIB_MIN);
-  const threads = isOneWhole
+  const threads = isIndivisible
     ? 1
     : (options.threads ?? Math.min(availableParallelism(), THREADS_MAX, mayHave));
   const workers: Worker[] = [];

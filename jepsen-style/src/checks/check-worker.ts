@@ -35,20 +35,20 @@ export type WorkerMessage =
 
 async function perform({ request, share, timeLimitMs, cacheWordsMax }: WorkerTask): Promise<WorkerMessage> {
   const startedAt = performance.now();
-  let toldAt = startedAt;
+  let reportedAt = startedAt;
   try {
     const { name, module } = request.model;
     const report = checkShare(request, share, {
       custom: name === "custom" && module !== undefined ? await importModel(module) : undefined,
       cacheWordsMax,
       isMemoryFull,
-      refuted: (report) => tell({ kind: "refuted", report }),
+      refuted: (report) => post({ kind: "refuted", report }),
       shouldStop: () => timeLimitMs !== undefined && performance.now() - startedAt > timeLimitMs,
       progress: (progress) => {
         const now = performance.now();
-        if (now - toldAt < PROGRESS_INTERVAL_MS) return;
-        toldAt = now;
-        tell({ kind: "progress", progress });
+        if (now - reportedAt < PROGRESS_INTERVAL_MS) return;
+        reportedAt = now;
+        post({ kind: "progress", progress });
       },
     });
     return { kind: "report", report };
@@ -63,8 +63,8 @@ function isMemoryFull(): boolean {
   return used > HEAP_SHARE_MAX * limit;
 }
 
-function tell(message: WorkerMessage): void {
+function post(message: WorkerMessage): void {
   parentPort?.postMessage(message);
 }
 
-if (parentPort !== null) tell(await perform(workerData as WorkerTask));
+if (parentPort !== null) post(await perform(workerData as WorkerTask));

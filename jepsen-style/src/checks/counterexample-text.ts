@@ -19,8 +19,8 @@ const ORDER_SHOWN_MAX = 12;
 
 /** Formats operation indexes as one-based numbers. */
 function numbersOf(places: readonly number[]): string {
-  const told = places.slice(-ORDER_SHOWN_MAX).map((at) => `${at + 1}`);
-  return `${told.length < places.length ? `${places.length - told.length} others, ` : ""}${told.join(", ")}`;
+  const shown = places.slice(-ORDER_SHOWN_MAX).map((at) => `${at + 1}`);
+  return `${shown.length < places.length ? `${places.length - shown.length} others, ` : ""}${shown.join(", ")}`;
 }
 
 /** The note shown in text and HTML reports when calls are abridged. */

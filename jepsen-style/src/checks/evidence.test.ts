@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { type CustomModel, check, type HistoryEvent, type ModelChoice, type ModelName } from "../index.js";
 import { mergeReports } from "./report.js";
-import { checkTexts, WHOLE } from "./share.js";
+import { ALL_KEYS, checkTexts } from "./share.js";
 
 /** Sequential calls, each with its function, its argument and the fields of its completion. */
 function calls(...all: [f: string, value: unknown, completion?: object][]): HistoryEvent[] {
@@ -144,7 +144,7 @@ describe("the fields of a history", () => {
     checkTexts(
       [{ lines: rows.map((row) => JSON.stringify(row)) }],
       { model: { name: "register" } },
-      WHOLE,
+      ALL_KEYS,
       {},
     );
 
@@ -157,7 +157,7 @@ describe("the fields of a history", () => {
   test("output needs no key of its own beside an independent value", () => {
     const history = calls(["write", ["k", 1]], ["read", ["k", null], { value: ["k", null], output: 1 }]);
     const texts = [{ lines: history.map((event) => JSON.stringify(event)) }];
-    expect(checkTexts(texts, { model: { name: "register" }, independent: true }, WHOLE, {}).verdict).toBe(
+    expect(checkTexts(texts, { model: { name: "register" }, independent: true }, ALL_KEYS, {}).verdict).toBe(
       "ok",
     );
   });
@@ -207,7 +207,7 @@ describe("the fields of a history", () => {
   });
 
   test.each([[[]], [["[]"]], [["[ ]"]]])("the lines %j are reported as an empty history", (lines) => {
-    expect(() => checkTexts([{ lines }], { model: { name: "register" } }, WHOLE, {})).toThrow(
+    expect(() => checkTexts([{ lines }], { model: { name: "register" } }, ALL_KEYS, {})).toThrow(
       "line 1: expected a history, found no operation",
     );
   });

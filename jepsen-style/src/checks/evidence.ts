@@ -54,9 +54,9 @@ export function lackOfEvidence(outcomes: Outcomes, isCustom: boolean): string | 
 
 /** Formats the counts, and a line for each function that never succeeded. */
 export function describeOutcomes({ succeeded, refused, failed, unknown, functions }: Outcomes): string[] {
-  const refusals = refused === 0 ? "" : ` (${refused} of them returned false)`;
+  const falseResults = refused === 0 ? "" : ` (${refused} of them returned false)`;
   return [
-    `  operations: ${succeeded} succeeded${refusals}, ${failed} failed, ${unknown} unknown`,
+    `  operations: ${succeeded} succeeded${falseResults}, ${failed} failed, ${unknown} unknown`,
     ...functions.filter(neverSucceeded).slice(0, FUNCTIONS_SHOWN_MAX).map(describeFunction),
   ];
 }

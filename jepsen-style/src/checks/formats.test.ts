@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { NOT_TEXT } from "../history/history-error.js";
 import type { CheckSettings } from "./reading.js";
-import { checkTexts, WHOLE } from "./share.js";
+import { ALL_KEYS, checkTexts } from "./share.js";
 
 const register: CheckSettings = { model: { name: "register" } };
 const check = (text: string, settings = register) =>
-  checkTexts([{ lines: text.split("\n") }], settings, WHOLE, {});
+  checkTexts([{ lines: text.split("\n") }], settings, ALL_KEYS, {});
 const json = (...objects: object[]): string[] => objects.map((object) => JSON.stringify(object));
 const call = (f: string, value: unknown, completion: object = {}, process: unknown = 0): object[] => [
   { process, type: "invoke", f, value },
@@ -91,7 +91,7 @@ describe("operations with call and return times", () => {
     checkTexts(
       files.map((record, at) => ({ name: `client-${at}`, lines: json(record) })),
       register,
-      WHOLE,
+      ALL_KEYS,
       {},
     );
 

@@ -134,7 +134,7 @@ export function withModel<Result>(
   },
   use: <Call>(model: Model<Call>, decode: DecodeCall<Call>) => Result,
 ): Result {
-  const refuseInitial = (): void => {
+  const rejectInitial = (): void => {
     if (initial !== undefined)
       throw new InputError(`--initial: the initial state of a ${name} cannot be set`);
   };
@@ -155,26 +155,26 @@ export function withModel<Result>(
       if (custom === undefined) throw new InputError("a custom model needs the path of its module");
       return use(customModel(custom), decodeCustomCall);
     case "append":
-      refuseInitial();
+      rejectInitial();
       return use(appendModel, decodeAppendCall);
     case "counter":
-      return use(counterModel(wholeInitial(initial ?? 0, "a whole number")), decodeCounterCall);
+      return use(counterModel(integerInitial(initial ?? 0, "a whole number")), decodeCounterCall);
     case "set":
-      refuseInitial();
+      rejectInitial();
       return use(setModel, setDecoder());
     case "queue":
-      refuseInitial();
+      rejectInitial();
       return use(queueModel, decodeQueueCall);
     case "mutex":
-      refuseInitial();
+      rejectInitial();
       return use(mutexModel, decodeMutexCall);
     case "lock":
-      refuseInitial();
+      rejectInitial();
       return use(lockModel, decodeLockCall);
     case "permits":
-      return use(permitsModel(wholeInitial(initial, "the number of permits", 1)), decodeLockCall);
+      return use(permitsModel(integerInitial(initial, "the number of permits", 1)), decodeLockCall);
     case "semaphore":
-      return use(semaphoreModel(wholeInitial(initial, "the number of permits", 1)), decodeSemaphoreCall);
+      return use(semaphoreModel(integerInitial(initial, "the number of permits", 1)), decodeSemaphoreCall);
     case "bank":
       return use(bankModel(initialBalances(initial)), decodeBankCall);
     case "multi-register":
@@ -182,7 +182,7 @@ export function withModel<Result>(
   }
 }
 
-function wholeInitial(initial: unknown, what: string, min = Number.MIN_SAFE_INTEGER): number {
+function integerInitial(initial: unknown, what: string, min = Number.MIN_SAFE_INTEGER): number {
   if (typeof initial === "number" && Number.isSafeInteger(initial) && initial >= min) return initial;
   throw new InputError(`--initial: expected ${what}, found ${JSON.stringify(initial) ?? "nothing"}`);
 }

@@ -30,7 +30,7 @@ export interface Share {
 }
 
 /** The share that contains all keys, for a check in a single thread. */
-export const WHOLE: Share = { index: 0, of: 1 };
+export const ALL_KEYS: Share = { index: 0, of: 1 };
 
 /** Options for checking one thread's subset of the keys. */
 export type ShareOptions = Omit<CheckOptions, "progress"> &

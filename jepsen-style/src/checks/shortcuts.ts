@@ -3,7 +3,7 @@ import { HistoryReader } from "../history/operations.js";
 import { readLines } from "./lines.js";
 import type { CheckRequest } from "./reading.js";
 import type { CheckReport } from "./report.js";
-import { checkShare, isInputProblem, WHOLE } from "./share.js";
+import { ALL_KEYS, checkShare, isInputProblem } from "./share.js";
 
 /** Within these size and step limits, a check is faster than starting a thread. */
 const SMALL_BYTES_MAX = 4_096;
@@ -16,7 +16,7 @@ export function checkIfSmall(request: CheckRequest): CheckReport | undefined {
   return unlessInvalid(request, (size) => {
     // Custom models always run in a worker thread, which can be terminated if the model hangs.
     if (size > SMALL_BYTES_MAX || request.model.name === "custom") return undefined;
-    const report = checkShare(request, WHOLE, { partitionStepsMax: SMALL_STEPS_MAX });
+    const report = checkShare(request, ALL_KEYS, { partitionStepsMax: SMALL_STEPS_MAX });
     return report.verdict === "unknown" ? undefined : report;
   });
 }

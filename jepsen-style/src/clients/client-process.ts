@@ -2,10 +2,10 @@ import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { Unavailable } from "@quorate/sdk";
-import { takeAlong } from "../processes/children.js";
+import { killOnExit } from "../processes/children.js";
 import type { Workload } from "../workloads/workload.js";
 import type { Client, ClientOptions } from "./client.js";
-import type { Answer, Order } from "./messages.js";
+import type { ChildRequest, ChildResponse } from "./messages.js";
 
 const MAIN = fileURLToPath(new URL("./clients-main.js", import.meta.url));
 
@@ -14,7 +14,7 @@ export class ClientProcess {
   readonly #child: ChildProcess;
   readonly #gone: Promise<unknown>;
   /** Callbacks waiting for a response, by client. */
-  readonly #waiting = new Map<number, (answer: Answer | undefined) => void>();
+  readonly #waiting = new Map<number, (response: ChildResponse | undefined) => void>();
   #clients = 0;
   #hasEnded = false;
   /**
@@ -26,11 +26,11 @@ export class ClientProcess {
   /** `main` is the path of the script that the child process runs. */
   constructor(main = MAIN) {
     this.#child = fork(main, { stdio: ["ignore", "inherit", "inherit", "ipc"] });
-    takeAlong(this.#child);
-    this.#child.on("message", (answer: Answer) => this.#answered(answer.client, answer));
+    killOnExit(this.#child);
+    this.#child.on("message", (response: ChildResponse) => this.#received(response.client, response));
     this.#gone = once(this.#child, "exit").then(() => {
       this.#hasEnded = true;
-      for (const client of this.#waiting.keys()) this.#answered(client, undefined);
+      for (const client of this.#waiting.keys()) this.#received(client, undefined);
     });
   }
 
@@ -42,14 +42,14 @@ export class ClientProcess {
   /** Opens a client with a session in the process. Rejects with the SDK's error when that takes too long. */
   async open(workload: Workload, options: ClientOptions): Promise<Client> {
     const client = ++this.#clients;
-    const answer = await this.#ask({
+    const response = await this.#send({
       client,
       kind: "open",
       workload: workload.module ?? workload.name,
       options,
     });
-    if (answer?.kind !== "opened") {
-      throw new Unavailable(answer?.kind === "refused" ? answer.reason : "the client's process exited");
+    if (response?.kind !== "opened") {
+      throw new Unavailable(response?.kind === "refused" ? response.reason : "the client's process exited");
     }
     let isOver = false;
     const hasEnded = (): boolean => this.#hasEnded;
@@ -58,13 +58,13 @@ export class ClientProcess {
         return isOver || hasEnded();
       },
       perform: async (invoke) => {
-        const performed = await this.#ask({ client, kind: "perform", invoke });
+        const performed = await this.#send({ client, kind: "perform", invoke });
         if (performed?.kind !== "performed") return { type: "info", error: "the client was killed" };
         isOver = performed.isOver;
         return performed.completion;
       },
       close: async () => {
-        await this.#ask({ client, kind: "close" });
+        await this.#send({ client, kind: "close" });
       },
     };
   }
@@ -96,24 +96,24 @@ export class ClientProcess {
    * Sends a request to the child process and resolves with its response, or with undefined if the process was
    * killed. Rejects if it exited unexpectedly.
    */
-  async #ask(order: Order): Promise<Answer | undefined> {
-    const answer = this.#hasEnded
+  async #send(request: ChildRequest): Promise<ChildResponse | undefined> {
+    const response = this.#hasEnded
       ? undefined
-      : await new Promise<Answer | undefined>((resolve) => {
-          this.#waiting.set(order.client, resolve);
+      : await new Promise<ChildResponse | undefined>((resolve) => {
+          this.#waiting.set(request.client, resolve);
           // Errors are ignored: the exit event reports a process that is gone.
-          this.#child.send(order, () => undefined);
+          this.#child.send(request, () => undefined);
         });
-    if (answer === undefined && !this.#mayEnd) {
+    if (response === undefined && !this.#mayEnd) {
       const { signalCode, exitCode } = this.#child;
       throw new Error(`the suite's clients failed: their process exited with ${signalCode ?? exitCode}`);
     }
-    return answer;
+    return response;
   }
 
-  #answered(client: number, answer: Answer | undefined): void {
-    const told = this.#waiting.get(client);
+  #received(client: number, response: ChildResponse | undefined): void {
+    const notify = this.#waiting.get(client);
     this.#waiting.delete(client);
-    told?.(answer);
+    notify?.(response);
   }
 }

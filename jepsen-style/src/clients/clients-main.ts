@@ -2,21 +2,21 @@ import { QuorateError } from "@quorate/sdk";
 import { importWorkload } from "../workloads/custom.js";
 import { WORKLOADS } from "../workloads/workloads.js";
 import { type Client, openLocalClient } from "./client.js";
-import type { Answer, Order } from "./messages.js";
+import type { ChildRequest, ChildResponse } from "./messages.js";
 
 // A process that runs some clients, started and controlled by a ClientProcess.
 
 const clients = new Map<number, Client>();
 
-async function obey(order: Order): Promise<Answer> {
-  const { client } = order;
+async function handle(request: ChildRequest): Promise<ChildResponse> {
+  const { client } = request;
   const present = clients.get(client);
-  switch (order.kind) {
+  switch (request.kind) {
     case "open": {
       const workload =
-        WORKLOADS.find(({ name }) => name === order.workload) ?? (await importWorkload(order.workload));
+        WORKLOADS.find(({ name }) => name === request.workload) ?? (await importWorkload(request.workload));
       try {
-        clients.set(client, await openLocalClient(workload, order.options));
+        clients.set(client, await openLocalClient(workload, request.options));
         return { client, kind: "opened" };
       } catch (error) {
         if (!(error instanceof QuorateError)) throw error;
@@ -25,7 +25,7 @@ async function obey(order: Order): Promise<Answer> {
     }
     case "perform": {
       if (present === undefined) throw new Error("received an operation before the client was opened");
-      const completion = await present.perform(order.invoke);
+      const completion = await present.perform(request.invoke);
       return { client, kind: "performed", completion, isOver: present.isOver };
     }
     case "close":
@@ -35,8 +35,8 @@ async function obey(order: Order): Promise<Answer> {
   }
 }
 
-process.on("message", (order: Order) => {
-  void obey(order).then((answer) => process.send?.(answer));
+process.on("message", (request: ChildRequest) => {
+  void handle(request).then((response) => process.send?.(response));
 });
 // The process is no longer needed, or its parent is gone.
 process.on("disconnect", () => process.exit());

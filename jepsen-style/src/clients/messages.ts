@@ -2,14 +2,14 @@ import type { Completion, Invoke } from "../workloads/workload.js";
 import type { ClientOptions } from "./client.js";
 
 /** A request to a client process: open a client, perform an operation, or close the client. */
-export type Order = { readonly client: number } & (
+export type ChildRequest = { readonly client: number } & (
   | { readonly kind: "open"; readonly workload: string; readonly options: ClientOptions }
   | { readonly kind: "perform"; readonly invoke: Invoke }
   | { readonly kind: "close" }
 );
 
 /** The response to a request. Each client handles one request at a time. */
-export type Answer = { readonly client: number } & (
+export type ChildResponse = { readonly client: number } & (
   | { readonly kind: "opened" | "closed" }
   /** The client could not open a session. */
   | { readonly kind: "refused"; readonly reason: string }

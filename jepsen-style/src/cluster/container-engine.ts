@@ -44,7 +44,7 @@ export class ContainerEngine {
     const reasons: string[] = [];
     for (const candidate of command === undefined ? ENGINES : [command]) {
       const engine = new ContainerEngine(candidate);
-      const { error, status, stderr } = engine.runAtOnce("image", "inspect", image);
+      const { error, status, stderr } = engine.runSync("image", "inspect", image);
       if (status === 0) return engine;
       const isMissing = error !== undefined && "code" in error && error.code === "ENOENT";
       const reason = isMissing ? "not installed" : (error?.message ?? lastLineOf(stderr));
@@ -83,7 +83,7 @@ export class ContainerEngine {
   }
 
   /** Runs a command synchronously, for when this process exits. */
-  runAtOnce(...args: readonly string[]): {
+  runSync(...args: readonly string[]): {
     error?: Error;
     status: number | null;
     stdout: string;

@@ -172,10 +172,10 @@ export class ContainerFactory {
   #removeAtOnce(): void {
     const { engine } = this.#options;
     for (let look = 0; look < CLEANUP_PASSES; look++) {
-      const containers = engine.runAtOnce(...this.#listCommand).stdout.trim();
-      if (containers !== "") engine.runAtOnce("rm", "--force", "--volumes", ...containers.split("\n"));
+      const containers = engine.runSync(...this.#listCommand).stdout.trim();
+      if (containers !== "") engine.runSync("rm", "--force", "--volumes", ...containers.split("\n"));
     }
-    engine.runAtOnce("network", "rm", this.#id);
+    engine.runSync("network", "rm", this.#id);
   }
 
   get #listCommand(): string[] {

@@ -45,7 +45,7 @@ export class Container {
     return this.#inTurn(async () => {
       switch (signal) {
         case "SIGSTOP":
-          this.#isPaused = await this.#tell(waiting, "pause");
+          this.#isPaused = await this.#runCommand(waiting, "pause");
           break;
         case "SIGCONT":
           await this.#resume(waiting);
@@ -53,7 +53,7 @@ export class Container {
         default:
           // On some kernels not even SIGKILL works on a paused container.
           await this.#resume(waiting);
-          await this.#tell(waiting, "kill", "--signal", signal);
+          await this.#runCommand(waiting, "kill", "--signal", signal);
       }
     });
   }
@@ -72,7 +72,7 @@ export class Container {
 
   async #resume(waiting: ChildProcess): Promise<void> {
     if (!this.#isPaused) return;
-    await this.#tell(waiting, "unpause");
+    await this.#runCommand(waiting, "unpause");
     this.#isPaused = false;
     await this.#attach();
   }
@@ -91,7 +91,7 @@ export class Container {
   }
 
   /** Runs a command on the container, with retries. Resolves to false if the container has ended. */
-  async #tell(waiting: ChildProcess, ...command: readonly string[]): Promise<boolean> {
+  async #runCommand(waiting: ChildProcess, ...command: readonly string[]): Promise<boolean> {
     const deadline = performance.now() + WAIT_TIMEOUT_MS;
     for (;;) {
       if (waiting.exitCode !== null || waiting.signalCode !== null) return false;

@@ -66,8 +66,8 @@ export class ExistingCluster implements Subject {
   async statuses(): Promise<NodeStatus[]> {
     const observer = this.#observer;
     if (observer === undefined) return [];
-    const asked = this.names.map((endpoint) => observer.status(endpoint, { timeoutMs: PROBE_TIMEOUT_MS }));
-    return (await Promise.allSettled(asked)).flatMap((result) =>
+    const calls = this.names.map((endpoint) => observer.status(endpoint, { timeoutMs: PROBE_TIMEOUT_MS }));
+    return (await Promise.allSettled(calls)).flatMap((result) =>
       result.status === "fulfilled" ? result.value : [],
     );
   }

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, openSync, rmSync } from "node:fs";
-import { inheritedEnvironment, takeAlong } from "../processes/children.js";
+import { inheritedEnvironment, killOnExit } from "../processes/children.js";
 
 /** How long a server may take to stop when asked, in milliseconds, before it is killed. */
 const STOP_TIMEOUT_MS = 5_000;
@@ -35,7 +35,7 @@ export class ServerProcess {
   #paused = false;
   readonly #crashes: string[] = [];
   /** Exit codes that do not count as crashes. A code is listed once for each active fault that expects it. */
-  readonly #excused: number[] = [];
+  readonly #expectedExits: number[] = [];
 
   constructor(options: ServerProcessOptions) {
     this.#options = options;
@@ -86,7 +86,7 @@ export class ServerProcess {
     });
     closeSync(log);
     child.stdin?.on("error", () => undefined);
-    takeAlong(child);
+    killOnExit(child);
     this.#child = child;
     this.#paused = false;
     child.on("error", (error) => this.#crashes.push(`${name}: ${error.message}`));
@@ -95,15 +95,15 @@ export class ServerProcess {
       if (this.#child !== child) return;
       // The exit was not requested, since `kill` and `stop` clear `#child` first.
       this.#child = undefined;
-      if (code !== null && this.#excused.includes(code)) return;
+      if (code !== null && this.#expectedExits.includes(code)) return;
       this.#crashes.push(`${name} exited unexpectedly with ${signal === null ? `code ${code}` : signal}`);
     });
   }
 
   /** Treats an exit with this code as expected until the returned function is called. */
-  excuse(code: number): () => void {
-    this.#excused.push(code);
-    return () => this.#excused.splice(this.#excused.indexOf(code), 1);
+  expectExit(code: number): () => void {
+    this.#expectedExits.push(code);
+    return () => this.#expectedExits.splice(this.#expectedExits.indexOf(code), 1);
   }
 
   /** Kills the process to simulate a crash, and resolves when it has exited. */
@@ -150,9 +150,9 @@ export class ServerProcess {
     // Another fault may already be stopping the process.
     if (child === undefined) return this.#ending;
     this.#child = undefined;
-    const patience = setTimeout(() => void this.#signal("SIGKILL", child), timeoutMs);
+    const killTimer = setTimeout(() => void this.#signal("SIGKILL", child), timeoutMs);
     this.#ending = once(child, "exit").then(() => {
-      clearTimeout(patience);
+      clearTimeout(killTimer);
       this.#ending = undefined;
       if (this.#startsAgain) this.start();
     });

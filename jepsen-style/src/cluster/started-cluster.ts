@@ -51,7 +51,7 @@ export abstract class StartedCluster implements Subject {
   readonly #ports: ReadonlyMap<string, Ports>;
   readonly #random: Random;
   readonly #newcomers: ServerProcess[] = [];
-  readonly #complaints: string[] = [];
+  readonly #violations: string[] = [];
 
   protected constructor({ servers, ports, random, observer, credentials, administrator }: StartedParts) {
     this.servers = servers;
@@ -104,14 +104,14 @@ export abstract class StartedCluster implements Subject {
     return server;
   }
 
-  /** Unexpected exits, such as "n1 exited by itself with code 1", and the problems recorded by `complain`. */
+  /** Unexpected exits, such as "n1 exited by itself with code 1", and the problems recorded by `recordViolation`. */
   get problems(): string[] {
-    return [...[...this.servers, ...this.#newcomers].flatMap(({ crashes }) => crashes), ...this.#complaints];
+    return [...[...this.servers, ...this.#newcomers].flatMap(({ crashes }) => crashes), ...this.#violations];
   }
 
   /** Records a violated requirement. The run continues, but its verdict cannot be `ok`. */
-  complain(problem: string): void {
-    this.#complaints.push(problem);
+  recordViolation(problem: string): void {
+    this.#violations.push(problem);
   }
 
   /** Resolves to true once every node is ready, or to false when a server is gone or the timeout passes. */
@@ -127,10 +127,10 @@ export abstract class StartedCluster implements Subject {
 
   /** The status of each node that responds. */
   async statuses(): Promise<NodeStatus[]> {
-    const asked = this.servers
+    const calls = this.servers
       .filter(({ active }) => active)
       .map(({ name }) => this.observer.status(this.directEndpointOf(name), { timeoutMs: STATUS_TIMEOUT_MS }));
-    return (await Promise.allSettled(asked)).flatMap((result) =>
+    return (await Promise.allSettled(calls)).flatMap((result) =>
       result.status === "fulfilled" ? [result.value] : [],
     );
   }

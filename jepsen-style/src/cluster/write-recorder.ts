@@ -12,7 +12,7 @@ const { openSync, closeSync, readSync, writeSync, fsyncSync, fdatasync, fdatasyn
 /** The journals of the open segments of the log, by descriptor. */
 const journals = new Map<number, string>();
 
-function noteReplaced(descriptor: number, at: number, length: number): void {
+function recordReplaced(descriptor: number, at: number, length: number): void {
   const journal = journals.get(descriptor);
   if (journal === undefined) return;
   const bytes = Buffer.alloc(length);
@@ -41,7 +41,7 @@ Object.assign(fs, {
     closeSync(descriptor);
   },
   writeSync(descriptor: number, bytes: Buffer, offset: number, length: number, position: number): number {
-    noteReplaced(descriptor, position, length);
+    recordReplaced(descriptor, position, length);
     return writeSync(descriptor, bytes, offset, length, position);
   },
   fsyncSync(descriptor: number): void {

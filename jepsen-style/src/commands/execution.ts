@@ -37,7 +37,7 @@ const ENDING_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
  */
 export async function execute(
   experiments: readonly RunOptions[],
-  tell: (results: RunResults) => void,
+  onResults: (results: RunResults) => void,
 ): Promise<number> {
   const interrupt = new AbortController();
   const onSignal = (): void => {
@@ -51,7 +51,7 @@ export async function execute(
   for (const experiment of experiments) {
     try {
       const results = await run(experiment, (line) => console.error(line), interrupt.signal);
-      tell(results);
+      onResults(results);
       codes.push(EXIT_CODES[results.verdict]);
     } catch (error) {
       if (interrupt.signal.aborted) return EXIT_INTERRUPTED;

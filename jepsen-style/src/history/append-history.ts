@@ -2,11 +2,11 @@ import type { AppendCall } from "../models/append.js";
 import { canonical } from "./canonical.js";
 import { HistoryError } from "./history-error.js";
 import type { Invocation } from "./invocation.js";
-import type { Outcome } from "./operations.js";
+import type { CallOutcome } from "./operations.js";
 import { argumentOf, partitionOf, unknownFunction } from "./values.js";
 
 /** Decodes `get`, `put` and `append`. Values are strings. */
-export function decodeAppendCall(invocation: Invocation, outcome: Outcome): AppendCall {
+export function decodeAppendCall(invocation: Invocation, outcome: CallOutcome): AppendCall {
   const { invoke, line, completion } = invocation;
   const key = partitionOf(invocation);
   const completionLine = completion?.line ?? line;

@@ -14,7 +14,7 @@ const DISCARD = /#_\s*$/;
  * history need not be parsed as one value.
  */
 export class EdnForms {
-  readonly #told: (form: string, line: number) => void;
+  readonly #onForm: (form: string, line: number) => void;
   #depth = 0;
   #inString = false;
   #parts: string[] = [];
@@ -23,8 +23,8 @@ export class EdnForms {
   #isDiscarded = false;
 
   /** The callback receives the text of each map and the line on which it begins. */
-  constructor(told: (form: string, line: number) => void) {
-    this.#told = told;
+  constructor(onForm: (form: string, line: number) => void) {
+    this.#onForm = onForm;
   }
 
   /** Reads one line. Throws a HistoryError for anything but a map. */
@@ -61,7 +61,7 @@ export class EdnForms {
           const form = this.#parts.join("\n");
           this.#parts = [];
           this.#length = 0;
-          if (!this.#isDiscarded) this.#told(form, this.#startedAt);
+          if (!this.#isDiscarded) this.#onForm(form, this.#startedAt);
           this.#isDiscarded = false;
         }
       }

@@ -14,7 +14,7 @@ const CHARACTER_NAMES: ReadonlyMap<string, string> = new Map([
 ]);
 const NUMBER = /^[+-]?\d+(?:\.\d*)?(?:[eE][+-]?\d+)?[MN]?$/;
 
-const WHOLE = /^[+-]?\d+N?$/;
+const INTEGER = /^[+-]?\d+N?$/;
 
 /** Maximum nesting depth. No history needs more, and deeper nesting could overflow the stack. */
 const DEPTH_MAX = 200;
@@ -163,7 +163,7 @@ class EdnParser {
     if (!NUMBER.test(token)) return token;
     const number = Number.parseFloat(token);
     if (!Number.isInteger(number) || Number.isSafeInteger(number)) return number;
-    return WHOLE.test(token) ? BigInt(token.replace(/^\+|N$/g, "")) : token;
+    return INTEGER.test(token) ? BigInt(token.replace(/^\+|N$/g, "")) : token;
   }
 
   #token(): string {

@@ -11,7 +11,7 @@ import { canonical } from "./canonical.js";
 import { HistoryError } from "./history-error.js";
 import type { Invocation } from "./invocation.js";
 import type { Notes } from "./notes.js";
-import type { Outcome } from "./operations.js";
+import type { CallOutcome } from "./operations.js";
 import {
   argumentOf,
   list,
@@ -25,7 +25,7 @@ import {
 } from "./values.js";
 
 /** Decodes any function. The output is the completion's `result`, if it has one, or else its value. */
-export function decodeCustomCall(invocation: Invocation, outcome: Outcome): CustomCall {
+export function decodeCustomCall(invocation: Invocation, outcome: CallOutcome): CustomCall {
   const { invoke, completion } = invocation;
   const values = [invoke.value, completion?.event.result ?? completion?.event.value];
   // Rejects numbers that lost their precision.
@@ -35,7 +35,7 @@ export function decodeCustomCall(invocation: Invocation, outcome: Outcome): Cust
 }
 
 /** Decodes `add` and `read` of whole numbers. */
-export function decodeCounterCall(invocation: Invocation, outcome: Outcome, notes: Notes): CounterCall {
+export function decodeCounterCall(invocation: Invocation, outcome: CallOutcome, notes: Notes): CounterCall {
   const { invoke, line, completion } = invocation;
   const key = partitionOf(invocation);
   switch (invoke.f) {
@@ -54,7 +54,7 @@ export function decodeCounterCall(invocation: Invocation, outcome: Outcome, note
 }
 
 /** Decodes `enqueue` and `dequeue`, which returns null when the queue is empty. */
-export function decodeQueueCall(invocation: Invocation, outcome: Outcome): QueueCall {
+export function decodeQueueCall(invocation: Invocation, outcome: CallOutcome): QueueCall {
   const { invoke, line } = invocation;
   const key = partitionOf(invocation);
   switch (invoke.f) {
@@ -90,7 +90,7 @@ export function decodeMutexCall(invocation: Invocation): MutexCall {
  * Decodes `acquire`, which returns a fencing token, and `write` and `release`, which take one. A rejected
  * write is an `ok` event with `result: false`.
  */
-export function decodeLockCall(invocation: Invocation, outcome: Outcome): LockCall {
+export function decodeLockCall(invocation: Invocation, outcome: CallOutcome): LockCall {
   const { invoke, line, completion } = invocation;
   const key = partitionOf(invocation);
   switch (invoke.f) {
@@ -132,7 +132,7 @@ export function balancesOf(value: unknown, line: number): Balances {
  * Decodes `transfer` of `{from, to, amount}`, ok with `result: false` when the balance was too low, and
  * `read` of all balances.
  */
-export function decodeBankCall(invocation: Invocation, outcome: Outcome): BankCall {
+export function decodeBankCall(invocation: Invocation, outcome: CallOutcome): BankCall {
   const { invoke, line, completion } = invocation;
   const key = partitionOf(invocation);
   switch (invoke.f) {
@@ -169,23 +169,23 @@ export function decodeBankCall(invocation: Invocation, outcome: Outcome): BankCa
  * Decodes a `txn` such as `[["r", register, value], ["w", register, value]]`. A standalone read or write is
  * also treated as a transaction.
  */
-export function decodeMultiRegisterCall(invocation: Invocation, outcome: Outcome): MultiRegisterCall {
+export function decodeMultiRegisterCall(invocation: Invocation, outcome: CallOutcome): MultiRegisterCall {
   const { invoke, line, completion } = invocation;
   if (invoke.f !== "txn") throw unknownFunction(invocation, "txn");
   const key = partitionOf(invocation);
   // Reads have their values only in the completion; with an unknown outcome they constrain nothing.
-  const asked = list(invoke.value, line).map((access) => accessOf(access, line, false));
+  const invoked = list(invoke.value, line).map((access) => accessOf(access, line, false));
   if (outcome === "unknown") {
-    return { f: "txn", key, accesses: asked.filter(({ f }) => f === "write") };
+    return { f: "txn", key, accesses: invoked.filter(({ f }) => f === "write") };
   }
   const completionLine = completion?.line ?? line;
   const accesses = list(returnedBy(invocation, outcome), completionLine).map((one) =>
     accessOf(one, completionLine, true),
   );
   const repeated =
-    accesses.length === asked.length &&
+    accesses.length === invoked.length &&
     accesses.every(({ f, register, value }, at) => {
-      const before = asked[at];
+      const before = invoked[at];
       return f === before?.f && register === before.register && (f === "read" || value === before.value);
     });
   if (repeated) return { f: "txn", key, accesses };

@@ -10,13 +10,13 @@ import { type FunctionOutcomes, OutcomeCounter } from "./outcomes.js";
 import { type Ending, Results, type Signature } from "./results.js";
 
 /** The outcome of an operation whose call is to be decoded. */
-export type Outcome = "ok" | "unknown";
+export type CallOutcome = "ok" | "unknown";
 
 /**
  * Turns an invocation into a call of a model. With outcome `unknown` only the invocation counts. Throws a
  * HistoryError for a function the model does not have or a value it cannot take.
  */
-export type DecodeCall<Call> = (invocation: Invocation, outcome: Outcome, notes: Notes) => Call;
+export type DecodeCall<Call> = (invocation: Invocation, outcome: CallOutcome, notes: Notes) => Call;
 
 /** The location of an operation in a history file. */
 export interface Origin {

@@ -2,11 +2,11 @@ import type { RegisterCall } from "../models/register.js";
 import { canonical } from "./canonical.js";
 import { HistoryError } from "./history-error.js";
 import type { Invocation } from "./invocation.js";
-import type { DecodeCall, Outcome } from "./operations.js";
+import type { CallOutcome, DecodeCall } from "./operations.js";
 import { argumentOf, partitionOf, succeededOf, unknownFunction } from "./values.js";
 
 /** Decodes `read`, `write`, `delete`, which writes null, and `cas` with `[from, to]`. Values are any JSON. */
-export function decodeRegisterCall(invocation: Invocation, outcome: Outcome): RegisterCall {
+export function decodeRegisterCall(invocation: Invocation, outcome: CallOutcome): RegisterCall {
   const { invoke, line, completion } = invocation;
   const key = partitionOf(invocation);
   const completionLine = completion?.line ?? line;

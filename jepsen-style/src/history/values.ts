@@ -2,7 +2,7 @@ import { canonical } from "./canonical.js";
 import { HistoryError } from "./history-error.js";
 import type { Invocation } from "./invocation.js";
 import type { Notes } from "./notes.js";
-import type { Outcome } from "./operations.js";
+import type { CallOutcome } from "./operations.js";
 
 /**
  * Returns the argument of an operation that has no result. Throws a HistoryError if an `ok` completion has a
@@ -29,7 +29,7 @@ export function argumentOf({ invoke, line, completion }: Invocation): unknown {
  * Returns an operation's result, or undefined if its outcome is unknown. Throws a HistoryError if the result
  * is missing.
  */
-export function returnedBy({ invoke, line, completion }: Invocation, outcome: Outcome): unknown {
+export function returnedBy({ invoke, line, completion }: Invocation, outcome: CallOutcome): unknown {
   if (outcome === "unknown") return undefined;
   const value = completion?.event.value;
   if (value !== undefined) return value;

@@ -2,7 +2,7 @@ import { InputError, invalidArgument } from "../checks/input-error.js";
 import { choiceOf, type ModelChoice, type ModelName } from "../checks/model-choice.js";
 import type { Progress } from "../checks/reading.js";
 import { type CheckReport, mergeReports } from "../checks/report.js";
-import { checkTexts, isInputProblem, WHOLE } from "../checks/share.js";
+import { ALL_KEYS, checkTexts, isInputProblem } from "../checks/share.js";
 import type { HistoryEvent } from "../history/event.js";
 import type { HistoryText } from "../history/event-reader.js";
 import { isCustomModel, type NondeterministicModel } from "../models/custom-model.js";
@@ -38,7 +38,7 @@ export function check<State, Input>(
   };
   try {
     return mergeReports(
-      [checkTexts(textsOf(history), { model: choiceOf(model) }, WHOLE, options)],
+      [checkTexts(textsOf(history), { model: choiceOf(model) }, ALL_KEYS, options)],
       elapsedMs(),
     );
   } catch (cause) {

@@ -41,10 +41,10 @@ export function modelOf<Call extends { readonly key: string }>(kind: ObjectKind<
     name: kind.name,
     partition: ({ key }) => key,
     prune: (operations) => {
-      const telling = operations.filter(
+      const relevant = operations.filter(
         ({ call, completedAt }) => completedAt !== undefined || !kind.readsOnly(call),
       );
-      return kind.prune?.(telling) ?? telling;
+      return kind.prune?.(relevant) ?? relevant;
     },
     compile: (operations) => {
       const calls = operations.map(({ call }) => call);

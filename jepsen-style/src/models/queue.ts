@@ -26,11 +26,11 @@ function prune(operations: readonly Operation<QueueCall>[]): Operation<QueueCall
   for (const { call, completedAt } of operations) {
     if (call.f === "dequeue" && call.value !== undefined && completedAt !== undefined) taken.add(call.value);
   }
-  const telling = operations.filter(
+  const relevant = operations.filter(
     ({ call, completedAt }) => completedAt !== undefined || call.f !== "enqueue" || taken.has(call.value),
   );
-  const enqueued = new Set(telling.flatMap(({ call }) => (call.f === "enqueue" ? [call.value] : [])));
-  return telling.filter(
+  const enqueued = new Set(relevant.flatMap(({ call }) => (call.f === "enqueue" ? [call.value] : [])));
+  return relevant.filter(
     ({ call, completedAt }) =>
       completedAt !== undefined ||
       call.f !== "dequeue" ||

@@ -71,12 +71,12 @@ function prune(operations: readonly Operation<RegisterCall>[]): Operation<Regist
   let left = operations.filter(({ call, completedAt }) => completedAt !== undefined || call.f !== "read");
   for (let pass = 0; pass < PRUNING_PASSES_MAX; pass++) {
     const observed = observedValues(left);
-    const telling = left.filter(({ call, completedAt, invokedAt }) => {
+    const relevant = left.filter(({ call, completedAt, invokedAt }) => {
       if (completedAt !== undefined || call.f === "read") return true;
       return observed.has(call.f === "cas" ? call.to : call.value) || invokedAt < lastFailedComparison;
     });
-    if (telling.length === left.length) break;
-    left = telling;
+    if (relevant.length === left.length) break;
+    left = relevant;
   }
   return left;
 }
@@ -163,19 +163,19 @@ function mismatch(value: string, call: RegisterCall): string {
  * recorded.
  */
 export function registerModelFrom(initial: string, ignoresNullReads = false): Model<RegisterCall> {
-  const isTelling = (call: RegisterCall): boolean =>
+  const isRelevant = (call: RegisterCall): boolean =>
     !ignoresNullReads || call.f !== "read" || call.value !== "null";
   return {
     name: "register",
     partition: (call) => call.key,
     prune: (operations) =>
-      prune(ignoresNullReads ? operations.filter(({ call }) => isTelling(call)) : operations),
+      prune(ignoresNullReads ? operations.filter(({ call }) => isRelevant(call)) : operations),
     decide: (operations) => decideRegister(operations, initial),
     compile: (operations) => compile(operations, initial),
     describe,
     describeStateAfter: (calls) => describeStateAfter(calls, initial),
     mismatch: (before, call) => mismatch(describeStateAfter(before, initial), call),
-    observes: (call) => call.f !== "write" && isTelling(call),
+    observes: (call) => call.f !== "write" && isRelevant(call),
   };
 }
 

@@ -17,7 +17,7 @@ export const bitRot: Nemesis = {
       .shuffle(cluster.names)
       .slice(0, 1 + random.below(minoritySize(cluster.names.length)));
     const servers = targets.map((name) => cluster.server(name));
-    const excuses = servers.map((server) => server.excuse(EXIT_DAMAGED));
+    const resets = servers.map((server) => server.expectExit(EXIT_DAMAGED));
     const damages = new Map<string, Damage>();
     for (const server of servers) {
       await server.halt();
@@ -34,7 +34,7 @@ export const bitRot: Nemesis = {
           damages.get(server.name)?.undo();
           server.start();
         }
-        for (const excuse of excuses) excuse();
+        for (const reset of resets) reset();
       },
     };
   },

@@ -9,7 +9,7 @@ import { chooseTargets } from "./targets.js";
 const DELAY_US = 300_000;
 
 /** Exit code of a server after a disk error from the operating system. */
-const EXIT_REFUSED = 3;
+const EXIT_DISK_ERROR = 3;
 
 /** How long a server affected by the fault may take to exit, in milliseconds. */
 const END_MS = 1_000;
@@ -63,7 +63,7 @@ function diskNemesis(name: string, { calls, effect, describe }: Injection): Neme
       const servers = targets.filter((server) => server.alive && !traced.has(server));
       if (servers.length === 0) return undefined;
       for (const server of servers) traced.add(server);
-      const excuses = servers.map((server) => server.excuse(EXIT_REFUSED));
+      const resets = servers.map((server) => server.expectExit(EXIT_DISK_ERROR));
       const tracers = servers.flatMap(({ pid }): ChildProcess[] => {
         if (pid === undefined) return [];
         const inject = `inject=${calls}:${effect}`;
@@ -88,7 +88,7 @@ function diskNemesis(name: string, { calls, effect, describe }: Injection): Neme
           for (const server of servers) traced.delete(server);
           await sleep(END_MS);
           for (const server of servers) server.start();
-          for (const excuse of excuses) excuse();
+          for (const reset of resets) reset();
         },
       };
     },

@@ -46,7 +46,7 @@ export const membership: Nemesis<StartedCluster> = {
         async () => !(await observer.promoteMember(name, options)).learner,
       );
     };
-    server.excuse(EXIT_REMOVED);
+    server.expectExit(EXIT_REMOVED);
     const joined = join();
     // `heal` reports the error.
     joined.catch(() => undefined);
@@ -87,6 +87,6 @@ async function change(
     }
     await sleep(RETRY_PAUSE_MS);
   }
-  cluster.complain(`timed out after ${CHANGE_TIMEOUT_MS} ms waiting for "${what}"${last}`);
+  cluster.recordViolation(`timed out after ${CHANGE_TIMEOUT_MS} ms waiting for "${what}"${last}`);
   return false;
 }

@@ -7,7 +7,7 @@ process.on("exit", () => {
 });
 
 /** Kills the child when this process exits. SIGKILL also works on a stopped process. */
-export function takeAlong(child: ChildProcess): void {
+export function killOnExit(child: ChildProcess): void {
   children.add(child);
   child.once("exit", () => children.delete(child));
 }

@@ -96,7 +96,7 @@ export function recordOfTexts(
   const take = (invocation: Invocation, endedAt: number): void => {
     const began = startedAt.get(invocation.position) ?? 0;
     startedAt.delete(invocation.position);
-    tally.add(invocation.invoke.f, answerOf(invocation));
+    tally.add(invocation.invoke.f, completionOf(invocation));
     if (operations.length < OPERATIONS_MAX) operations.push(recordOf(invocation, began, endedAt));
     else omitted += 1;
   };
@@ -135,7 +135,7 @@ export function recordOfTexts(
 }
 
 /** Returns an operation's outcome, which is unknown if it never completed. */
-function answerOf({ completion }: Invocation): Parameters<typeof outcomeOf>[0] {
+function completionOf({ completion }: Invocation): Parameters<typeof outcomeOf>[0] {
   const type = completion?.event.type;
   return type === "ok" || type === "fail" ? { type, result: completion?.event.result } : { type: "info" };
 }
@@ -149,7 +149,7 @@ function recordOf(invocation: Invocation, startedAt: number, endedAt: number): R
     f: invoke.f,
     key: invoke.key === undefined ? "" : String(invoke.key),
     value: shortened(text),
-    type: outcomeOf(answerOf(invocation)),
+    type: outcomeOf(completionOf(invocation)),
     isError: completion?.event.type !== "ok" && completion?.event.expected !== true,
     startedAt,
     endedAt,

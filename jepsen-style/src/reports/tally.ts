@@ -6,7 +6,7 @@ export interface OutcomeCounts {
 }
 
 /** The outcome fields of a completion event. */
-type Answer = {
+type OutcomeFields = {
   readonly type: keyof OutcomeCounts;
   readonly value?: unknown;
   readonly result?: boolean | undefined;
@@ -16,7 +16,7 @@ type Answer = {
  * Classifies an operation's outcome. An operation that the cluster rejected, such as a write by a former
  * owner, counts as failed.
  */
-export function outcomeOf({ type, result }: Answer): keyof OutcomeCounts {
+export function outcomeOf({ type, result }: OutcomeFields): keyof OutcomeCounts {
   return type === "ok" && result === false ? "fail" : type;
 }
 
@@ -25,13 +25,13 @@ export class Tally {
   readonly #counts = new Map<string, OutcomeCounts>();
 
   /** Counts one operation. */
-  add(f: string, answer: Answer): void {
+  add(f: string, completion: OutcomeFields): void {
     let counts = this.#counts.get(f);
     if (counts === undefined) {
       counts = { ok: 0, fail: 0, info: 0 };
       this.#counts.set(f, counts);
     }
-    counts[outcomeOf(answer)] += 1;
+    counts[outcomeOf(completion)] += 1;
   }
 
   /** Returns the number of calls to `f` with the given outcome. */

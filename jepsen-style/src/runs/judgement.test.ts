@@ -34,7 +34,7 @@ function evidence(changes: Partial<Evidence>): Evidence {
     problems: [],
     faults: { kill: 1 },
     nemeses: ["kill"],
-    asked: 100,
+    expected: 100,
     ...changes,
   };
 }
@@ -47,7 +47,7 @@ describe("a run", () => {
   test("a run is illegal when its history is, regardless of other problems", () => {
     const illegal = evidence({
       workloads: [workload(), workload({ check: { ...check, verdict: "illegal", explanation: "stale" } })],
-      asked: 1_000,
+      expected: 1_000,
     });
     expect(judge(illegal)).toMatchObject({
       verdict: "illegal",
@@ -71,7 +71,7 @@ describe("a run", () => {
   });
 
   test.each<[string, Partial<Evidence>, RegExp]>([
-    ["too few operations succeeded", { asked: 1_000 }, /20 operations succeeded, but at least 100/],
+    ["too few operations succeeded", { expected: 1_000 }, /20 operations succeeded, but at least 100/],
     [
       "a function never succeeded",
       { workloads: [workload({ functions: ["read", "cas"] })] },

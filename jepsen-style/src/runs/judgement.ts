@@ -21,7 +21,7 @@ export interface Activity {
   readonly faults: Readonly<Record<string, number>>;
   readonly nemeses: readonly string[];
   /** The expected number of operations, given the target rate and the duration. */
-  readonly asked: number;
+  readonly expected: number;
 }
 
 /** The activity of one workload, and the check of its history. */
@@ -45,8 +45,8 @@ export interface Judgement {
 }
 
 /** Returns the reasons why a run had too little activity to be conclusive. */
-export function vacuities({ workloads, faults, nemeses, asked }: Activity): string[] {
-  const floor = Math.max(1, Math.floor(asked * OK_SHARE_MIN));
+export function vacuities({ workloads, faults, nemeses, expected }: Activity): string[] {
+  const floor = Math.max(1, Math.floor(expected * OK_SHARE_MIN));
   const ok = workloads.reduce((sum, { tally, weight = 1 }) => sum + weight * tally.total("ok"), 0);
   return [
     ...(ok < floor ? [`vacuous: ${ok} operations succeeded, but at least ${floor} were expected`] : []),
@@ -70,12 +70,12 @@ export function vacuities({ workloads, faults, nemeses, asked }: Activity): stri
  */
 export function judge(evidence: Evidence): Judgement {
   const { workloads, convergence, problems } = evidence;
-  const told = (verdict: CheckReport["verdict"]): string[] =>
+  const explanations = (verdict: CheckReport["verdict"]): string[] =>
     workloads
       .filter(({ check }) => check.verdict === verdict)
       .map(({ name, check }) => `${name}: ${check.explanation}`);
   const illegal = [
-    ...told("illegal"),
+    ...explanations("illegal"),
     ...(convergence.kind === "diverged"
       ? [
           `diverged: different states at index ${convergence.appliedIndex}: ${JSON.stringify(convergence.hashes)}`,
@@ -83,7 +83,7 @@ export function judge(evidence: Evidence): Judgement {
       : []),
   ];
   const doubts = [
-    ...told("unknown"),
+    ...explanations("unknown"),
     ...(convergence.kind === "unsettled" ? [`the nodes did not settle: ${convergence.reason}`] : []),
     ...problems,
     ...vacuities(evidence),

@@ -101,7 +101,7 @@ export async function run(
     })),
     faults,
     nemeses: names,
-    asked: options.rate * options.timeLimitS,
+    expected: options.rate * options.timeLimitS,
   };
   const doubts = (): string[] => recordings.flatMap(({ coverage }) => coverage.doubts);
   const problems: string[] = [];

@@ -33,7 +33,7 @@ const expiringReference: Reference<CustomCall> = {
     input,
     output: null,
   }),
-  answer: (state, call) => {
+  apply: (state, call) => {
     if (call.f === "get") return { call: { ...call, output: state || null }, state };
     if (call.f === "set") return { call, state: call.input === "0" ? "" : String(call.input) };
     const after = state === "1" ? "" : state;

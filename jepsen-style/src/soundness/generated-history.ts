@@ -35,10 +35,10 @@ export function generateHistory<Call>(
 ): Operation<Call>[] {
   const states = new Map<string, string>();
   const takeEffect = (pending: Pending<Call>): boolean => {
-    const answered = reference.answer(states.get(pending.key) ?? reference.initial, pending.call);
-    if (answered === undefined) return false;
-    states.set(pending.key, answered.state);
-    pending.call = answered.call;
+    const applied = reference.apply(states.get(pending.key) ?? reference.initial, pending.call);
+    if (applied === undefined) return false;
+    states.set(pending.key, applied.state);
+    pending.call = applied.call;
     pending.effective = true;
     return true;
   };

@@ -17,7 +17,7 @@ export interface ObjectReference<Call> {
    * Applies the call, and returns it with its result and the next state. Returns undefined if the call would
    * block.
    */
-  answer(state: string, call: Call): { readonly call: Call; readonly state: string } | undefined;
+  apply(state: string, call: Call): { readonly call: Call; readonly state: string } | undefined;
   /**
    * Removes the result from a call whose outcome is unknown. Without this method, the call is recorded
    * unchanged.
@@ -38,11 +38,11 @@ export function stateAfter<Call extends object>(
   state: string,
   call: Call,
 ): string | undefined {
-  const answered = reference.answer(state, call);
-  if (answered === undefined) return undefined;
-  const truth = new Map<string, unknown>(Object.entries(answered.call));
+  const applied = reference.apply(state, call);
+  if (applied === undefined) return undefined;
+  const truth = new Map<string, unknown>(Object.entries(applied.call));
   const agrees = Object.entries(call).every(
     ([name, value]) => value === undefined || isDeepStrictEqual(value, truth.get(name)),
   );
-  return agrees ? answered.state : undefined;
+  return agrees ? applied.state : undefined;
 }

@@ -28,7 +28,7 @@ export const registerReference: Reference<RegisterCall> = {
     const from = random.chance(0.3) ? REGISTER_INITIAL : String(random.below(Number(value) + 2));
     return { f: "cas", key, from, to: value, succeeded: undefined };
   },
-  answer: (state, call) => {
+  apply: (state, call) => {
     if (call.f === "read") return { call: { ...call, value: state }, state };
     if (call.f === "write") return { call, state: call.value };
     const succeeded = call.from === state;
@@ -47,7 +47,7 @@ export const appendReference: Reference<AppendCall> = {
     if (kind < 0.45) return { f: "get", key, value: "" };
     return { f: kind < 0.9 ? "append" : "put", key, value: `x ${value} y` };
   },
-  answer: (state, call) => {
+  apply: (state, call) => {
     if (call.f === "get") return { call: { ...call, value: state }, state };
     return { call, state: call.f === "put" ? call.value : state + call.value };
   },
@@ -61,7 +61,7 @@ const counterReference: Reference<CounterCall> = {
     random.chance(0.4)
       ? { f: "read", key, value: 0 }
       : { f: "add", key, value: (Number(value) + 1) * (random.chance(0.3) ? -1 : 1) },
-  answer: (state, call) => {
+  apply: (state, call) => {
     if (call.f === "read") return { call: { ...call, value: Number(state) }, state };
     return { call, state: String(Number(state) + call.value) };
   },
@@ -76,7 +76,7 @@ export const setReference: Reference<SetCall> = {
     if (kind < 0.4) return { f: "read", key, elements: [] };
     return { f: kind < 0.8 ? "add" : "remove", key, value };
   },
-  answer: (state, call) => {
+  apply: (state, call) => {
     const elements = JSON.parse(state) as string[];
     if (call.f === "read") return { call: { ...call, elements }, state };
     const others = elements.filter((element) => element !== call.value);
@@ -90,7 +90,7 @@ export const queueReference: Reference<QueueCall> = {
   silent: [],
   draw: (random, key, value) =>
     random.chance(0.5) ? { f: "dequeue", key, value: undefined } : { f: "enqueue", key, value },
-  answer: (state, call) => {
+  apply: (state, call) => {
     const [first = "null", ...rest] = JSON.parse(state) as string[];
     if (call.f === "dequeue") return { call: { ...call, value: first }, state: JSON.stringify(rest) };
     return { call, state: JSON.stringify([...(JSON.parse(state) as string[]), call.value]) };
@@ -107,7 +107,7 @@ const mutexReference: Reference<MutexCall> = {
     key,
     holder: String(random.below(2)),
   }),
-  answer: (state, call) => {
+  apply: (state, call) => {
     if (call.f === "acquire") return state === "" ? { call, state: call.holder } : undefined;
     return state === call.holder ? { call, state: "" } : undefined;
   },
@@ -124,7 +124,7 @@ const lockReference: Reference<LockCall> = {
       ? { f: "write", key, token, accepted: undefined }
       : { f: "release", key, token };
   },
-  answer: (state, call) => {
+  apply: (state, call) => {
     const { last, isHeld } = JSON.parse(state) as { last: number; isHeld: boolean };
     if (call.f === "acquire") {
       const token = call.token ?? last + 1;
@@ -164,7 +164,7 @@ const permitsReference: Reference<LockCall> = {
       ? { f: "write", key, token, accepted: random.chance(0.8) ? true : undefined }
       : { f: "release", key, token };
   },
-  answer: (state, call) => {
+  apply: (state, call) => {
     const { last, possible } = JSON.parse(state) as PossibleHolders;
     const after = (holders: readonly (readonly number[])[], newest = last): string =>
       JSON.stringify({ last: newest, possible: holders } satisfies PossibleHolders);
@@ -211,7 +211,7 @@ const semaphoreReference: Reference<SemaphoreCall> = {
     permits: 1 + random.below(2),
   }),
   // A state has one letter for each acquired permit.
-  answer: (state, call) => {
+  apply: (state, call) => {
     if (call.f === "release") {
       return state.length < call.permits ? undefined : { call, state: state.slice(call.permits) };
     }
@@ -242,7 +242,7 @@ const bankReference: Reference<BankCall> = {
       succeeded: undefined,
     };
   },
-  answer: (state, call) => {
+  apply: (state, call) => {
     const [first, second] = JSON.parse(state) as [number, number];
     if (call.f === "read") {
       const balances = [["0", first] as const, ["1", second] as const];
@@ -269,7 +269,7 @@ const multiRegisterReference: Reference<MultiRegisterCall> = {
       value,
     })),
   }),
-  answer: (state, call) => {
+  apply: (state, call) => {
     const registers = new Map<string, string>(Object.entries(JSON.parse(state) as Record<string, string>));
     const accesses = call.accesses.map((access) => {
       if (access.f === "read") return { ...access, value: registers.get(access.register) ?? "null" };

@@ -33,7 +33,7 @@ const listsReference: ObjectReference<TransactionCall> = {
       return random.chance(0.5) ? ["r", key, []] : ["append", key, `${value}.${at}`];
     }),
   }),
-  answer: (state, call) => {
+  apply: (state, call) => {
     const lists = new Map(Object.entries(JSON.parse(state) as Record<string, string[]>));
     const steps = call.steps.map((step): Step => {
       const [f, key, value] = step;

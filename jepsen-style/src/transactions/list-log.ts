@@ -58,36 +58,36 @@ export class ListLogs {
     if (invoke.f !== "txn") throw unknownFunction(invocation, "txn");
     const type = completion?.event.type ?? "info";
     const outcome = type === "ok" ? "ok" : type === "fail" ? "failed" : "unknown";
-    const told = outcome === "ok" ? stepsOf(invocation) : invoke.value;
-    const toldAt = outcome === "ok" ? (completion?.line ?? line) : line;
-    if (outcome === "ok" && !hasSameSteps(invoke.value, told)) notes.add("changedSteps", toldAt);
+    const rawSteps = outcome === "ok" ? stepsOf(invocation) : invoke.value;
+    const atLine = outcome === "ok" ? (completion?.line ?? line) : line;
+    if (outcome === "ok" && !hasSameSteps(invoke.value, rawSteps)) notes.add("changedSteps", atLine);
     const steps: (Append | Read)[] = [];
     const transaction: Transaction = { outcome, line, steps };
     const views = new Map<GrowingLog, OwnView>();
-    for (const step of list(told, toldAt)) {
-      const parts = list(step, toldAt);
+    for (const step of list(rawSteps, atLine)) {
+      const parts = list(step, atLine);
       const [f, key, value] = parts;
-      if (parts.length > 3 || (outcome === "ok" && value === undefined)) throw invalidStep(step, toldAt);
-      const log = this.#logOf(invoke.key, key, toldAt);
+      if (parts.length > 3 || (outcome === "ok" && value === undefined)) throw invalidStep(step, atLine);
+      const log = this.#logOf(invoke.key, key, atLine);
       let view = views.get(log);
       if (view === undefined) {
         view = { appended: [], others: undefined };
         views.set(log, view);
       }
       if (f === "append" || f === ":append") {
-        const one = append(log, elementOf(value, toldAt), transaction, view, toldAt);
+        const one = append(log, elementOf(value, atLine), transaction, view, atLine);
         steps.push(one);
         if ((log.places.get(one.element) ?? Number.POSITIVE_INFINITY) < (view.others ?? 0)) {
           const why = `it read ${log.name} with ${one.element}, which it appended only later`;
           this.#anomalies.push({ kind: "read", name: "internal", transaction, why });
         }
       } else if (f !== "r" && f !== ":r") {
-        throw invalidStep(step, toldAt);
+        throw invalidStep(step, atLine);
       } else if (outcome === "ok") {
-        const elements = value === null ? [] : list(value, toldAt);
+        const elements = value === null ? [] : list(value, atLine);
         const read = this.#read(
           log,
-          elements.map((element) => elementOf(element, toldAt)),
+          elements.map((element) => elementOf(element, atLine)),
           transaction,
           view,
         );

@@ -22,7 +22,7 @@ const SEQUENCE_TO_COME = 50_000;
 const SHORT_MS = 100;
 
 /** The errors for a client that lacks permission, or whose user, token or session is gone. */
-const REFUSALS = [PermissionDenied, Unauthenticated, SessionExpired, LeaseNotFound] as const;
+const REJECTIONS = [PermissionDenied, Unauthenticated, SessionExpired, LeaseNotFound] as const;
 
 /** A user with temporary permissions. */
 interface Guest {
@@ -41,15 +41,15 @@ interface Guest {
  */
 type Attempt = (guest: Guest, administrator: Quorate, timeoutMs: number) => Promise<string[]>;
 
-/** Whether the attempt fails with one of {@link REFUSALS}. Rejects with any other error. */
-async function isRefused(attempt: () => Promise<unknown>): Promise<boolean> {
+/** Whether the attempt fails with one of {@link REJECTIONS}. Rejects with any other error. */
+async function isRejected(attempt: () => Promise<unknown>): Promise<boolean> {
   try {
     await attempt();
     return false;
   } catch (error) {
     // A renewal retries until its timeout, and then reports the last error as the cause.
-    const told = error instanceof DeadlineExceeded ? error.cause : error;
-    if (REFUSALS.some((refusal) => told instanceof refusal)) return true;
+    const cause = error instanceof DeadlineExceeded ? error.cause : error;
+    if (REJECTIONS.some((rejection) => cause instanceof rejection)) return true;
     throw error;
   }
 }
@@ -57,7 +57,8 @@ async function isRefused(attempt: () => Promise<unknown>): Promise<boolean> {
 /** Runs the attempts and returns the names of those that were not rejected. */
 async function letThrough(attempts: Readonly<Record<string, () => Promise<unknown>>>): Promise<string[]> {
   const through: string[] = [];
-  for (const [name, attempt] of Object.entries(attempts)) if (!(await isRefused(attempt))) through.push(name);
+  for (const [name, attempt] of Object.entries(attempts))
+    if (!(await isRejected(attempt))) through.push(name);
   return through;
 }
 
@@ -65,7 +66,7 @@ async function letThrough(attempts: Readonly<Record<string, () => Promise<unknow
  * Queries the outcome of a mutation that the session has not sent yet. Throws SessionExpired if the result is
  * `forgotten`, which reveals nothing about the session.
  */
-async function askForOutcome(quorate: Quorate, sessionId: number, timeoutMs: number): Promise<void> {
+async function queryOutcome(quorate: Quorate, sessionId: number, timeoutMs: number): Promise<void> {
   const { kind } = await quorate.outcome({ sessionId, sequence: SEQUENCE_TO_COME }, { timeoutMs });
   if (kind === "forgotten") throw new SessionExpired(`session ${sessionId} is over`);
 }
@@ -78,7 +79,7 @@ async function letThroughForLong({ client, key }: Guest, timeoutMs: number): Pro
   const deadline = performance.now() + timeoutMs;
   for (;;) {
     try {
-      if (await isRefused(() => client.put(key, "", { timeoutMs }))) return [];
+      if (await isRejected(() => client.put(key, "", { timeoutMs }))) return [];
       if (performance.now() > deadline) return ["put"];
     } catch (error) {
       // The operation that was in flight when the session ended fails with OutcomeUnknown.
@@ -94,8 +95,8 @@ const ATTEMPTS: Readonly<Record<string, Attempt>> = {
    */
   right: async ({ name, client, key }, administrator, timeoutMs) => {
     await administrator.auth.setRole(name, { timeoutMs });
-    const put = await isRefused(() => client.put(key, "", { timeoutMs }));
-    const get = await isRefused(() => client.get(key, { timeoutMs }));
+    const put = await isRejected(() => client.put(key, "", { timeoutMs }));
+    const get = await isRejected(() => client.get(key, { timeoutMs }));
     return [...(put ? [] : ["put"]), ...(get ? [] : ["get"])];
   },
   token: async (guest, administrator, timeoutMs) => {
@@ -128,7 +129,7 @@ const ATTEMPTS: Readonly<Record<string, Attempt>> = {
   session: async ({ client, key }, { sessionId }, timeoutMs) => {
     const attempts = {
       put: () => client.put(key, "", { lease: sessionId, timeoutMs }),
-      outcome: () => askForOutcome(client, sessionId, timeoutMs),
+      outcome: () => queryOutcome(client, sessionId, timeoutMs),
       revoke: () => client.revokeLease(sessionId, { timeoutMs }),
     };
     return letThrough(attempts);
@@ -137,7 +138,7 @@ const ATTEMPTS: Readonly<Record<string, Attempt>> = {
   secret: async ({ client: { sessionId }, again }, _administrator, timeoutMs) => {
     await using other = await again();
     const attempts = {
-      outcome: () => askForOutcome(other, sessionId, timeoutMs),
+      outcome: () => queryOutcome(other, sessionId, timeoutMs),
       keepAlive: () => other.keepLeaseAlive(sessionId, { timeoutMs: SHORT_MS }),
       revoke: () => other.revokeLease(sessionId, { timeoutMs }),
     };

@@ -26,11 +26,11 @@ async function acquire(quorate: Quorate, key: string, { timeoutMs, onWait }: Acq
   const options = { settleMs: SETTLE_MS, drainMs: DRAIN_MS, timeoutMs };
   const worker = await quorate.partitions(key, 1, holdOn, options);
   onWait();
-  const patience = new AbortController();
+  const timer = new AbortController();
   const leftMs = Math.max(0, startedAt + timeoutMs - performance.now());
-  const end = sleep(leftMs, undefined, { signal: patience.signal }).catch(() => undefined);
+  const end = sleep(leftMs, undefined, { signal: timer.signal }).catch(() => undefined);
   const partition = await Promise.race([owned, end]);
-  patience.abort();
+  timer.abort();
   if (partition !== undefined) return { token: partition.token, release: () => worker.leave() };
   await worker.leave();
   throw new DeadlineExceeded(`no partition of ${key} within ${timeoutMs} ms`);

@@ -17,7 +17,7 @@ const WRITE_SHARE = 0.3;
  * The fraction of native reads that go to the nodes in turn. Most time out early, so that a paused node does
  * not hold up the client. The rest reach distant nodes too.
  */
-const NODE_READS = { share: 0.6, timeoutMs: 300, patientShare: 0.1 };
+const NODE_READS = { share: 0.6, timeoutMs: 300, fullTimeoutShare: 0.1 };
 
 /** Parses the `[from, to]` argument of a `cas`. */
 export function pairOf(value: unknown): [from: string | null, to: string] {
@@ -56,7 +56,7 @@ const clients = storeClients(["read"], perform);
 /** Reads without a session: the SDK leaves a node that is cut off, where a stale read is most likely. */
 const readAtNextNode: NativePerform = clientOf(["read"], async (_, { key }, { grpc, random, timeoutMs }) => {
   const connection = grpc();
-  const limits = random.chance(NODE_READS.patientShare) ? { timeoutMs } : NODE_READS;
+  const limits = random.chance(NODE_READS.fullTimeoutShare) ? { timeoutMs } : NODE_READS;
   const { entry } = await connection
     .call(KVService.method.get, { path: PREFIX + key }, limits)
     .catch((error: unknown) => {
@@ -73,14 +73,14 @@ function generator(worker: number, keys: readonly string[], random: Random): Gen
   // compare-and-swaps succeed.
   const seen = new Map<string, string | null>();
   let written = 0;
-  const fresh = (): string => `${worker}.${++written}`;
+  const nextValue = (): string => `${worker}.${++written}`;
   return {
     next: () => {
       const key = random.pick(keys);
       const kind = random.next();
       if (kind < READ_SHARE) return { f: "read", key, value: null };
-      if (kind < READ_SHARE + WRITE_SHARE) return { f: "write", key, value: fresh() };
-      return { f: "cas", key, value: [seen.get(key) ?? null, fresh()] };
+      if (kind < READ_SHARE + WRITE_SHARE) return { f: "write", key, value: nextValue() };
+      return { f: "cas", key, value: [seen.get(key) ?? null, nextValue()] };
     },
     completed: ({ f, key = "", value }, completion) => {
       if (completion.type !== "ok") return;

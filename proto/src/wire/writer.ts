@@ -56,11 +56,11 @@ export class WireWriter {
   }
 
   int64(value: bigint | number, tag: number): void {
-    if (!this.#whole(value, tag)) this.#long(value, BigInt.asIntN, tag);
+    if (!this.#safeInteger(value, tag)) this.#long(value, BigInt.asIntN, tag);
   }
 
   uint64(value: bigint | number, tag: number): void {
-    if (!this.#whole(value, tag)) this.#long(value, BigInt.asUintN, tag);
+    if (!this.#safeInteger(value, tag)) this.#long(value, BigInt.asUintN, tag);
   }
 
   bool(value: boolean, tag: number): void {
@@ -133,7 +133,7 @@ export class WireWriter {
   }
 
   /** Fast path for integers in [0, 2^53). Returns false for any other value. */
-  #whole(value: bigint | number, tag: number): boolean {
+  #safeInteger(value: bigint | number, tag: number): boolean {
     const number = typeof value === "bigint" ? Number(value) : value;
     if (!(Number.isSafeInteger(number) && number >= 0)) return false;
     this.#number(number, tag);
@@ -143,9 +143,9 @@ export class WireWriter {
   /** Writes a number that needs up to 64 bits; `asType` wraps a number to the range of the field's type. */
   #long(value: bigint | number, asType: typeof BigInt.asIntN, tag: number): void {
     // Throws if it is not an integer.
-    const whole = BigInt(value);
-    if (asType(64, whole) !== whole) this.leave();
-    const bits = BigInt.asUintN(64, whole);
+    const integer = BigInt(value);
+    if (asType(64, integer) !== integer) this.leave();
+    const bits = BigInt.asUintN(64, integer);
     this.#number(Number(bits >> 49n), 0);
     for (let shift = 42n; shift >= 0n; shift -= 7n) {
       this.#at -= 1;

@@ -1,8 +1,8 @@
+import { BadArgument } from "./bad-argument.js";
 import type { OptionReader } from "./option-reader.js";
 import { type Reader, readAt } from "./readers.js";
-import { Refusal } from "./refusal.js";
 import { shown } from "./shown.js";
-import { readingFor } from "./stray-options.js";
+import { setCallName } from "./stray-options.js";
 
 /** An argument's name, and the reader that validates it. */
 export interface Argument<T> {
@@ -30,22 +30,22 @@ export function call<Values extends readonly unknown[]>(
 ): Call<Values>;
 export function call(name: string, ...parameters: readonly Argument<unknown>[]): Call<readonly unknown[]> {
   const take = (...given: readonly unknown[]): unknown[] => {
-    readingFor(name);
+    setCallName(name);
     try {
-      if (given.length > parameters.length) refuseSurplus(parameters, given);
+      if (given.length > parameters.length) rejectSurplus(parameters, given);
       return parameters.map((each, index) => readAt(each.reader, given[index], each.name));
     } catch (thrown) {
-      throw thrown instanceof Refusal ? thrown.error(name) : thrown;
+      throw thrown instanceof BadArgument ? thrown.error(name) : thrown;
     }
   };
   return Object.assign(take, { parameters });
 }
 
-function refuseSurplus(parameters: readonly Argument<unknown>[], given: readonly unknown[]): void {
+function rejectSurplus(parameters: readonly Argument<unknown>[], given: readonly unknown[]): void {
   const index = given.findIndex((each, at) => at >= parameters.length && each !== undefined);
   if (index < 0) return;
   const taken = parameters.map((each) => each.name).join(", ") || "nothing";
-  throw new Refusal(
+  throw new BadArgument(
     `too many arguments: the call takes ${taken}, but also got ${shown(given[index], { fields: true })}`,
     {
       place: `argument ${index + 1}`,

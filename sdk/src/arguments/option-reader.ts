@@ -1,6 +1,6 @@
 import { Handle } from "../process/handle.js";
+import { unexpected } from "./bad-argument.js";
 import { isSeenUndefined, type Reader, readAt } from "./readers.js";
-import { unexpected } from "./refusal.js";
 import { warnOfStray } from "./stray-options.js";
 
 /** A validator for each option. Omitting one, even for an optional option, is a compile error. */

@@ -1,8 +1,8 @@
 import type { CallOptions } from "../process/call-options.js";
+import { BadArgument } from "./bad-argument.js";
 import { argument } from "./call.js";
 import { optionsOf } from "./option-reader.js";
 import { abortSignal, absolutePath, bytesOrText, callable, type Reader, timeout } from "./readers.js";
-import { Refusal } from "./refusal.js";
 
 // Parameters shared by several modules. Each module defines its other parameters in its own `arguments.ts`.
 
@@ -15,7 +15,7 @@ export const callOptions = optionsOf<CallOptions>({ timeoutMs: timeout, signal: 
  */
 export const queueKey: Reader<string> = (given) => {
   const key = absolutePath(given);
-  if (key === "/") throw new Refusal('expected a path below the root, such as "/locks/a", got "/"');
+  if (key === "/") throw new BadArgument('expected a path below the root, such as "/locks/a", got "/"');
   return key;
 };
 

@@ -1,6 +1,6 @@
 import { types } from "node:util";
 import { bounds } from "../bounds.js";
-import { Refusal, refusalOf, unexpected } from "./refusal.js";
+import { BadArgument, badArgumentOf, unexpected } from "./bad-argument.js";
 import { shown } from "./shown.js";
 
 /**
@@ -13,7 +13,7 @@ const loneSurrogate = /\p{Surrogate}/u;
 
 function checkWellFormed(text: string): void {
   if (loneSurrogate.test(text)) {
-    throw new Refusal("expected well-formed text, got a string with an unpaired surrogate");
+    throw new BadArgument("expected well-formed text, got a string with an unpaired surrogate");
   }
 }
 
@@ -21,7 +21,7 @@ function checkWellFormed(text: string): void {
 export function text(value: unknown): string {
   if (typeof value !== "string") throw unexpected("a string", value);
   if (value.length > bounds.textUnitsMax) {
-    throw new Refusal(`too long: ${value.length} characters (at most ${bounds.textUnitsMax})`);
+    throw new BadArgument(`too long: ${value.length} characters (at most ${bounds.textUnitsMax})`);
   }
   checkWellFormed(value);
   return value;
@@ -31,13 +31,13 @@ export function text(value: unknown): string {
 export function absolutePath(value: unknown): string {
   const given = text(value);
   if (given.startsWith("etcd:")) return given;
-  if (given === "") throw new Refusal("a path is missing");
+  if (given === "") throw new BadArgument("a path is missing");
   if (!given.startsWith("/"))
-    throw new Refusal(
+    throw new BadArgument(
       `a path must begin with "/", got ${shown(given)}; for an etcd key without a leading slash, use "etcd:KEY"`,
     );
   if (given.length > 1 && given.endsWith("/")) {
-    throw new Refusal(`a path must not end with a slash, got ${shown(given)}`);
+    throw new BadArgument(`a path must not end with a slash, got ${shown(given)}`);
   }
   return given;
 }
@@ -52,7 +52,7 @@ export function pathSegment(value: unknown): string {
 /** Validates a non-empty string. */
 export function nonEmptyText(value: unknown): string {
   const given = text(value);
-  if (given === "") throw new Refusal("expected a string that is not empty");
+  if (given === "") throw new BadArgument("expected a string that is not empty");
   return given;
 }
 
@@ -80,12 +80,12 @@ export function bytesOrText(value: unknown): string | Uint8Array {
     copy.set(value);
     return copy;
   } catch (cause) {
-    throw new Refusal("its buffer is detached (it was transferred to another thread)", { cause });
+    throw new BadArgument("its buffer is detached (it was transferred to another thread)", { cause });
   }
 }
 
-function tooLong(length: number, unit: string): Refusal {
-  return new Refusal(`too large: ${length} ${unit} (at most ${bounds.operationBytesMax} bytes)`, {
+function tooLong(length: number, unit: string): BadArgument {
+  return new BadArgument(`too large: ${length} ${unit} (at most ${bounds.operationBytesMax} bytes)`, {
     tooLarge: true,
   });
 }
@@ -95,7 +95,7 @@ export function flag(value: unknown): boolean {
   return value;
 }
 
-function isWholeFrom(value: unknown, from: number): value is number {
+function isIntegerFrom(value: unknown, from: number): value is number {
   return typeof value === "number" && Number.isSafeInteger(value) && value >= from;
 }
 
@@ -117,20 +117,20 @@ export function sessionProof(value: unknown): string {
 
 /** Validates a non-negative integer, such as a revision, version or count. */
 export function wholeNumber(value: unknown): number {
-  if (!isWholeFrom(value, 0)) throw unexpected("a whole number from 0 to 2^53 - 1", value);
+  if (!isIntegerFrom(value, 0)) throw unexpected("a whole number from 0 to 2^53 - 1", value);
   return value;
 }
 
 /** Validates a positive integer, such as an ID or a fencing token. */
 export function positiveNumber(value: unknown): number {
-  if (!isWholeFrom(value, 1)) throw unexpected("a whole number from 1 to 2^53 - 1", value);
+  if (!isIntegerFrom(value, 1)) throw unexpected("a whole number from 1 to 2^53 - 1", value);
   return value;
 }
 
 /** Validates an integer from 1 to `max`. */
 export function upTo(max: number): Reader<number> {
   return (value) => {
-    if (!isWholeFrom(value, 1) || value > max) throw unexpected(`a whole number from 1 to ${max}`, value);
+    if (!isIntegerFrom(value, 1) || value > max) throw unexpected(`a whole number from 1 to ${max}`, value);
     return value;
   };
 }
@@ -190,10 +190,10 @@ export function callable<Given extends (...given: never[]) => unknown>(value: un
  * Validates a synchronous callback. Async functions are rejected, because the promise would be mistaken for a
  * truthy result or a key.
  */
-export function callableAtOnce<Given extends (...given: never[]) => unknown>(value: unknown): Given {
+export function syncCallable<Given extends (...given: never[]) => unknown>(value: unknown): Given {
   const given = callable<Given>(value);
   if (Object.prototype.toString.call(given) !== "[object AsyncFunction]") return given;
-  throw new Refusal("expected a synchronous function, got an async one");
+  throw new BadArgument("expected a synchronous function, got an async one");
 }
 
 function isCallable<Given>(value: unknown): value is Given {
@@ -226,7 +226,8 @@ export function textsByName(textsMax: number): Reader<Record<string, string>> {
       throw unexpected("an object with string values", value);
     }
     const given = Object.entries(value);
-    if (given.length > textsMax) throw new Refusal(`too many strings: ${given.length} (at most ${textsMax})`);
+    if (given.length > textsMax)
+      throw new BadArgument(`too many strings: ${given.length} (at most ${textsMax})`);
     return Object.fromEntries(given.map(([name, each]) => [text(name), readAt(text, each, `.${name}`)]));
   };
 }
@@ -256,7 +257,7 @@ export function listOf<T>(reader: Reader<T>, itemsMax: number): Reader<T[]> {
     if (!Array.isArray(value)) throw unexpected("an array", value);
     const { length } = value;
     if (length > itemsMax)
-      throw new Refusal(`too many items: ${length} (at most ${itemsMax})`, { tooLarge: true });
+      throw new BadArgument(`too many items: ${length} (at most ${itemsMax})`, { tooLarge: true });
     // Read by index, so that holes count as missing items and no custom iterator runs.
     return Array.from({ length }, (_, index) => readAt(reader, value[index], `[${index}]`));
   };
@@ -267,7 +268,7 @@ export function readAt<T>(reader: Reader<T>, value: unknown, place: string): T {
   try {
     return reader(value);
   } catch (thrown) {
-    throw refusalOf(thrown).at(place);
+    throw badArgumentOf(thrown).at(place);
   }
 }
 

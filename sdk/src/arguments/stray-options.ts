@@ -13,7 +13,7 @@ const warned = new Set<string>();
 let reading = "";
 
 /** Sets the call name that subsequent warnings refer to. */
-export function readingFor(call: string): void {
+export function setCallName(call: string): void {
   reading = call;
 }
 
@@ -23,9 +23,9 @@ export function readingFor(call: string): void {
  */
 export function warnOfStray(name: string, known: readonly string[]): void {
   const short = name.slice(0, 64);
-  const said = `${reading}: the option \`${short}\``;
-  if (warned.has(said) || warned.size >= WARNINGS_MAX) return;
-  warned.add(said);
+  const subject = `${reading}: the option \`${short}\``;
+  if (warned.has(subject) || warned.size >= WARNINGS_MAX) return;
+  warned.add(subject);
   const meant = nearest(name, known);
   const advice =
     meant !== undefined
@@ -33,5 +33,5 @@ export function warnOfStray(name: string, known: readonly string[]): void {
       : known.length === 0
         ? "this call has no options"
         : `the options are ${known.join(", ")}`;
-  warn("QUORATE_STRAY_OPTION", `${said} is ignored because it is unknown: ${advice}`);
+  warn("QUORATE_STRAY_OPTION", `${subject} is ignored because it is unknown: ${advice}`);
 }

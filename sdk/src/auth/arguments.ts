@@ -1,3 +1,4 @@
+import { BadArgument } from "../arguments/bad-argument.js";
 import { argument, call, options } from "../arguments/call.js";
 import { fieldsOf, optionsOf } from "../arguments/option-reader.js";
 import { callOptions } from "../arguments/parameters.js";
@@ -13,7 +14,6 @@ import {
   textValue,
   wholeNumber,
 } from "../arguments/readers.js";
-import { Refusal } from "../arguments/refusal.js";
 import { bounds } from "../bounds.js";
 import type {
   CheckOptions,
@@ -33,7 +33,7 @@ import type {
 export const token: Reader<string> = (given) => {
   const content = nonEmptyText(given);
   if (/^[\x21-\x7e]+$/.test(content)) return content;
-  throw new Refusal("expected a token of ASCII characters without spaces or line breaks");
+  throw new BadArgument("expected a token of ASCII characters without spaces or line breaks");
 };
 
 /** The minimum length of a caller-generated token. Shorter ones could be guessed. */
@@ -43,13 +43,13 @@ const OWN_TOKEN_MIN = 40;
 const ownToken: Reader<string> = (given) => {
   const content = token(given);
   if (content.length >= OWN_TOKEN_MIN) return content;
-  throw new Refusal(`expected at least ${OWN_TOKEN_MIN} random characters`);
+  throw new BadArgument(`expected at least ${OWN_TOKEN_MIN} random characters`);
 };
 
 /** Validates a password. Error messages never include the value. */
 export const password: Reader<string> = (given) => {
   if (typeof given === "string" && given !== "" && given.length <= bounds.textUnitsMax) return given;
-  throw new Refusal("expected a password as a non-empty string");
+  throw new BadArgument("expected a password as a non-empty string");
 };
 
 const right = oneOf("list", "read", "watch", "write", "delete", "quota") satisfies Reader<Right>;

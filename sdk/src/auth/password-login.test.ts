@@ -59,9 +59,9 @@ it("retries a failed login after a delay, and blocks calls only once the token h
 
 it("discards a token that the server rejects, and needs none while authentication is off", async () => {
   await first();
-  login.refused("of before");
+  login.rejected("of before");
   expect(login.token()).toBe("a");
-  login.refused("a");
+  login.rejected("a");
   const next = login.token();
   asked[1]?.resolve(given(""));
   expect(await next).toBe("");

@@ -48,7 +48,7 @@ export class PasswordLogin implements TokenSource {
     return known.token;
   }
 
-  refused(token: string): void {
+  rejected(token: string): void {
     if (this.#known?.token === token) this.#known = undefined;
   }
 
@@ -89,7 +89,7 @@ export function loginCall(
  * Exchanges a password for a token at any available node. `security` applies only to this exchange's
  * connections.
  */
-export async function exchanged(
+export async function fetchToken(
   pool: EndpointPool,
   security: ChannelSecurity,
   options: ClientOptions,

@@ -23,7 +23,7 @@ import { type BackoffOptions, backoffMs } from "../process/backoff.js";
 import type { CallOptions } from "../process/call-options.js";
 import { Deadline } from "../process/deadline.js";
 import { callHealthOf } from "./call-health.js";
-import { presentTrace } from "./trace-context.js";
+import { currentTrace } from "./trace-context.js";
 import { type FailedAttempt, type ServedAttempt, sendUnary } from "./unary-attempt.js";
 
 /** A read waits for one node at least until the health check would have found that node silent. */
@@ -86,7 +86,7 @@ export class CallAttempts<Request extends Message, Response extends Message> {
   readonly #errors = new EndpointErrors();
   /** Cancels each running attempt. */
   readonly #running = new Set<() => void>();
-  readonly #trace = presentTrace();
+  readonly #trace = currentTrace();
   #resolve: (response: Response) => void = () => undefined;
   #reject: (error: unknown) => void = () => undefined;
   /** The endpoints that the current round has not tried yet. */
@@ -95,7 +95,7 @@ export class CallAttempts<Request extends Message, Response extends Message> {
   #isSending = false;
   #isOver = false;
   #isServed = false;
-  #hasMetSilence = false;
+  #hasSeenSilence = false;
 
   /** `only` restricts the call to one endpoint. @throws InvalidArgument if the request cannot be encoded. */
   constructor(
@@ -204,7 +204,7 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     const bypass = (failure: QuorateError): void => {
       if (mutation || isBypassed) return;
       isBypassed = true;
-      this.#hasMetSilence = true;
+      this.#hasSeenSilence = true;
       this.#isSending = false;
       this.#failed(endpoint, failure);
       next();
@@ -224,7 +224,7 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     calls.set(bypass, this.#bytes.length);
     if (needsQuorum) quorumCalls.add(bypass);
     // A proxy accepts connections for hung nodes too, and the recovery time does not allow two full waits.
-    health.wait(this.#hasMetSilence ? 0 : undefined);
+    health.expectResponse(this.#hasSeenSilence ? 0 : undefined);
     const attempt = await sent;
     calls.delete(bypass);
     quorumCalls.delete(bypass);
@@ -235,7 +235,7 @@ export class CallAttempts<Request extends Message, Response extends Message> {
       pool.succeeded(endpoint);
       if (needsQuorum) health.served();
       else health.responded({ isBackground });
-      this.#answered(endpoint, attempt, history);
+      this.#responded(endpoint, attempt, history);
       return;
     }
     const { error, fromServer } = attempt.failure;
@@ -250,14 +250,14 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     this.#rejected(endpoint, attempt, timeoutMs < remainingMs || this.#errors.mostInformative !== undefined);
   }
 
-  #answered(endpoint: string, answer: ServedAttempt<Response>, named: string): void {
+  #responded(endpoint: string, result: ServedAttempt<Response>, named: string): void {
     const { unbound, mutation } = this.#call;
-    const mismatch = unbound ? undefined : this.#parts.pool.history.mismatch(answer.history, named, endpoint);
+    const mismatch = unbound ? undefined : this.#parts.pool.history.mismatch(result.history, named, endpoint);
     if (mismatch === undefined) {
       this.#isOver = true;
       this.#isServed = true;
       this.#parts.served(endpoint);
-      this.#resolve(answer.response);
+      this.#resolve(result.response);
     } else if (mutation) {
       // A node that reports no history ID has applied it, and may belong to a different cluster.
       const doubt = "the request may have been applied before the history ID changed";
@@ -279,7 +279,7 @@ export class CallAttempts<Request extends Message, Response extends Message> {
     if (error.code === "UNAUTHENTICATED" && this.#call.expensive) throw error;
     const slow = error.code === "DEADLINE_EXCEEDED" && passable;
     if (!isTransient(error) && !slow && !mayBeForeign(error)) throw error;
-    this.#hasMetSilence ||= slow;
+    this.#hasSeenSilence ||= slow;
     this.#failed(endpoint, slow ? new Unavailable(error.message, { cause: error }) : error);
   }
 

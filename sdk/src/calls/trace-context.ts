@@ -10,11 +10,11 @@ const tracing = processWide<{ source?: TraceSource }>("tracing", {});
  * Enables propagation of the caller's span to the servers. Only `instrument` calls this, so the rest of the
  * SDK does not depend on OpenTelemetry.
  */
-export function traceCalls(told: TraceSource): void {
-  tracing.source = told;
+export function traceCalls(source: TraceSource): void {
+  tracing.source = source;
 }
 
 /** The caller's span; undefined if there is none or tracing is off. */
-export function presentTrace(): TraceContext | undefined {
+export function currentTrace(): TraceContext | undefined {
   return tracing.source?.();
 }

@@ -2,7 +2,6 @@ import { argument, call, options } from "../arguments/call.js";
 import { fieldsOf } from "../arguments/option-reader.js";
 import { callOptions, key, path, queueKey, value, work } from "../arguments/parameters.js";
 import {
-  callableAtOnce,
   duration,
   historyId,
   nonEmptyText,
@@ -11,6 +10,7 @@ import {
   positiveNumber,
   type Reader,
   sessionProof,
+  syncCallable,
   textValue,
   upTo,
 } from "../arguments/readers.js";
@@ -103,7 +103,7 @@ export const clientCalls = {
   readLock: call("readLock", key, options(lockOptions)),
   writeLock: call("writeLock", key, options(lockOptions)),
   barrier: call("barrier", key, argument("parties", parties), options(acquireOptions)),
-  until: call("until", path, argument("condition", callableAtOnce<Condition>), options(acquireOptions)),
+  until: call("until", path, argument("condition", syncCallable<Condition>), options(acquireOptions)),
   ids: call("ids", key, options(idOptions)),
   lockAll: call("lockAll", argument("keys", distinctKeys), options(lockOptions)),
   requestRelease: call("requestRelease", key, options(releaseRequestOptions)),

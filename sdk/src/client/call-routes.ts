@@ -81,7 +81,7 @@ export class CallRoutes implements SessionSource, TransactionClient {
   async onSession(action: string, options: CallOptions): Promise<SessionClient> {
     const sessions = this.#requireSession(action);
     const ready = sessions.ready(action, options).then((session) => {
-      if (session.refusal !== undefined) throw session.refusal;
+      if (session.endError !== undefined) throw session.endError;
       return this.#boundTo(session);
     });
     // A registration can look for another history instead.
@@ -198,8 +198,8 @@ export class CallRoutes implements SessionSource, TransactionClient {
     const sessions = this.#requireSession(action);
     if (action.startsWith("try")) this.#triesLocks = true;
     if (!sessions.isUnsettled) return begin(this.#boundTo(sessions.current), options).catch(this.#parts.fail);
-    const patient = { ...options, timeoutMs: options.timeoutMs ?? Number.POSITIVE_INFINITY };
-    return this.#onNext(sessions, action, patient, begin);
+    const withTimeout = { ...options, timeoutMs: options.timeoutMs ?? Number.POSITIVE_INFINITY };
+    return this.#onNext(sessions, action, withTimeout, begin);
   }
 
   /** Runs operations whose results do not depend on a session. */

@@ -352,8 +352,8 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
 
   outcome(...given: Parameters<Quorate["outcome"]>): Promise<MutationOutcome> {
     return attempt(() => {
-      const [asked, taken] = clientCalls.outcome(...given);
-      return outcomeOf(asked, this.#session, this.#unary, taken);
+      const [mutation, taken] = clientCalls.outcome(...given);
+      return outcomeOf(mutation, this.#session, this.#unary, taken);
     });
   }
 

@@ -1,9 +1,9 @@
+import { BadArgument, unexpected } from "../arguments/bad-argument.js";
 import { consistent, optionsOf } from "../arguments/option-reader.js";
 import {
   abortSignal,
   bytesOrText,
   callable,
-  callableAtOnce,
   duration,
   durationOrZero,
   flag,
@@ -12,9 +12,9 @@ import {
   listOf,
   nonEmptyText,
   type Reader,
+  syncCallable,
   text,
 } from "../arguments/readers.js";
-import { Refusal, unexpected } from "../arguments/refusal.js";
 import { password, token } from "../auth/arguments.js";
 import { ENDPOINTS_MAX, parseEndpoints } from "../endpoints/endpoint-pool.js";
 import type { TlsOptions } from "../endpoints/tls-source.js";
@@ -32,7 +32,7 @@ export const endpoints: Reader<string[]> = (given) => {
 /** A single endpoint. */
 export const oneEndpoint: Reader<string> = (given) => {
   const [only, ...others] = parseEndpoints(text(given));
-  if (only === undefined || others.length > 0) throw new Refusal("expected one endpoint, got several");
+  if (only === undefined || others.length > 0) throw new BadArgument("expected one endpoint, got several");
   return only;
 };
 
@@ -40,7 +40,7 @@ export const oneEndpoint: Reader<string> = (given) => {
 const pem: Reader<string | Uint8Array> = (given) => {
   const content = bytesOrText(given);
   if (/-----BEGIN [A-Z ]+-----/.test(Buffer.from(content).toString("latin1"))) return content;
-  throw new Refusal(
+  throw new BadArgument(
     'expected PEM text (the contents of the file, not its path), with a line "-----BEGIN …-----"',
   );
 };
@@ -94,7 +94,7 @@ const tokenSource: Reader<string | (() => string | Promise<string>)> = (given) =
 };
 
 const passwordSource: Reader<string | (() => string)> = (given) =>
-  typeof given === "function" ? (callableAtOnce(given) as () => string) : password(given);
+  typeof given === "function" ? (syncCallable(given) as () => string) : password(given);
 
 const anyConnectOptions = optionsOf<ConnectOptions>({
   session: flag,
@@ -120,8 +120,8 @@ const anyConnectOptions = optionsOf<ConnectOptions>({
 export const connectOptions = consistent(anyConnectOptions, (options) => {
   const { token, user: name, password: secret } = options;
   if ((name === undefined) !== (secret === undefined))
-    throw new Refusal("user and password must be given together");
+    throw new BadArgument("user and password must be given together");
   if (name !== undefined && token !== undefined) {
-    throw new Refusal("pass either a token, or a user and password, but not both", { place: ".token" });
+    throw new BadArgument("pass either a token, or a user and password, but not both", { place: ".token" });
   }
 });

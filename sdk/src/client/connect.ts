@@ -1,4 +1,4 @@
-import { exchanged, PasswordLogin } from "../auth/password-login.js";
+import { fetchToken, PasswordLogin } from "../auth/password-login.js";
 import type { TokenSource } from "../endpoints/bearer.js";
 import { channelSecurity } from "../endpoints/channel-security.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
@@ -41,7 +41,7 @@ function setUp(given: readonly string[], taken: ConnectOptions, tls: TlsSource |
   const history = new HistoryBinding(taken.history);
   const tokens = tokensOf(taken, (user, password, last) => {
     const own = channelSecurity(tls, { token: () => last });
-    return exchanged(pool, own, resolved, user, password);
+    return fetchToken(pool, own, resolved, user, password);
   });
   const security = channelSecurity(tls, tokens);
   const pool: EndpointPool = new EndpointPool(
@@ -62,7 +62,7 @@ function setUp(given: readonly string[], taken: ConnectOptions, tls: TlsSource |
 
 function tokensOf(
   { token, user, password }: ConnectOptions,
-  exchange: (user: string, password: string, last: string) => ReturnType<typeof exchanged>,
+  exchange: (user: string, password: string, last: string) => ReturnType<typeof fetchToken>,
 ): TokenSource | undefined {
   if (user !== undefined && password !== undefined) {
     return new PasswordLogin((last) =>

@@ -14,7 +14,7 @@ const REQUIRED = 2;
 export class CredentialCheck {
   /** Undefined until the cluster has responded. */
   #own: number | undefined;
-  readonly #asked = new WeakSet<object>();
+  readonly #queried = new WeakSet<object>();
   readonly #assumed: number;
 
   constructor(hasToken: boolean) {
@@ -23,9 +23,9 @@ export class CredentialCheck {
 
   /** Asks the client's own cluster, once for each watch stream: enabling authentication breaks those. */
   async learn(stream: object, whoAmI: () => Promise<Identity>): Promise<void> {
-    if (this.#asked.has(stream) || this.#own === REQUIRED) return;
-    this.#asked.add(stream);
-    this.#own = (await whoAmI().then(strictnessOf, () => void this.#asked.delete(stream))) ?? this.#own;
+    if (this.#queried.has(stream) || this.#own === REQUIRED) return;
+    this.#queried.add(stream);
+    this.#own = (await whoAmI().then(strictnessOf, () => void this.#queried.delete(stream))) ?? this.#own;
   }
 
   /** Whether the cluster that reported `identity` is at least as strict as the client's own. */

@@ -2,7 +2,7 @@ import { isFinal } from "../errors/classification.js";
 import { HistoryChanged, QuorateError, SessionExpired } from "../errors/quorate-error.js";
 import type { CallOptions } from "../process/call-options.js";
 import type { Departures } from "../process/departures.js";
-import { pauseUnlessAborted, RefusalPause } from "../process/retry.js";
+import { pauseUnlessAborted, RejectionBackoff } from "../process/retry.js";
 import { unlessAborted } from "../process/timeout.js";
 import type { CachedClient } from "../recipes/cache/subtree-feed.js";
 import { PersistentKey } from "../recipes/discovery/persistent-key.js";
@@ -86,7 +86,7 @@ export class RegistrationSessions implements SessionSource {
   }
 
   async #find(action: string, options: CallOptions): Promise<SessionClient> {
-    const refusal = new RefusalPause();
+    const backoff = new RejectionBackoff();
     for (;;) {
       options.signal?.throwIfAborted();
       const { latest } = this.#client;
@@ -105,7 +105,7 @@ export class RegistrationSessions implements SessionSource {
         if (error instanceof QuorateError) this.#lastError = error;
         if (error instanceof HistoryChanged && this.#followsHistory) await latest.histories.consider(error);
         else if (isFinal(error, this.#isFirst) || error instanceof SessionExpired) throw error;
-        await refusal.wait(error);
+        await backoff.wait(error);
       }
     }
   }

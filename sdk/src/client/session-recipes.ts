@@ -1,5 +1,5 @@
 import { Handle } from "../process/handle.js";
-import { RefusalWarning } from "../process/refusal-warning.js";
+import { RejectionWarning } from "../process/rejection-warning.js";
 import { Barrier } from "../recipes/barriers/barrier.js";
 import type { CachedClient } from "../recipes/cache/subtree-feed.js";
 import { Leadership } from "../recipes/election/leadership.js";
@@ -87,9 +87,9 @@ export abstract class SessionRecipes extends Handle implements CachedClient {
     ...given: [key: string, name: string, work: OwnedWork<Leadership, Result>, options?: RunOptions]
   ): Promise<Result | undefined> {
     const [queue, candidate, , taken] = clientCalls.runWhileLeading(...given);
-    const refusals = new RefusalWarning(`runWhileLeading ${queue}: cannot campaign`);
+    const warning = new RejectionWarning(`runWhileLeading ${queue}: cannot campaign`);
     const lead = (client: SessionClient, waiting: AcquireOptions): Promise<Leadership> =>
-      refusals.of(Leadership.campaign(client, queue, candidate, waiting));
+      warning.of(Leadership.campaign(client, queue, candidate, waiting));
     return runWhileOwned(this.routes, "runWhileLeading", lead, given[2], taken);
   }
 
@@ -97,9 +97,9 @@ export abstract class SessionRecipes extends Handle implements CachedClient {
     ...given: [key: string, work: OwnedWork<Lock, Result>, options?: RunLockedOptions]
   ): Promise<Result | undefined> {
     const [queue, , { value, ...taken }] = clientCalls.runWhileLocked(...given);
-    const refusals = new RefusalWarning(`runWhileLocked ${queue}: cannot acquire the lock`);
+    const warning = new RejectionWarning(`runWhileLocked ${queue}: cannot acquire the lock`);
     const lock = (client: SessionClient, waiting: AcquireOptions): Promise<Lock> =>
-      refusals.of(Lock.acquire(client, queue, { ...waiting, value }));
+      warning.of(Lock.acquire(client, queue, { ...waiting, value }));
     return runWhileOwned(this.routes, "runWhileLocked", lock, given[1], taken);
   }
 

@@ -23,7 +23,7 @@ function waiting(bytesBeforePing?: number, needsQuorum = true) {
     bytesBeforePing: () => bytesBeforePing,
     onChange: () => undefined,
   });
-  health.wait();
+  health.expectResponse();
   const beat = (nextMs: number, { noQuorum = false, isService = true } = {}): void =>
     health.heartbeat(create(StreamHeartbeatSchema, { nextMs, noQuorum }), isService);
   const failsAfter = (ms: number): boolean => vi.advanceTimersByTime(ms) && health.isFailing;
@@ -76,7 +76,7 @@ it("only evidence of a quorum ends a verdict", () => {
 it("a request brings a distant deadline forward", () => {
   const { health, failsAfter } = waiting();
   health.served({ nextMs: 60_000, isBackground: true });
-  health.wait();
+  health.expectResponse();
   expect([950, 50].map(failsAfter)).toEqual([false, true]);
 });
 
@@ -116,7 +116,7 @@ it.each([true, false])(
     const { health, pool, failsAfter } = waiting();
     vi.advanceTimersByTime(10);
     pool.suspect("b:1", performance.now());
-    if (isUrgent) health.hurry();
+    if (isUrgent) health.shortenIfSuspect();
     expect(failsAfter(100)).toBe(isUrgent);
     expect(pool.isSuspect({ respondedAtMs: performance.now() - 50 })).toBe(false);
   },

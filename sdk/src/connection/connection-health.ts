@@ -9,7 +9,7 @@ import { ping } from "./ping.js";
 import { survey } from "./survey.js";
 
 /** The user of a connection. */
-export interface HealthUser {
+export interface ConnectionUser {
   /** Whether the client expects anything on the connection. */
   isWaiting(): boolean;
   /** Whether it waits for something that a node without a quorum would withhold, while it serves the rest. */
@@ -24,7 +24,7 @@ export interface HealthUser {
 }
 
 /** What a node has sent. */
-interface Service {
+interface Evidence {
   /** Milliseconds within which the next message is due, if the user still waits. */
   readonly nextMs?: number | undefined;
   /** Whether the application has not requested it, as with a heartbeat or a keepalive. */
@@ -72,15 +72,15 @@ const UPLOAD_BYTES_PER_MS = 150;
 export class ConnectionHealth {
   readonly #connection: Connection;
   readonly #pool: EndpointPool;
-  readonly #user: HealthUser;
+  readonly #user: ConnectionUser;
   #state: State = { name: "idle" };
   /** The time for which the node has announced its next heartbeat. */
-  #announcedAtMs = 0;
+  #nextHeartbeatMs = 0;
   #timer: NodeJS.Timeout | undefined;
   #timerAtMs = Number.POSITIVE_INFINITY;
   #cancelPing: (() => void) | undefined;
 
-  constructor(connection: Connection, pool: EndpointPool, user: HealthUser) {
+  constructor(connection: Connection, pool: EndpointPool, user: ConnectionUser) {
     this.#connection = connection;
     this.#pool = pool;
     this.#user = user;
@@ -96,34 +96,35 @@ export class ConnectionHealth {
   }
 
   /** Called when the user has sent a request, whose response or heartbeat is due within `withinMs`. */
-  wait(withinMs = this.#pool.pacing.responseMs): void {
+  expectResponse(withinMs = this.#pool.pacing.responseMs): void {
     const state = this.#state;
-    const dueAtMs = Math.max(performance.now() + withinMs, this.#announcedAtMs);
-    if (state.name === "idle" || (state.name === "waiting" && dueAtMs < state.dueAtMs)) this.#expect(dueAtMs);
+    const dueAtMs = Math.max(performance.now() + withinMs, this.#nextHeartbeatMs);
+    if (state.name === "idle" || (state.name === "waiting" && dueAtMs < state.dueAtMs))
+      this.#waitUntil(dueAtMs);
   }
 
   /**
    * Shortens the wait if another connection has failed since this one last responded. The application may
    * have waited for that connection already.
    */
-  hurry(): void {
+  shortenIfSuspect(): void {
     if (this.#state.name !== "waiting" || !this.#pool.isSuspect(this.#connection)) return;
-    this.#state = this.#silence("suspect", STEPS - 1);
+    this.#state = this.#newSilence("suspect", STEPS - 1);
     this.#schedule(STEP_MS);
   }
 
   /** Called for evidence of a quorum. */
-  served({ nextMs = this.#pool.pacing.responseMs, isBackground = false }: Service = {}): void {
+  served({ nextMs = this.#pool.pacing.responseMs, isBackground = false }: Evidence = {}): void {
     const connection = this.#connection;
     const pool = this.#pool;
     const before = this.#state;
     const nowMs = performance.now();
     connection.responded();
     this.#reset();
-    const promisedAtMs = Math.max(this.#announcedAtMs, before.name === "waiting" ? before.dueAtMs : 0);
+    const earliestDueMs = Math.max(this.#nextHeartbeatMs, before.name === "waiting" ? before.dueAtMs : 0);
     // Setting a timer costs less than its wake-up, but too much for each response of a busy client.
     if (isBackground) this.#timerAtMs = Number.POSITIVE_INFINITY;
-    if (this.#user.isWaiting()) this.#expect(Math.max(nowMs + nextMs, promisedAtMs));
+    if (this.#user.isWaiting()) this.#waitUntil(Math.max(nowMs + nextMs, earliestDueMs));
     const { surveyMs } = pool.pacing;
     if (pool.hasSeveral && pool.proximity.takeSurvey(connection.endpoint, nowMs, surveyMs, isBackground))
       void survey(pool, connection);
@@ -133,28 +134,28 @@ export class ConnectionHealth {
   /**
    * Called for a response that a node without a quorum could have sent too. It suffices if none is needed.
    */
-  responded(service?: Service): void {
+  responded(evidence?: Evidence): void {
     const state = this.#state;
-    if (state.name !== "failing" && !this.#user.needsQuorum()) this.served(service);
+    if (state.name !== "failing" && !this.#user.needsQuorum()) this.served(evidence);
     // Its bytes were not those of the awaited response.
     else if ("hasProgressed" in state) state.hasProgressed();
   }
 
-  /** `isService` is false if the node is alive, but does not receive or accept the user's requests. */
-  heartbeat({ nextMs, noQuorum }: StreamHeartbeat, isService: boolean): void {
-    this.#announcedAtMs = performance.now() + nextMs;
-    if (noQuorum) this.#fail(this.#noQuorum);
-    else if (isService) this.served({ nextMs, isBackground: true });
+  /** `isServing` is false if the node is alive, but does not receive or accept the user's requests. */
+  heartbeat({ nextMs, noQuorum }: StreamHeartbeat, isServing: boolean): void {
+    this.#nextHeartbeatMs = performance.now() + nextMs;
+    if (noQuorum) this.#fail(this.#noQuorumError);
+    else if (isServing) this.served({ nextMs, isBackground: true });
   }
 
   /** Called when a node rejects a request for lack of a quorum. It has shown none since `sinceMs`. */
-  rejected(sinceMs: number): void {
+  rejectedNoQuorum(sinceMs: number): void {
     if (performance.now() - sinceMs < this.#pool.pacing.responseMs + bounds.silenceTimeoutMs)
       this.responded();
-    else this.#fail(this.#noQuorum);
+    else this.#fail(this.#noQuorumError);
   }
 
-  get #noQuorum(): NoQuorum {
+  get #noQuorumError(): NoQuorum {
     return new NoQuorum(`${this.#connection.endpoint}: the node has no quorum`);
   }
 
@@ -164,12 +165,12 @@ export class ConnectionHealth {
     this.#state = { name: "idle" };
   }
 
-  #expect(dueAtMs: number): void {
+  #waitUntil(dueAtMs: number): void {
     this.#state = { name: "waiting", dueAtMs };
     if (dueAtMs + STEP_MS < this.#timerAtMs) this.#schedule(dueAtMs + STEP_MS - performance.now());
   }
 
-  #silence(name: Silence["name"], steps: number): Silence {
+  #newSilence(name: Silence["name"], steps: number): Silence {
     return { name, steps, stepsMax: STEPS, hasProgressed: downloadProgress(this.#connection.channel) };
   }
 
@@ -191,7 +192,7 @@ export class ConnectionHealth {
     const leftMs = state.name === "waiting" ? state.dueAtMs + STEP_MS - performance.now() : 0;
     this.#schedule(leftMs >= 1 ? leftMs : STEP_MS);
     if (leftMs >= 1) return;
-    const silence = state.name === "waiting" ? this.#silence("overdue", 0) : state;
+    const silence = state.name === "waiting" ? this.#newSilence("overdue", 0) : state;
     this.#state = silence;
     silence.steps = silence.hasProgressed() ? 0 : silence.steps + 1;
     if (silence.steps >= silence.stepsMax)
@@ -207,7 +208,8 @@ export class ConnectionHealth {
     const done = (clients: number | undefined): void => {
       this.#cancelPing = undefined;
       if (clients === undefined) return;
-      this.#announcedAtMs = performance.now() + bounds.silenceTimeoutMs + this.#pool.pacing.spreadMs(clients);
+      this.#nextHeartbeatMs =
+        performance.now() + bounds.silenceTimeoutMs + this.#pool.pacing.spreadMs(clients);
       this.served({ nextMs: 0, isBackground: true });
     };
     this.#cancelPing = ping(this.#connection, this.#pool.history.id, done, () => {

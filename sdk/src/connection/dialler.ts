@@ -18,11 +18,11 @@ export interface DialPlan {
   seeksNearest(): boolean;
   /**
    * Sends the request, and stops the dialler if it succeeds. No other attempt starts until the promise has
-   * resolved, `next` was called or `patienceMs` has passed. Must not reject.
+   * resolved, `next` was called or `hedgeDelayMs` has passed. Must not reject.
    */
   send(connection: Connection, next: () => void): Promise<void>;
   /** Absent for a request that waits for its node without a time limit. */
-  patienceMs?(connection: Connection): number;
+  hedgeDelayMs?(connection: Connection): number;
   /** The delay after a round that has taken `spentMs`. */
   pauseMs(round: number, spentMs: number): number;
   /** Called when a dial has failed or, with `isPending`, when an attempt is slow. */
@@ -137,9 +137,9 @@ export class Dialler {
   }
 
   #send(connection: Connection): void {
-    const patienceMs = this.#plan.patienceMs?.(connection);
-    const next = this.#giveTurn(true, patienceMs);
-    if (patienceMs !== undefined) connection.pendingSinceMs = performance.now();
+    const hedgeDelayMs = this.#plan.hedgeDelayMs?.(connection);
+    const next = this.#giveTurn(true, hedgeDelayMs);
+    if (hedgeDelayMs !== undefined) connection.pendingSinceMs = performance.now();
     void (connection.isReady ? this.#plan.send(connection, next) : Promise.resolve()).then(() => {
       this.#end(connection);
       next();

@@ -14,7 +14,7 @@ export interface TokenSource {
   /** Returns the token, or "" if there is none. Rejects with a QuorateError if it cannot be obtained. */
   token(): string | Promise<string>;
   /** Called when a server has refused this token. */
-  refused?(token: string): void;
+  rejected?(token: string): void;
 }
 
 /**
@@ -32,11 +32,11 @@ export function bearerInterceptor(source: TokenSource): Interceptor {
         const send = (token: string): void => {
           end = undefined;
           if (token !== "") metadata.set("authorization", `Bearer ${token}`);
-          if (source.refused === undefined) next(metadata, listener);
+          if (source.rejected === undefined) next(metadata, listener);
           else {
             next(metadata, {
               onReceiveStatus: (status, pass) => {
-                if (status.code === grpcStatus.UNAUTHENTICATED) source.refused?.(token);
+                if (status.code === grpcStatus.UNAUTHENTICATED) source.rejected?.(token);
                 pass(status);
               },
             });

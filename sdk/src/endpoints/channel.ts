@@ -26,7 +26,7 @@ const flowControl = {
   watches: { windowBytes: 1024 * 1024, pingMs: 5_000, pingTimeoutMs: 8_000 },
 } as const;
 /** The timeout for retrieving a failed channel's error, which is already known locally. */
-const FAILURE_TOLD_MS = 100;
+const ERROR_TIMEOUT_MS = 100;
 
 /**
  * The longest wait for a TCP connection, in milliseconds. The kernel's retransmissions slow down after a
@@ -166,6 +166,6 @@ function failureOf(client: Client): Promise<string> {
       },
     );
     // Limit the wait: the channel may already be reconnecting, which would block the call.
-    const deadline = new Deadline(FAILURE_TOLD_MS, () => call.cancel());
+    const deadline = new Deadline(ERROR_TIMEOUT_MS, () => call.cancel());
   });
 }

@@ -13,12 +13,12 @@ const NEW_SOCKETS = "net.client.socket";
  * one.
  */
 export function nextDial(dialled: (socket: Socket) => void): Promise<void> {
-  const note = (message: unknown): void => dialled((message as { readonly socket: Socket }).socket);
+  const onSocket = (message: unknown): void => dialled((message as { readonly socket: Socket }).socket);
   return new Promise((resolve) => {
     immediately(() => {
-      subscribe(NEW_SOCKETS, note);
+      subscribe(NEW_SOCKETS, onSocket);
       resolve();
     });
-    immediately(() => unsubscribe(NEW_SOCKETS, note));
+    immediately(() => unsubscribe(NEW_SOCKETS, onSocket));
   });
 }

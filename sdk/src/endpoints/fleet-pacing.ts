@@ -1,5 +1,5 @@
 import { bounds } from "../bounds.js";
-import { STOOD_STILL_MS } from "../process/deadline.js";
+import { PROCESS_PAUSE_MS } from "../process/deadline.js";
 
 /** The session counts that a node reports. */
 export interface Fleet {
@@ -93,12 +93,12 @@ export class FleetPacing {
   }
 
   /**
-   * Returns the reconnect delay in milliseconds for a session with `validMs` of its TTL remaining. Sessions
+   * Returns the reconnect delay in milliseconds for a session with `ttlLeftMs` of its TTL remaining. Sessions
    * closer to expiry reconnect sooner.
    */
-  reconnectMs(validMs: number): number {
+  reconnectMs(ttlLeftMs: number): number {
     // 1 just after a keepalive, and 0 when the next one is due.
-    const freshness = Math.max(0, (3 * validMs) / this.#ttlMs - 2);
+    const freshness = Math.max(0, (3 * ttlLeftMs) / this.#ttlMs - 2);
     const delayMs = (RANDOM_SHARE * this.#place + (1 - RANDOM_SHARE) * freshness) * this.reconnectWindowMs;
     return delayMs > bounds.tickMs ? delayMs : 0;
   }
@@ -107,9 +107,9 @@ export class FleetPacing {
    * Returns a further delay if the reconnect timer was `lateMs` late. Dials that share a saturated CPU all
    * finish together, so the sessions with more than half of their TTL left give way to the others.
    */
-  deferralMs(validMs: number, lateMs: number): number {
-    if (!this.isLarge || lateMs < STOOD_STILL_MS) return 0;
-    return Math.max(0, Math.min(validMs - this.#ttlMs / 2, 2 * this.reconnectWindowMs));
+  deferralMs(ttlLeftMs: number, lateMs: number): number {
+    if (!this.isLarge || lateMs < PROCESS_PAUSE_MS) return 0;
+    return Math.max(0, Math.min(ttlLeftMs - this.#ttlMs / 2, 2 * this.reconnectWindowMs));
   }
 
   /**
@@ -150,10 +150,10 @@ export class FleetPacing {
 
   /**
    * Returns the delay in milliseconds before the next endpoint is dialled in parallel. It shrinks with the
-   * session's remaining TTL `validMs`, unless the session may already have expired.
+   * session's remaining TTL `ttlLeftMs`, unless the session may already have expired.
    */
-  headStartMs(validMs = 0): number {
-    const limitMs = validMs > 0 ? validMs / 3 : Number.POSITIVE_INFINITY;
+  headStartMs(ttlLeftMs = 0): number {
+    const limitMs = ttlLeftMs > 0 ? ttlLeftMs / 3 : Number.POSITIVE_INFINITY;
     return bounds.dialHeadStartMs + Math.min(this.reconnectWindowMs, limitMs);
   }
 

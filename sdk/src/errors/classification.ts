@@ -39,11 +39,11 @@ const final: ReadonlySet<string> = new Set([
 const authErrorCodes: ReadonlySet<string> = new Set(["UNAUTHENTICATED", "PERMISSION_DENIED"]);
 
 /** Errors that require operator action. */
-const refusals: ReadonlySet<string> = new Set([...authErrorCodes, "QUOTA_EXCEEDED", "SPACE_EXCEEDED"]);
+const deniedCodes: ReadonlySet<string> = new Set([...authErrorCodes, "QUOTA_EXCEEDED", "SPACE_EXCEEDED"]);
 
 /** Whether a call failed because of missing permissions or an exhausted quota or limit. */
-export function isRefusal(error: unknown): error is QuorateError {
-  return error instanceof QuorateError && refusals.has(error.code);
+export function isDenied(error: unknown): error is QuorateError {
+  return error instanceof QuorateError && deniedCodes.has(error.code);
 }
 
 /** Whether a call failed because the caller is unauthenticated or lacks permission. */
@@ -66,7 +66,9 @@ export function isRollback({ code, message }: QuorateError): boolean {
  * operator fixes them.
  */
 export function isFinal(error: unknown, isFirst = false): boolean {
-  return !(error instanceof QuorateError) || final.has(error.code) || (isFirst && refusals.has(error.code));
+  return (
+    !(error instanceof QuorateError) || final.has(error.code) || (isFirst && deniedCodes.has(error.code))
+  );
 }
 
 /**

@@ -8,17 +8,17 @@ import type {
 } from "@openfeature/server-sdk";
 import { OpenFeatureEventEmitter, ProviderEvents } from "@openfeature/server-sdk";
 import { flagStorage } from "#common/recipes/flag-rules";
+import { unexpected } from "../arguments/bad-argument.js";
 import { argument, call, options } from "../arguments/call.js";
 import { optionsOf } from "../arguments/option-reader.js";
 import { text } from "../arguments/readers.js";
-import { unexpected } from "../arguments/refusal.js";
 import type { Quorate } from "../client/quorate.js";
 import { isFinal } from "../errors/classification.js";
 import { matchAcrossCopies } from "../errors/error-class.js";
 import { HistoryChanged } from "../errors/quorate-error.js";
 import { abortOf } from "../process/abort-listeners.js";
 import { immediately } from "../process/immediate.js";
-import { RefusalPause } from "../process/retry.js";
+import { RejectionBackoff } from "../process/retry.js";
 import { fallback } from "../recipes/cache/arguments.js";
 import type { FallbackOptions } from "../recipes/cache/cache-options.js";
 import type { Config } from "../recipes/config/config.js";
@@ -124,14 +124,14 @@ export class QuorateProvider implements Provider {
    * reports later attempts to OpenFeature.
    */
   async #follow(signal: AbortSignal, began: () => void, failed: (reason: unknown) => void): Promise<void> {
-    const refusal = new RefusalPause();
+    const backoff = new RejectionBackoff();
     for (let isFirst = true; ; isFirst = false) {
       try {
         const config = await this.#quorate.config(this.#path, flagSchemas, {
           signal,
           fallback: this.#snapshot,
         });
-        refusal.reset();
+        backoff.reset();
         this.#use(config);
         if (isFirst) began();
         else this.events.emit(ProviderEvents.Ready);
@@ -141,7 +141,7 @@ export class QuorateProvider implements Provider {
         else if (!signal.aborted) this.events.emit(ProviderEvents.Error, { message: String(error) });
         // A new history gets its flags when the backup is restored.
         if (signal.aborted || (isFinal(error) && !(error instanceof HistoryChanged))) return;
-        await refusal.wait(error);
+        await backoff.wait(error);
       }
     }
   }

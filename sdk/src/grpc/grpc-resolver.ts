@@ -1,7 +1,7 @@
+import { unexpected } from "../arguments/bad-argument.js";
 import { argument, call, options } from "../arguments/call.js";
 import { optionsOf } from "../arguments/option-reader.js";
 import { type Reader, text } from "../arguments/readers.js";
-import { unexpected } from "../arguments/refusal.js";
 import type { Quorate } from "../client/quorate.js";
 import { isFinal } from "../errors/classification.js";
 import { onAbort } from "../process/abort-listeners.js";
@@ -202,7 +202,7 @@ class ServiceResolver implements Resolver {
         return;
       } catch (error) {
         if (signal.aborted) return;
-        this.#refuse(String(error));
+        this.#reportError(String(error));
         if (isFinal(error)) {
           // Stop retrying. Discovery restarts when gRPC next requests name resolution.
           this.#following = undefined;
@@ -225,14 +225,14 @@ class ServiceResolver implements Resolver {
     this.#onResult = onResult;
     this.#report({ ok: true, value: endpoints }, "");
     // Without an address, the channel's calls would wait for their deadlines.
-    if (endpoints.length === 0) this.#refuse("no instance is up");
+    if (endpoints.length === 0) this.#reportError("no instance is up");
   }
 
   /**
    * Reports a resolution error to the channel. Calls then fail, unless the channel still has an instance from
    * an earlier resolution.
    */
-  #refuse(why: string): void {
+  #reportError(why: string): void {
     const details = `${this.#service}: ${why}`;
     this.#report(this.#grpc.statusOrFromError({ code: unavailable, details }), details);
   }

@@ -1,3 +1,4 @@
+import { unexpected } from "../arguments/bad-argument.js";
 import { fieldsOf, optionsOf } from "../arguments/option-reader.js";
 import { callOptions } from "../arguments/parameters.js";
 import {
@@ -12,7 +13,6 @@ import {
   text,
   wholeNumber,
 } from "../arguments/readers.js";
-import { unexpected } from "../arguments/refusal.js";
 import type { HistoryOptions } from "./history.js";
 import { isLeaseIdText, type LeaseId } from "./lease-id.js";
 import type {

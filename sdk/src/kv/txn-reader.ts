@@ -1,3 +1,4 @@
+import { BadArgument, unexpected } from "../arguments/bad-argument.js";
 import { argument, type Call, call, options } from "../arguments/call.js";
 import { type OptionReader, optionsOf } from "../arguments/option-reader.js";
 import {
@@ -11,7 +12,6 @@ import {
   text,
   wholeNumber,
 } from "../arguments/readers.js";
-import { Refusal, unexpected } from "../arguments/refusal.js";
 import { warnOfStray } from "../arguments/stray-options.js";
 import { bounds } from "../bounds.js";
 import { deleteFields, mutationOptions, putFields, txnListOptions } from "./option-readers.js";
@@ -49,7 +49,7 @@ class TxnReading {
     return listOf((value) => {
       this.#parts += 1;
       if (this.#parts > bounds.txnPartsMax) {
-        throw new Refusal(`the transaction has more than ${bounds.txnPartsMax} operations and compares`, {
+        throw new BadArgument(`the transaction has more than ${bounds.txnPartsMax} operations and compares`, {
           tooLarge: true,
         });
       }
@@ -83,7 +83,7 @@ class TxnReading {
   #deeper(spec: unknown): TxnBranches {
     this.#depth += 1;
     if (this.#depth > bounds.txnDepthMax) {
-      throw new Refusal(`transactions are nested more than ${bounds.txnDepthMax} levels deep`);
+      throw new BadArgument(`transactions are nested more than ${bounds.txnDepthMax} levels deep`);
     }
     const branches = this.#nested(spec);
     this.#depth -= 1;

@@ -27,7 +27,7 @@ export type SendBatch = (
 
 interface Waiting extends BatchLimits {
   readonly id: bigint;
-  readonly answer: (answer: Renewal | QuorateError) => void;
+  readonly resolve: (result: Renewal | QuorateError) => void;
 }
 
 /**
@@ -46,17 +46,17 @@ export class KeepAliveBatches {
 
   /** Renews one lease at an endpoint. Never rejects. */
   tryEndpoint(endpoint: string, id: bigint, limits: BatchLimits): Promise<Renewal | QuorateError> {
-    return new Promise((answer) => {
-      const asked = { id, answer, ...limits };
+    return new Promise((resolve) => {
+      const request = { id, resolve, ...limits };
       const waiting = this.#waiting.get(endpoint);
-      if (waiting === undefined) this.#begin(endpoint, [asked]);
-      else waiting.push(asked);
+      if (waiting === undefined) this.#begin(endpoint, [request]);
+      else waiting.push(request);
     });
   }
 
-  #begin(endpoint: string, asked: readonly Waiting[]): void {
-    for (let at = 0; at < asked.length; at += LEASES_MAX) {
-      void this.#renew(endpoint, asked.slice(at, at + LEASES_MAX));
+  #begin(endpoint: string, batch: readonly Waiting[]): void {
+    for (let at = 0; at < batch.length; at += LEASES_MAX) {
+      void this.#renew(endpoint, batch.slice(at, at + LEASES_MAX));
     }
     const next: Waiting[] = [];
     this.#waiting.set(endpoint, next);
@@ -66,16 +66,16 @@ export class KeepAliveBatches {
     }, GATHER_MS);
   }
 
-  async #renew(endpoint: string, asked: readonly Waiting[]): Promise<void> {
+  async #renew(endpoint: string, batch: readonly Waiting[]): Promise<void> {
     const limits = {
-      timeoutMs: Math.max(...asked.map(({ timeoutMs }) => timeoutMs)),
-      hedgeDelayMs: Math.min(...asked.map(({ hedgeDelayMs }) => hedgeDelayMs)),
+      timeoutMs: Math.max(...batch.map(({ timeoutMs }) => timeoutMs)),
+      hedgeDelayMs: Math.min(...batch.map(({ hedgeDelayMs }) => hedgeDelayMs)),
     };
-    const ids = asked.map(({ id }) => id);
+    const ids = batch.map(({ id }) => id);
     const renewed = await this.#send(endpoint, ids, limits);
-    for (const [at, { answer }] of asked.entries()) {
-      if (renewed instanceof QuorateError) answer(renewed);
-      else answer({ ttlMs: renewed.ttlsMs[at] ?? 0, sentAtMs: renewed.sentAtMs });
+    for (const [at, { resolve }] of batch.entries()) {
+      if (renewed instanceof QuorateError) resolve(renewed);
+      else resolve({ ttlMs: renewed.ttlsMs[at] ?? 0, sentAtMs: renewed.sentAtMs });
     }
   }
 }

@@ -60,7 +60,7 @@ export class KeepAlives implements Renewer {
   readonly #batches = new KeepAliveBatches((endpoint, ids, limits) => this.send(endpoint, ids, limits));
   readonly #underWay = new Set<Renewing>();
   /** The endpoint that responded last. */
-  #answered: string | undefined;
+  #lastResponder: string | undefined;
   #attempts = new LightAbortController();
   #isClosed = false;
 
@@ -88,7 +88,7 @@ export class KeepAlives implements Renewer {
         pool: this.#pool,
         backoff: this.#backoff,
         home: this.#home,
-        preferred: this.#answered,
+        preferred: this.#lastResponder,
         tryEndpoint: (endpoint, timeoutMs) =>
           this.#batches.tryEndpoint(endpoint, leaseId(id), { ...options, timeoutMs }),
         settled: (result) => {
@@ -133,16 +133,16 @@ export class KeepAlives implements Renewer {
     if (this.#isClosed) return new Closed("the client is closed");
     const sentAtMs = performance.now();
     // The session's stream is much cheaper than a call, and needs no other connection.
-    const answer = await (this.#session.idleStream?.(endpoint)?.(ids) ?? this.#call(endpoint, ids, limits));
-    if ("error" in answer) return answer.error;
+    const response = await (this.#session.idleStream?.(endpoint)?.(ids) ?? this.#call(endpoint, ids, limits));
+    if ("error" in response) return response.error;
     this.#pool.succeeded(endpoint);
     prefetchNames(this.#pool.endpoints);
-    this.#answered = endpoint;
+    this.#lastResponder = endpoint;
     this.#connections.retire(
       ({ endpoint: other, respondedAtMs = sentAtMs }) =>
         (other !== endpoint && other !== this.#home?.()) || sentAtMs - respondedAtMs > bounds.moveRetryMs,
     );
-    return { ttlsMs: answer, sentAtMs };
+    return { ttlsMs: response, sentAtMs };
   }
 
   /** The call runs until its timeout, since a late response still counts. */

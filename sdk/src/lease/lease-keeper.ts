@@ -50,7 +50,7 @@ export class LeaseKeeper {
   readonly #options: LeaseKeeperOptions;
   readonly #clock: LeaseClock;
   readonly #timer: NodeJS.Timeout;
-  #letGo = new AbortController();
+  #cancellation = new AbortController();
   #stopped = false;
   /**
    * Whether a keepalive is in progress. It already fails over between nodes, so a second one would be
@@ -88,8 +88,8 @@ export class LeaseKeeper {
     this.#lastError = undefined;
     if (this.#renewing && sentAtMs >= this.#renewingSinceMs && !this.#clock.lapsed) {
       // The keepalive in progress is redundant, and would go on dialling other nodes.
-      this.#letGo.abort();
-      this.#letGo = new AbortController();
+      this.#cancellation.abort();
+      this.#cancellation = new AbortController();
     }
     if (hadLapsed && !this.#clock.lapsed) this.#options.onRevival?.();
   }
@@ -110,7 +110,7 @@ export class LeaseKeeper {
       .renew(leaseId, {
         timeoutMs: ttlMs,
         hedgeDelayMs,
-        signal: this.#letGo.signal,
+        signal: this.#cancellation.signal,
         onAttemptError,
         isLasting: true,
       })
@@ -137,7 +137,7 @@ export class LeaseKeeper {
     this.#stopped = true;
     clearInterval(this.#timer);
     // Cancel in-flight keepalives, so that they cannot renew the lease again.
-    this.#letGo.abort();
+    this.#cancellation.abort();
     this.#clock.stop();
   }
 }

@@ -20,7 +20,7 @@ export interface RenewOptions extends CallOptions {
   /** Whether a rejection by another cluster would end the lease, rather than fail one call. */
   readonly isLasting?: boolean;
   /** Whether only the session's node should be tried for now. */
-  readonly staysHome?: () => boolean;
+  readonly ownNodeOnly?: () => boolean;
   /** Called with the error each time that a node did not renew the lease. */
   readonly onAttemptError?: ((error: QuorateError) => void) | undefined;
 }

@@ -78,7 +78,7 @@ export class Renewing {
 
   async #run(): Promise<void> {
     const { pool, home, preferred, backoff } = this.#options;
-    const { hedgeDelayMs, timeoutMs, staysHome } = this.#limits;
+    const { hedgeDelayMs, timeoutMs, ownNodeOnly } = this.#limits;
     if (home !== undefined) {
       this.resume();
       await this.#hedge.wait(hedgeDelayMs + Math.min(pool.pacing.reconnectWindowMs, timeoutMs / 4));
@@ -87,7 +87,7 @@ export class Renewing {
       const startedAtMs = performance.now();
       const endpoints = pool.candidates(startedAtMs, preferred, (endpoint) => endpoint === home?.());
       for (const endpoint of this.#rejections.sorted(endpoints))
-        if (!this.#over && !staysHome?.()) await this.#tryOther(endpoint);
+        if (!this.#over && !ownNodeOnly?.()) await this.#tryOther(endpoint);
       const pauseMs = startedAtMs + backoffMs(round, backoff, Math.random) - performance.now();
       if (!this.#over) await this.#hedge.wait(Math.min(hedgeDelayMs, Math.max(0, pauseMs)));
     }
@@ -124,15 +124,17 @@ export class Renewing {
   /** Makes one attempt. Resolves with its error if the renewal continues. */
   async #send(endpoint: string): Promise<QuorateError | undefined> {
     const sentAtMs = performance.now();
-    const answer = await this.#options.tryEndpoint(endpoint, this.#deadline.leftMs);
+    const response = await this.#options.tryEndpoint(endpoint, this.#deadline.leftMs);
     if (this.#over) return undefined;
-    if (!(answer instanceof Error) || final.has(answer.code)) return this.settle(answer);
-    this.#lastError = mostInformativeError(this.#lastError, answer);
-    this.#limits.onAttemptError?.(answer);
-    if (!mayBeForeign(answer)) return answer;
-    this.#rejections.add(endpoint, answer);
-    if (!this.#rejections.isFinal(answer)) return answer;
-    return this.settle(answer instanceof HistoryChanged ? { ttlMs: 0, sentAtMs, changed: answer } : answer);
+    if (!(response instanceof Error) || final.has(response.code)) return this.settle(response);
+    this.#lastError = mostInformativeError(this.#lastError, response);
+    this.#limits.onAttemptError?.(response);
+    if (!mayBeForeign(response)) return response;
+    this.#rejections.add(endpoint, response);
+    if (!this.#rejections.isFinal(response)) return response;
+    return this.settle(
+      response instanceof HistoryChanged ? { ttlMs: 0, sentAtMs, changed: response } : response,
+    );
   }
 
   /** Ends the renewal, unless it has ended. */

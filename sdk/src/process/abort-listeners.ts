@@ -10,13 +10,13 @@ const listeners = new WeakMap<AbortSignal, Set<() => void>>();
  */
 export function onAbort(signal: AbortSignal, listener: () => void): () => void {
   const own = () => listener();
-  let told = listeners.get(signal);
-  if (told === undefined) {
-    told = listen(signal);
-    listeners.set(signal, told);
+  let callbacks = listeners.get(signal);
+  if (callbacks === undefined) {
+    callbacks = listen(signal);
+    listeners.set(signal, callbacks);
   }
-  told.add(own);
-  const waiting = told;
+  callbacks.add(own);
+  const waiting = callbacks;
   return () => {
     if (!waiting.delete(own) || waiting.size > 0) return;
     if (listeners.get(signal) === waiting) stop(signal);
@@ -50,14 +50,14 @@ export function abortWith(stop: AbortController, causes: readonly AbortSignal[])
 const stops = new WeakMap<AbortSignal, () => void>();
 
 function listen(signal: AbortSignal): Set<() => void> {
-  const told = new Set<() => void>();
+  const callbacks = new Set<() => void>();
   const notify = (): void => {
     stop(signal);
-    for (const listener of [...told]) if (told.delete(listener)) listener();
+    for (const listener of [...callbacks]) if (callbacks.delete(listener)) listener();
   };
   stops.set(signal, () => signal.removeEventListener("abort", notify));
   signal.addEventListener("abort", notify, { once: true });
-  return told;
+  return callbacks;
 }
 
 function stop(signal: AbortSignal): void {

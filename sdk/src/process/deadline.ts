@@ -2,7 +2,7 @@ import { clearImmediately, immediately } from "./immediate.js";
 import { after, type LongTimer } from "./long-timer.js";
 
 /** A timer this late indicates a process pause, since even a busy event-loop iteration is shorter. */
-export const STOOD_STILL_MS = 50;
+export const PROCESS_PAUSE_MS = 50;
 
 /**
  * The maximum grace period after a process pause. It allows several round trips to a healthy cluster, and
@@ -60,7 +60,7 @@ export class Deadline {
   #due(): void {
     const nowMs = performance.now();
     const lateMs = nowMs - this.#atMs;
-    if (!this.#caughtUp && lateMs >= STOOD_STILL_MS) {
+    if (!this.#caughtUp && lateMs >= PROCESS_PAUSE_MS) {
       this.#caughtUp = true;
       const moreMs = Math.min(lateMs, CATCH_UP_MAX_MS);
       this.#atMs = nowMs + moreMs;
@@ -109,7 +109,7 @@ export class DeadlineTicks {
       return nowMs;
     }
     const lateMs = nowMs - beforeMs - this.#tickMs;
-    if (lateMs < STOOD_STILL_MS) return nowMs;
+    if (lateMs < PROCESS_PAUSE_MS) return nowMs;
     this.#stall = { sinceMs: beforeMs, untilMs: nowMs + Math.min(lateMs, CATCH_UP_MAX_MS) };
     return beforeMs;
   }

@@ -25,9 +25,9 @@ export class Departures {
     const nowMs = performance.now();
     if (this.#sinceMs === undefined || !this.#isCutOff()) this.#sinceMs = nowMs;
     const leftMs = Math.max(1, this.#sinceMs + this.#timeoutMs - nowMs);
-    const answered = departure.then(() => {
+    const confirmed = departure.then(() => {
       this.#sinceMs = undefined;
     });
-    return untilDeadline(answered, leftMs, late);
+    return untilDeadline(confirmed, leftMs, late);
   }
 }

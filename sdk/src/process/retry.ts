@@ -9,7 +9,7 @@ import { Deadline } from "./deadline.js";
  * The delay before retrying after a transient error, in milliseconds. An election takes several times as
  * long.
  */
-export const DISTURBED_PAUSE_MS = 200;
+export const RETRY_PAUSE_MS = 200;
 
 /** Resolves after `ms` milliseconds. */
 export function pause(ms: number): Promise<void> {
@@ -20,29 +20,29 @@ export function pause(ms: number): Promise<void> {
  * The longest delay before a rejected call is retried, in milliseconds. An operator has to fix the cause
  * first.
  */
-const REFUSED_PAUSE_MAX_MS = 10_000;
+const REJECTED_PAUSE_MAX_MS = 10_000;
 
 /** Delays between attempts. They grow after permission or quota errors, and stay short after other errors. */
-export class RefusalPause {
-  #nextMs = DISTURBED_PAUSE_MS;
+export class RejectionBackoff {
+  #nextMs = RETRY_PAUSE_MS;
 
   /** Waits before the next attempt after `error`. */
   async wait(error: unknown): Promise<void> {
-    if (isTemporary(error)) this.#nextMs = DISTURBED_PAUSE_MS;
+    if (isTemporary(error)) this.#nextMs = RETRY_PAUSE_MS;
     await pause(this.#nextMs);
-    if (!isTemporary(error)) this.#nextMs = Math.min(2 * this.#nextMs, REFUSED_PAUSE_MAX_MS);
+    if (!isTemporary(error)) this.#nextMs = Math.min(2 * this.#nextMs, REJECTED_PAUSE_MAX_MS);
   }
 
   /** Resets the delay after an attempt that was not rejected. */
   reset(): void {
-    this.#nextMs = DISTURBED_PAUSE_MS;
+    this.#nextMs = RETRY_PAUSE_MS;
   }
 }
 
 /**
  * The backoff before failed work restarts. After an outage, the work runs again within half of a typical TTL.
  */
-const restartPauses: BackoffOptions = { baseMs: DISTURBED_PAUSE_MS, maxMs: 5_000 };
+const restartPauses: BackoffOptions = { baseMs: RETRY_PAUSE_MS, maxMs: 5_000 };
 
 /**
  * The backoff before failed work is restarted. It grows while the work keeps failing soon after it starts.
@@ -85,7 +85,7 @@ export async function retryTemporary<T>(call: () => Promise<T>, signal: AbortSig
       return await call();
     } catch (error) {
       if (signal.aborted || !isTemporary(error)) throw error;
-      await pause(DISTURBED_PAUSE_MS);
+      await pause(RETRY_PAUSE_MS);
     }
   }
 }
@@ -122,7 +122,7 @@ export async function untilServed<T>(
         const { passed } = error instanceof FutureRevision ? future : unserved;
         if (signal?.aborted || !isTemporary(error) || passed) throw error;
       }
-      await pause(DISTURBED_PAUSE_MS);
+      await pause(RETRY_PAUSE_MS);
     }
   } finally {
     unserved.cancel();

@@ -37,7 +37,7 @@ export function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise
 }
 
 /** Throws Cancelled if the signal is already aborted. `action` names the operation in the error message. */
-export function refuseAborted(action: string, signal: AbortSignal | undefined): void {
+export function throwIfAborted(action: string, signal: AbortSignal | undefined): void {
   if (signal?.aborted) throw new Cancelled(`${action}: aborted`, { cause: signal.reason });
 }
 

@@ -1,7 +1,7 @@
 import type { Operation, OperationResult } from "@quorate/proto";
 import { bounds } from "../bounds.js";
 import { isMutation, type OperationRequest, type OperationResponse, responseOf } from "../calls/operation.js";
-import { presentTrace } from "../calls/trace-context.js";
+import { currentTrace } from "../calls/trace-context.js";
 import { callName } from "../errors/call-name.js";
 import { isTransient, retryAfterMsOf } from "../errors/classification.js";
 import {
@@ -163,7 +163,7 @@ export class OperationQueue {
     const operation: PendingOperation = {
       sequence: this.#nextSequence++,
       request: spec.request,
-      trace: presentTrace(),
+      trace: currentTrace(),
       bytes: spec.bytes,
       deadlineMs,
       isPage: spec.isPage === true,
@@ -256,7 +256,7 @@ export class OperationQueue {
    * Settles or retries the operations in a stream's reply. Ignores results for operations that are not
    * pending. `queuedMs` is how long the node reports that the stream's writes wait in its queue.
    */
-  answer(stream: StreamId, results: readonly OperationResult[], nowMs: number, queuedMs = 0): ReplySummary {
+  receive(stream: StreamId, results: readonly OperationResult[], nowMs: number, queuedMs = 0): ReplySummary {
     let settled = 0;
     let lastError: QuorateError | undefined;
     let expired: QuorateError | undefined;

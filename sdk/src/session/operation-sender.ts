@@ -134,10 +134,10 @@ export class OperationSender {
    * Whether a replaced stream may still deliver responses: it has operations in flight, and has not been
    * silent for long.
    */
-  expectsOf(stream: SessionStream): boolean {
+  mayRespond(stream: SessionStream): boolean {
     const oldest = this.queue.oldestMessage(stream);
     if (oldest === undefined) return false;
-    return performance.now() - Math.max(oldest.sentAtMs, stream.heardAtMs) < bounds.silenceTimeoutMs;
+    return performance.now() - Math.max(oldest.sentAtMs, stream.receivedAtMs) < bounds.silenceTimeoutMs;
   }
 
   /** Fails an operation that cannot be encoded. */

@@ -13,22 +13,22 @@ import { backoffMs } from "../process/backoff.js";
 import { Deadline } from "../process/deadline.js";
 import { LightAbortController } from "../process/light-abort-controller.js";
 import { SessionPlacement } from "./session-placement.js";
-import { type Dialled, type Hello, SessionStream, type StreamHandlers } from "./session-stream.js";
+import { type Hello, type OpenedStream, SessionStream, type StreamHandlers } from "./session-stream.js";
 
 /** The session that owns a connection. */
 export interface ConnectionOwner {
   readonly handlers: StreamHandlers;
   hello(): Hello;
   /** Makes the stream the current one. */
-  adopt(dialled: Dialled): void;
+  adopt(opened: OpenedStream): void;
   /** Called when an attempt fails or is slow while the session is disconnected. */
-  report(endpoint: string, error: QuorateError): void;
+  reportError(endpoint: string, error: QuorateError): void;
   /** Called when the session cannot be opened or resumed. */
   fail(error: QuorateError): void;
 }
 
 /** Why a session searches for a node. See {@link SessionConnection}. */
-type Reason = "opening" | "disconnected" | "failing" | "stalled" | "better";
+type SearchReason = "opening" | "disconnected" | "failing" | "stalled" | "better";
 
 const NEVER = Number.POSITIVE_INFINITY;
 /**
@@ -58,8 +58,8 @@ export const reconnecting = new Set<SessionConnection>();
  * The first three try all nodes, and the last two only selected ones. A search has three steps:
  *
  * 1. `Dialler` connects to the endpoints from `#targets`, in rounds with pauses between them.
- * 2. `#greet` sends a hello, which creates or resumes the session. The next node gets one if this fails or
- *    takes longer than `#patienceMs`. Hellos are staggered because each creates a session while `opening`.
+ * 2. `#sendHello` sends a hello, which creates or resumes the session. The next node gets one if this fails or
+ *    takes longer than `#hedgeDelayMs`. Hellos are staggered because each creates a session while `opening`.
  * 3. The first node to respond with a welcome wins. `#adopt` cancels the other attempts, and then passes the
  *    stream to the session. The old stream stays in use until then, so a false alarm interrupts nothing.
  *
@@ -76,16 +76,16 @@ export class SessionConnection {
   /** The latest stream, which may have ended. */
   #stream: SessionStream | undefined;
   #state: "open" | "closing" | "ended" = "open";
-  #reason: Reason | undefined;
+  #reason: SearchReason | undefined;
   /** Cancels the pending hellos. */
-  #hellos = new LightAbortController();
+  #helloAbort = new LightAbortController();
   #pendingHellos = 0;
   #renewedAtMs = Number.NEGATIVE_INFINITY;
   /** When the session leaves its node for lack of a renewal, and when because the node stops. */
-  #unrenewedAtMs = NEVER;
-  #stoppingAtMs = NEVER;
+  #renewByMs = NEVER;
+  #leaveByMs = NEVER;
   /** The earliest time for the next move to a better node. */
-  #moveAtMs = 0;
+  #nextMoveAtMs = 0;
   #timer: Deadline | undefined;
 
   constructor(pool: EndpointPool, { backoff, followLeader }: ClientOptions, owner: ConnectionOwner) {
@@ -97,21 +97,21 @@ export class SessionConnection {
     this.#unsubscribe = pool.on("survey", () => this.update());
     this.#dialler = new Dialler(this.#connections, {
       targets: () => this.#rejections.sorted(this.#targets()),
-      headStartMs: () => pool.pacing.headStartMs(this.#validMs),
+      headStartMs: () => pool.pacing.headStartMs(this.#ttlLeftMs),
       seeksNearest: () => this.#reason === "opening",
       send: (connection) => {
         this.#pendingHellos += 1;
-        return this.#greet(connection).then(() => void this.#pendingHellos--);
+        return this.#sendHello(connection).then(() => void this.#pendingHellos--);
       },
-      patienceMs: (connection) => this.#patienceMs(connection),
+      hedgeDelayMs: (connection) => this.#hedgeDelayMs(connection),
       pauseMs: (round, spentMs) => {
         if (this.#reason === "better") return bounds.moveIntervalMs;
         const pacedMs = this.#state === "closing" ? 0 : Math.random() * pool.pacing.reconnectWindowMs;
         return backoffMs(round, backoff, Math.random) + pacedMs - spentMs;
       },
       onError: (endpoint, error, isPending) => {
-        if (!isPending) this.#failed(endpoint, error);
-        else if (!this.#isConnected) owner.report(endpoint, error);
+        if (!isPending) this.#attemptFailed(endpoint, error);
+        else if (!this.#isConnected) owner.reportError(endpoint, error);
       },
     });
   }
@@ -124,7 +124,7 @@ export class SessionConnection {
   /** Starts or stops the search. Called first to open the session, and then whenever its stream changes. */
   update(): void {
     const nowMs = performance.now();
-    const times = [this.#unrenewedAtMs, this.#stoppingAtMs, this.#moveAtMs].filter((atMs) => atMs > nowMs);
+    const times = [this.#renewByMs, this.#leaveByMs, this.#nextMoveAtMs].filter((atMs) => atMs > nowMs);
     this.#timer?.cancel();
     if (this.#state === "ended") return;
     this.#timer = new Deadline(Math.ceil(Math.min(...times) - nowMs), () => this.update());
@@ -137,9 +137,9 @@ export class SessionConnection {
     if (reason === undefined) this.#stopSearch();
     else if (!isPaced) this.#dialler.start();
     else
-      this.#dialler.start(pacing.reconnectMs(this.#validMs), (lateMs) =>
+      this.#dialler.start(pacing.reconnectMs(this.#ttlLeftMs), (lateMs) =>
         // With few sessions, the application has delayed the timer, and waiting would help nobody.
-        reconnecting.size > bounds.smallFleetSessions ? pacing.deferralMs(this.#validMs, lateMs) : 0,
+        reconnecting.size > bounds.smallFleetSessions ? pacing.deferralMs(this.#ttlLeftMs, lateMs) : 0,
       );
   }
 
@@ -151,7 +151,7 @@ export class SessionConnection {
   /** Handles a reply on the current stream. */
   received(reply: SessionReply, hasServed: boolean): void {
     if (reply.sessions !== undefined) this.#pool.pacing.resized(fleetOf(reply));
-    if (reply.stopping) this.#stoppingAtMs = performance.now() + this.#pool.pacing.leaveMs;
+    if (reply.stopping) this.#leaveByMs = performance.now() + this.#pool.pacing.leaveMs;
     if (this.#placement.received(reply.leaderEndpoint, hasServed) || reply.stopping) this.update();
   }
 
@@ -162,7 +162,7 @@ export class SessionConnection {
   renewed(sentAtMs: number): void {
     const thirdMs = this.#pool.pacing.ttlMs / 3;
     this.#renewedAtMs = Math.max(this.#renewedAtMs, sentAtMs);
-    this.#unrenewedAtMs = Math.max(this.#renewedAtMs + thirdMs, performance.now()) + thirdMs;
+    this.#renewByMs = Math.max(this.#renewedAtMs + thirdMs, performance.now()) + thirdMs;
     this.update();
   }
 
@@ -193,20 +193,19 @@ export class SessionConnection {
    * Returns the error to report for a failed attempt. Applications treat HistoryChanged as final, so it is
    * reported as Unavailable while only a few responses have come from a different cluster.
    */
-  reportable(error: QuorateError): QuorateError {
+  errorToReport(error: QuorateError): QuorateError {
     if (this.#rejections.isPersistentlyForeign) return error;
     const isStray = error.code === "HISTORY_CHANGED" && !this.#isHistoryLost(error);
     return isStray ? new Unavailable(error.message, { cause: error }) : error;
   }
 
-  #reasonAt(nowMs: number): Reason | undefined {
+  #reasonAt(nowMs: number): SearchReason | undefined {
     const stream = this.#stream;
     if (stream === undefined) return "opening";
     if (stream.ended) return "disconnected";
-    if (stream.health.isFailing || nowMs >= Math.min(this.#unrenewedAtMs, this.#stoppingAtMs))
-      return "failing";
+    if (stream.health.isFailing || nowMs >= Math.min(this.#renewByMs, this.#leaveByMs)) return "failing";
     if (stream.isStalled) return "stalled";
-    const mayMove = this.#state === "open" && nowMs >= this.#moveAtMs;
+    const mayMove = this.#state === "open" && nowMs >= this.#nextMoveAtMs;
     return mayMove && this.#placement.betterThan(stream.endpoint).length > 0 ? "better" : undefined;
   }
 
@@ -220,33 +219,33 @@ export class SessionConnection {
     return this.#reason === "better" ? placement.betterThan(current) : placement.alternativesTo(current);
   }
 
-  #patienceMs({ roundTripMs }: Connection): number {
+  #hedgeDelayMs({ roundTripMs }: Connection): number {
     // Each hello creates a session, so the first node gets time to commit it. A very distant client greets
     // all nodes, because the leader responds first, which saves it a dial and two long round trips.
     const creationMs = this.#pendingHellos === 0 ? CREATION_MS.first : CREATION_MS.next;
     if (this.#stream === undefined) return 2 * roundTripMs > bounds.dialHeadStartMs ? 0 : creationMs;
     // A silent node was often the leader, so the next node holds the hello until the election ends.
-    const isSilent = this.#isConnected && performance.now() - this.#stream.heardAtMs > SILENT_MS;
+    const isSilent = this.#isConnected && performance.now() - this.#stream.receivedAtMs > SILENT_MS;
     const electionMs = isSilent ? bounds.silenceTimeoutMs - bounds.dialHeadStartMs : 0;
-    const spareMs = Math.max(0, ELECTION_SHARE * this.#validMs);
-    return this.#pool.pacing.headStartMs(this.#validMs) + Math.min(electionMs, spareMs);
+    const spareMs = Math.max(0, ELECTION_SHARE * this.#ttlLeftMs);
+    return this.#pool.pacing.headStartMs(this.#ttlLeftMs) + Math.min(electionMs, spareMs);
   }
 
-  async #greet(connection: Connection): Promise<void> {
+  async #sendHello(connection: Connection): Promise<void> {
     const { endpoint } = connection;
-    const { signal } = this.#hellos;
+    const { signal } = this.#helloAbort;
     const owner = this.#owner;
     // The dial has measured the node, which may no longer look better.
     if (this.#reason === "better") this.update();
     if (signal.aborted) return;
-    let dialled: Dialled | undefined;
+    let opened: OpenedStream | undefined;
     try {
-      dialled = await SessionStream.open(connection, owner.hello(), owner.handlers, this.#pool, signal);
-      const { ended, isStopping } = dialled.stream;
+      opened = await SessionStream.open(connection, owner.hello(), owner.handlers, this.#pool, signal);
+      const { ended, isStopping } = opened.stream;
       if (signal.aborted || ended || (isStopping && this.#isConnected))
         throw new Unavailable(`${endpoint}: the stream ended after its welcome`);
     } catch (cause) {
-      dialled?.stream.discard();
+      opened?.stream.discard();
       const error =
         cause instanceof QuorateError ? cause : new Unavailable(`${endpoint}: ${String(cause)}`, { cause });
       // A node that waits for an election gets the next hello on this connection, which costs much less.
@@ -254,20 +253,20 @@ export class SessionConnection {
       else connection.retire();
       if (signal.aborted) return;
       if (error.code === "UNAVAILABLE") this.#pool.failed(endpoint, performance.now());
-      this.#failed(endpoint, error);
+      this.#attemptFailed(endpoint, error);
       return;
     }
-    this.#adopt(dialled, connection);
+    this.#adopt(opened, connection);
   }
 
-  #adopt(dialled: Dialled, { endpoint, roundTripMs }: Connection): void {
-    const { stream, welcome } = dialled;
+  #adopt(opened: OpenedStream, { endpoint, roundTripMs }: Connection): void {
+    const { stream, welcome } = opened;
     const pool = this.#pool;
     const previous = this.#stream?.endpoint ?? "";
     // If the leader serves the new node, only this client's path to the leader is broken.
     const isCutOff = this.#reason === "failing" && welcome.leaderEndpoint === previous;
     if (this.#reason === "stalled" || isCutOff) this.#placement.avoid(previous);
-    if (this.#reason === "better") this.#moveAtMs = performance.now() + bounds.moveIntervalMs;
+    if (this.#reason === "better") this.#nextMoveAtMs = performance.now() + bounds.moveIntervalMs;
     this.#stopSearch();
     pool.succeeded(endpoint);
     pool.learn(endpoint);
@@ -275,17 +274,17 @@ export class SessionConnection {
     this.#placement.received(welcome.leaderEndpoint, false);
     const hasFailed = this.#stream?.health.isFailing;
     this.#stream = stream;
-    this.#unrenewedAtMs = NEVER;
-    this.#stoppingAtMs = stream.isStopping ? performance.now() + pool.pacing.leaveMs : NEVER;
-    this.#owner.adopt(dialled);
+    this.#renewByMs = NEVER;
+    this.#leaveByMs = stream.isStopping ? performance.now() + pool.pacing.leaveMs : NEVER;
+    this.#owner.adopt(opened);
     if (hasFailed) pool.notify("failover");
     this.update();
   }
 
-  #failed(endpoint: string, error: QuorateError): void {
+  #attemptFailed(endpoint: string, error: QuorateError): void {
     this.#rejections.add(endpoint, error);
     if (this.#isFatal(error)) this.end(error);
-    else if (!this.#isConnected) this.#owner.report(endpoint, this.reportable(error));
+    else if (!this.#isConnected) this.#owner.reportError(endpoint, this.errorToReport(error));
     else if (error.code !== "NO_QUORUM") this.#placement.avoid(endpoint);
     this.update();
   }
@@ -294,26 +293,28 @@ export class SessionConnection {
     if (error.code === "SESSION_EXPIRED") return true;
     if (this.#isConnected) return false;
     const isOpening = this.#reason === "opening";
-    const hasLapsed = !isOpening && this.#validMs <= 0;
+    const hasLapsed = !isOpening && this.#ttlLeftMs <= 0;
     // An authentication error is final unless the session is still valid: the client may get a new token in
     // time.
     if (error.code === "PERMISSION_DENIED") return isOpening || hasLapsed;
     if (error.code === "UNAUTHENTICATED")
-      return hasLapsed ? this.#rejections.isCommon(error.code) : isOpening && this.#rejections.isFinal(error);
+      return hasLapsed
+        ? this.#rejections.isFromHalf(error.code)
+        : isOpening && this.#rejections.isFinal(error);
     if (error.code !== "HISTORY_CHANGED") return error.code === "INVALID_ARGUMENT";
     return this.#rejections.isFinal(error) || (hasLapsed && this.#isHistoryLost(error));
   }
 
   #isHistoryLost(error: QuorateError): boolean {
-    return isRollback(error) || this.#rejections.isCommon("HISTORY_CHANGED");
+    return isRollback(error) || this.#rejections.isFromHalf("HISTORY_CHANGED");
   }
 
   #stopSearch(): void {
     reconnecting.delete(this);
     this.#reason = undefined;
     this.#dialler.stop();
-    this.#hellos.abort();
-    this.#hellos = new LightAbortController();
+    this.#helloAbort.abort();
+    this.#helloAbort = new LightAbortController();
     this.#connections.retire();
     this.#rejections.clear();
   }
@@ -323,7 +324,7 @@ export class SessionConnection {
   }
 
   /** The session's remaining TTL in milliseconds, counted from the last renewal. */
-  get #validMs(): number {
+  get #ttlLeftMs(): number {
     return this.#renewedAtMs + this.#pool.pacing.ttlMs - performance.now();
   }
 }

@@ -46,7 +46,7 @@ export interface Hello {
 }
 
 /** A newly opened stream, and the server's welcome message. */
-export interface Dialled {
+export interface OpenedStream {
   readonly stream: SessionStream;
   readonly welcome: SessionWelcome;
   /** When the hello was sent. The session's TTL runs from no earlier than this. */
@@ -83,7 +83,7 @@ export class SessionStream {
   readonly #call: ClientDuplexStream<SessionRequest, SessionReply>;
   readonly #handlers: StreamHandlers;
   /** Set until the hello has its response. */
-  #greeted: ((outcome: SessionWelcome | QuorateError) => void) | undefined;
+  #settleHello: ((outcome: SessionWelcome | QuorateError) => void) | undefined;
   #ended = false;
   #isStopping = false;
   #isStalled = false;
@@ -98,7 +98,7 @@ export class SessionStream {
   /** The sequence numbers of the serializable reads among them. */
   readonly #serializable = new Set<bigint>();
   #writable = true;
-  #heardAtMs = performance.now();
+  #receivedAtMs = performance.now();
   readonly #historyId: string;
   /** Whether this stream creates the session rather than resumes it. */
   readonly #isNew: boolean;
@@ -109,7 +109,7 @@ export class SessionStream {
     { historyId, secret, sessionId }: Hello,
     pool: EndpointPool,
     handlers: StreamHandlers,
-    greeted: (outcome: SessionWelcome | QuorateError) => void,
+    settleHello: (outcome: SessionWelcome | QuorateError) => void,
   ) {
     const { endpoint, channel } = connection;
     this.endpoint = endpoint;
@@ -132,7 +132,7 @@ export class SessionStream {
       handlers.onUnsendable(operation, cause);
     };
     this.#handlers = handlers;
-    this.#greeted = greeted;
+    this.#settleHello = settleHello;
     const metadata = new Metadata();
     metadata.set(metadataNames.sessionSecret, secret);
     this.#call = channel.makeBidiStreamRequest(
@@ -166,7 +166,7 @@ export class SessionStream {
     handlers: StreamHandlers,
     pool: EndpointPool,
     signal: AbortSignal,
-  ): Promise<Dialled> {
+  ): Promise<OpenedStream> {
     const sentAtMs = performance.now();
     return new Promise((resolve, reject) => {
       const settle = (outcome: SessionWelcome | QuorateError): void => {
@@ -222,8 +222,8 @@ export class SessionStream {
   }
 
   /** When the stream last received a message. */
-  get heardAtMs(): number {
-    return this.#heardAtMs;
+  get receivedAtMs(): number {
+    return this.#receivedAtMs;
   }
 
   pageProgress(timeoutMs: number): () => boolean {
@@ -237,14 +237,14 @@ export class SessionStream {
       if (isSerializable(operation)) this.#serializable.add(sequence);
     this.#inFlight += operations.length;
     this.#write(sessionRequest(lowestPending, operations));
-    this.health.wait();
-    if (isUrgent) this.health.hurry();
+    this.health.expectResponse();
+    if (isUrgent) this.health.shortenIfSuspect();
   }
 
   /** Starts the heartbeats for a waiter. They stop at the first request after the wait. */
   standBy(lowestPending: number): void {
     if (!this.#isStandingBy) this.acknowledge(lowestPending);
-    this.health.wait();
+    this.health.expectResponse();
   }
 
   /** Whether the stream can send a keepalive now, which requires that none is pending. */
@@ -270,8 +270,8 @@ export class SessionStream {
   /** Asks the server to end the session. */
   sendClose(lowestPending: number): void {
     this.#inFlight += 1;
-    this.health.wait();
-    this.health.hurry();
+    this.health.expectResponse();
+    this.health.shortenIfSuspect();
     this.#write({ ...sessionRequest(lowestPending), close: true });
   }
 
@@ -311,7 +311,7 @@ export class SessionStream {
 
   #receive(reply: SessionReply): void {
     if (this.#ended) return;
-    this.#heardAtMs = performance.now();
+    this.#receivedAtMs = performance.now();
     const { heartbeat, welcome } = reply;
     if (heartbeat !== undefined) {
       this.health.heartbeat(heartbeat, !this.#isRejected && (heartbeat.hasRequests || this.#inFlight === 0));
@@ -330,8 +330,8 @@ export class SessionStream {
     }
     if (welcome !== undefined) {
       this.#hasHeartbeats = welcome.heartbeats === true;
-      this.#greeted?.(welcome);
-      this.#greeted = undefined;
+      this.#settleHello?.(welcome);
+      this.#settleHello = undefined;
     }
     this.#inFlight -= reply.results.length;
     const isBackground = reply.results.every(isKeepAlive);
@@ -342,9 +342,9 @@ export class SessionStream {
       this.health.served({ isBackground });
     } else if (reply.results.some(isUnserved)) {
       this.#isRejected = true;
-      this.health.rejected(this.#waitingSinceMs);
+      this.health.rejectedNoQuorum(this.#waitingSinceMs);
     } else if (reply.results.length > 0) this.health.responded({ isBackground });
-    if (!this.#isRejected && reply.results.length > 0) this.#waitingSinceMs = this.#heardAtMs;
+    if (!this.#isRejected && reply.results.length > 0) this.#waitingSinceMs = this.#receivedAtMs;
     const results = this.#keepAlives.take(reply.results);
     this.#handlers.onReply(this, results === reply.results ? reply : { ...reply, results });
   }
@@ -361,8 +361,8 @@ export class SessionStream {
     this.#call.cancel();
     this.#connection.release();
     this.#keepAlives.end(failure);
-    if (this.#greeted === undefined) this.#handlers.onEnd(this, failure);
-    else this.#greeted(failure.error);
+    if (this.#settleHello === undefined) this.#handlers.onEnd(this, failure);
+    else this.#settleHello(failure.error);
   }
 }
 

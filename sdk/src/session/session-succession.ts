@@ -5,7 +5,7 @@ import { Closed, HistoryChanged, QuorateError } from "../errors/quorate-error.js
 import type { ClientOptions, StateChange } from "../options/options.js";
 import { jitteredMs } from "../process/backoff.js";
 import type { CallOptions } from "../process/call-options.js";
-import { RefusalPause } from "../process/retry.js";
+import { RejectionBackoff } from "../process/retry.js";
 import { within } from "../process/timeout.js";
 import { Session } from "./session.js";
 import { WaitingCalls } from "./waiting-calls.js";
@@ -112,7 +112,7 @@ export class SessionSuccession {
   }
 
   async #settled(): Promise<void> {
-    while (this.isReopening || this.#current.isInDoubt) await (this.#next ?? this.#current.decided());
+    while (this.isReopening || this.#current.isInDoubt) await (this.#next ?? this.#current.resolveDoubt());
   }
 
   /** Closes the session, or cancels an attempt to open one. Never rejects. */
@@ -131,9 +131,9 @@ export class SessionSuccession {
 
   #reopen(): void {
     if (!this.#options.reopenSession || this.#next !== undefined || this.#closing.signal.aborted) return;
-    const { refusal } = this.#current;
-    if (refusal instanceof HistoryChanged) {
-      this.#recheckLater(refusal);
+    const { endError } = this.#current;
+    if (endError instanceof HistoryChanged) {
+      this.#recheckLater(endError);
       return;
     }
     this.#next = this.#openNext();
@@ -170,7 +170,7 @@ export class SessionSuccession {
 
   async #openNext(): Promise<void> {
     const { signal } = this.#closing;
-    const refusal = new RefusalPause();
+    const backoff = new RejectionBackoff();
     for (;;) {
       try {
         return await this.#openOnce();
@@ -180,7 +180,7 @@ export class SessionSuccession {
         // Covers errors that the callback above does not receive, such as all nodes rejecting the
         // credentials.
         if (error instanceof QuorateError) this.#lastError = error;
-        await refusal.wait(error);
+        await backoff.wait(error);
       }
     }
   }

@@ -20,7 +20,7 @@ import { LeaseThread } from "../lease/thread/lease-thread.js";
 import type { ClientOptions, ConnectionState } from "../options/options.js";
 import type { CallOptions } from "../process/call-options.js";
 import { lazyAbortController } from "../process/lazy-abort-controller.js";
-import { refuseAborted } from "../process/timeout.js";
+import { throwIfAborted } from "../process/timeout.js";
 import type { OperationQueue } from "./operation-queue.js";
 import { OperationSender } from "./operation-sender.js";
 import { SessionCloser } from "./session-closer.js";
@@ -29,7 +29,7 @@ import { SessionIdentity } from "./session-identity.js";
 import { SessionOpening } from "./session-opening.js";
 import { sessionRenewals } from "./session-renewals.js";
 import { SessionStates } from "./session-states.js";
-import type { Dialled, SessionStream, StreamHandlers } from "./session-stream.js";
+import type { OpenedStream, SessionStream, StreamHandlers } from "./session-stream.js";
 
 /**
  * A client session: a lease on the servers, and a queue of numbered operations. It sends on one stream at a
@@ -59,21 +59,21 @@ export class Session implements OperationRunner, Renewer {
   readonly #renewals: KeepAlives;
   readonly #lapseListeners = new Set<(reason: QuorateError) => void>();
   /** Callbacks to run once it is known whether a possibly expired session is still alive. */
-  readonly #undecided = new Set<() => void>();
+  readonly #doubtWaiters = new Set<() => void>();
   /** Checks the clock on access, so that a paused process sees the loss before its timers fire. */
   readonly #lost = lazyAbortController(() => this.#keeper?.lapsed);
   readonly #states: SessionStates;
   /** Set until the session has its first stream. */
   #opening: SessionOpening | undefined;
   readonly #identity: SessionIdentity;
-  #current: SessionStream | undefined;
+  #stream: SessionStream | undefined;
   #keeper: LeaseKeeper | undefined;
   /** The renewal thread; undefined unless the application enabled it. */
   readonly #thread: LeaseThread | undefined;
   /** The latest connection error or server rejection. */
   #lastError: QuorateError | undefined;
   /** The number of waiters that need the connection as soon as their event arrives. */
-  #standingBy = 0;
+  #standbyCount = 0;
   #closing = false;
   #closed: Promise<void> | undefined;
   /** The reason why the session ended, or undefined while it is active. */
@@ -89,7 +89,7 @@ export class Session implements OperationRunner, Renewer {
       backoff: options.backoff,
       requestTimeoutMs: options.requestTimeoutMs,
       mutationId: (sequence) => this.#identity.mutationId(sequence),
-      stream: () => this.#current,
+      stream: () => this.#stream,
       lastError: () => this.#lastError,
       onDrained: () => this.#closer.drained(),
     });
@@ -97,26 +97,26 @@ export class Session implements OperationRunner, Renewer {
     this.#closer = new SessionCloser({
       isBusy: () => this.#queue.size > 0,
       isOver: () => this.#states.over,
-      sendClose: () => this.#current?.sendClose(this.#queue.lowestPending),
+      sendClose: () => this.#stream?.sendClose(this.#queue.lowestPending),
       dropBacklog: () => this.#dropBacklog(),
     });
     const handlers: StreamHandlers = {
       onHistory: (reported, named, endpoint) => pool.history.mismatch(reported, named, endpoint),
-      onReply: (stream, reply) => this.#replied(stream, reply),
+      onReply: (stream, reply) => this.#onReply(stream, reply),
       onDrain: (stream) => {
-        if (stream === this.#current) this.#sender.flush();
+        if (stream === this.#stream) this.#sender.flush();
       },
       onUnsendable: (operation, cause) => this.#sender.unsendable(operation, cause),
-      isStandingBy: () => this.#standingBy > 0,
+      isStandingBy: () => this.#standbyCount > 0,
       uploadBytes: (stream) => this.#queue.oldestMessage(stream)?.bytes ?? 0,
       onHealth: () => this.#connection.update(),
-      onEnd: (stream, failure) => this.#streamEnded(stream, failure),
+      onEnd: (stream, failure) => this.#onStreamEnd(stream, failure),
     };
     this.#connection = new SessionConnection(pool, options, {
       handlers,
       hello: () => this.#identity.hello,
-      adopt: (dialled) => this.#adopt(dialled),
-      report: (endpoint, error) => {
+      adopt: (opened) => this.#adopt(opened),
+      reportError: (endpoint, error) => {
         this.#opening?.attemptFailed(endpoint, error);
         const previous = this.#lastError;
         this.#lastError =
@@ -129,7 +129,7 @@ export class Session implements OperationRunner, Renewer {
       backoff: options.backoff,
       queue: this.#queue,
       secret: this.#identity.secret,
-      stream: () => this.#current,
+      stream: () => this.#stream,
     });
   }
 
@@ -144,7 +144,7 @@ export class Session implements OperationRunner, Renewer {
     signal: AbortSignal | undefined,
     onAttemptError?: (error: QuorateError) => void,
   ): Promise<Session> {
-    refuseAborted("connect", signal);
+    throwIfAborted("connect", signal);
     const session = new Session(pool, options);
     const reportPending = (): void => session.#connection.reportPending();
     const opening = new SessionOpening(options.connectTimeoutMs, signal, reportPending, onAttemptError);
@@ -153,7 +153,7 @@ export class Session implements OperationRunner, Renewer {
     try {
       await opening.done;
       await session.#thread?.start(session.sessionId, session.#identity.secret);
-      refuseAborted("connect", signal);
+      throwIfAborted("connect", signal);
     } catch (error) {
       if (session.#opening === undefined) await session.close();
       else session.#connection.end();
@@ -176,9 +176,9 @@ export class Session implements OperationRunner, Renewer {
    */
   get lastError(): QuorateError | undefined {
     const renewalError = this.isInDoubt ? this.#keeper?.lastError : undefined;
-    if (renewalError !== undefined) return this.#connection.reportable(renewalError);
+    if (renewalError !== undefined) return this.#connection.errorToReport(renewalError);
     // An earlier rejection is irrelevant once all later operations have completed.
-    return this.#current !== undefined && this.#queue.size === 0 ? undefined : this.#lastError;
+    return this.#stream !== undefined && this.#queue.size === 0 ? undefined : this.#lastError;
   }
 
   /** Aborted as soon as the session has ended or may have expired. */
@@ -193,19 +193,19 @@ export class Session implements OperationRunner, Renewer {
 
   /** Whether the session may have expired, and no server has yet confirmed the expiry or renewed it. */
   get isInDoubt(): boolean {
-    return this.refusal === undefined && this.lapsed;
+    return this.endError === undefined && this.lapsed;
   }
 
   /** Sends a keepalive if the session is in doubt, and resolves once its state is known. */
-  async decided(): Promise<void> {
+  async resolveDoubt(): Promise<void> {
     if (!this.isInDoubt) return;
     this.#keeper?.renew();
-    await new Promise<void>((resolve) => this.#undecided.add(resolve));
+    await new Promise<void>((resolve) => this.#doubtWaiters.add(resolve));
   }
 
-  #decide(): void {
-    for (const notify of this.#undecided) notify();
-    this.#undecided.clear();
+  #wakeDoubtWaiters(): void {
+    for (const notify of this.#doubtWaiters) notify();
+    this.#doubtWaiters.clear();
   }
 
   /**
@@ -222,30 +222,31 @@ export class Session implements OperationRunner, Renewer {
     convert: (response: OperationResponse) => T,
     options: CallOptions,
   ): Promise<T> {
-    const refusal = this.refusal;
-    return refusal === undefined ? this.#sender.run(request, convert, options) : Promise.reject(refusal);
+    const endError = this.endError;
+    return endError === undefined ? this.#sender.run(request, convert, options) : Promise.reject(endError);
   }
 
   /** Renews the session's lease or any other lease, provided that the session has not ended. */
   async renew(leaseId: LeaseId, options: RenewOptions): Promise<Renewal> {
-    const refusal = this.refusal;
+    const endError = this.endError;
     // While the client is closing, keep renewing: operations under way still need the session.
-    if (refusal instanceof HistoryChanged) return { ttlMs: 0, sentAtMs: performance.now(), changed: refusal };
-    if (refusal !== undefined && this.#states.over) throw refusal;
+    if (endError instanceof HistoryChanged)
+      return { ttlMs: 0, sentAtMs: performance.now(), changed: endError };
+    if (endError !== undefined && this.#states.over) throw endError;
     // The session itself leaves a node that does not renew it, and a large fleet cannot afford both dials.
-    const staysHome = (): boolean =>
+    const ownNodeOnly = (): boolean =>
       leaseId === this.sessionId &&
       this.#pool.pacing.isLarge &&
       (this.#connection.isSearching || this.#queue.size === 0);
-    return this.#renewals.renew(leaseId, { ...options, staysHome });
+    return this.#renewals.renew(leaseId, { ...options, ownNodeOnly });
   }
 
   /** Checks the connection, even while it is idle, until the returned function is called once. */
   standBy(): () => void {
-    this.#standingBy += 1;
-    this.#current?.standBy(this.#queue.lowestPending);
+    this.#standbyCount += 1;
+    this.#stream?.standBy(this.#queue.lowestPending);
     return () => {
-      this.#standingBy -= 1;
+      this.#standbyCount -= 1;
     };
   }
 
@@ -285,13 +286,13 @@ export class Session implements OperationRunner, Renewer {
   async #close(): Promise<void> {
     this.#closing = true;
     this.#connection.close();
-    this.#decide();
+    this.#wakeDoubtWaiters();
     await this.#closer.close();
     this.#end("closed", new Closed("the client was closed"));
   }
 
   #dropBacklog(): boolean {
-    const stream = this.#current;
+    const stream = this.#stream;
     this.#sender.stop(new Closed("the client was closed"));
     // The close request would wait behind the stream's unsent data, so it goes on a new stream.
     if (stream?.writable === false) stream.destroy(new Closed("the client was closed"));
@@ -299,7 +300,7 @@ export class Session implements OperationRunner, Renewer {
   }
 
   /** The error that makes the session permanently unusable; undefined while it is usable. */
-  get refusal(): QuorateError | undefined {
+  get endError(): QuorateError | undefined {
     if (this.#closing) return new Closed("the client is closed");
     if (this.#states.over) {
       const cause = this.#endReason;
@@ -309,7 +310,7 @@ export class Session implements OperationRunner, Renewer {
     return undefined;
   }
 
-  #begin({ welcome, sentAtMs }: Dialled): void {
+  #startLease({ welcome, sentAtMs }: OpenedStream): void {
     this.#opening?.end();
     this.#opening = undefined;
     this.#identity.id = Number(welcome.sessionId);
@@ -319,11 +320,11 @@ export class Session implements OperationRunner, Renewer {
       ttlMs: Number(welcome.ttlMs),
       sentAtMs,
       shared: this.#thread?.lease,
-      onLapse: () => this.#lapsed(),
+      onLapse: () => this.#notifyLapse(),
       onRenewed: (atMs) => this.#connection.renewed(atMs),
       onRevival: () => {
-        this.#decide();
-        if (this.#current !== undefined) this.#states.connected();
+        this.#wakeDoubtWaiters();
+        if (this.#stream !== undefined) this.#states.connected();
       },
       onGone: (changed) =>
         this.#expire(changed ?? new SessionExpired(`session ${this.sessionId} does not exist any more`)),
@@ -334,44 +335,46 @@ export class Session implements OperationRunner, Renewer {
    * Makes a welcomed stream the current one. The previous stream, if any, still delivers its pending
    * responses.
    */
-  #adopt(dialled: Dialled): void {
-    const { stream, welcome, sentAtMs } = dialled;
+  #adopt(opened: OpenedStream): void {
+    const { stream, welcome, sentAtMs } = opened;
     const isFirst = this.#keeper === undefined;
-    if (isFirst) this.#begin(dialled);
-    const previous = this.#current;
-    this.#current = stream;
+    if (isFirst) this.#startLease(opened);
+    const previous = this.#stream;
+    this.#stream = stream;
     this.#lastError = undefined;
     this.#pool.setSession({
       endpoint: stream.endpoint,
       isLeader: welcome.leaderEndpoint === stream.endpoint,
     });
     // A failed node's requests are resent at once, however recently they were sent.
-    previous?.replaced(!previous.isStalled && !previous.health.isFailing && this.#sender.expectsOf(previous));
+    previous?.replaced(
+      !previous.isStalled && !previous.health.isFailing && this.#sender.mayRespond(previous),
+    );
     if (isFirst) this.#states.connected();
     // A welcome renews the session for its full TTL, which has passed if the welcome was very late.
     this.#keeper?.renewed(sentAtMs, Number(welcome.ttlMs));
     if (!this.lapsed) this.#states.connected();
     this.#renewals.resume();
-    if (this.#standingBy > 0) stream.standBy(this.#queue.lowestPending);
+    if (this.#standbyCount > 0) stream.standBy(this.#queue.lowestPending);
     this.#sender.flush();
     this.#closer.resend();
   }
 
-  #replied(stream: SessionStream, reply: SessionReply): void {
+  #onReply(stream: SessionStream, reply: SessionReply): void {
     this.#pool.learnMembers(reply.endpoints);
     // Write responses arrive in revision order, so the last one has the highest revision.
     const last = reply.results.at(-1)?.result;
     if (last?.case === "put" || last?.case === "txn" || last?.case === "delete") {
       this.#pool.history.saw(last.value.revision);
     }
-    const { settled, lastError, expired } = this.#queue.answer(
+    const { settled, lastError, expired } = this.#queue.receive(
       stream,
       reply.results,
       performance.now(),
       reply.queuedMs,
     );
     if (expired !== undefined) this.#expire(expired);
-    if (stream === this.#current) {
+    if (stream === this.#stream) {
       if (lastError !== undefined || settled > 0) this.#lastError = lastError;
       this.#connection.received(reply, lastError === undefined && settled > 0);
       if (reply.leaderEndpoint !== "") {
@@ -385,7 +388,7 @@ export class Session implements OperationRunner, Renewer {
     if (this.#queue.size === 0) this.#closer.drained();
   }
 
-  #streamEnded(stream: SessionStream, failure: CallFailure): void {
+  #onStreamEnd(stream: SessionStream, failure: CallFailure): void {
     this.#queue.streamEnded(stream);
     if (this.#endReason !== undefined) {
       // No other stream will deliver the results of this stream's in-flight operations.
@@ -393,11 +396,11 @@ export class Session implements OperationRunner, Renewer {
       this.#closer.drained();
       return;
     }
-    if (stream !== this.#current) {
+    if (stream !== this.#stream) {
       this.#sender.scheduleFlush();
       return;
     }
-    this.#current = undefined;
+    this.#stream = undefined;
     if (this.#closer.isRequested && !isTransient(failure.error)) {
       this.#closer.finished();
       return;
@@ -415,7 +418,7 @@ export class Session implements OperationRunner, Renewer {
     this.#states.suspended();
   }
 
-  #lapsed(): void {
+  #notifyLapse(): void {
     if (this.#endReason === undefined) {
       this.#connection.lapsed();
       // If the session has just ended, the listeners were already notified.
@@ -455,17 +458,17 @@ export class Session implements OperationRunner, Renewer {
     this.#connection.end();
     if (!this.#states.over) this.#pool.setSession(undefined);
     this.#states.ended(state);
-    this.#decide();
+    this.#wakeDoubtWaiters();
     // Notify listeners again after an earlier lapse, since the session has now ended permanently.
-    if (this.lapsed) this.#lapsed();
+    if (this.lapsed) this.#notifyLapse();
     this.#keeper?.stop();
     this.#thread?.close();
     this.#renewals.close();
-    const stream = this.#current;
-    this.#current = undefined;
+    const stream = this.#stream;
+    this.#stream = undefined;
     // Wait for pending responses: the servers reject late operations, and a rejection is better than an
     // unknown outcome.
-    const draining = state === "expired" && stream !== undefined && this.#sender.expectsOf(stream);
+    const draining = state === "expired" && stream !== undefined && this.#sender.mayRespond(stream);
     this.#sender.stop(reason, draining ? stream : undefined);
     if (draining) stream.replaced(true);
     else stream?.destroy(reason);

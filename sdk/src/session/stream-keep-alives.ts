@@ -12,7 +12,7 @@ const firstSequence = 2n ** 52n;
 
 /** Tracks the keepalives sent on a session stream. */
 export class StreamKeepAlives {
-  readonly #waiting = new Map<bigint, (answer: StreamKeepAliveResult) => void>();
+  readonly #waiting = new Map<bigint, (response: StreamKeepAliveResult) => void>();
   #nextSequence = firstSequence;
 
   /** The number of pending keepalives. */
@@ -20,10 +20,10 @@ export class StreamKeepAlives {
     return this.#waiting.size;
   }
 
-  /** Creates a keepalive request. `answered` is called once, with the response or an error. */
-  begin(leaseIds: readonly bigint[], answered: (answer: StreamKeepAliveResult) => void): Operation {
+  /** Creates a keepalive request. `onResult` is called once, with the response or an error. */
+  begin(leaseIds: readonly bigint[], onResult: (response: StreamKeepAliveResult) => void): Operation {
     const sequence = this.#nextSequence++;
-    this.#waiting.set(sequence, answered);
+    this.#waiting.set(sequence, onResult);
     const value = { $typeName: "quorate.v1.KeepAliveRequest" as const, leaseIds: [...leaseIds] };
     return { $typeName: "quorate.v1.Operation", sequence, operation: { case: "keepAlive", value } };
   }
@@ -32,22 +32,22 @@ export class StreamKeepAlives {
   take(results: OperationResult[]): OperationResult[] {
     if (this.#waiting.size === 0) return results;
     return results.filter(({ sequence, result }) => {
-      const answered = this.#waiting.get(sequence);
-      if (answered === undefined) return true;
+      const onResult = this.#waiting.get(sequence);
+      if (onResult === undefined) return true;
       this.#waiting.delete(sequence);
-      answered(answerOf(result));
+      onResult(resultOf(result));
       return false;
     });
   }
 
   /** Fails all pending keepalives when the stream ends. */
   end(failure: CallFailure): void {
-    for (const answered of this.#waiting.values()) answered(failure);
+    for (const onResult of this.#waiting.values()) onResult(failure);
     this.#waiting.clear();
   }
 }
 
-function answerOf(result: OperationResult["result"]): StreamKeepAliveResult {
+function resultOf(result: OperationResult["result"]): StreamKeepAliveResult {
   const response = responseOf(result);
   if (response instanceof QuorateError) return { error: response, fromServer: true };
   if (response.case === "keepAlive") return response.value.ttlsMs.map(Number);

@@ -40,7 +40,7 @@ function outcomes(conditions: Conditions): Record<string, number> {
     }
     const due = replies.findIndex(({ atMs }) => atMs > nowMs);
     for (const { result, queuedMs } of replies.splice(0, due === -1 ? replies.length : due)) {
-      queue.answer(stream, [result], nowMs, queuedMs);
+      queue.receive(stream, [result], nowMs, queuedMs);
     }
     queue.releaseRetries(nowMs);
     queue.expire(nowMs, undefined);

@@ -1,3 +1,4 @@
+import { BadArgument, unexpected } from "../arguments/bad-argument.js";
 import { optionsOf } from "../arguments/option-reader.js";
 import {
   abortSignal,
@@ -10,7 +11,6 @@ import {
   text,
   wholeNumber,
 } from "../arguments/readers.js";
-import { Refusal, unexpected } from "../arguments/refusal.js";
 import { bounds } from "../bounds.js";
 import type { WatcherOptions } from "./watch-event.js";
 
@@ -45,7 +45,7 @@ function knownPaths(value: unknown): string[] {
     // Add a fixed overhead per path, so that an infinite iterable of empty paths still reaches the limit.
     units += path.length + 64;
     if (2 * units > bounds.watchKnownBytesMax) {
-      throw new Refusal(`the paths exceed ${bounds.watchKnownBytesMax} bytes`, { tooLarge: true });
+      throw new BadArgument(`the paths exceed ${bounds.watchKnownBytesMax} bytes`, { tooLarge: true });
     }
   }
   return paths;

@@ -134,7 +134,7 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
     // The keys need not be read if the known paths were given, the watch starts at the first revision, or it
     // delivers only puts.
     if (knownPaths !== undefined || this.#position === 0 || !this.#remembers) {
-      this.#position ??= await this.#untilServed(() => this.#presentRevision());
+      this.#position ??= await this.#untilServed(() => this.#currentRevision());
       return true;
     }
     const position = this.#position;
@@ -259,7 +259,7 @@ export class RelistingWatch extends Handle implements Watch<Delivered> {
    * Returns the current revision, or undefined if the client lacks permission to list the path. In that case
    * the watch starts when it is first iterated.
    */
-  async #presentRevision(): Promise<number | undefined> {
+  async #currentRevision(): Promise<number | undefined> {
     const { history, recursive } = this.#options;
     const read = { recursive, limit: 1, keysOnly: true, history, signal: this.#stop.signal };
     try {

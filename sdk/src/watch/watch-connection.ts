@@ -161,7 +161,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
     this.unserved(reason);
   }
 
-  refused(error: QuorateError): void {
+  rejected(error: QuorateError): void {
     // The next watch gets a new stream.
     this.#disconnect();
     for (const watcher of [...this.#wanted]) watcher.end(error);
@@ -198,7 +198,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
     if (watcher !== undefined && reply.case !== "ended") {
       const mismatch = this.#parts.pool.history.mismatch(historyId, watcher.named, this.#stream.endpoint);
       if (mismatch !== undefined) {
-        this.#stranger(watcher, mismatch);
+        this.#onForeignNode(watcher, mismatch);
         return;
       }
       watcher.setHistory(historyId);
@@ -245,7 +245,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
         this.#stream.replace(error);
         return;
       case "HISTORY_CHANGED":
-        this.#stranger(watcher, error);
+        this.#onForeignNode(watcher, error);
         return;
       case "CANCELLED":
       case "OVERLOADED":
@@ -257,7 +257,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
         else watcher.end(error);
         return;
       case "COMPACTED":
-        if (watcher.beginsAgain()) this.#restartLater(watcher, error);
+        if (watcher.tryRestart()) this.#restartLater(watcher, error);
         else watcher.end(error);
         return;
       default:
@@ -269,7 +269,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
    * Handles a node whose history ID differs from a watch's. The endpoint may be misconfigured, so all watches
    * move to another node. If every node has a different history ID, all watches fail.
    */
-  #stranger(watcher: Watcher, error: QuorateError): void {
+  #onForeignNode(watcher: Watcher, error: QuorateError): void {
     if (watcher.named !== this.#parts.pool.history.id) {
       // Only this watch fails, because the application specified its history ID.
       watcher.end(error);
@@ -292,8 +292,8 @@ export class WatchConnection implements WatchFeed, StreamUser {
   #restartLater(watcher: Watcher, reason: QuorateError): void {
     watcher.unserved(reason);
     const { maxMs } = this.#parts.options.backoff;
-    const ceilingMs = Math.min(maxMs, RESTART_MS * 2 ** watcher.refusals);
-    watcher.refusals += 1;
+    const ceilingMs = Math.min(maxMs, RESTART_MS * 2 ** watcher.rejections);
+    watcher.rejections += 1;
     // Wait at least half of the ceiling, so that jitter never makes a retry immediate.
     const delayMs = (ceilingMs * (1 + Math.random())) / 2;
     const timer = setTimeout(() => {

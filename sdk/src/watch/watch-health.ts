@@ -36,11 +36,11 @@ export class WatchHealth extends ConnectionHealth {
     if (request.case !== "create") return;
     const { watchId, heartbeats } = request.value;
     this.#ids.all.add(watchId);
-    this.wait(heartbeats ? undefined : PROGRESS_MS);
+    this.expectResponse(heartbeats ? undefined : PROGRESS_MS);
     if (!heartbeats) return;
     this.#unconfirmed = watchId;
     this.#ids.awaited.add(watchId);
-    this.hurry();
+    this.shortenIfSuspect();
   }
 
   received({ watchId, reply }: WatchReply): void {

@@ -31,7 +31,7 @@ export interface WatchParts {
   readonly idleMs: number;
 }
 
-interface Present {
+interface CurrentStream {
   readonly endpoint: string;
   readonly health: WatchHealth;
   readonly call: ClientDuplexStream<WatchRequest, WatchReply>;
@@ -65,7 +65,7 @@ export interface StreamUser {
   /** Called when the stream breaks. It is reopened if any watch still needs it. */
   lost(reason: QuorateError): void;
   /** Called when the stream fails with an error that reconnecting cannot fix. */
-  refused(error: QuorateError): void;
+  rejected(error: QuorateError): void;
 }
 
 /**
@@ -77,7 +77,7 @@ export class WatchStream {
   readonly #pool: EndpointPool;
   readonly #served: (endpoint: string) => void;
   readonly #user: StreamUser;
-  #present: Present | undefined;
+  #current: CurrentStream | undefined;
   /**
    * Endpoints that have failed to serve watches since the last success. They are tried last. Otherwise,
    * reachable nodes without a quorum would be preferred over nodes that were temporarily unreachable.
@@ -107,7 +107,7 @@ export class WatchStream {
       headStartMs: () => pool.pacing.watchHeadStartMs(user.isAwaited),
       seeksNearest: () => !this.isOpen && this.#avoided.size === 0,
       send: (connection) => this.#tryNode(connection),
-      patienceMs: () => pool.pacing.watchHeadStartMs(user.isAwaited),
+      hedgeDelayMs: () => pool.pacing.watchHeadStartMs(user.isAwaited),
       pauseMs: (round, spentMs) =>
         backoffMs(round, options.backoff, Math.random) + pool.pacing.watchReconnectMs(true) - spentMs,
       onError: (_, error) => {
@@ -120,8 +120,8 @@ export class WatchStream {
     });
     // Without heartbeats, the fault that has moved the session could go unnoticed here for seconds.
     pool.on("failover", () => {
-      if (this.#present === undefined || user.isAwaited) return;
-      this.#present.followsSession = true;
+      if (this.#current === undefined || user.isAwaited) return;
+      this.#current.followsSession = true;
       this.#search();
     });
     this.#served = served;
@@ -129,12 +129,12 @@ export class WatchStream {
   }
 
   get isOpen(): boolean {
-    return this.#present !== undefined;
+    return this.#current !== undefined;
   }
 
   /** The endpoint of the stream; "" while there is none. */
   get endpoint(): string {
-    return this.#present?.endpoint ?? "";
+    return this.#current?.endpoint ?? "";
   }
 
   /**
@@ -144,15 +144,15 @@ export class WatchStream {
   send(request: WatchRequest["request"]): void {
     const message: WatchRequest = { $typeName: "quorate.v1.WatchRequest", request };
     watchMethod.requestSerialize(message);
-    this.#present?.call.write(message);
-    this.#present?.health.sent(request);
+    this.#current?.call.write(message);
+    this.#current?.health.sent(request);
     // The stream may have started to fail while it had no watches.
     this.update();
   }
 
   /** Starts a search after `delayMs` if the watches need another node, and stops it if they do not. */
   update(delayMs = 0): void {
-    const { health, followsSession = false } = this.#present ?? {};
+    const { health, followsSession = false } = this.#current ?? {};
     const needsNode = this.#user.wantsStream && (followsSession || (health?.isFailing ?? true));
     // A holder that starts to wait for something has the usual recovery time.
     if (needsNode === this.#isSearching && !(this.#isDelayed && this.#user.isAwaited)) return;
@@ -208,11 +208,11 @@ export class WatchStream {
   async #tryNode(connection: Connection): Promise<void> {
     if (this.isOpen && !(await this.#hasQuorum(connection))) return;
     if (connection.closed.aborted) return;
-    const left = this.#present;
+    const left = this.#current;
     if (left) this.#user.lost(left.health.failure ?? new Unavailable("the watch is moving with its session"));
     this.#attach(connection);
     // A proxy may have sent the ping to a healthy node, and the stream to the failed one.
-    if (left) this.#present?.health.wait(this.#pool.pacing.redialMs);
+    if (left) this.#current?.health.expectResponse(this.#pool.pacing.redialMs);
   }
 
   async #hasQuorum(connection: Connection): Promise<boolean> {
@@ -232,7 +232,7 @@ export class WatchStream {
     );
     const { endpoint } = connection;
     const health = new WatchHealth(connection, this.#pool, () => {
-      if (health !== this.#present?.health) return;
+      if (health !== this.#current?.health) return;
       if (health.failure === undefined) this.#user.recovered();
       else this.#user.unserved(health.failure);
       this.#search();
@@ -245,11 +245,11 @@ export class WatchStream {
       connection.release();
     };
     connection.hold();
-    const present: Present = { endpoint, call, health, letIn: false, forget };
-    call.on("data", (reply: WatchReply) => this.#receive(present, reply));
+    const current: CurrentStream = { endpoint, call, health, letIn: false, forget };
+    call.on("data", (reply: WatchReply) => this.#receive(current, reply));
     call.on("error", () => undefined);
-    call.on("status", (status: StatusObject) => immediately(() => this.#broken(present, status)));
-    this.#present = present;
+    call.on("status", (status: StatusObject) => immediately(() => this.#broken(current, status)));
+    this.#current = current;
     this.update();
     this.#user.opened();
   }
@@ -258,24 +258,24 @@ export class WatchStream {
    * A reply may be for several watches: each gets its own copy of the values, since applications may modify
    * them.
    */
-  #receive(present: Present, shared: WatchReply): void {
-    if (present === this.#present) present.health.received(shared);
+  #receive(current: CurrentStream, shared: WatchReply): void {
+    if (current === this.#current) current.health.received(shared);
     if (shared.reply.case === "heartbeat") return;
     for (const watchId of shared.alsoFor) {
-      if (present !== this.#present) return;
+      if (current !== this.#current) return;
       this.#user.receive({ ...shared, watchId, reply: copyOf(shared.reply) });
     }
-    if (present === this.#present) this.#user.receive(shared);
+    if (current === this.#current) this.#user.receive(shared);
   }
 
   /** Records that the stream has served a watch, which an open connection alone does not prove. */
   serves(): void {
-    const present = this.#present;
-    if (present === undefined) return;
-    present.letIn = true;
-    if (present.health.isFailing) return;
-    this.#pool.succeeded(present.endpoint);
-    this.#served(present.endpoint);
+    const current = this.#current;
+    if (current === undefined) return;
+    current.letIn = true;
+    if (current.health.isFailing) return;
+    this.#pool.succeeded(current.endpoint);
+    this.#served(current.endpoint);
     this.#connections.resetPacing();
     this.#avoided.clear();
     this.#rejections.clear();
@@ -289,26 +289,26 @@ export class WatchStream {
     return this.#rejections.isFinal(error);
   }
 
-  #broken(present: Present, status: StatusObject): void {
-    if (present !== this.#present) return;
-    const { error } = failureOfStatus(status, present.endpoint);
+  #broken(current: CurrentStream, status: StatusObject): void {
+    if (current !== this.#current) return;
+    const { error } = failureOfStatus(status, current.endpoint);
     // If the token expired after the stream was authenticated, reconnect: the client may have a new token by
     // now.
-    const isOutdated = error.code === "UNAUTHENTICATED" && present.letIn;
+    const isOutdated = error.code === "UNAUTHENTICATED" && current.letIn;
     const isRejected = error.code === "UNAUTHENTICATED" && !isOutdated && this.recordForeignNode(error);
     if (error.code === "INVALID_ARGUMENT" || isRejected) {
       // The request is invalid, or every node rejects this client.
-      this.#user.refused(error);
+      this.#user.rejected(error);
       return;
     }
-    if (error.code !== "UNAUTHENTICATED") this.#pool.failed(present.endpoint, performance.now());
+    if (error.code !== "UNAUTHENTICATED") this.#pool.failed(current.endpoint, performance.now());
     this.replace(error);
   }
 
   /** Moves every watch to another endpoint. */
   replace(reason: QuorateError): void {
-    if (this.#present === undefined) return;
-    this.#avoided.add(this.#present.endpoint);
+    if (this.#current === undefined) return;
+    this.#avoided.add(this.#current.endpoint);
     this.end();
     this.#user.lost(reason);
     const pacedMs = this.#pool.pacing.watchReconnectMs(this.#user.isAwaited);
@@ -317,11 +317,11 @@ export class WatchStream {
 
   /** Ends the stream. Whatever still arrives on it is ignored. */
   end(): void {
-    const present = this.#present;
-    this.#present = undefined;
-    if (present === undefined) return;
-    present.call.cancel();
-    present.forget();
+    const current = this.#current;
+    this.#current = undefined;
+    if (current === undefined) return;
+    current.call.cancel();
+    current.forget();
   }
 }
 

@@ -77,7 +77,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
   /** When the server first rejected the start revision as being in the future. */
   futureSinceMs: number | undefined;
   /** The number of consecutive times that a server has rejected the watch. */
-  refusals = 0;
+  rejections = 0;
 
   constructor(path: string, options: WatcherOptions, feed: WatchFeed) {
     super();
@@ -144,7 +144,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
    * has been delivered, so a newer snapshot is just as good. Restarts are limited, in case every attempt is
    * compacted.
    */
-  beginsAgain(): boolean {
+  tryRestart(): boolean {
     if (this.#options.initial !== true || this.#position !== undefined) return false;
     this.#restarts += 1;
     return this.#restarts < bounds.watchRelistAttemptsMax;
@@ -204,7 +204,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
    */
   created(revision: number, stream: object): void {
     this.futureSinceMs = undefined;
-    this.refusals = 0;
+    this.rejections = 0;
     this.isCreated = true;
     this.served();
     this.#options.onServed?.(stream);
@@ -217,12 +217,12 @@ export class Watcher extends Handle implements Watch<Delivered> {
    */
   unserved(lastError?: QuorateError): void {
     if (lastError !== undefined) this.#lastError = mostInformativeError(this.#lastError, lastError);
-    const asked = this.#options.unservedTimeoutMs ?? bounds.watchUnservedMs;
-    const waits = !Number.isFinite(asked);
+    const requestedMs = this.#options.unservedTimeoutMs ?? bounds.watchUnservedMs;
+    const waits = !Number.isFinite(requestedMs);
     if (this.#over !== undefined || this.#unserved !== undefined) return;
     // Even a watch without a timeout fails if all reachable nodes have a different history ID.
     if (waits && this.#lastError?.code !== "HISTORY_CHANGED") return;
-    const timeoutMs = waits ? bounds.watchUnservedMs : asked;
+    const timeoutMs = waits ? bounds.watchUnservedMs : requestedMs;
     this.#unserved = new Deadline(timeoutMs, () => {
       this.#unserved = undefined;
       if (waits && this.#lastError?.code !== "HISTORY_CHANGED") return;

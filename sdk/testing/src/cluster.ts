@@ -27,7 +27,7 @@ const FREE_BYTES_MIN = 65_536;
 const POLL_INTERVAL_MS = 20;
 const POLLS_MAX = 250;
 /** The time allowed for a request whose response will be dropped, in milliseconds. */
-const LOST_ANSWERS_MS = 150;
+const LOST_RESPONSES_MS = 150;
 
 /**
  * An in-process cluster for tests. It runs the real servers with their state in memory, and can inject faults
@@ -120,7 +120,7 @@ export class TestCluster implements AsyncDisposable {
     const begun = { work: work() };
     // Avoids an unhandled rejection: `work` may fail before it is awaited below.
     if (begun.work instanceof Promise) begun.work.catch(() => undefined);
-    await sleep(LOST_ANSWERS_MS);
+    await sleep(LOST_RESPONSES_MS);
     this.dropConnections();
     this.#losing = false;
     return begun.work;

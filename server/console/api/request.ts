@@ -39,29 +39,29 @@ export const NO_RESPONSE = "this node is not responding";
 /** The longest time that a call waits for the user's rate limit, in milliseconds. */
 const RATE_WAIT_MS_MAX = 30_000;
 /** Rate-limited calls are queued, so that polling cannot starve a write. */
-let row: Promise<unknown> | undefined;
+let queue: Promise<unknown> | undefined;
 
 /** Sends a request to the node, waiting for the user's rate limit if necessary. Rejects with an ApiError. */
-export async function call<Answer>(name: string, request: object = {}): Promise<Answer> {
+export async function call<Result>(name: string, request: object = {}): Promise<Result> {
   const untilMs = performance.now() + RATE_WAIT_MS_MAX;
-  if (row === undefined) {
+  if (queue === undefined) {
     try {
       return await callOnce(name, request);
     } catch (thrown) {
       if (waitMsOf(thrown) === undefined) throw thrown;
     }
   }
-  const answer = (row ?? Promise.resolve()).then(() => callUntil<Answer>(untilMs, name, request));
-  const end = answer
+  const result = (queue ?? Promise.resolve()).then(() => callUntil<Result>(untilMs, name, request));
+  const end = result
     .catch(() => undefined)
     .then(() => {
-      if (row === end) row = undefined;
+      if (queue === end) queue = undefined;
     });
-  row = end;
-  return await answer;
+  queue = end;
+  return await result;
 }
 
-async function callUntil<Answer>(untilMs: number, name: string, request: object): Promise<Answer> {
+async function callUntil<Result>(untilMs: number, name: string, request: object): Promise<Result> {
   for (;;) {
     try {
       return await callOnce(name, request);
@@ -77,7 +77,7 @@ function waitMsOf(thrown: unknown): number | undefined {
   return thrown instanceof ApiError ? thrown.retryAfterMs : undefined;
 }
 
-async function callOnce<Answer>(name: string, request: object): Promise<Answer> {
+async function callOnce<Result>(name: string, request: object): Promise<Result> {
   if (isOut && !/^(?:me|sign-\w+)$/.test(name))
     throw new ApiError("UNAUTHENTICATED", "your session has expired: sign in again");
   const body = JSON.stringify(request);
@@ -92,10 +92,10 @@ async function callOnce<Answer>(name: string, request: object): Promise<Answer> 
   } catch {
     throw new ApiError("UNREACHABLE", NO_RESPONSE);
   }
-  const answer: unknown = await response.json().catch(() => ({}));
+  const result: unknown = await response.json().catch(() => ({}));
   if (name === "sign-in") isOut = !response.ok;
-  if (response.ok) return answer as Answer;
-  const { error } = answer as { error?: Partial<ApiError> | string };
+  if (response.ok) return result as Result;
+  const { error } = result as { error?: Partial<ApiError> | string };
   const {
     code = "UNREACHABLE",
     message = `the node responded with HTTP status ${response.status}`,

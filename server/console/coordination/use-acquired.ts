@@ -12,14 +12,14 @@ export type AcquiredAt = (path: string) => string | undefined;
 export function useAcquired(paths: readonly string[]): AcquiredAt {
   const known = useRef<ReadonlyMap<string, string>>(new Map());
   useLoaded(async () => {
-    const asked = paths.filter((path) => !known.current.has(path));
+    const missing = paths.filter((path) => !known.current.has(path));
     const { revisions } =
-      asked.length === 0
+      missing.length === 0
         ? { revisions: [] }
-        : await call<{ revisions: readonly number[] }>("acquisitions", { paths: asked });
+        : await call<{ revisions: readonly number[] }>("acquisitions", { paths: missing });
     const all = new Map([
       ...known.current,
-      ...asked.map((path, at) => [path, String(revisions[at])] as const),
+      ...missing.map((path, at) => [path, String(revisions[at])] as const),
     ]);
     known.current = new Map(paths.map((path) => [path, all.get(path) ?? "0"]));
     return true;

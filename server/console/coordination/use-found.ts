@@ -18,10 +18,10 @@ export function useFound<Of extends { readonly path: string }>(
   const { places = [] } = me;
   const general = useLoaded(
     async () => {
-      const answers = await Promise.all(places.map((path) => call<Found<Of>>(kind, { path })));
+      const responses = await Promise.all(places.map((path) => call<Found<Of>>(kind, { path })));
       return {
-        found: answers.flatMap(({ found }) => found),
-        isAll: answers.every(({ isAll }) => isAll),
+        found: responses.flatMap(({ found }) => found),
+        isAll: responses.every(({ isAll }) => isAll),
       };
     },
     [kind, places],

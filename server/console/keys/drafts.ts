@@ -25,9 +25,9 @@ export function keepDraft(path: string, draft: Draft | undefined): void {
   if (draft === undefined) drafts.delete(path);
   else drafts.set(path, draft);
   if (drafts.size === before) return;
-  if (drafts.size === 0) removeEventListener("beforeunload", ask);
-  else addEventListener("beforeunload", ask);
-  for (const tell of listeners) tell();
+  if (drafts.size === 0) removeEventListener("beforeunload", confirmUnload);
+  else addEventListener("beforeunload", confirmUnload);
+  for (const notify of listeners) notify();
 }
 
 export function hasDrafts(): boolean {
@@ -51,6 +51,6 @@ export function useDrafts(): readonly string[] {
   return paths;
 }
 
-function ask(event: BeforeUnloadEvent): void {
+function confirmUnload(event: BeforeUnloadEvent): void {
   event.preventDefault();
 }

@@ -34,15 +34,15 @@ export function FoundKeys({ text, places, revision }: FoundKeysProps) {
     const go = async (): Promise<void> => {
       const path = places[next.place] ?? "/";
       try {
-        const answer = await call<Found>("search", { path, text, revision, after: next.after });
+        const page = await call<Found>("search", { path, text, revision, after: next.after });
         if (isOver) return;
-        setFound((before) => [...before, ...answer.found]);
-        setSearched((before) => before + answer.searched);
-        const isSame = answer.after !== undefined;
+        setFound((before) => [...before, ...page.found]);
+        setSearched((before) => before + page.searched);
+        const isSame = page.after !== undefined;
         const place = isSame ? next.place : next.place + 1;
-        setNext(place < places.length ? { place, after: answer.after } : undefined);
-        const isEnough = answer.found.length > 0 && isSame;
-        if (isEnough || (searched + answer.searched) % SEARCHED_AT_ONCE < answer.searched) setGoing(!isSame);
+        setNext(place < places.length ? { place, after: page.after } : undefined);
+        const isEnough = page.found.length > 0 && isSame;
+        if (isEnough || (searched + page.searched) % SEARCHED_AT_ONCE < page.searched) setGoing(!isSame);
       } catch (thrown) {
         if (isOver) return;
         setProblem(messageOf(thrown));

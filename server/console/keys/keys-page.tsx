@@ -57,12 +57,12 @@ export function KeysPage({ path, revision, me }: KeysPageProps) {
     ): Promise<ChildrenResponse | undefined> => {
       try {
         const request = { path: directory, limit, revision };
-        const answer = await call<ChildrenResponse>(
+        const response = await call<ChildrenResponse>(
           "KV/children",
           after === "" ? request : { ...request, after },
         );
         setProblem(undefined);
-        return answer;
+        return response;
       } catch (thrown) {
         setProblem(messageOf(thrown));
         return undefined;

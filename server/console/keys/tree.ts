@@ -52,9 +52,7 @@ export class Tree {
     this.#rows ??= this.roots.flatMap((root) => {
       if (root === "/") return this.#below("/", 1);
       // Show the `etcd:` root only if there are keys without a leading slash, which most stores do not have.
-      return root === wholeStore && !this.#hasPathless
-        ? []
-        : this.#line({ path: root, isDirectory: true }, 1);
+      return root === wholeStore && !this.#hasPathless ? [] : this.#line({ path: root, isDirectory: true }, 1);
     });
     return this.#rows;
   }
@@ -141,10 +139,10 @@ export class Tree {
     for (const root of this.roots) {
       if (this.#open.get(root)?.children.length === 0) seen.set(root, { first: "", count: 1 });
     }
-    await Promise.all([...seen].map(([path, { first, count }]) => this.#again(path, first, count)));
+    await Promise.all([...seen].map(([path, { first, count }]) => this.#reload(path, first, count)));
   }
 
-  async #again(path: string, first: string, count: number): Promise<void> {
+  async #reload(path: string, first: string, count: number): Promise<void> {
     const before = this.#open.get(path);
     if (before === undefined || this.#loading.has(path)) return;
     const from = Math.max(
@@ -153,10 +151,10 @@ export class Tree {
     );
     const kept = before.children.slice(0, from);
     const after = kept.at(-1)?.path ?? before.after;
-    const answer = await this.#list(path, after, count + PAGE_NODES);
+    const response = await this.#list(path, after, count + PAGE_NODES);
     // Discard the response if the directory was reloaded or closed in the meantime.
-    if (answer === undefined || this.#open.get(path) !== before) return;
-    const { nodes, more } = answer;
+    if (response === undefined || this.#open.get(path) !== before) return;
+    const { nodes, more } = response;
     const last = nodes.at(-1)?.path;
     const at = more ? before.children.findIndex((node) => node.path === last) : -1;
     const rest = at === -1 ? [] : before.children.slice(at + 1);
@@ -174,10 +172,10 @@ export class Tree {
   #load(path: string, after: string, kept: readonly TreeNode[], begin = after): Promise<string | undefined> {
     const underway = this.#loading.get(path);
     if (underway !== undefined) return underway;
-    const loading = this.#list(path, after, PAGE_NODES).then((answer) => {
+    const loading = this.#list(path, after, PAGE_NODES).then((response) => {
       this.#loading.delete(path);
-      if (answer === undefined) return undefined;
-      const { nodes, more } = answer;
+      if (response === undefined) return undefined;
+      const { nodes, more } = response;
       this.#keep(path, { after: begin, children: [...kept, ...nodes], more });
       return nodes[0]?.path;
     });

@@ -37,7 +37,7 @@ export function useLoaded<Value>(
     const go = async (): Promise<void> => {
       let nextMs = everyMs;
       if (!document.hidden || everyMs === undefined) {
-        const asked = performance.now();
+        const startMs = performance.now();
         const next = await latest.current().then(
           (value) => ({ value }),
           (thrown: unknown) => {
@@ -46,7 +46,7 @@ export function useLoaded<Value>(
           },
         );
         if (isOver) return;
-        if (nextMs !== undefined) nextMs = Math.max(nextMs, PAUSE * (performance.now() - asked));
+        if (nextMs !== undefined) nextMs = Math.max(nextMs, PAUSE * (performance.now() - startMs));
         setState((before) => ({
           ...(before.of === name && "problem" in next ? before : {}),
           ...next,

@@ -29,7 +29,7 @@ export function AuditLog() {
   const [filter, setFilter] = useState<Readonly<Record<string, string>>>({});
   const { value, problem } = useLoaded(() => call<Records>("audit", { filter }), [filter]);
   const [older, setOlder] = useState<{ readonly of: Records; readonly page: Records } | undefined>();
-  const [trouble, setTrouble] = useState<string | undefined>();
+  const [failure, setFailure] = useState<string | undefined>();
   if (value === undefined && problem !== undefined) return <p class="problem">{problem}</p>;
   if (value?.kept === false) {
     return (
@@ -47,7 +47,7 @@ export function AuditLog() {
       const page = await call<Records>("audit", { filter, ...next });
       setOlder({ of: value, page: { ...page, records: [...(more?.records ?? []), ...page.records] } });
     } catch (thrown) {
-      setTrouble(messageOf(thrown));
+      setFailure(messageOf(thrown));
     }
   };
   return (
@@ -84,7 +84,7 @@ export function AuditLog() {
       {value !== undefined && records.length === 0 && (
         <p class="nothing">No matching records in the part of the log that was searched.</p>
       )}
-      {trouble !== undefined && <p class="problem">{trouble}</p>}
+      {failure !== undefined && <p class="problem">{failure}</p>}
       {next !== undefined && (
         <button type="button" onClick={() => void goOn()}>
           Older records

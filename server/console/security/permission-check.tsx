@@ -3,7 +3,7 @@ import { call, messageOf } from "../api/request.js";
 import { Alert } from "../parts/alert.js";
 import { placeOf, type Rule, rights, textOfRule, wireRight } from "./rules.js";
 
-interface Answer {
+interface Decision {
   readonly question: string;
   readonly allowed: boolean;
   readonly rule?: Rule;
@@ -11,7 +11,7 @@ interface Answer {
 
 /** Shows whether a user has a permission, and which rule decides it. */
 export function PermissionCheck() {
-  const [answer, setAnswer] = useState<Answer | undefined>();
+  const [decision, setDecision] = useState<Decision | undefined>();
   const [problem, setProblem] = useState<string | undefined>();
   const look = async (event: SubmitEvent): Promise<void> => {
     event.preventDefault();
@@ -27,13 +27,13 @@ export function PermissionCheck() {
         right: wireRight(right ?? ""),
       });
       const question = `${user} ${found.allowed === true ? "may" : "may not"} ${right} ${path}${recursive ? " and its subtree" : ""}`;
-      setAnswer({
+      setDecision({
         question,
         allowed: found.allowed === true,
         ...(found.rule === undefined ? {} : { rule: found.rule }),
       });
     } catch (thrown) {
-      setAnswer(undefined);
+      setDecision(undefined);
       setProblem(messageOf(thrown));
     }
   };
@@ -67,14 +67,14 @@ export function PermissionCheck() {
         </button>
       </form>
       <Alert problem={problem} />
-      {answer !== undefined && (
-        <p class={`banner ${answer.allowed ? "fine" : "wrong"}`} role="status">
-          <strong>{answer.question}.</strong>{" "}
-          {answer.rule === undefined
-            ? answer.allowed
+      {decision !== undefined && (
+        <p class={`banner ${decision.allowed ? "fine" : "wrong"}`} role="status">
+          <strong>{decision.question}.</strong>{" "}
+          {decision.rule === undefined
+            ? decision.allowed
               ? "Administrators have all permissions."
               : "No rule in the user's roles allows it."
-            : `Matching rule: ${textOfRule(answer.rule)}`}
+            : `Matching rule: ${textOfRule(decision.rule)}`}
         </p>
       )}
     </section>

@@ -16,14 +16,14 @@ export type BeginBackup = (user: string, checkWanted: () => void) => Promise<Req
 
 /** Makes backups that include every write acknowledged before the request. */
 export function requestedBackups(
-  node: Pick<Node, "machine" | "read" | "afterApply" | "whole" | "heldHistory" | "renewLeases">,
+  node: Pick<Node, "machine" | "read" | "afterApply" | "entryApplied" | "heldHistory" | "renewLeases">,
 ): BeginBackup {
   const state = new StateReader(node);
   return (user, checkWanted) =>
     state.linearizableRead(({ revision, spaceBytes }) => {
       const beforePiece = async (): Promise<void> => {
         checkWanted();
-        await node.whole();
+        await node.entryApplied();
       };
       // With authentication off anybody may request a backup, but it must not contain password hashes.
       const withUsers = state.auth.person(user)?.isAdministrator === true;

@@ -17,7 +17,7 @@ let t: TestMachine;
 let role: "leader" | "follower";
 let running: ScheduledBackups[];
 let held: number[];
-let whole: () => Promise<void>;
+let entryApplied: () => Promise<void>;
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), "quorate-backups-"));
@@ -26,7 +26,7 @@ beforeEach(() => {
   role = "leader";
   running = [];
   held = [];
-  whole = () => Promise.resolve();
+  entryApplied = () => Promise.resolve();
 });
 
 afterEach(() => {
@@ -42,7 +42,7 @@ function start(name: string, options: Partial<ScheduledBackupsParts> = {}): Sche
       return { role } as ScheduledBackupsParts["node"]["status"];
     },
     read: (fresh: () => void) => fresh(),
-    whole: () => whole(),
+    entryApplied: () => whole(),
     renewLeases: (ids: readonly number[], _peek: boolean, done: (timesMs: number[]) => void) =>
       done(ids.map(() => 1_500)),
     heldHistory: {
@@ -157,18 +157,18 @@ it("a failed backup is reported, cleaned up and retried", async () => {
 
 it("a backup never reads the state while an entry is partly applied", async () => {
   t.run(put("/a", "1"));
-  let isWhole = false;
-  whole = async () => {
+  let isApplied = false;
+  entryApplied = async () => {
     await nextTurn();
-    isWhole = true;
+    isApplied = true;
     setImmediate(() => {
-      isWhole = false;
+      isApplied = false;
     });
   };
   const read = t.machine.read.bind(t.machine);
   const wereWhole = new Set<boolean>();
   vi.spyOn(t.machine, "read").mockImplementation((range) => {
-    wereWhole.add(isWhole);
+    wereWhole.add(isApplied);
     return read(range);
   });
   start("n1", { everyMs: HOUR });

@@ -11,7 +11,10 @@ import { BackupFolder, type KeptBackup, sizeOf } from "./backup-folder.js";
 
 /** The dependencies and settings of `ScheduledBackups`. */
 export interface ScheduledBackupsParts {
-  readonly node: Pick<Node, "name" | "machine" | "status" | "read" | "whole" | "heldHistory" | "renewLeases">;
+  readonly node: Pick<
+    Node,
+    "name" | "machine" | "status" | "read" | "entryApplied" | "heldHistory" | "renewLeases"
+  >;
   readonly directory: string;
   /** Milliseconds from one backup to the next. */
   readonly everyMs: number;
@@ -122,7 +125,7 @@ export class ScheduledBackups {
     await folder.checkFreeSpace(newest === undefined ? 0 : await sizeOf(newest.file), spareBytes);
     const beganMs = Date.now();
     await this.#confirmLeadership();
-    await node.whole();
+    await node.entryApplied();
     const { revision } = node.machine;
     const release = node.heldHistory.hold(revision);
     const count = { keys: 0 };
@@ -131,7 +134,7 @@ export class ScheduledBackups {
       if (!this.#leads) throw new Error("this node is no longer the leader");
       pieces += 1;
       if (pieces % bounds.backupSpaceCheckPieces === 0) await folder.checkFreeSpace(0, spareBytes);
-      await node.whole();
+      await node.entryApplied();
     };
     const created = new Date(beganMs).toISOString();
     try {

@@ -22,7 +22,7 @@ export function memberToMessage(member: SetMember): MemberCommand {
 /** The inverse of {@link memberToMessage}. */
 export function memberFromMessage(message: MemberCommand): SetMember {
   const { name, peerAddress, clientEndpoint, format, incarnation, placement, clusterLevel } = message;
-  const told = {
+  const fields = {
     name,
     peerAddress,
     clientEndpoint,
@@ -30,7 +30,7 @@ export function memberFromMessage(message: MemberCommand): SetMember {
     incarnation,
     ...(clusterLevel !== undefined && { clusterLevel }),
   };
-  const member: SetMember = { kind: "member", memberId: Number(message.memberId), ...told };
+  const member: SetMember = { kind: "member", memberId: Number(message.memberId), ...fields };
   if (placement === undefined) return member;
   const { zone, leaderPriority, seeksVote } = placement;
   return { ...member, placement: { zone, leaderPriority, seeksVote } };

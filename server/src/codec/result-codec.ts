@@ -9,9 +9,9 @@ import { attributed, type Entry } from "../state-machine/keys/entry.js";
 import { leaseIdOf } from "../state-machine/leases/lease-id.js";
 import {
   type RangeEntry,
-  type RefusalCode,
+  type RejectionCode,
   type Result,
-  refusalCodes,
+  rejectionCodes,
 } from "../state-machine/results/result.js";
 import { keyFromBytes, keyToBytes, valueFromBytes, valueToBytes } from "./bytes.js";
 import { CorruptData } from "./corrupt-data.js";
@@ -103,7 +103,7 @@ export function resultFromRecord(record: CommandResult): Result {
     case "error":
       return {
         kind: "error",
-        code: refusalCode(result.value.code),
+        code: rejectionCode(result.value.code),
         message: result.value.message,
         revision: Number(result.value.revision),
       };
@@ -139,8 +139,8 @@ export function resultFromRecord(record: CommandResult): Result {
   }
 }
 
-function refusalCode(number: number): RefusalCode {
-  const code = refusalCodes.find((each) => ErrorCode[each] === number);
+function rejectionCode(number: number): RejectionCode {
+  const code = rejectionCodes.find((each) => ErrorCode[each] === number);
   if (code === undefined) {
     throw new CorruptData(`a session's result holds the unknown error code ${number}`);
   }

@@ -68,7 +68,7 @@ const REQUEST_ELECTION_TIMEOUTS = 4;
 const STALL_MS_MIN = 500;
 
 /** The inputs for constructing a node. */
-export interface NodeSetting {
+export interface NodeInputs {
   readonly options: NodeOptions;
   readonly directory: DataDirectory;
   readonly storage: NodeStorage;
@@ -109,7 +109,7 @@ export interface NodeAssembly extends Parts {
  * @throws CorruptData if the state and the log do not match.
  * @throws UnusableDataDirectory if this version is too old for the state, or the directory is a stale copy.
  */
-export function assemble(setting: NodeSetting): NodeAssembly {
+export function assemble(setting: NodeInputs): NodeAssembly {
   const { options, directory, storage, logger, onFatal, tracer } = setting;
   const { identity, addressBook, electionTimeoutMs, heartbeatMs } = options;
   const self = identity.memberId;
@@ -232,7 +232,7 @@ export function assemble(setting: NodeSetting): NodeAssembly {
     memberList,
     timeoutMs,
     appliedIndex: () => state.machine.appliedIndex,
-    read: (fresh) => requests.read(fresh),
+    read: (done) => requests.read(done),
     link: (peer) => outbox.link(peer),
     schedule: () => turns.schedule(),
   });
@@ -251,7 +251,7 @@ export function assemble(setting: NodeSetting): NodeAssembly {
   });
   const readiness = new Readiness({
     status: () => raft.status(),
-    read: (fresh) => requests.read(fresh),
+    read: (done) => requests.read(done),
     stallMs: electionTimeoutMs,
   });
 

@@ -16,7 +16,7 @@ beforeEach(() => {
   vi.useFakeTimers();
   sent = [];
   notices = new CommitNotices((to, notice) => sent.push([to, notice]));
-  notices.heard(2, true);
+  notices.recordHeartbeat(2, true);
 });
 afterEach(() => void vi.useRealTimers());
 
@@ -37,13 +37,13 @@ it("drops a delayed commit notice when entries follow, and never delays entries"
 });
 
 it("does not delay commit notices to a follower that has watches or has not reported whether it does", () => {
-  notices.heard(2, false);
+  notices.recordHeartbeat(2, false);
   expect([2, 3].map((to) => notices.holds(to, append(7), 0))).toEqual([false, false]);
 });
 
 it("sends commit notices immediately for one second after a follower forwards a request", () => {
   notices.holds(2, append(6), 0);
-  notices.asked(2, 1);
+  notices.recordRequest(2, 1);
   expect(sent).toEqual([[2, append(6)]]);
   expect([1_000, 1_001].map((nowMs) => notices.holds(2, append(7), nowMs))).toEqual([false, true]);
   notices.releaseAll();

@@ -45,13 +45,13 @@ export class CommitNotices {
   }
 
   /** Records a follower's heartbeat response. */
-  heard(from: number, isUnwatched: boolean): void {
+  recordHeartbeat(from: number, isUnwatched: boolean): void {
     if (isUnwatched) this.#unwatched.add(from);
     else this.#unwatched.delete(from);
   }
 
   /** Records that a follower forwarded a request, and so needs the commit index to respond. */
-  asked(from: number, nowMs: number): void {
+  recordRequest(from: number, nowMs: number): void {
     this.#forwardedMs.set(from, nowMs);
     this.#release(from);
   }

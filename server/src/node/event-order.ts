@@ -176,6 +176,8 @@ export function orderOf(parts: Parts): PartEvents {
   };
 }
 
-function inOrder<Event extends keyof PartEvents>(told: Listeners<Event>): readonly Pick<PartEvents, Event>[] {
-  return Object.values(told);
+function inOrder<Event extends keyof PartEvents>(
+  listeners: Listeners<Event>,
+): readonly Pick<PartEvents, Event>[] {
+  return Object.values(listeners);
 }

@@ -72,10 +72,10 @@ export function overloaded(what: string, limit: number): Failure {
  * Returns the failure for a rejected membership change or leadership transfer. `message` gives the reason and
  * the remedy.
  */
-export function membershipRefused(message: string): Failure {
+export function changeRejected(message: string): Failure {
   return { kind: "failure", code: "MEMBERSHIP_REFUSED", message };
 }
 
-export const tooNew: Failure = membershipRefused(
+export const tooNew: Failure = changeRejected(
   "every member must run a version that supports this change: upgrade the oldest, which `quorate member list` shows",
 );

@@ -63,7 +63,7 @@ export class NodeStartup {
         handshake,
         logger,
         dialling,
-        onWaiting: (reason) => node.waitFor(reason),
+        onWaiting: (reason) => node.setWaitReason(reason),
         directory: this.#directory.path,
         self: identity,
       });
@@ -77,7 +77,7 @@ export class NodeStartup {
       this.#directory.identityFile.write({ ...identity, standing: "formed" });
     }
     const { memberList } = node;
-    node.peerCalls.onMistaken = survivorCheck({
+    node.peerCalls.onForeignCaller = survivorCheck({
       identity,
       directory: this.#directory,
       scope,

@@ -94,15 +94,15 @@ it("responds to keepalives during a large delete, except for a lease whose revoc
     await submit(node, { kind: "grant", ttlMs: 600_000, lease, session: false });
   const renew = (lease: number): Promise<unknown> =>
     new Promise((resolve) =>
-      node.renewLeases([lease], false, (outcome) => resolve({ outcome, isWhole: node.machine.isWhole })),
+      node.renewLeases([lease], false, (outcome) => resolve({ outcome, isApplied: node.machine.isApplied })),
     );
   const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
   const deleted = submit(node, del("/big", { subtree: true }));
   const revocation = submit(node, { kind: "revoke", lease: revoked });
-  while (node.machine.isWhole) await nextTurn();
+  while (node.machine.isApplied) await nextTurn();
   expect(await Promise.all([renew(kept), renew(revoked)])).toMatchObject([
-    { outcome: [600_000], isWhole: false },
+    { outcome: [600_000], isApplied: false },
     { outcome: [0] },
   ]);
   await Promise.all([deleted, revocation]);
@@ -113,7 +113,7 @@ it("reads peers.json only after locking the data directory, so that it sees the 
   const directory = {
     ...openDataDirectory(folder),
     get lockFile(): string {
-      new KnownPeers(join(folder, "peers.json")).note(7, "aa");
+      new KnownPeers(join(folder, "peers.json")).recordIncarnation(7, "aa");
       return join(folder, "lock");
     },
   };

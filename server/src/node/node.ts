@@ -3,7 +3,7 @@ import { decodeBatch } from "../codec/command-codec.js";
 import type { FollowerStatus, LogEntry, Raft, RaftStatus, Ready } from "../raft/index.js";
 import type { Command, LeaseId, StateMachine } from "../state-machine/index.js";
 import type { Peers } from "../transport/peers.js";
-import { assemble, type NodeAssembly, type NodeSetting } from "./assembly.js";
+import { assemble, type NodeAssembly, type NodeInputs } from "./assembly.js";
 import type { Durations } from "./durations.js";
 import { noQuorum, stopping } from "./failure.js";
 import type { Renewed } from "./leases/forwarded-keep-alives.js";
@@ -23,7 +23,7 @@ import { tickMsOf } from "./raft-options.js";
 import type { ReadinessState } from "./readiness.js";
 import { hasBacklog } from "./requests/held-proposals.js";
 import type { Done, SettledBatch } from "./requests/proposals.js";
-import type { Fresh } from "./requests/reads.js";
+import type { ReadCallback } from "./requests/reads.js";
 import type { OperationTrace } from "./traces/operation-trace.js";
 import { during } from "./turn-shares.js";
 import type { Turns } from "./turns.js";
@@ -45,7 +45,7 @@ import type { WatchHub } from "./watches/watch-hub.js";
  * 5. Handles the Ready's reads and outgoing snapshots, which need the applied state.
  * 6. Sends the messages that the parts have queued, and starts a write of the state if one is due.
  *
- * Step 4 must not block the event loop, or the node would miss heartbeats. So `#work` is a generator, which
+ * Step 4 must not block the event loop, or the node would miss heartbeats. So `#processReady` is a generator, which
  * can pause inside a large entry and continue in a later iteration. Meanwhile `applyBarrier` queues all reads
  * of the state, and turns only keep Raft and keepalives running (`#turnWhileApplying`). Step 4 also stops
  * between entries if a tick is due, a snapshot has arrived, or writes of the state have fallen behind. The
@@ -90,16 +90,16 @@ export class Node {
    * Ready batches taken from Raft while an entry was partly applied. Their reads and outgoing snapshots wait
    * until it is finished.
    */
-  readonly #unanswered: Ready[] = [];
+  readonly #deferred: Ready[] = [];
   /** Why the node does not participate in the cluster yet; undefined once it does. */
-  #absence: string | undefined = "this node is starting";
+  #waitReason: string | undefined = "this node is starting";
   readonly #stopListeners = new Set<() => void>();
   /** Called after a snapshot is installed, and after each entry is applied, before its results are sent. */
   onStateChange = (): void => undefined;
 
   private constructor(parts: NodeAssembly) {
     this.#parts = parts;
-    this.peerCalls = new PeerCalls(parts, () => this.#absence);
+    this.peerCalls = new PeerCalls(parts, () => this.#waitReason);
     this.watches = parts.watches;
     this.memberList = parts.memberList;
     this.heldHistory = parts.heldHistory;
@@ -121,8 +121,8 @@ export class Node {
    * Builds a node from its data directory. The node does not participate in the cluster until `start` is
    * called.
    */
-  static open(setting: NodeSetting): Node {
-    const node = new Node(assemble(setting));
+  static open(inputs: NodeInputs): Node {
+    const node = new Node(assemble(inputs));
     node.#turns.begin(() => node.#turn());
     return node;
   }
@@ -132,7 +132,7 @@ export class Node {
   /** Runs one iteration of the main loop. */
   #turn(): void {
     const { route, reads, outbox, maintenance, state, applyBarrier } = this.#parts;
-    if (!applyBarrier.isWhole) {
+    if (!applyBarrier.isApplied) {
       this.#turnWhileApplying();
       return;
     }
@@ -140,22 +140,22 @@ export class Node {
     this.#ticksDue = 0;
     // Check for a leader change before proposing. A change fails the pending batches, and must not affect the
     // new ones.
-    this.#noticeLeader();
+    this.#checkLeaderChange();
     const nowMs = performance.now();
     route.propose(nowMs);
     reads.request(nowMs);
     // One Ready per turn, and the next only when this one is done: socket I/O is handled in between.
     const { isBehind } = state.flusher;
-    if (this.#isReady) {
+    if (this.#canTakeReady) {
       const pace = hasBacklog(this.#raft) ? bounds.applyCatchUpFactor : 1;
       const bytesMax = isBehind || this.#unapplied.length > 0 ? 0 : pace * bounds.applyBytesMax;
-      this.#resumeWork(this.#work(this.#raft.ready(bytesMax), pace));
+      this.#resumeWork(this.#processReady(this.#raft.ready(bytesMax), pace));
     }
     if (isBehind || this.#raft.awaitsDisk) this.#renewAhead();
     outbox.flush();
-    if (!applyBarrier.isWhole) return;
-    this.#noticeLeader();
-    if (route.resume() || this.#isReady) this.#turns.schedule();
+    if (!applyBarrier.isApplied) return;
+    this.#checkLeaderChange();
+    if (route.resume() || this.#canTakeReady) this.#turns.schedule();
     state.flusher.flushIfDue();
     maintenance.compactEarlyIfDue(nowMs);
   }
@@ -175,7 +175,7 @@ export class Node {
       const ready = raft.ready(0);
       this.#dispatch(ready);
       // Keep a Ready only if needed, because it also references the entries that it wrote.
-      if (ready.reads.length > 0 || ready.snapshotsTo.length > 0) this.#unanswered.push(ready);
+      if (ready.reads.length > 0 || ready.snapshotsTo.length > 0) this.#deferred.push(ready);
     }
     this.#renewAhead();
     this.#parts.outbox.flush();
@@ -187,7 +187,7 @@ export class Node {
   }
 
   /** Whether Raft has a new Ready and the previous one has been fully processed. */
-  get #isReady(): boolean {
+  get #canTakeReady(): boolean {
     const raft = this.#raft;
     const { state, logQueue, snapshotInstallation } = this.#parts;
     if (this.#unfinished !== undefined) return false;
@@ -200,7 +200,7 @@ export class Node {
    * Processes a Ready. Its committed entries are already durable, so this node never applies or acknowledges
    * an entry that it could lose in a crash.
    */
-  *#work(ready: Ready, pace: number): Generator<void, void> {
+  *#processReady(ready: Ready, pace: number): Generator<void, void> {
     this.#dispatch(ready);
     this.machine.beginStep(pace * bounds.applyStepKeysMax);
     // An installed snapshot already covers the entries that were waiting to be applied, so drop them.
@@ -216,13 +216,13 @@ export class Node {
       applied += 1;
     }
     this.#unapplied = this.#unapplied.slice(applied);
-    this.#answer(ready);
-    for (const late of this.#unanswered.splice(0)) this.#answer(late);
+    this.#serveFromState(ready);
+    for (const deferred of this.#deferred.splice(0)) this.#serveFromState(deferred);
   }
 
   /** Handles the parts of a Ready that need the state: reads and outgoing snapshots. */
-  #answer({ reads, snapshotsTo, term }: Ready): void {
-    if (reads.length > 0) this.#parts.reads.answered(reads, this.machine.appliedIndex);
+  #serveFromState({ reads, snapshotsTo, term }: Ready): void {
+    if (reads.length > 0) this.#parts.reads.receive(reads, this.machine.appliedIndex);
     for (const peer of snapshotsTo) this.#parts.outgoingSnapshots.send(peer, term);
   }
 
@@ -267,8 +267,8 @@ export class Node {
     if (done.hasImported === true) watches.installed();
     // Notify watches before completing proposals, so that events are dispatched before the writer gets its
     // response.
-    const telling = watches.changed(done.changes);
-    while (during("watches", () => telling.next()).done !== true) {
+    const notifying = watches.changed(done.changes);
+    while (during("watches", () => notifying.next()).done !== true) {
       applyBarrier.begin();
       yield;
     }
@@ -276,10 +276,10 @@ export class Node {
     this.#raft.applied(index);
     const { revision, hash } = machine;
     order.applied({ index, revision, hash, batch, isConfiguration, ...done });
-    if (!applyBarrier.isWhole) yield* applyBarrier.ending();
+    if (!applyBarrier.isApplied) yield* applyBarrier.ending();
   }
 
-  #noticeLeader(): void {
+  #checkLeaderChange(): void {
     const { leadership, leases, order, traced } = this.#parts;
     leadership.notice(() => {
       traced?.leaderChanged();
@@ -310,14 +310,14 @@ export class Node {
   // ---- Lifecycle ----
 
   /** Sets the reason why the node is not participating in the cluster yet. */
-  waitFor(absence: string): void {
-    if (this.#parts.outbox.peers === undefined) this.#absence = absence;
+  setWaitReason(reason: string): void {
+    if (this.#parts.outbox.peers === undefined) this.#waitReason = reason;
   }
 
   /** Starts participating in the cluster. */
   start(peers: Peers): void {
     const { outbox, membership } = this.#parts;
-    this.#absence = undefined;
+    this.#waitReason = undefined;
     outbox.open(peers);
     membership.link();
     this.#raft.reportStarted();
@@ -333,7 +333,7 @@ export class Node {
     const turns = this.#turns;
     const raft = this.#raft;
     const { outbox, memberList, leadership, options, logger } = this.#parts;
-    if (turns.over || outbox.peers === undefined) return false;
+    if (turns.isStopped || outbox.peers === undefined) return false;
     return await handOver({
       self: options.identity.memberId,
       raft,
@@ -378,19 +378,19 @@ export class Node {
   }
 
   /**
-   * Calls `fresh` once this node has applied every write acknowledged before the call. Keepalive reads set
-   * `ofLeases`, which exempts them from load shedding.
+   * Calls `done` once this node has applied every write acknowledged before the call. Keepalive reads set
+   * `isKeepAlive`, which exempts them from load shedding.
    */
-  read(fresh: Fresh, ofLeases = false): void {
-    this.#parts.requests.read(fresh, ofLeases);
+  read(done: ReadCallback, isKeepAlive = false): void {
+    this.#parts.requests.read(done, isKeepAlive);
   }
 
   /**
-   * Calls `fresh` when this node's state has reached `revision`, with a failure if it does not within
+   * Calls `done` when this node's state has reached `revision`, with a failure if it does not within
    * `waitMs`.
    */
-  readAt(revision: number, waitMs: number, fresh: Fresh): void {
-    this.#parts.requests.readAt(revision, waitMs, fresh);
+  readAt(revision: number, waitMs: number, done: ReadCallback): void {
+    this.#parts.requests.readAt(revision, waitMs, done);
   }
 
   /**
@@ -398,13 +398,13 @@ export class Node {
    * outside `read` and `readAt`: direct access would run the entry's remaining steps synchronously and block
    * the node.
    */
-  afterApply(read: Fresh): void {
-    if (this.#turns.over) read(stopping);
+  afterApply(read: ReadCallback): void {
+    if (this.#turns.isStopped) read(stopping);
     else this.#parts.applyBarrier.add(read);
   }
 
   /** Resolves when no entry is partly applied, or the node has stopped. */
-  async whole(): Promise<void> {
+  async entryApplied(): Promise<void> {
     await new Promise<void>((resolve) => this.afterApply(() => resolve()));
   }
 
@@ -413,9 +413,9 @@ export class Node {
    * leadership confirmation that started after this call.
    */
   renewLeases(ids: readonly LeaseId[], peek: boolean, done: Renewed): void {
-    if (this.#turns.over) done(stopping);
+    if (this.#turns.isStopped) done(stopping);
     // A stalled disk is not checked here, since forwarding a keepalive does not use the disk.
-    else if (this.#raft.isUnheard || this.#raft.isStalled || this.leader === 0) done(noQuorum);
+    else if (this.#raft.isContactLost || this.#raft.isStalled || this.leader === 0) done(noQuorum);
     else this.#parts.leases.renew(ids, peek, done);
   }
 
@@ -424,7 +424,7 @@ export class Node {
    * failure.
    */
   administer(change: AdministeredChange, done: AdministeredDone): void {
-    if (this.#turns.over) done(stopping);
+    if (this.#turns.isStopped) done(stopping);
     else this.#turns.guard(() => this.#parts.administration.change(change, done));
   }
 
@@ -447,8 +447,8 @@ export class Node {
    * Whether this node leads, or follows a leader that has confirmed that it receives this node's messages. If
    * the leader stops receiving them, this turns false within an election timeout.
    */
-  get isHeard(): boolean {
-    return !this.#turns.over && this.#raft.isHeard;
+  get hasLeaderContact(): boolean {
+    return !this.#turns.isStopped && this.#raft.hasLeaderContact;
   }
 
   /**
@@ -506,8 +506,8 @@ export class Node {
 
   /** Whether the node can serve: it knows a leader and has caught up with it. */
   get readiness(): ReadinessState {
-    if (this.#turns.over) return { ready: false, reason: "stopping" };
-    if (this.#absence !== undefined) return { ready: false, reason: this.#absence };
+    if (this.#turns.isStopped) return { ready: false, reason: "stopping" };
+    if (this.#waitReason !== undefined) return { ready: false, reason: this.#waitReason };
     if (this.hasConflict) return { ready: false, reason: CONFLICT_REASON };
     const { isStalled, isWriterStalled } = this.#parts.progress;
     if (isWriterStalled) return { ready: false, reason: "a write of this node's state has stalled" };

@@ -15,17 +15,17 @@ export class PeerCalls implements PeerReceiver {
   /** What the peer port needs to admit callers. */
   readonly admission: Admission;
   /** Called when a member of another cluster mistakes this node for one of its own. */
-  onMistaken: Admission["mistakenBy"] = () => undefined;
+  onForeignCaller: Admission["onForeignCaller"] = () => undefined;
   readonly #parts: NodeAssembly;
-  readonly #absence: () => string | undefined;
+  readonly #waitReason: () => string | undefined;
   readonly #rejections: Rejections;
   readonly #rollbacks: RollbackReport;
 
-  /** `absence` returns the reason why the node is not participating yet, or undefined once it is. */
-  constructor(parts: NodeAssembly, absence: () => string | undefined) {
+  /** `waitReason` returns the reason why the node is not participating yet, or undefined once it is. */
+  constructor(parts: NodeAssembly, waitReason: () => string | undefined) {
     const { options, memberList, raft, outbox, leadership } = parts;
     this.#parts = parts;
-    this.#absence = absence;
+    this.#waitReason = waitReason;
     this.#rollbacks = new RollbackReport(parts);
     this.#rejections = new Rejections({
       raft,
@@ -40,14 +40,14 @@ export class PeerCalls implements PeerReceiver {
       options,
       memberList,
       startCheck,
-      absence,
+      waitReason,
       () => raft.leader,
-      (id, address) => this.onMistaken(id, address),
+      (id, address) => this.onForeignCaller(id, address),
     );
   }
 
   receive(from: number, messages: readonly PeerMessage[]): void {
-    if (this.#absence() !== undefined) return;
+    if (this.#waitReason() !== undefined) return;
     this.#parts.turns.input(() => {
       this.#parts.inbox.receive(from, messages);
       this.#rollbacks.check();
@@ -75,7 +75,7 @@ export class PeerCalls implements PeerReceiver {
   }
 
   async receiveSnapshot(from: number, piece: SendSnapshotRequest): Promise<SnapshotProgress> {
-    if (this.#parts.turns.over) throw new Error("this node is stopping");
+    if (this.#parts.turns.isStopped) throw new Error("this node is stopping");
     return await this.#parts.snapshotInstallation.receive(from, piece);
   }
 
@@ -83,8 +83,8 @@ export class PeerCalls implements PeerReceiver {
    * Handles a membership change or leadership transfer forwarded by a node that considers this one the
    * leader.
    */
-  administer(change: AdministeredChange, answer: (response: AdministerResponse) => void): void {
-    this.#parts.turns.guard(() => this.#parts.administration.passedOn(change, answer));
+  administer(change: AdministeredChange, respond: (response: AdministerResponse) => void): void {
+    this.#parts.turns.guard(() => this.#parts.administration.handleForwarded(change, respond));
   }
 
   /** See `Autopilot.replace`. */

@@ -23,8 +23,8 @@ export interface PeerInboxParts {
   readonly survey: LinkSurvey;
   readonly lowSpace: LowSpaceControl;
   readonly heldHistory: HeldHistory;
-  readonly roundTrips: Pick<PeerRoundTrips, "answered">;
-  readonly notices: Pick<CommitNotices, "asked" | "heard">;
+  readonly roundTrips: Pick<PeerRoundTrips, "received">;
+  readonly notices: Pick<CommitNotices, "recordRequest" | "recordHeartbeat">;
   readonly logger: Logger;
   /** Undefined when tracing is off. */
   readonly traced: TracedEntries | undefined;
@@ -46,7 +46,7 @@ export class PeerInbox {
       this.#parts.traced?.received(each);
       this.#receiveSenderStatus(from, message);
       if (message.case === "propose" || message.case === "readIndex")
-        this.#parts.notices.asked(from, performance.now());
+        this.#parts.notices.recordRequest(from, performance.now());
       const raftMessage = toRaftMessage(message);
       if (raftMessage !== undefined) this.#parts.raft.step(from, raftMessage);
       else this.#receiveOther(from, message);
@@ -58,12 +58,12 @@ export class PeerInbox {
     if (kind !== "heartbeat" && kind !== "heartbeatResult") return;
     const nowMs = performance.now();
     if (kind === "heartbeatResult") {
-      this.#parts.lowSpace.heard(from, value.diskLow);
-      this.#parts.notices.heard(from, value.unwatched);
-      this.#parts.roundTrips.answered(from, nowMs);
+      this.#parts.lowSpace.record(from, value.diskLow);
+      this.#parts.notices.recordHeartbeat(from, value.unwatched);
+      this.#parts.roundTrips.received(from, nowMs);
     }
     const reporter = kind === "heartbeat" ? "leader" : from;
-    this.#parts.heldHistory.heard(reporter, Number(value.heldRevision), nowMs);
+    this.#parts.heldHistory.record(reporter, Number(value.heldRevision), nowMs);
   }
 
   #receiveOther(from: number, message: PeerMessage["message"]): void {

@@ -41,7 +41,7 @@ export class PeerRoundTrips {
     exchange.open += 1;
   }
 
-  answered(from: number, nowMs: number): void {
+  received(from: number, nowMs: number): void {
     const exchange = this.#exchanges.get(from);
     if (exchange === undefined) return;
     exchange.open = Math.max(0, exchange.open - 1);

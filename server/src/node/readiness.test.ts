@@ -1,10 +1,10 @@
 import { beforeEach, expect, it } from "vitest";
 import { noQuorum } from "./failure.js";
 import { Readiness } from "./readiness.js";
-import type { Fresh } from "./requests/reads.js";
+import type { ReadCallback } from "./requests/reads.js";
 
 let status: { leader: number; unheard: boolean; stalled: boolean; commitIndex: number; appliedIndex: number };
-let questions: Fresh[];
+let questions: ReadCallback[];
 let readiness: Readiness;
 let nowMs: number;
 

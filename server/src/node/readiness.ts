@@ -1,7 +1,7 @@
 import { bounds } from "../bounds.js";
 import type { RaftStatus } from "../raft/index.js";
 import type { Part } from "./part.js";
-import type { Fresh } from "./requests/reads.js";
+import type { ReadCallback } from "./requests/reads.js";
 
 /** Whether a node can serve, with a human-readable reason if it cannot. */
 export interface ReadinessState {
@@ -12,8 +12,8 @@ export interface ReadinessState {
 /** The dependencies of `Readiness`. */
 export interface ReadinessParts {
   readonly status: () => Pick<RaftStatus, "leader" | "unheard" | "stalled" | "commitIndex" | "appliedIndex">;
-  /** Calls `fresh` once this node has applied every write acknowledged before the call. */
-  readonly read: (fresh: Fresh) => void;
+  /** Calls `done` once this node has applied every write acknowledged before the call. */
+  readonly read: (done: ReadCallback) => void;
   /** Gap between two ticks, in milliseconds, that counts as a stall: the others may be far ahead by then. */
   readonly stallMs: number;
 }
@@ -28,7 +28,7 @@ export class Readiness implements Part {
   readonly #parts: ReadinessParts;
   #caughtUp = false;
   /** Identifies the unanswered request; responses to requests from before a change of leader are ignored. */
-  #asked: object | undefined;
+  #pending: object | undefined;
   #tickedAtMs = 0;
 
   constructor(parts: ReadinessParts) {
@@ -38,7 +38,7 @@ export class Readiness implements Part {
   /** Called when the leader or term changes, or the leader is lost. */
   leaderChanged(): void {
     this.leaderUnreachable();
-    this.#ask();
+    this.#requestReadIndex();
   }
 
   /**
@@ -47,7 +47,7 @@ export class Readiness implements Part {
    */
   leaderUnreachable(): void {
     this.#caughtUp = false;
-    this.#asked = undefined;
+    this.#pending = undefined;
   }
 
   /**
@@ -58,17 +58,17 @@ export class Readiness implements Part {
     const stalled = nowMs - this.#tickedAtMs > this.#parts.stallMs;
     this.#tickedAtMs = nowMs;
     if (stalled) this.leaderChanged();
-    else this.#ask();
+    else this.#requestReadIndex();
   }
 
   /** Requests a read index if there is a leader and it is still needed. */
-  #ask(): void {
-    if (this.#caughtUp || this.#asked !== undefined || this.#parts.status().leader === 0) return;
-    const question = {};
-    this.#asked = question;
+  #requestReadIndex(): void {
+    if (this.#caughtUp || this.#pending !== undefined || this.#parts.status().leader === 0) return;
+    const request = {};
+    this.#pending = request;
     this.#parts.read((failure) => {
-      if (this.#asked !== question) return;
-      this.#asked = undefined;
+      if (this.#pending !== request) return;
+      this.#pending = undefined;
       this.#caughtUp = failure === undefined;
     });
   }

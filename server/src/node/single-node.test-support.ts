@@ -6,7 +6,7 @@ import type { CommandBody, Result } from "../state-machine/index.js";
 import type { DataDirectory } from "../storage/data-directory.js";
 import { diskStorage } from "../storage/disk-storage.js";
 import { plainDialling } from "../transport/dialling.js";
-import { establishIdentity, knownIdentity, noteStart, started } from "./bootstrap/identity.js";
+import { establishIdentity, knownIdentity, recordStart, started } from "./bootstrap/identity.js";
 import type { Failure } from "./failure.js";
 import { Node } from "./node.js";
 import { NodeStartup } from "./node-startup.js";
@@ -46,7 +46,7 @@ export async function startSingleNode(
     onFatal: (error) => fatal.push(error),
   });
   try {
-    noteStart(directory, read, identity);
+    recordStart(directory, read, identity);
     await new NodeStartup(node, identity, directory, logger, plainDialling).begin((error) =>
       fatal.push(error),
     );

@@ -52,7 +52,7 @@ export class Turns {
   }
 
   /** Whether the node has stopped, or failed. */
-  get over(): boolean {
+  get isStopped(): boolean {
     return this.#isOver;
   }
 

@@ -26,7 +26,7 @@ it("the audit log rotates a full file, and keeps a limited number of old ones", 
   const file = join(dir, "audit.log");
   const log = new AuditLog(file, pino({ level: "silent" }), limits);
   for (let i = 1; i <= 5; i++) {
-    log.note({ i, text: "x".repeat(100) });
+    log.append({ i, text: "x".repeat(100) });
     await log.written();
   }
   expect(existsSync(file)).toBe(false);
@@ -38,14 +38,14 @@ it("the audit log counts dropped records, and reports the count once it can writ
   const folder = join(dir, "later");
   const file = join(folder, "audit.log");
   const log = new AuditLog(file, pino({ level: "silent" }), { ...limits, fileBytesMax: 10_000 });
-  log.note({ i: 1 });
-  log.note({ i: 2 });
+  log.append({ i: 1 });
+  log.append({ i: 2 });
   await log.written();
   mkdirSync(folder);
-  log.note({ i: 3 });
-  log.note({ text: "x".repeat(1_000) });
+  log.append({ i: 3 });
+  log.append({ text: "x".repeat(1_000) });
   await log.written();
-  log.note({ i: 4 });
+  log.append({ i: 4 });
   await log.written();
   expect(linesOf(file)).toMatchObject([{ lost: 3 }, { i: 3 }, { i: 4 }]);
 });
@@ -54,9 +54,9 @@ it("the audit log removes a torn last line, and counts it as lost", async () => 
   const file = join(dir, "audit.log");
   writeFileSync(file, '{"i":1}\n{"i":2,"us');
   const log = new AuditLog(file, pino({ level: "silent" }), { ...limits, fileBytesMax: 10_000 });
-  log.note({ i: 3 });
+  log.append({ i: 3 });
   await log.written();
-  log.note({ i: 4 });
+  log.append({ i: 4 });
   await log.written();
   expect(linesOf(file)).toMatchObject([{ i: 1 }, { i: 3 }, { lost: 1 }, { i: 4 }]);
 });
@@ -81,7 +81,7 @@ it("the audit log survives a closed stdout, and reports the lost records to the 
   const log = new AuditLog("-", pino({ level: "silent" }), limits, stdout);
   for (const reader of ["there", "gone", "gone", "there"] as const) {
     stdout.reader = reader;
-    log.note({ reader });
+    log.append({ reader });
     await log.written();
   }
   const lines = stdout.text.trim().split("\n");
@@ -99,7 +99,7 @@ it("the audit log bounds its buffer when stdout hangs, and does not block shutdo
   const written = vi.spyOn(stdout, "write");
   const log = new AuditLog("-", pino({ level: "silent" }), limits, stdout);
   for (let i = 0; i < 5; i++) {
-    log.note({ i });
+    log.append({ i });
     await new Promise((resolve) => setImmediate(resolve));
   }
   await log.close();

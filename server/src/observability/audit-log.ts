@@ -38,7 +38,7 @@ export class AuditLog {
   #lost = 0;
   #writing: Promise<void> | undefined;
   /** Whether the file is known to end with a complete line. A previous process may have died mid-line. */
-  #whole = false;
+  #endsWithNewline = false;
 
   constructor(
     file: string,
@@ -64,7 +64,7 @@ export class AuditLog {
   }
 
   /** Queues a record for writing. Never throws. */
-  note(record: object): void {
+  append(record: object): void {
     const line = `${JSON.stringify(record)}\n`;
     if (this.#waitingBytes + line.length > this.#bounds.waitingBytesMax) {
       this.#lost += 1;
@@ -97,8 +97,8 @@ export class AuditLog {
       this.#waitingBytes = 0;
       const lost = this.#lost;
       try {
-        const note = lost === 0 ? "" : `${JSON.stringify({ time: new Date().toISOString(), lost })}\n`;
-        await this.#write(note + lines.join(""));
+        const lossLine = lost === 0 ? "" : `${JSON.stringify({ time: new Date().toISOString(), lost })}\n`;
+        await this.#write(lossLine + lines.join(""));
         this.#lost -= lost;
       } catch (err) {
         const place = this.#file === "-" ? "stdout" : this.#file;
@@ -115,8 +115,8 @@ export class AuditLog {
       });
       return;
     }
-    if (!this.#whole) await this.#removeTornLine();
-    this.#whole = true;
+    if (!this.#endsWithNewline) await this.#removeTornLine();
+    this.#endsWithNewline = true;
     const size = await sizeOf(this.#file);
     try {
       await appendFile(this.#file, text, { mode: 0o600 });
@@ -138,9 +138,9 @@ export class AuditLog {
       const from = Math.max(0, size - END_BYTES);
       const end = Buffer.alloc(size - from);
       await file.read(end, 0, end.length, from);
-      const whole = from + end.lastIndexOf(NEWLINE) + 1;
-      if (whole === size) return;
-      await file.truncate(whole);
+      const intactBytes = from + end.lastIndexOf(NEWLINE) + 1;
+      if (intactBytes === size) return;
+      await file.truncate(intactBytes);
       this.#lost += 1;
     } finally {
       await file.close();

@@ -46,7 +46,7 @@ const certificate = "a client certificate that is valid and not revoked: see --h
  */
 export function createHttpServer({ readiness, metrics, console }: HttpSources, security = plain): Server {
   const server = security.createServer(options, (request, response) => {
-    const answer = (status: number, body: object): void => {
+    const respond = (status: number, body: object): void => {
       response.writeHead(status, { "content-type": "application/json" });
       response.end(`${JSON.stringify(body)}\n`);
     };
@@ -55,29 +55,29 @@ export function createHttpServer({ readiness, metrics, console }: HttpSources, s
     const others = own.has(path) || !isTrusted ? undefined : console?.();
     if (others !== undefined) others(request, response);
     else if (!isTrusted && console !== undefined && (path === "/" || path.startsWith("/console/"))) {
-      answer(403, { error: `the console requires ${certificate}` });
-    } else if (request.method !== "GET" && request.method !== "HEAD") answer(405, { error: "only GET" });
-    else if (path === "/livez") answer(200, { status: "ok" });
+      respond(403, { error: `the console requires ${certificate}` });
+    } else if (request.method !== "GET" && request.method !== "HEAD") respond(405, { error: "only GET" });
+    else if (path === "/livez") respond(200, { status: "ok" });
     else if (path === "/readyz") {
       const { ready, reason } = readiness();
       const status = ready ? "ok" : "not ready";
-      answer(ready ? 200 : 503, isTrusted ? { status, reason } : { status });
+      respond(ready ? 200 : 503, isTrusted ? { status, reason } : { status });
     } else if (path === "/metrics" && !isTrusted) {
-      answer(403, { error: `metrics require ${certificate}` });
+      respond(403, { error: `metrics require ${certificate}` });
     } else if (path === "/metrics") {
       metrics().then(
         (text) => {
-          if (text === undefined) answer(503, { status: "not ready", reason: "this node is starting" });
+          if (text === undefined) respond(503, { status: "not ready", reason: "this node is starting" });
           else {
             response.writeHead(200, { "content-type": "text/plain; version=0.0.4; charset=utf-8" });
             response.end(text);
           }
         },
-        (error: unknown) => answer(500, { error: String(error) }),
+        (error: unknown) => respond(500, { error: String(error) }),
       );
     } else if (path === "/" && console !== undefined) {
-      answer(503, { error: "this node is starting: try again" });
-    } else answer(404, { error: "not found: this port serves /livez, /readyz and /metrics" });
+      respond(503, { error: "this node is starting: try again" });
+    } else respond(404, { error: "not found: this port serves /livez, /readyz and /metrics" });
   });
   server.requestTimeout = REQUEST_MAX_MS;
   server.headersTimeout = HEAD_MAX_MS;

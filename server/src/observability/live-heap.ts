@@ -26,7 +26,7 @@ export class LiveHeap {
   /** Memory used outside the heap and buffers, for code, stacks and libraries. */
   readonly #fixedBytes: number;
   readonly #observer = new PerformanceObserver((list) => {
-    if (list.getEntries().some(isOfWholeHeap)) this.#afterCollection = this.#usedShare();
+    if (list.getEntries().some(isMajorGc)) this.#afterCollection = this.#usedShare();
   });
   #observing = false;
   #afterCollection: number | undefined;
@@ -99,6 +99,6 @@ export async function collectGarbage(): Promise<void> {
   setImmediate(() => session.disconnect());
 }
 
-function isOfWholeHeap(entry: PerformanceEntry & { readonly detail?: { readonly kind?: number } }): boolean {
+function isMajorGc(entry: PerformanceEntry & { readonly detail?: { readonly kind?: number } }): boolean {
   return entry.detail?.kind === constants.NODE_PERFORMANCE_GC_MAJOR;
 }

@@ -30,11 +30,11 @@ export interface Measured {
   /** Requests that wait to start, and those rejected for overload. */
   readonly scheduler: { readonly queued: number; readonly shed: number };
   /** Connections refused because there were too many, by port. */
-  readonly refusedConnections: ReadonlyMap<string, number>;
+  readonly rejectedConnections: ReadonlyMap<string, number>;
   /** Number of requests rejected by per-user limits, by limit. */
-  readonly refusedByLimits: ReadonlyMap<string, number>;
+  readonly limitRejections: ReadonlyMap<string, number>;
   /** Calls that were not admitted, by the code of their error. */
-  readonly refusedCalls: ReadonlyMap<string, number>;
+  readonly rejectedCalls: ReadonlyMap<string, number>;
   /** Returns the number of open session streams. */
   readonly sessions: () => number;
   /** When the certificates in use expire, in milliseconds since 1970, by their port. */
@@ -239,17 +239,17 @@ export const metricDefinitions = {
   connections_refused_total: {
     type: "counter",
     help: "Connections refused because of the connection limit, by port: client, peer or http",
-    read: ({ refusedConnections }) => [...refusedConnections].map(([port, count]) => [{ port }, count]),
+    read: ({ rejectedConnections }) => [...rejectedConnections].map(([port, count]) => [{ port }, count]),
   },
   calls_refused_total: {
     type: "counter",
     help: "Calls rejected for lack of a valid token or administrator permissions, by code",
-    read: ({ refusedCalls }) => [...refusedCalls].map(([code, count]) => [{ code }, count]),
+    read: ({ rejectedCalls }) => [...rejectedCalls].map(([code, count]) => [{ code }, count]),
   },
   requests_over_share_total: {
     type: "counter",
     help: "Requests rejected by a per-user limit, by limit: rate, in flight or answers (unread responses)",
-    read: ({ refusedByLimits }) => [...refusedByLimits].map(([bound, count]) => [{ bound }, count]),
+    read: ({ limitRejections }) => [...limitRejections].map(([bound, count]) => [{ bound }, count]),
   },
   requests_queued: {
     type: "gauge",

@@ -56,9 +56,9 @@ export interface Tracing extends Tracer {
  * By default, the service name is "quorate" and the instance ID is the node's name.
  */
 export function startTracing(node: string, version: string, logger: Logger): Tracing {
-  const tell = (message: string, ...more: unknown[]): void =>
+  const log = (message: string, ...more: unknown[]): void =>
     logger.warn({ said: [message, ...more].join(" ") }, "OpenTelemetry");
-  diag.setLogger({ error: tell, warn: tell, info: tell, debug: tell, verbose: tell }, DiagLogLevel.WARN);
+  diag.setLogger({ error: log, warn: log, info: log, debug: log, verbose: log }, DiagLogLevel.WARN);
   // Silence the global handler: failed exports are already counted, and reported once.
   setGlobalErrorHandler(() => undefined);
   const waitingMax = getNumberFromEnv("OTEL_BSP_MAX_QUEUE_SIZE") ?? bounds.spansWaitingMax;

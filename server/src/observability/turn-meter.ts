@@ -112,11 +112,11 @@ export class TurnMeter {
       const about = { cause, cpuMs: Math.round(cpuMs - collectorMs), collectorMs: Math.round(collectorMs) };
       this.#logger.debug(about, "a turn of the event loop");
     }
-    this.#note("collector", collectorMs);
-    this.#note(cause, cpuMs - collectorMs);
+    this.#record("collector", collectorMs);
+    this.#record(cause, cpuMs - collectorMs);
   }
 
-  #note(cause: TurnCause, ms: number): void {
+  #record(cause: TurnCause, ms: number): void {
     if (ms <= (this.#recent.get(cause) ?? 0)) return;
     this.#recent.set(cause, ms);
     // Log only a new maximum, or an overloaded node would flood its log.

@@ -19,10 +19,10 @@ export async function requireClusterVersion(
       .filter(({ id, role }) => role === "voter" && memberList.formatOf(id) < format);
     const old = lacking.find(({ id }) => memberList.formatOf(id) > 0) ?? lacking[0];
     if (old === undefined || memberList.formatOf(old.id) > 0) {
-      throw refusal(`${old?.name ?? "a member"} runs a version that does not support ${what}: upgrade it`);
+      throw rejection(`${old?.name ?? "a member"} runs a version that does not support ${what}: upgrade it`);
     }
     if (performance.now() >= deadline) {
-      throw refusal(
+      throw rejection(
         `${old.name} has not joined yet, and may not support ${what}: start it, or remove it from the cluster`,
       );
     }
@@ -30,6 +30,6 @@ export async function requireClusterVersion(
   }
 }
 
-function refusal(message: string): RequestError {
+function rejection(message: string): RequestError {
   return new RequestError("MEMBERSHIP_REFUSED", message);
 }

@@ -55,11 +55,11 @@ export function errorOf(problem: Problem): RequestError {
  * Converts a callback-style operation to a promise of its outcome.
  * @throws RequestError if the operation reports a problem.
  */
-export async function outcomeOf<Outcome extends object>(
-  ask: (done: (outcome: Outcome | Problem) => void) => void,
-): Promise<Outcome> {
+export async function outcomeOf<Value extends object>(
+  start: (done: (outcome: Value | Problem) => void) => void,
+): Promise<Value> {
   return await new Promise((resolve, reject) => {
-    ask((outcome) => {
+    start((outcome) => {
       if ("code" in outcome) reject(errorOf(outcome));
       else resolve(outcome);
     });

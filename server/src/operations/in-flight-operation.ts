@@ -6,7 +6,7 @@ import type { Audit } from "./observers/audit.js";
 import type { OperationMeter } from "./observers/operation-meter.js";
 import { traceOf } from "./observers/operation-tracing.js";
 import type { RequestLog } from "./observers/request-log.js";
-import type { OperationRequest, Outcome, RequestInfo } from "./operation-request.js";
+import type { OperationRequest, OpResult, RequestInfo } from "./operation-request.js";
 import type { Origin } from "./origin.js";
 
 /** The observers that are notified of every operation. */
@@ -20,16 +20,16 @@ export interface Observers {
 }
 
 /** Called once with an operation's outcome. If it throws, it is called again with the error. */
-export type Done<Answer extends Outcome> = (outcome: Answer | Problem) => void;
+export type Done<Reply extends OpResult> = (outcome: Reply | Problem) => void;
 
 /** Tracks an operation from admission to response. */
-export class InFlightOperation<Answer extends Outcome> implements RequestInfo {
+export class InFlightOperation<Reply extends OpResult> implements RequestInfo {
   readonly call: OperationCall;
   readonly request: OperationRequest;
   readonly origin: Origin;
   readonly trace: OperationTrace | undefined;
   readonly #observers: Observers;
-  readonly #done: Done<Answer>;
+  readonly #done: Done<Reply>;
   /** The start time, if an observer needs the duration. */
   readonly #beganMs: number | undefined;
   readonly #isMeasured: boolean;
@@ -39,7 +39,7 @@ export class InFlightOperation<Answer extends Outcome> implements RequestInfo {
     call: OperationCall,
     request: OperationRequest,
     origin: Origin,
-    done: Done<Answer>,
+    done: Done<Reply>,
   ) {
     const { meter, tracer, requestLog } = observers;
     this.#observers = observers;
@@ -53,20 +53,20 @@ export class InFlightOperation<Answer extends Outcome> implements RequestInfo {
   }
 
   /** Records the outcome and passes it to the caller. */
-  end(outcome: Answer | Problem): void {
+  end(outcome: Reply | Problem): void {
     const { call, origin, trace } = this;
     const observers = this.#observers;
     const code = isProblem(outcome) ? outcome.code : undefined;
     if (call.isLimited) origin.client.limiter.end();
-    observers.meter.answered(code);
+    observers.meter.completed(code);
     if (this.#beganMs !== undefined) this.#tookSince(this.#beganMs, code);
     observers.audit?.operation(this, outcome);
     if (trace === undefined) {
-      this.#answer(outcome);
+      this.#respond(outcome);
       return;
     }
     trace.step("answer");
-    this.#answer(outcome);
+    this.#respond(outcome);
     // End the trace in the next tick, after the session's batched responses have been sent.
     process.nextTick(() => trace.end(code));
   }
@@ -82,15 +82,15 @@ export class InFlightOperation<Answer extends Outcome> implements RequestInfo {
 
   /** Fails the operation with an exception thrown during its execution. */
   fail(thrown: unknown): void {
-    this.#noteDefect(thrown);
+    this.#logDefect(thrown);
     this.end(problemOf(thrown));
   }
 
-  #answer(outcome: Answer | Problem): void {
+  #respond(outcome: Reply | Problem): void {
     try {
       this.#done(outcome);
     } catch (thrown) {
-      this.#noteDefect(thrown);
+      this.#logDefect(thrown);
       this.#done(problemOf(thrown));
     }
   }
@@ -102,7 +102,7 @@ export class InFlightOperation<Answer extends Outcome> implements RequestInfo {
     requestLog?.ended(this, code, beganMs, nowMs);
   }
 
-  #noteDefect(thrown: unknown): void {
+  #logDefect(thrown: unknown): void {
     if (!(thrown instanceof RequestError)) {
       this.#observers.requestLog?.defect(thrown, this);
     }

@@ -25,7 +25,7 @@ import { type Origin, RequestClient } from "./origin.js";
 import { ListCache } from "./reads/list-cache.js";
 
 const MIB = 1024 * 1024;
-const unpaged = { txnOperationsMax: 128, leaseTtlMaxMs: 1_000, readsWhole: true } as const;
+const unpaged = { txnOperationsMax: 128, leaseTtlMaxMs: 1_000, isUnpaged: true } as const;
 
 let state: TestMachine;
 let operations: Operations;
@@ -218,7 +218,7 @@ it("large lists wait until earlier responses were sent, and small ones do not", 
   const answered: string[] = [];
   const list = (limit: number): void => {
     const client = clientOf("anna", (ended) => ends.push(ended));
-    operations.readWhole(
+    operations.readUnpaged(
       { client },
       range("/big/", { end: "/big0", limit, keysOnly: limit === 1 }),
       (outcome) => answered.push(outcome.kind === "range" ? `${outcome.entries.length} keys` : outcome.code),

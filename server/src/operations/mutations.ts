@@ -4,12 +4,12 @@ import type { Node } from "../node/node.js";
 import { cost, type WeighedCommand, weight } from "../node/requests/command-weight.js";
 import {
   acknowledgement,
+  checkLeaseSpace,
   type Fence,
   isReadOnly,
   isWithdrawn,
   type Result,
   type Revoke,
-  refusalOfLease,
   type Txn,
   withdrawal,
 } from "../state-machine/index.js";
@@ -20,13 +20,13 @@ import { checkEnd } from "./leases/ownerless-leases.js";
 import { checked } from "./limits/mutation-bounds.js";
 import { requestLimitsOf } from "./limits/mutation-limits.js";
 import type { RequestScheduler } from "./limits/request-scheduler.js";
-import { refusalOfRetaining } from "./limits/retained-results.js";
+import { checkRetainedBytes } from "./limits/retained-results.js";
 import { TxnScanBudget } from "./limits/txn-scan-budget.js";
 import type { Mutation, MutationResults } from "./operation-request.js";
 import { checkQueuesLocally } from "./queue-checks.js";
 import { readTxn } from "./reads/read-only-txns.js";
 import type { ReadPace } from "./reads/read-pace.js";
-import { checkSession, refusalOfSecret } from "./session-secret.js";
+import { checkSecret, checkSession } from "./session-secret.js";
 import { SessionWrites } from "./session-writes.js";
 import { acknowledgeResults, type ReceivedResults } from "./sessions/acknowledgements.js";
 
@@ -83,7 +83,7 @@ export class Mutations {
       this.#begin(operation, mutation);
       return;
     }
-    checkSession(this.#node, sessionId, secret, refusalOfSecret, (problem) => {
+    checkSession(this.#node, sessionId, secret, checkSecret, (problem) => {
       if (problem === undefined) this.#begin(operation, mutation);
       else operation.end(problem);
     });
@@ -124,10 +124,10 @@ export class Mutations {
     const reach = machine.reachOf(txn, bounds.txnKeysMax);
     // A caller without permission for these keys must not learn how many there are, so its transaction is
     // refused before any key is read.
-    const isRefused =
+    const isDenied =
       reach > bounds.txnKeysFree &&
-      machine.auth.refusalOf(operation.origin.client.user, txn, fence) !== undefined;
-    const keys = isRefused ? 0 : reach;
+      machine.auth.check(operation.origin.client.user, txn, fence) !== undefined;
+    const keys = isDenied ? 0 : reach;
     if (keys <= bounds.txnKeysMax && isReadOnly(txn)) {
       const { origin } = operation;
       this.#sessionWrites.after(origin.sessionId ?? 0, () =>
@@ -135,9 +135,9 @@ export class Mutations {
       );
       return;
     }
-    const refusal = this.#txnScanBudget.begin(keys);
-    if (refusal === undefined) this.#submit(operation, mutation, keys);
-    else operation.end(refusal);
+    const rejection = this.#txnScanBudget.begin(keys);
+    if (rejection === undefined) this.#submit(operation, mutation, keys);
+    else operation.end(rejection);
   }
 
   /**
@@ -156,10 +156,10 @@ export class Mutations {
     const isNumbered = sessionId !== 0;
     const { auth, limits } = this.#node.machine;
     const tooMuch =
-      auth.refusalOfMore(user, body) ??
-      refusalOfLease(body, limits) ??
+      auth.checkLeaseShare(user, body) ??
+      checkLeaseSpace(body, limits) ??
       checkQueuesLocally(this.#node, body, fence) ??
-      (isNumbered ? refusalOfRetaining(this.#node, { user, sessionId, body, returnedBytes }) : undefined);
+      (isNumbered ? checkRetainedBytes(this.#node, { user, sessionId, body, returnedBytes }) : undefined);
     if (isNumbered) this.#sessionWrites.begin(sessionId);
     // A rejected mutation reaches the log only as a no-op.
     const work = tooMuch === undefined ? cost(body, bytes) : 1;

@@ -60,7 +60,7 @@ export interface Untranslated {
 }
 
 /** The result of an operation that succeeded. */
-export interface Outcome {
+export interface OpResult {
   readonly kind: string;
   /** The store's revision after a change. */
   readonly revision?: number;
@@ -106,10 +106,10 @@ export function pathIn(request: OperationRequest): string | undefined {
  * Returns the paths and leases that a request refers to. If permission was denied, this includes keys that a
  * transaction only reads or compares, since they may be the cause.
  */
-export function subjectsOf(request: OperationRequest, isRefused: boolean): readonly string[] {
+export function subjectsOf(request: OperationRequest, isDenied: boolean): readonly string[] {
   switch (request.kind) {
     case "txn":
-      return [...pathsIn(request, isRefused)].slice(0, SUBJECTS_MAX);
+      return [...pathsIn(request, isDenied)].slice(0, SUBJECTS_MAX);
     case "grant":
     case "revoke":
     case "timeToLive":

@@ -19,7 +19,7 @@ let records: AuditRecord[];
 beforeEach(() => {
   state = new TestMachine();
   records = [];
-  const audit = new Audit({ note: (record) => void records.push(record) }, () => "n1");
+  const audit = new Audit({ append: (record) => void records.push(record) }, () => "n1");
   operations = new Operations(
     partialNode({
       machine: state.machine,
@@ -88,7 +88,7 @@ it("a request that could not be translated is audited as a refused operation", (
   const client = new RequestClient("anna", "", limiterOf(1));
   const outcomes: Problem[] = [];
   const thrown = new RequestError("INVALID_ARGUMENT", "no path");
-  operations.refuse({ client }, "put", ["a b"], thrown, (problem) => outcomes.push(problem));
+  operations.reject({ client }, "put", ["a b"], thrown, (problem) => outcomes.push(problem));
   expect(outcomes).toEqual([thrown]);
   expect(records).toMatchObject([{ call: "put", subjects: ["a b"], outcome: "INVALID_ARGUMENT" }]);
 });
@@ -120,7 +120,7 @@ it("an oversized range is rejected, and no longer counts towards the user's in-f
   const client = new RequestClient("anna", "", limiterOf(1));
   const outcomes: unknown[] = [];
   const all = range("/", { end: "0", limit: 0, revision });
-  operations.readWhole({ client }, all, (outcome) => outcomes.push(outcome));
+  operations.readUnpaged({ client }, all, (outcome) => outcomes.push(outcome));
   expect(outcomes).toMatchObject([{ code: "TOO_LARGE" }]);
   expect(client.limiter.begin()).toBeUndefined();
 });

@@ -36,12 +36,12 @@ import type {
   Mutation,
   MutationResults,
   OperationRequest,
-  Outcome,
+  OpResult,
 } from "./operation-request.js";
 import type { Client, Origin } from "./origin.js";
 import { QuorumCheck } from "./quorum-check.js";
 import { type HistoryPage, historyBytes, historyPage } from "./reads/history-page.js";
-import type { WholeList } from "./reads/key-reads.js";
+import type { UnpagedList } from "./reads/key-reads.js";
 import { type Freshness, KeyReads } from "./reads/key-reads.js";
 import { ReadPace } from "./reads/read-pace.js";
 import { type SubtreeStat, statSubtree } from "./reads/subtree-walk.js";
@@ -152,12 +152,12 @@ export class Operations {
   }
 
   /** Reads a whole range up to its limit (0 for none), without the native API's response size limit. */
-  readWhole(
+  readUnpaged(
     origin: Origin,
     range: Range,
     done: Done<RangeResult>,
     freshness: Freshness = "linearizable",
-    options: WholeList = {},
+    options: UnpagedList = {},
   ): void {
     const operation = this.#begin(operationCalls.list, range, origin, done);
     if (operation === undefined) return;
@@ -178,13 +178,13 @@ export class Operations {
       origin,
       done,
       (operation) => {
-        const answer = (): void => {
+        const serve = (): void => {
           const { machine } = this.#node;
           const scope = { key: range.key, recursive: false };
-          end(machine.auth.refusalOfScope(client.user, "read", scope) ?? historyPage(machine, range, limit));
+          end(machine.auth.checkScope(client.user, "read", scope) ?? historyPage(machine, range, limit));
         };
-        const end = withinMemory(this.pace, client, historyBytes, answer, (page) => operation.end(page));
-        this.pace.make(answer, end, client);
+        const end = withinMemory(this.pace, client, historyBytes, serve, (page) => operation.end(page));
+        this.pace.make(serve, end, client);
       },
     );
   }
@@ -195,11 +195,11 @@ export class Operations {
     this.#afterReadIndex(operationCalls.stat, { kind: "stat", key }, origin, done, (operation) => {
       const { auth } = this.#node.machine;
       const omitsRoot = isRootHidden(auth, client.user, "list", key);
-      const refusal = omitsRoot
+      const rejection = omitsRoot
         ? undefined
-        : auth.refusalOfScope(client.user, "list", { key, recursive: true });
-      if (refusal !== undefined) {
-        operation.end(refusal);
+        : auth.checkScope(client.user, "list", { key, recursive: true });
+      if (rejection !== undefined) {
+        operation.end(rejection);
         return;
       }
       const counted = (outcome: SubtreeStat | Problem): void => {
@@ -253,11 +253,11 @@ export class Operations {
           operation.end(outcome);
           return;
         }
-        const answer = (): void =>
+        const serve = (): void =>
           end(leaseState(this.#node.machine, client.user, { ...request, lease }, outcome[0] ?? 0));
         const bytesOf = ({ keys }: LeaseState): number => keys.reduce((sum, key) => sum + key.length, 0);
-        const end = withinMemory(this.pace, client, bytesOf, answer, (state) => operation.end(state));
-        this.pace.make(answer, end, client);
+        const end = withinMemory(this.pace, client, bytesOf, serve, (state) => operation.end(state));
+        this.pace.make(serve, end, client);
       };
       this.#node.renewLeases([lease], true, found);
     });
@@ -315,7 +315,7 @@ export class Operations {
    * Fails a request that could not be translated. `thrown` is the translation error, and `paths` are the
    * request's paths. It is counted and audited like any other operation.
    */
-  refuse(
+  reject(
     origin: Origin,
     name: OperationName,
     paths: readonly string[],
@@ -326,27 +326,27 @@ export class Operations {
   }
 
   /**
-   * Starts an operation, and calls `answer` once this node has applied every previously acknowledged write.
+   * Starts an operation, and calls `serve` once this node has applied every previously acknowledged write.
    */
-  #afterReadIndex<Response extends Outcome>(
+  #afterReadIndex<Response extends OpResult>(
     call: OperationCall,
     request: OperationRequest,
     origin: Origin,
     done: Done<Response>,
-    answer: (operation: InFlightOperation<Response>) => void,
+    serve: (operation: InFlightOperation<Response>) => void,
   ): void {
     const operation = this.#begin(call, request, origin, done);
     if (operation === undefined) return;
     this.#schedule("read", operation, () =>
       this.#node.read((failure) => {
-        if (failure === undefined) answer(operation);
+        if (failure === undefined) serve(operation);
         else operation.end(failure);
       }),
     );
   }
 
   /** Calls `start` as soon as the node's load allows, or ends the operation with OVERLOADED. */
-  #schedule<Response extends Outcome>(
+  #schedule<Response extends OpResult>(
     kind: RequestKind,
     operation: InFlightOperation<Response>,
     start: () => void,
@@ -361,15 +361,15 @@ export class Operations {
   }
 
   /** Begins an operation. If the client's limits reject it, responds with the error and returns undefined. */
-  #begin<Response extends Outcome>(
+  #begin<Response extends OpResult>(
     call: OperationCall,
     request: OperationRequest,
     origin: Origin,
     done: Done<Response>,
   ): InFlightOperation<Response> | undefined {
-    const refusal = call.isLimited ? origin.client.limiter.begin() : undefined;
-    if (refusal === undefined) return new InFlightOperation(this.observers, call, request, origin, done);
-    done(refusal);
+    const rejection = call.isLimited ? origin.client.limiter.begin() : undefined;
+    if (rejection === undefined) return new InFlightOperation(this.observers, call, request, origin, done);
+    done(rejection);
     return undefined;
   }
 }

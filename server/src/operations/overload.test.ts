@@ -63,7 +63,7 @@ it("a write is submitted with its estimated cost", () => {
 it("rejected large writes do not delay the writes of other clients", () => {
   const { state, operations, submitted, drain } = overloaded();
   drain();
-  vi.spyOn(state.machine.auth, "refusalOfMore").mockImplementation((_, body) =>
+  vi.spyOn(state.machine.auth, "checkLeaseShare").mockImplementation((_, body) =>
     weight(body) > 1_000 ? { kind: "error", code: "SESSION_FULL", revision: 0, message: "full" } : undefined,
   );
   const large = put("/large", "x".repeat(1_048_576));

@@ -1,13 +1,13 @@
 import { afterEach, expect, it, vi } from "vitest";
 import { noQuorum } from "../node/failure.js";
-import type { Fresh } from "../node/requests/reads.js";
+import type { ReadCallback } from "../node/requests/reads.js";
 import { QuorumCheck } from "./quorum-check.js";
 
 afterEach(() => void vi.useRealTimers());
 
 it("serves simultaneous pings with one read, and reports a quorum that was lost later", async () => {
   vi.useFakeTimers();
-  const reads: Fresh[] = [];
+  const reads: ReadCallback[] = [];
   const check = new QuorumCheck({
     status: { term: 1 },
     read: (fresh) => void reads.push(fresh),
@@ -25,7 +25,7 @@ it("serves simultaneous pings with one read, and reports a quorum that was lost 
 
 it("confirms pings when an election reaches a new term, but only for a moment", async () => {
   vi.useFakeTimers();
-  const reads: Fresh[] = [];
+  const reads: ReadCallback[] = [];
   const status = { term: 2 };
   let changed = (): void => undefined;
   const check = new QuorumCheck({

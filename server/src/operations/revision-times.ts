@@ -28,7 +28,7 @@ export class RevisionTimes {
   start(currentRevision: () => number | undefined): void {
     this.#timer = setInterval(() => {
       const revision = currentRevision();
-      if (revision !== undefined) this.note(revision, Date.now());
+      if (revision !== undefined) this.record(revision, Date.now());
     }, SAMPLE_MS).unref();
   }
 
@@ -37,7 +37,7 @@ export class RevisionTimes {
   }
 
   /** Records the node's revision at a time, in milliseconds since 1970. */
-  note(revision: number, nowMs: number): void {
+  record(revision: number, nowMs: number): void {
     const isAfterPause = nowMs - this.#sampledMs > GAP_MS;
     this.#sampledMs = nowMs;
     // The revision goes backwards when a restored backup starts a new history.

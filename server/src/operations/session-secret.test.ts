@@ -5,11 +5,11 @@ import { keepAlive } from "./leases/keep-alive.js";
 import { unlimited } from "./limits/limiters.js";
 import { RequestClient } from "./origin.js";
 import {
+  checkQuerySecret,
+  checkSecret,
   checkSession,
   noSecret,
   type PresentedSecret,
-  refusalOfQuestion,
-  refusalOfSecret,
   presentedSecret as shown,
 } from "./session-secret.js";
 
@@ -28,7 +28,7 @@ function lagging() {
     renewLeases: (ids: readonly number[], _peek: boolean, done: (ttlsMs: readonly number[]) => void) =>
       done(ids.map(() => 10_000)),
   };
-  const codeOf = (refusalOf: typeof refusalOfSecret, secret: PresentedSecret, id = 1): string | undefined => {
+  const codeOf = (refusalOf: typeof checkSecret, secret: PresentedSecret, id = 1): string | undefined => {
     let code: string | undefined = "no answer";
     checkSession(node, id, secret, refusalOf, (problem) => {
       code = problem?.code;
@@ -39,18 +39,18 @@ function lagging() {
 }
 
 it("using a session requires its secret, even on a node that has not applied its creation yet", () => {
-  expect(lagging().codeOf(refusalOfSecret, noSecret)).toBe("PERMISSION_DENIED");
-  expect(lagging().codeOf(refusalOfSecret, shown("another"))).toBe("PERMISSION_DENIED");
-  expect(lagging().codeOf(refusalOfSecret, shown(SECRET))).toBeUndefined();
-  expect(lagging().codeOf(refusalOfSecret, shown(SECRET), 2)).toBe("SESSION_EXPIRED");
+  expect(lagging().codeOf(checkSecret, noSecret)).toBe("PERMISSION_DENIED");
+  expect(lagging().codeOf(checkSecret, shown("another"))).toBe("PERMISSION_DENIED");
+  expect(lagging().codeOf(checkSecret, shown(SECRET))).toBeUndefined();
+  expect(lagging().codeOf(checkSecret, shown(SECRET), 2)).toBe("SESSION_EXPIRED");
 });
 
 it("the hash of a session secret permits only outcome queries", () => {
   const hash = shown(createHash("sha256").update(SECRET).digest("hex"));
-  expect(lagging().codeOf(refusalOfQuestion, hash)).toBeUndefined();
-  expect(lagging().codeOf(refusalOfQuestion, shown(SECRET))).toBeUndefined();
-  expect(lagging().codeOf(refusalOfQuestion, noSecret)).toBe("PERMISSION_DENIED");
-  expect(lagging().codeOf(refusalOfSecret, hash)).toBe("PERMISSION_DENIED");
+  expect(lagging().codeOf(checkQuerySecret, hash)).toBeUndefined();
+  expect(lagging().codeOf(checkQuerySecret, shown(SECRET))).toBeUndefined();
+  expect(lagging().codeOf(checkQuerySecret, noSecret)).toBe("PERMISSION_DENIED");
+  expect(lagging().codeOf(checkSecret, hash)).toBe("PERMISSION_DENIED");
 });
 
 it("a session keepalive requires the secret, or the session's own stream", () => {

@@ -1,5 +1,5 @@
 import type { Node } from "../node/node.js";
-import { hashOf } from "../node/tokens/fresh-token.js";
+import { hashOf } from "../node/tokens/new-token.js";
 import type { KeylessLease, LeaseId, StateMachine } from "../state-machine/index.js";
 import { type Problem, RequestError } from "./errors.js";
 
@@ -21,10 +21,10 @@ export interface PresentedSecret {
    * Equals the session's stored hash if the call presented only the secret's hash, which permits only outcome
    * queries.
    */
-  readonly asking: string;
+  readonly queryHash: string;
 }
 
-export const noSecret: PresentedSecret = { hash: "", asking: "" };
+export const noSecret: PresentedSecret = { hash: "", queryHash: "" };
 
 /**
  * Hashes the secret sent with a call. `value` is "" if none was sent.
@@ -38,20 +38,20 @@ export function presentedSecret(value: string): PresentedSecret {
       `a session's secret is limited to ${SECRET_LENGTH_MAX} characters`,
     );
   }
-  const asking = hashOf(value);
-  return { hash: hashOf(asking), asking };
+  const queryHash = hashOf(value);
+  return { hash: hashOf(queryHash), queryHash };
 }
 
 /** Returns an error if the presented secret does not permit using the lease or session. */
-export function refusalOfSecret(lease: KeylessLease, { hash }: PresentedSecret): Problem | undefined {
+export function checkSecret(lease: KeylessLease, { hash }: PresentedSecret): Problem | undefined {
   return lease.secretHash === "" || lease.secretHash === hash ? undefined : kept(lease);
 }
 
 /**
  * Returns an error if the presented secret does not permit querying the outcomes of the session's mutations.
  */
-export function refusalOfQuestion(lease: KeylessLease, shown: PresentedSecret): Problem | undefined {
-  return lease.secretHash === shown.asking ? undefined : refusalOfSecret(lease, shown);
+export function checkQuerySecret(lease: KeylessLease, shown: PresentedSecret): Problem | undefined {
+  return lease.secretHash === shown.queryHash ? undefined : checkSecret(lease, shown);
 }
 
 function kept({ id }: KeylessLease): RequestError {
@@ -81,7 +81,7 @@ export function whenKnown(
 }
 
 /**
- * Checks with `refusalOf` that a call may use a session, and calls `done` with the error, if any. Nothing may
+ * Checks with `check` that a call may use a session, and calls `done` with the error, if any. Nothing may
  * be proposed under the session's ID before then: a session created later with that ID would treat the
  * proposal as its own client's.
  */
@@ -89,14 +89,14 @@ export function checkSession(
   node: LeaseKnowingNode,
   id: number,
   shown: PresentedSecret,
-  refusalOf: (session: KeylessLease, shown: PresentedSecret) => Problem | undefined,
+  check: (session: KeylessLease, shown: PresentedSecret) => Problem | undefined,
   done: (problem?: Problem) => void,
 ): void {
   whenKnown(node, [id], (failure) => {
     const session = node.machine.leaseWithoutKeys(id);
     // Ids are never reused: a session that is still unknown here has ended, or its id was never given to a
     // client.
-    done(failure ?? (session === undefined ? expired(id) : refusalOf(session, shown)));
+    done(failure ?? (session === undefined ? expired(id) : check(session, shown)));
   });
 }
 

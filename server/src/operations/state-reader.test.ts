@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { stopping } from "../node/failure.js";
 import { ApplyBarrier } from "../node/requests/apply-barrier.js";
 import { sessionless } from "../node/requests/proposals.js";
-import type { Fresh } from "../node/requests/reads.js";
+import type { ReadCallback } from "../node/requests/reads.js";
 import { put, TestMachine } from "../state-machine/machine.test-support.js";
 import { StateReader } from "./state-reader.js";
 
@@ -15,7 +15,7 @@ function halfApplied() {
   const entry = machine.begin(1, 1, puts);
   entry.step();
   barrier.begin();
-  const wait = (read: Fresh): void => barrier.add(read);
+  const wait = (read: ReadCallback): void => barrier.add(read);
   return { machine, barrier, entry, state: new StateReader({ machine, read: wait, afterApply: wait }) };
 }
 
@@ -23,7 +23,7 @@ it("waits for a half-applied entry, and does not force the node to finish it", a
   const { machine, barrier, entry, state } = halfApplied();
   const keys = state.afterApply((view) => view.keyCount);
   expect(state.revision).toBeUndefined();
-  expect(machine.isWhole).toBe(false);
+  expect(machine.isApplied).toBe(false);
   entry.finish();
   Array.from(barrier.ending());
   expect(await keys).toBe(100);
@@ -35,13 +35,13 @@ it("rejects a read if the node stops during the entry", async () => {
   const keys = state.afterApply((view) => view.keyCount);
   barrier.stop();
   await expect(keys).rejects.toMatchObject({ code: stopping.code });
-  expect(machine.isWhole).toBe(false);
+  expect(machine.isApplied).toBe(false);
 });
 
 it("reads the state that a snapshot installed during the wait, and revokes the view afterwards", async () => {
   const installed = new TestMachine();
   installed.run(put("/a"));
-  const read = (fresh: Fresh): void => {
+  const read = (fresh: ReadCallback): void => {
     node.machine = installed.machine;
     fresh();
   };

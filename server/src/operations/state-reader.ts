@@ -58,7 +58,7 @@ export class StateReader {
    */
   clientOf(user: string, id: LeaseId): ClientInfo | undefined {
     const { machine } = this.#node;
-    const isVisible = machine.auth.refusalOfLease(user, id, "none") === undefined;
+    const isVisible = machine.auth.checkLease(user, id, "none") === undefined;
     return isVisible ? machine.leaseWithoutKeys(id)?.client : undefined;
   }
 
@@ -110,7 +110,7 @@ export class StateReader {
   /** The current revision, for callers that cannot wait; undefined while an entry is half applied. */
   get revision(): number | undefined {
     const { machine } = this.#node;
-    return machine.isWhole ? machine.revision : undefined;
+    return machine.isApplied ? machine.revision : undefined;
   }
 
   /**
@@ -121,7 +121,7 @@ export class StateReader {
     return new Promise((resolve, reject) => {
       this.#node.afterApply((failure) => {
         // A node that has stopped, such as a member that removed itself, still has its last state.
-        if (failure === undefined || this.#node.machine.isWhole) this.#view(read, resolve, reject);
+        if (failure === undefined || this.#node.machine.isApplied) this.#view(read, resolve, reject);
         else reject(errorOf(failure));
       });
     });

@@ -6,7 +6,7 @@ import { sessionless } from "../node/requests/proposals.js";
 import { finish, omitsValues, type Relation, type Result, type Txn } from "../state-machine/index.js";
 import { compareValue, del, put, range, TestMachine, txn } from "../state-machine/machine.test-support.js";
 import { readingTxn } from "./reads/txn-read.js";
-import { readingWhole } from "./reads/whole-read.js";
+import { readingUnpaged } from "./reads/unpaged-read.js";
 
 const MIB = 2 ** 20;
 const LEVEL = levelOf("valueReadLimits");
@@ -88,7 +88,7 @@ it.each([
 
 it("a range that is too large is rejected after loading only its first values", () => {
   const read = (limit: number) =>
-    finish(readingWhole(() => t.machine, range("/k/", { end: "/k0", limit }), 64 * MIB));
+    finish(readingUnpaged(() => t.machine, range("/k/", { end: "/k0", limit }), 64 * MIB));
   const load = vi.spyOn(t.disk, "change");
   expect(read(0)).toMatchObject({ code: "TOO_LARGE" });
   expect(load.mock.calls.length).toBeLessThan(8);

@@ -15,7 +15,7 @@ export async function readFlags(
 ): Promise<ReadonlyMap<string, string>> {
   const known = [...options.keys(), "config"];
   // The parser reserves the name `_` for positional arguments.
-  if (args.some((arg) => /^--?_(?:=|$)/.test(arg))) refuse('there is no option "_"');
+  if (args.some((arg) => /^--?_(?:=|$)/.test(arg))) reject('there is no option "_"');
   const { argv, error } = yargsParser.detailed([...args], {
     boolean: ["help", "version"],
     alias: { help: "h" },
@@ -37,12 +37,12 @@ export async function readFlags(
   if (wantsHelp || version === true) {
     (await import("./help.js")).printAndExit(wantsHelp ? "--help" : "--version", options);
   }
-  if (error !== null) refuse(error.message);
-  if (words.length > 0) refuse(`"${words[0]}" is an unexpected argument: values must follow an option`);
-  for (const name of Object.keys(given)) if (!known.includes(name)) refuse(unknownOption(name, known));
+  if (error !== null) reject(error.message);
+  if (words.length > 0) reject(`"${words[0]}" is an unexpected argument: values must follow an option`);
+  for (const name of Object.keys(given)) if (!known.includes(name)) reject(unknownOption(name, known));
   return new Map(Object.entries(given).map(([name, value]) => [name, String(value)]));
 }
 
-function refuse(problem: string): never {
+function reject(problem: string): never {
   throw new ConfigurationError(`${problem} (see quorate server --help)`);
 }

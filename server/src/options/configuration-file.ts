@@ -29,8 +29,8 @@ export function readConfigurationFile(path: string, known: readonly string[]): R
   const given = parsed(path, known);
   if (given === null || given === "") return new Map();
   if (typeof given !== "object" || Array.isArray(given)) {
-    const slip = typeof given === "string" ? slips(given, known) : "";
-    throw new ConfigurationError(`${path} must map option names to values, for example "name: n1"${slip}`);
+    const hint = typeof given === "string" ? typoHints(given, known) : "";
+    throw new ConfigurationError(`${path} must map option names to values, for example "name: n1"${hint}`);
   }
   return new Map(
     Object.entries(given).map(([name, value]) => {
@@ -54,14 +54,14 @@ function parsed(path: string, known: readonly string[]): unknown {
   } catch (cause) {
     const [problem] = (cause instanceof Error ? cause.message : String(cause)).split("\n");
     throw new ConfigurationError(
-      `--config: cannot read ${path}: ${problem?.replace(/:$|; please use YAML.*/, "")}${slips(text, known)}`,
+      `--config: cannot read ${path}: ${problem?.replace(/:$|; please use YAML.*/, "")}${typoHints(text, known)}`,
       { cause },
     );
   }
 }
 
 /** A hint about common YAML mistakes in the text; "" if there are none. */
-function slips(text: string, known: readonly string[]): string {
+function typoHints(text: string, known: readonly string[]): string {
   if (/\r[^\n]/.test(text)) return ". It has CR-only line endings: save it with LF or CRLF line endings";
   if (/^\s*```/.test(text)) return ". It begins with a Markdown code fence: delete the lines with ```";
   if (/^\s*\/[/*]\s/m.test(text)) return ". It has a comment that starts with a slash: start comments with #";

@@ -93,7 +93,7 @@ export function choice<Choice extends string>(
   };
 }
 
-/** The bounds of a {@link wholeNumber}, in its unit. */
+/** The bounds of a {@link integer}, in its unit. */
 interface NumberBounds {
   /** "" for a plain number. */
   readonly unit: "" | "ms" | "bytes" | "entries" | "revisions" | "backups" | "requests";
@@ -106,7 +106,7 @@ interface NumberBounds {
 }
 
 /** Defines an integer option with bounds. */
-export function wholeNumber(
+export function integer(
   description: Omit<Description, "default"> & { readonly advice: string } & NumberBounds,
 ): Option<number> {
   const { unit, min, max = Number.MAX_SAFE_INTEGER, zeroIsUnbounded = false } = description;

@@ -25,7 +25,7 @@ function meant(text: string): string {
 export async function readOptions(
   args: readonly string[],
   env: NodeJS.ProcessEnv,
-  warn?: (slip: string) => void,
+  warn?: (warning: string) => void,
 ): Promise<ServerOptions> {
   const flags = await readFlags(args, optionsByName);
   const configured = flags.get("config") ?? env.QUORATE_CONFIG;
@@ -43,6 +43,6 @@ export async function readOptions(
   };
   const values = optionValues(given);
   checkTogether(values);
-  for (const slip of [...misspeltVariables(env), ...unlikelyValues(given)]) warn?.(slip);
+  for (const warning of [...misspeltVariables(env), ...unlikelyValues(given)]) warn?.(warning);
   return { ...values, unsafeSkipReadIndex: env.QUORATE_UNSAFE_TEST === "skip-read-index" };
 }

@@ -7,7 +7,7 @@ import {
   parseListenAddress,
 } from "./addresses.js";
 import { ConfigurationError } from "./configuration-error.js";
-import { choice, type Option, optionalOutput, path, structured, text, wholeNumber } from "./option.js";
+import { choice, integer, type Option, optionalOutput, path, structured, text } from "./option.js";
 
 export const logLevels = ["trace", "debug", "info", "warn", "error", "fatal", "silent"] as const;
 export type LogLevel = (typeof logLevels)[number];
@@ -112,7 +112,7 @@ export const optionDefinitions = {
     allowed: memberName,
     read: readZone,
   }),
-  leaderPriority: wholeNumber({
+  leaderPriority: integer({
     help: "Preference for this node as leader: a leader hands over to a node of higher priority",
     advice:
       "A node with priority 0 is the leader only while no other node can be. See [Zones](zones.md#the-leaders-zone)",
@@ -132,7 +132,7 @@ export const optionDefinitions = {
     advice: "See [Members](operations.md#members)",
     default: "manual",
   }),
-  removeDeadAfterMs: wholeNumber({
+  removeDeadAfterMs: integer({
     help: "Milliseconds after which the leader removes an unreachable voter that has been replaced",
     advice:
       "Disabled by default, because removal is permanent. Use the same value on every node, and make it much longer than a machine takes to restart. See [Members](operations.md#members)",
@@ -247,7 +247,7 @@ export const optionDefinitions = {
     advice: "A user of that name must exist in Quorate; that user's roles determine the permissions",
     default: "sub",
   }),
-  jwtClockSkewMs: wholeNumber({
+  jwtClockSkewMs: integer({
     help: "Allowed clock skew of the issuer, in milliseconds",
     advice: "A token stays valid for this much longer",
     unit: "ms",
@@ -255,7 +255,7 @@ export const optionDefinitions = {
     min: 0,
     max: 600_000,
   }),
-  userRequestsPerSecondMax: wholeNumber({
+  userRequestsPerSecondMax: integer({
     help: "Requests per second that the node accepts from one user, or from one address if authentication is off",
     advice: "See [Rate limits](security.md#rate-limits)",
     unit: "requests",
@@ -263,7 +263,7 @@ export const optionDefinitions = {
     min: 1,
     zeroIsUnbounded: true,
   }),
-  passwordBytesMin: wholeNumber({
+  passwordBytesMin: integer({
     help: "Minimum length of new passwords",
     advice:
       "Like etcd, the etcd API has no minimum by default. The native API always requires at least 8 bytes. Set the same value on all nodes",
@@ -272,7 +272,7 @@ export const optionDefinitions = {
     min: 0,
     max: 1_024,
   }),
-  userRequestsInFlightMax: wholeNumber({
+  userRequestsInFlightMax: integer({
     help: "Maximum concurrent requests per user, or per address if authentication is off",
     advice: "The default is half of the node's total limit",
     unit: "requests",
@@ -331,7 +331,7 @@ export const optionDefinitions = {
       "Nodes with different scopes reject each other, which keeps a copy of a cluster away from its original. Unlike the token, it can be set on a running cluster; to change it, first clear it on every node",
     default: "",
   }),
-  heartbeatMs: wholeNumber({
+  heartbeatMs: integer({
     help: "Milliseconds between heartbeats",
     advice: "Use the same value on every node",
     unit: "ms",
@@ -339,7 +339,7 @@ export const optionDefinitions = {
     min: 10,
     max: 10_000,
   }),
-  electionTimeoutMs: wholeNumber({
+  electionTimeoutMs: integer({
     help: "Milliseconds without contact with the leader after which a node starts an election",
     advice:
       "Must be at least five heartbeats, and should be well above the slowest round trip and the slowest fsync",
@@ -348,14 +348,14 @@ export const optionDefinitions = {
     min: 50,
     max: 60_000,
   }),
-  historyRevisionsKept: wholeNumber({
+  historyRevisionsKept: integer({
     help: "Number of revisions kept for past reads and watches (MVCC history); older ones are compacted",
     advice: "The leader compacts when the history exceeds this by 10%",
     unit: "revisions",
     default: 100_000,
     min: 100,
   }),
-  historyKeptMs: wholeNumber({
+  historyKeptMs: integer({
     help: "Milliseconds after which revisions are compacted, regardless of their number",
     advice:
       "One day by default, so that yesterday's mistake can be undone. A new leader restarts the timer, so revisions may be kept longer",
@@ -364,7 +364,7 @@ export const optionDefinitions = {
     min: 1_000,
     zeroIsUnbounded: true,
   }),
-  spaceBytesMax: wholeNumber({
+  spaceBytesMax: integer({
     help: "Storage limit in bytes of keys, values and history; puts are rejected above it",
     advice:
       "Delete keys to free space. The leader's value applies, so use the same one on every node. The [memory](deployment.md#memory) that a store needs depends on the size of its values. See [Quotas and space](operations.md#quotas-and-space)",
@@ -373,7 +373,7 @@ export const optionDefinitions = {
     min: 1_048_576,
     zeroIsUnbounded: true,
   }),
-  valueBytesMax: wholeNumber({
+  valueBytesMax: integer({
     help: "Maximum size of a value in bytes; a request's keys and values may total 512 KiB more",
     advice:
       "Replaces etcd's `--max-request-bytes`. Large values delay all other requests. From feature level 13, the leader's value applies, so use the same one on every node. Also raise it before restoring a backup with larger values",
@@ -382,7 +382,7 @@ export const optionDefinitions = {
     min: 1_572_864,
     max: 10_485_760,
   }),
-  txnOperationsMax: wholeNumber({
+  txnOperationsMax: integer({
     help: "Maximum number of operations, and of comparisons, in a transaction",
     advice:
       "Replaces etcd's `--max-txn-ops`. From feature level 13, the leader's value applies, so use the same one on every node",
@@ -391,7 +391,7 @@ export const optionDefinitions = {
     min: 128,
     max: 16_384,
   }),
-  diskSpaceMinBytes: wholeNumber({
+  diskSpaceMinBytes: integer({
     help: "Bytes that must stay free on the disk of the data directory",
     advice:
       "A node with less gives up leadership, and puts are rejected while too few nodes have this much. The default equals that of `--log-bytes-kept`. See [Low disk space](operations.md#low-disk-space)",
@@ -400,14 +400,14 @@ export const optionDefinitions = {
     min: 1,
     zeroIsUnbounded: true,
   }),
-  logEntriesKept: wholeNumber({
+  logEntriesKept: integer({
     help: "Number of log entries kept for lagging followers; a follower that is further behind gets a snapshot",
     advice: "With fewer entries, even a short outage would require a snapshot",
     unit: "entries",
     default: 20_000,
     min: 100,
   }),
-  logBytesKept: wholeNumber({
+  logBytesKept: integer({
     help: "Maximum bytes of log entries kept",
     advice:
       "The log is trimmed when it reaches either this limit or `--log-entries-kept`. This option also limits the size of `log/`, not counting three partly used or spare segments of 16 MiB, and entries that are not yet in `state.db`. It must be at least the size of the largest batch",
@@ -421,14 +421,14 @@ export const optionDefinitions = {
       "Preferably on another machine's disk and shared by all nodes: see [Backup](backup.md#backup). Several clusters can share one directory. None by default",
     default: "",
   }),
-  backupEveryMs: wholeNumber({
+  backupEveryMs: integer({
     help: "Milliseconds between backups",
     advice: "A restore loses the writes since the last backup",
     unit: "ms",
     default: 21_600_000,
     min: 1_000,
   }),
-  backupsKept: wholeNumber({
+  backupsKept: integer({
     help: "Maximum number of backups; the oldest is removed when there is a new one",
     advice: "The default keeps one week of backups",
     unit: "backups",
@@ -445,7 +445,7 @@ export const optionDefinitions = {
     advice: "`quorate log level` changes it while the node runs",
     default: "info",
   }),
-  slowRequestMs: wholeNumber({
+  slowRequestMs: integer({
     help: "Log requests that take at least this many milliseconds, with the time spent in each stage",
     advice: "At most ten requests are logged per second. See [Log](monitoring.md#log)",
     unit: "ms",

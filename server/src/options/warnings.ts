@@ -33,12 +33,18 @@ export function unlikelyValues(given: (name: string) => Given | undefined): stri
     if (value === undefined) return [];
     const { text, source } = value;
     const from = source === undefined ? "" : ` (from ${source})`;
-    const slip = slipIn(name, text, given);
-    return slip === undefined ? [] : `--${name} is ${text === "" ? "empty" : `"${text}"`}${from}: ${slip}`;
+    const mistake = mistakeIn(name, text, given);
+    return mistake === undefined
+      ? []
+      : `--${name} is ${text === "" ? "empty" : `"${text}"`}${from}: ${mistake}`;
   });
 }
 
-function slipIn(name: string, text: string, given: (name: string) => Given | undefined): string | undefined {
+function mistakeIn(
+  name: string,
+  text: string,
+  given: (name: string) => Given | undefined,
+): string | undefined {
   // An empty value usually means that a template or shell variable was not set.
   if (text === "") return lackingWithout[name.replace(/^\w+-tls-/, "")];
   if (outputs.includes(name) && switchWord.test(text)) {

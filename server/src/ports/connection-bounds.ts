@@ -22,7 +22,7 @@ interface Counts {
  */
 export class ConnectionBounds {
   /** Refused connections, by port. */
-  readonly refused = new Map<PortName, number>();
+  readonly rejected = new Map<PortName, number>();
   /** Called for each connection to a client port that is within the limits. */
   onClient: (() => void) | undefined;
   readonly #filesMax: number;
@@ -47,7 +47,7 @@ export class ConnectionBounds {
       const own = counts.byNetwork.get(network) ?? 0;
       if (counts.all >= counts.max || own >= counts.max * bounds.connectionsOfAddressShare) {
         socket.destroy();
-        this.#refuse(port, address, counts.all);
+        this.#reject(port, address, counts.all);
         return;
       }
       if (port === "client") this.onClient?.();
@@ -74,12 +74,12 @@ export class ConnectionBounds {
     const max = Math.max(least, Math.floor(shared * connectionsShares[port]));
     const counts = { max, all: 0, byNetwork: new Map<string, number>() };
     this.#counts.set(port, counts);
-    this.refused.set(port, 0);
+    this.rejected.set(port, 0);
     return counts;
   }
 
-  #refuse(port: PortName, address: string, connections: number): void {
-    this.refused.set(port, (this.refused.get(port) ?? 0) + 1);
+  #reject(port: PortName, address: string, connections: number): void {
+    this.rejected.set(port, (this.rejected.get(port) ?? 0) + 1);
     const nowMs = performance.now();
     if (nowMs - this.#loggedMs < bounds.connectionsLogIntervalMs) return;
     this.#loggedMs = nowMs;

@@ -18,7 +18,7 @@ export async function listenAt(host: string, port: number, open: () => Server): 
     }),
   );
   const listening = tried.flatMap((each) => (each.status === "fulfilled" ? each.value : []));
-  const refused = tried.find((each) => each.status === "rejected");
-  if (refused !== undefined && listening.length === 0) throw refused.reason;
+  const failed = tried.find((each) => each.status === "rejected");
+  if (failed !== undefined && listening.length === 0) throw failed.reason;
   return listening;
 }

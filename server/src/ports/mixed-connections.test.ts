@@ -4,7 +4,7 @@ import { connect as connectHttp2, createServer as createHttp2, type Http2Server 
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { ACKNOWLEDGED, framesIn, frameTypes, PREFACE } from "./authority/frames.js";
-import { tellCaller } from "./authority/repaired-connection.js";
+import { setClientAddress } from "./authority/repaired-connection.js";
 import { MixedConnections } from "./mixed-connections.js";
 
 let http2: Http2Server;
@@ -17,7 +17,7 @@ let requests: unknown[];
 beforeEach(async () => {
   requests = [];
   http2 = createHttp2();
-  http2.on("session", tellCaller);
+  http2.on("session", setClientAddress);
   http2.on("stream", (stream, headers) => {
     requests.push([headers[":path"], headers[":authority"], stream.session?.socket.remoteAddress]);
     stream.respond({ ":status": 200 }, { endStream: true });
@@ -116,7 +116,7 @@ it("closing the port ends connections that have sent no request", async () => {
 
 it("closes a repaired connection with a warning if its session does not get the client's address", async () => {
   const warned = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
-  http2.off("session", tellCaller);
+  http2.off("session", setClientAddress);
   http2.on("stream", (stream) => stream.on("error", () => undefined));
   socket.on("error", () => undefined).resume();
   socket.write(Buffer.concat([PREFACE, settings, request(1, "/a", authority(text("http://a:1")))]));

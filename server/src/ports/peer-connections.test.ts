@@ -41,14 +41,14 @@ async function peerPort(proxy?: (frames: Socket) => void) {
     historyId: "",
     incarnationOf: () => "aa",
     scope: "",
-    mistakenBy: () => undefined,
+    onForeignCaller: () => undefined,
     otherIncarnationOf: () => undefined,
-    meet: () => undefined,
+    recordStart: () => undefined,
     isRemoved: () => seen.isRemoved,
     namesOf: () => undefined,
     knownLeader: 0,
-    unsettledCallers: new Map(),
-    absence: undefined,
+    provisionalCallers: new Map(),
+    waitReason: undefined,
   };
   const receiver: Partial<PeerReceiver> = {
     receive: (_, messages) => seen.received.push(...messages.map(({ message }) => message.case)),

@@ -4,7 +4,7 @@ import { bounds } from "../bounds.js";
 import { destroyWhenDead } from "../transport/dead-connections.js";
 import type { ExtraProtocol } from "../transport/port.js";
 import { destroyWhenStalled } from "../transport/stall-timeout.js";
-import { tellCaller } from "./authority/repaired-connection.js";
+import { setClientAddress } from "./authority/repaired-connection.js";
 import { releaseWhenClosed } from "./closed-streams.js";
 import type { GrpcPortName } from "./connection-bounds.js";
 import { MixedConnections } from "./mixed-connections.js";
@@ -32,6 +32,6 @@ export function portConnections(name: GrpcPortName, server: Server, extra?: Extr
   }
   if (extra === undefined) return { add: injectConnection, close: () => undefined };
   if ("frames" in extra) return new PeerConnections(injectConnection, extra.frames);
-  eachSession(server, tellCaller);
+  eachSession(server, setClientAddress);
   return new MixedConnections(injectConnection, extra.http);
 }

@@ -23,7 +23,7 @@ export interface Ports {
   /** Limits the connections of the HTTP port. */
   guardHttp(server: NetServer): void;
   /** Connections refused because there were too many, by port name. */
-  readonly refusedConnections: ReadonlyMap<string, number>;
+  readonly rejectedConnections: ReadonlyMap<string, number>;
   /** When the certificates in use expire, in milliseconds since 1970, by port name. */
   expiries(): ReadonlyMap<string, number>;
   /** Returns the status of the named port's TLS files. */
@@ -72,7 +72,7 @@ export async function openPorts(options: ServerOptions, logger: Logger): Promise
       connections.onClient = listener;
     },
     guardHttp: (server) => connections.guard("http", server),
-    refusedConnections: connections.refused,
+    rejectedConnections: connections.rejected,
     expiries: () => new Map([...opened].map(([port, files]) => [port, files.current.expiresMs])),
     filesOf: (port) => opened.get(port)?.condition ?? {},
     close: () => {

@@ -20,14 +20,14 @@ import type { ServerOptions } from "../options/server-options.js";
 import { type RunningServer, type ServerExtras, startServer } from "../server.js";
 import { CorruptData, SqliteMissing, UnusableDataDirectory } from "../storage/errors.js";
 import type { NodeStorage } from "../storage/node-storage.js";
-import { SystemRefusal } from "../storage/system-refusal.js";
+import { SystemFailure } from "../storage/system-failure.js";
 import { VERSION } from "../version.js";
 import { runtimeWarning } from "./runtime-warning.js";
 
 const EXIT_OK = 0;
 const EXIT_FATAL = 1;
 const EXIT_UNUSABLE = 2;
-const EXIT_REFUSED = 3;
+const EXIT_UNAVAILABLE = 3;
 
 /** Returns the command-line arguments, without the leading `server` of `quorate server`. */
 function ownArguments(): string[] {
@@ -38,8 +38,8 @@ function ownArguments(): string[] {
 async function main(storage: NodeStorage): Promise<void> {
   // Make new files private to the owner, because keys and values may be secrets.
   process.umask(0o077);
-  const slips: string[] = [];
-  const options = await readOptions(ownArguments(), process.env, (slip) => slips.push(slip));
+  const warnings: string[] = [];
+  const options = await readOptions(ownArguments(), process.env, (warning) => warnings.push(warning));
   const names = new MemberNames();
   const logLevels = new LogLevels(options.logLevel);
   const logger = createLogger(
@@ -48,7 +48,7 @@ async function main(storage: NodeStorage): Promise<void> {
     undefined,
     logLevels,
   );
-  for (const slip of slips) logger.warn(slip);
+  for (const warning of warnings) logger.warn(warning);
   const warning = runtimeWarning(process.versions.node);
   if (warning !== undefined) logger.warn(warning);
   process.on("SIGUSR2", () => logLevels.toggle());
@@ -60,7 +60,7 @@ async function main(storage: NodeStorage): Promise<void> {
   try {
     await serve(options, storage, logger, names, logLevels);
   } catch (error) {
-    refuse(told(error, options), options, logger);
+    logAndExit(causeOf(error, options), options, logger);
   }
 }
 
@@ -89,12 +89,12 @@ async function serve(
       .then(() => process.exit(EXIT_OK), onFatal);
   };
   const onFatal = (thrown: unknown): void => {
-    const error = told(thrown, options);
+    const error = causeOf(thrown, options);
     if (error instanceof MemberRemoved) {
       stop(error.message);
       return;
     }
-    if (exitCodeOf(error) !== EXIT_FATAL) refuse(error, options, logger);
+    if (exitCodeOf(error) !== EXIT_FATAL) logAndExit(error, options, logger);
     logger.fatal({ err: error }, "stopping immediately: the node cannot continue safely");
     process.exit(EXIT_FATAL);
   };
@@ -164,16 +164,16 @@ async function tracingOf(node: string, logger: Logger): Promise<Tracing | undefi
 }
 
 /** Returns the underlying operating system error, if there is one, and otherwise the error itself. */
-function told(error: unknown, { dataDir, name }: ServerOptions): unknown {
+function causeOf(error: unknown, { dataDir, name }: ServerOptions): unknown {
   // Binding a port can also fail with a system error, which must not be blamed on the data directory.
-  return error instanceof ConfigurationError ? error : (SystemRefusal.of(error, dataDir, name) ?? error);
+  return error instanceof ConfigurationError ? error : (SystemFailure.of(error, dataDir, name) ?? error);
 }
 
 /**
  * Reports the error and exits. It is written both as plain text on stderr and to the JSON log, for collectors
  * that read only JSON.
  */
-function refuse(error: unknown, { logFormat }: ServerOptions, logger: Logger): never {
+function logAndExit(error: unknown, { logFormat }: ServerOptions, logger: Logger): never {
   if (logFormat === "json") logger.fatal(describe(error));
   return end(error);
 }
@@ -182,8 +182,8 @@ function refuse(error: unknown, { logFormat }: ServerOptions, logger: Logger): n
  * Returns the exit code for an error. Any code except EXIT_FATAL means that an operator can fix the cause, so
  * no stack trace is printed.
  */
-function exitCodeOf(error: unknown): typeof EXIT_UNUSABLE | typeof EXIT_REFUSED | typeof EXIT_FATAL {
-  if (error instanceof SystemRefusal || error instanceof NotThereYet) return EXIT_REFUSED;
+function exitCodeOf(error: unknown): typeof EXIT_UNUSABLE | typeof EXIT_UNAVAILABLE | typeof EXIT_FATAL {
+  if (error instanceof SystemFailure || error instanceof NotThereYet) return EXIT_UNAVAILABLE;
   const canBeSetRight = [ConfigurationError, UnusableDataDirectory, SqliteMissing];
   return canBeSetRight.some((each) => error instanceof each) ? EXIT_UNUSABLE : EXIT_FATAL;
 }

@@ -174,7 +174,7 @@ export class RaftCore {
 
   /** Whether a follower was heard from within the last election timeout. */
   isActive(progress: Progress): boolean {
-    return this.ticks - progress.heardAtTick < this.config.electionTicks;
+    return this.ticks - progress.lastContactTick < this.config.electionTicks;
   }
 
   /** Queues a message. If it depends on durable state, it is sent only after that state is persisted. */
@@ -213,7 +213,7 @@ export class RaftCore {
         readRound: this.reads.newestRound,
         // Echo no tick during a replication stall, so that a follower running an older version, which ignores
         // `stalled`, also stops serving.
-        heardTick: isStalled ? 0 : progress.heardTick,
+        heardTick: isStalled ? 0 : progress.tickToEcho,
         stalled: isStalled,
         acknowledged: this.acknowledgedBy(progress),
       });
@@ -232,7 +232,7 @@ export class RaftCore {
   }
 
   /** Whether this node follows a leader that no longer receives its messages. */
-  get isUnheard(): boolean {
+  get isContactLost(): boolean {
     return this.#follows && !this.leaderContact.isStalled && this.leaderContact.isLost(this.ticks);
   }
 
@@ -285,7 +285,7 @@ export class RaftCore {
   becomeLeader(): void {
     invariant(this.role === "candidate", "only a candidate becomes leader");
     invariant(this.vote === this.config.id, "a leader has voted for itself");
-    this.early.leaderHeard();
+    this.early.leaderAlive();
     this.#enterRole("leader", this.term);
     this.leader = this.config.id;
     this.trackMembers();
@@ -342,7 +342,7 @@ export class RaftCore {
     this.appendWaiting = false;
     this.readRoundWaiting = false;
     this.ticksSinceHeartbeat = 0;
-    for (const read of this.reads.abandon()) this.refuseRead(read.from, read.context);
+    for (const read of this.reads.abandon()) this.rejectRead(read.from, read.context);
     this.resetElectionTimer();
   }
 
@@ -357,9 +357,9 @@ export class RaftCore {
    * Records a message from the current leader, which shows that it is alive even if its connections had
    * closed.
    */
-  heardLeader(): void {
+  recordLeaderContact(): void {
     if (!this.early.isLeaderGone) return;
-    this.early.leaderHeard();
+    this.early.leaderAlive();
     this.resetElectionTimer();
   }
 
@@ -398,7 +398,7 @@ export class RaftCore {
   }
 
   /** Tells the requesting node that this one cannot serve the read. */
-  refuseRead(from: number, context: number): void {
+  rejectRead(from: number, context: number): void {
     if (from === this.config.id) this.readStates.push({ context, index: undefined });
     else this.send(from, { kind: "readIndexResult", context, index: 0, rejected: true });
   }

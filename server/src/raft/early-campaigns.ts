@@ -68,7 +68,7 @@ export class EarlyCampaigns {
   }
 
   /** Called when this node hears from a leader or becomes the leader. */
-  leaderHeard(): void {
+  leaderAlive(): void {
     this.#gone = false;
     this.#left = 0;
   }

@@ -46,11 +46,11 @@ function requestVotes(raft: RaftCore, reason: "preVote" | "vote" | "transfer"): 
 function countVotes(raft: RaftCore): void {
   const { voters, quorum } = raft.membership;
   let granted = 0;
-  let refused = 0;
+  let rejected = 0;
   for (const voter of voters) {
     const vote = raft.votes.get(voter);
     if (vote === true) granted++;
-    else if (vote === false) refused++;
+    else if (vote === false) rejected++;
   }
   if (granted >= quorum) {
     if (raft.role === "preCandidate") {
@@ -61,7 +61,7 @@ function countVotes(raft: RaftCore): void {
       broadcastAppend(raft);
       maybeCommit(raft);
     }
-  } else if (voters.length - refused < quorum) {
+  } else if (voters.length - rejected < quorum) {
     // A majority is no longer possible, because voters have newer logs or a live leader. Wait for a leader in
     // the current term.
     if (raft.role === "preCandidate") raft.early.giveWay();

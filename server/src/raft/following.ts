@@ -56,7 +56,7 @@ export function handleHeartbeat(raft: RaftCore, from: number, heartbeat: Heartbe
  * entry. In that case the log is kept, and only the commit index advances.
  */
 export function handleInstallSnapshot(raft: RaftCore, from: number, snapshot: InstallSnapshot): void {
-  takeSnapshot(raft, snapshot);
+  acceptSnapshot(raft, snapshot);
   accept(raft, from, Math.min(raft.log.committed, snapshot.lastIndex));
 }
 
@@ -66,7 +66,7 @@ export function handleInstallSnapshot(raft: RaftCore, from: number, snapshot: In
  * which has every committed entry. So if they extend to the snapshot's last entry, the log matches the
  * snapshot and is kept.
  */
-export function takeSnapshot(raft: RaftCore, snapshot: InstallSnapshot): void {
+export function acceptSnapshot(raft: RaftCore, snapshot: InstallSnapshot): void {
   const { log } = raft;
   const position = { index: snapshot.lastIndex, term: snapshot.lastTerm };
   invariant(position.term <= raft.term, "a snapshot is of a term that nobody has entered yet");

@@ -28,18 +28,22 @@ describe("a follower whose responses do not reach its leader", () => {
 
   test("a follower does not report lost contact while its responses reach the leader", () => {
     for (const id of [1, 2, 3])
-      expect(network.node(id).raft).toMatchObject({ isLed: true, isUnheard: false, isHeard: true });
+      expect(network.node(id).raft).toMatchObject({
+        isLed: true,
+        isContactLost: false,
+        hasLeaderContact: true,
+      });
   });
 
   test("a follower detects lost responses within an election timeout, and does not campaign", () => {
     const { term } = network.node(1).raft;
     cut(2, 1);
     network.tick([1, 2, 3], TIMEOUT_TICKS);
-    expect(network.node(2).raft).toMatchObject({ leader: 1, isLed: false, isUnheard: true });
+    expect(network.node(2).raft).toMatchObject({ leader: 1, isLed: false, isContactLost: true });
     network.tick([1, 2, 3], 200);
     expect(network.node(2).raft.status()).toMatchObject({ role: "follower", term, leader: 1, unheard: true });
     expect(network.node(3).raft).toMatchObject({ isLed: true, term });
-    expect(network.node(1).raft).toMatchObject({ isLeader: true, isLed: true, isUnheard: false });
+    expect(network.node(1).raft).toMatchObject({ isLeader: true, isLed: true, isContactLost: false });
   });
 
   test("a read fails at once on a follower whose responses are lost, and succeeds on a healthy one", () => {
@@ -62,7 +66,7 @@ describe("a follower whose responses do not reach its leader", () => {
     network.tick([1, 2, 3], 50);
     network.heal();
     network.tick([1, 2, 3], 5);
-    expect(network.node(2).raft).toMatchObject({ isLed: true, isUnheard: false });
+    expect(network.node(2).raft).toMatchObject({ isLed: true, isContactLost: false });
     expect(readAt(2)).toBeGreaterThan(0);
   });
 
@@ -77,7 +81,7 @@ describe("a follower whose responses do not reach its leader", () => {
     network.tick([1, 2, 3], TIMEOUT_TICKS);
     expect(before.length).toBeGreaterThan(0);
     for (const message of before) network.node(2).raft.step(1, message);
-    expect(network.node(2).raft.isUnheard).toBe(true);
+    expect(network.node(2).raft.isContactLost).toBe(true);
   });
 
   test("contact with a new leader is unconfirmed until the leader acknowledges a heartbeat response", () => {
@@ -86,10 +90,10 @@ describe("a follower whose responses do not reach its leader", () => {
     network.settle();
     network.tick([1, 2, 3], 5);
     expect(network.node(3).raft.isLeader).toBe(true);
-    expect(network.node(2).raft).toMatchObject({ leader: 3, isLed: true, isHeard: false });
+    expect(network.node(2).raft).toMatchObject({ leader: 3, isLed: true, hasLeaderContact: false });
     network.heal();
     network.tick([1, 2, 3], 5);
-    expect(network.node(2).raft).toMatchObject({ leader: 3, isLed: true, isHeard: true });
+    expect(network.node(2).raft).toMatchObject({ leader: 3, isLed: true, hasLeaderContact: true });
   });
 
   test("a follower resets its contact tracking when the leader changes", () => {
@@ -99,7 +103,7 @@ describe("a follower whose responses do not reach its leader", () => {
     network.node(1).raft.transferLeadership(3);
     network.settle();
     expect(network.node(3).raft.isLeader).toBe(true);
-    expect(network.node(2).raft).toMatchObject({ leader: 3, isUnheard: false });
+    expect(network.node(2).raft).toMatchObject({ leader: 3, isContactLost: false });
   });
 
   test("a follower assumes that its responses arrive if the leader runs an older version that does not echo ticks", () => {
@@ -111,7 +115,7 @@ describe("a follower whose responses do not reach its leader", () => {
       raft.step(1, { kind: "heartbeat", term, commitIndex: 1, readRound: 0, heardTick: undefined });
     }
     // Earlier echoes still count, since a leader's version does not change within a term.
-    expect(raft.isUnheard).toBe(true);
+    expect(raft.isContactLost).toBe(true);
     for (let i = 0; i < 50; i++) {
       raft.tick();
       raft.step(3, {
@@ -122,7 +126,7 @@ describe("a follower whose responses do not reach its leader", () => {
         heardTick: undefined,
       });
     }
-    expect(raft).toMatchObject({ leader: 3, isUnheard: false, isLed: true, isHeard: true });
+    expect(raft).toMatchObject({ leader: 3, isContactLost: false, isLed: true, hasLeaderContact: true });
   });
 });
 

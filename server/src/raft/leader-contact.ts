@@ -31,7 +31,7 @@ export class LeaderContact {
    * The latest tick that the leader has echoed. Initially, the tick at which this node began to follow that
    * leader.
    */
-  #heardTick = 0;
+  #echoedTick = 0;
   /** Whether the leader's version echoes ticks. */
   #echoes = false;
   /** Whether this leader has echoed a tick sent by this process, or is too old to echo ticks. */
@@ -46,7 +46,7 @@ export class LeaderContact {
 
   /** Resets the tracking when the leader or the term changes. */
   follows(nowTick: number): void {
-    this.#heardTick = nowTick;
+    this.#echoedTick = nowTick;
     this.#echoes = false;
     this.#confirmed = false;
     this.isStalled = false;
@@ -66,8 +66,8 @@ export class LeaderContact {
     this.#echoes = true;
     const tick = number - this.#origin;
     // Ignores numbers that are out of date or from an earlier run of this process.
-    if (tick < this.#heardTick || tick > nowTick) return;
-    this.#heardTick = tick;
+    if (tick < this.#echoedTick || tick > nowTick) return;
+    this.#echoedTick = tick;
     this.#confirmed = true;
   }
 
@@ -78,6 +78,6 @@ export class LeaderContact {
 
   /** Whether the leader has heard nothing from this node for too long. */
   isLost(nowTick: number): boolean {
-    return this.#echoes && nowTick - this.#heardTick > this.#timeoutTicks;
+    return this.#echoes && nowTick - this.#echoedTick > this.#timeoutTicks;
   }
 }

@@ -33,9 +33,9 @@ export class Progress {
   /** The next index to send. */
   nextIndex: number;
   /** The leader's tick when the follower was last heard from. */
-  heardAtTick = Number.NEGATIVE_INFINITY;
+  lastContactTick = Number.NEGATIVE_INFINITY;
   /** The `tick` of the follower's last heartbeat response, to be echoed to it; 0 for none. */
-  heardTick = 0;
+  tickToEcho = 0;
   /** The newest read round the follower confirmed. */
   readRound = 0;
   /** Whether a periodic heartbeat was due since resume() last returned true. */
@@ -96,7 +96,7 @@ export class Progress {
     this.stall.failed();
     this.becomeProbe();
     this.#probeSent = true;
-    this.#snapshotAtTick = this.heardAtTick + this.#snapshotPauseTicks;
+    this.#snapshotAtTick = this.lastContactTick + this.#snapshotPauseTicks;
     this.#snapshotPauseTicks = Math.min(2 * this.#snapshotPauseTicks + 1, SNAPSHOT_PAUSE_TICKS_MAX);
   }
 
@@ -134,13 +134,13 @@ export class Progress {
    * Records that the follower acknowledged all entries up to `index`. Returns whether `matchIndex` advanced.
    */
   accepted(index: number): boolean {
-    let answered = 0;
+    let acked = 0;
     for (const sent of this.#inflight) {
       if (sent.lastIndex > index) break;
       this.#inflightBytes -= sent.bytes;
-      answered++;
+      acked++;
     }
-    if (answered > 0) this.#inflight.splice(0, answered);
+    if (acked > 0) this.#inflight.splice(0, acked);
     this.#probeSent = false;
     this.#snapshotAtTick = 0;
     this.#snapshotPauseTicks = 0;
@@ -176,7 +176,7 @@ export class Progress {
    * each would duplicate messages that are merely slow.
    */
   resume(): boolean {
-    if (!this.mayResume || this.heardAtTick < this.#snapshotAtTick) return false;
+    if (!this.mayResume || this.lastContactTick < this.#snapshotAtTick) return false;
     this.mayResume = false;
     this.#probeSent = false;
     return true;

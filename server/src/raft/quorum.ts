@@ -34,7 +34,7 @@ function insert(sorted: number[], count: number, value: number): number {
 }
 
 /** Whether a majority of the voters was heard from within the last election timeout (thesis, section 6.2). */
-export function hearsFromMajority(raft: RaftCore): boolean {
+export function isQuorumActive(raft: RaftCore): boolean {
   return isMajority(raft, (progress) => raft.isActive(progress));
 }
 

@@ -11,7 +11,7 @@ import {
   releaseSilent,
 } from "./members/membership-change.js";
 import type { Message } from "./message.js";
-import { hearsFromMajority, replicatesToMajority } from "./quorum.js";
+import { isQuorumActive, replicatesToMajority } from "./quorum.js";
 import { confirmsItself, requestRead, sendReadRound } from "./read-index.js";
 import type { Persist, Ready } from "./ready.js";
 import { broadcastAppend, maybeCommit, sendEntries } from "./replication.js";
@@ -88,7 +88,7 @@ export class Raft {
       role: core.role,
       term: core.term,
       leader: core.leader,
-      unheard: core.isUnheard,
+      unheard: core.isContactLost,
       stalled: core.isStalled,
       commitIndex: core.log.committed,
       appliedIndex: core.log.applied,
@@ -118,8 +118,8 @@ export class Raft {
    * Whether the leader that this node follows no longer receives its messages. The node keeps following,
    * since an election would disturb the cluster, but the leader will not answer its requests.
    */
-  get isUnheard(): boolean {
-    return this.#core.isUnheard;
+  get isContactLost(): boolean {
+    return this.#core.isContactLost;
   }
 
   /** Whether the leader that this node follows reports that its entries do not reach this node. */
@@ -142,7 +142,7 @@ export class Raft {
    * the leader, or replication or its disk has stalled.
    */
   get isDetached(): boolean {
-    return this.#core.isUnheard || this.#core.isStalled || this.isDiskStalled;
+    return this.#core.isContactLost || this.#core.isStalled || this.isDiskStalled;
   }
 
   /** Whether committed entries cannot be applied yet, because they are not durable on this node. */
@@ -168,7 +168,7 @@ export class Raft {
    * Whether this node leads, or follows a leader that has confirmed that it receives this node's messages and
    * reports no stall. A leader whose version cannot confirm it counts as confirmed.
    */
-  get isHeard(): boolean {
+  get hasLeaderContact(): boolean {
     const core = this.#core;
     return core.role === "leader" || (this.isLed && core.leaderContact.isConfirmed(core.ticks));
   }
@@ -226,7 +226,7 @@ export class Raft {
    * The number of ticks that the driver may delay and then deliver together, if it does so before any input.
    * It is at most 1 while there is no leader, or entries are on their way.
    *
-   * Invariant: only the last of these ticks can send a message, or change the role or `isUnheard`.
+   * Invariant: only the last of these ticks can send a message, or change the role or `isContactLost`.
    */
   get idleTicks(): number {
     const { config, log, leader, early, transfer, leaderContact, ticks } = this.#core;
@@ -250,7 +250,7 @@ export class Raft {
     if (core.ticksSinceElection >= core.config.electionTicks) {
       core.ticksSinceElection = 0;
       // Thesis, section 6.2: a leader that hears from no majority for an election timeout steps down.
-      if (!hearsFromMajority(core)) {
+      if (!isQuorumActive(core)) {
         core.cause = "isolation";
         core.becomeFollower(core.term, 0);
         return;
@@ -333,7 +333,7 @@ export class Raft {
     const core = this.#core;
     if (core.role === "leader") requestRead(core, core.config.id, context);
     else if (this.isLed) core.send(core.leader, { kind: "readIndex", context });
-    else core.refuseRead(core.config.id, context);
+    else core.rejectRead(core.config.id, context);
   }
 
   /**

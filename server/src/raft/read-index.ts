@@ -9,7 +9,7 @@ import { majorityReached } from "./quorum.js";
 
 /** Handles a read request at the leader, its own or a follower's. */
 export function requestRead(raft: RaftCore, from: number, context: number): void {
-  if (raft.reads.isFull) raft.refuseRead(from, context);
+  if (raft.reads.isFull) raft.rejectRead(from, context);
   // Before the term's first commit the leader does not know the newest commit index (step 1).
   else if (raft.log.committed < raft.termStartIndex) raft.reads.defer(from, context);
   else if (confirmsItself(raft, from)) raft.grantRead(from, context, raft.log.committed);

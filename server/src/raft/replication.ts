@@ -6,7 +6,7 @@ import type { AppendEntriesResult, HeartbeatResult } from "./message.js";
 import type { Progress } from "./progress.js";
 import { majorityReached } from "./quorum.js";
 import { confirmReads, openRead } from "./read-index.js";
-import { furtherTransfer } from "./transfer.js";
+import { maybeSendTimeoutNow } from "./transfer.js";
 
 /** Sends new entries to every follower that can take them now. */
 export function broadcastAppend(raft: RaftCore): void {
@@ -61,7 +61,7 @@ function sendAppend(raft: RaftCore, to: number, progress: Progress, isEmpty = fa
 export function handleAppendEntriesResult(raft: RaftCore, from: number, result: AppendEntriesResult): void {
   const progress = raft.progress.get(from);
   if (progress === undefined) return;
-  progress.heardAtTick = raft.ticks;
+  progress.lastContactTick = raft.ticks;
   if (result.rejected) {
     const agreement = raft.log.lastIndexAtMostTerm(result.hintIndex, result.hintTerm);
     if (progress.rejected(result.index, agreement.index + 1)) sendEntries(raft, from, progress);
@@ -77,7 +77,7 @@ export function handleAppendEntriesResult(raft: RaftCore, from: number, result: 
   const committed = advanced && maybeCommit(raft);
   if (!committed) sendEntries(raft, from, progress);
   if (progress.standing === "leaving") notifyRemoval(raft, from, progress);
-  furtherTransfer(raft, from, progress);
+  maybeSendTimeoutNow(raft, from, progress);
 }
 
 /**
@@ -146,8 +146,8 @@ function sendCommit(raft: RaftCore, to: number, progress: Progress): void {
 export function handleHeartbeatResult(raft: RaftCore, from: number, result: HeartbeatResult): void {
   const progress = raft.progress.get(from);
   if (progress === undefined) return;
-  progress.heardAtTick = raft.ticks;
-  progress.heardTick = result.tick;
+  progress.lastContactTick = raft.ticks;
+  progress.tickToEcho = result.tick;
   // An up-to-date follower is probed too: only a probe response moves it to `replicate`, and there may be no
   // new entries for a long time.
   const isUnsure = progress.state === "probe" || progress.matchIndex < raft.log.lastIndex;
@@ -165,5 +165,5 @@ export function handleHeartbeatResult(raft: RaftCore, from: number, result: Hear
     progress.readRound = result.readRound;
     confirmReads(raft);
   }
-  furtherTransfer(raft, from, progress);
+  maybeSendTimeoutNow(raft, from, progress);
 }

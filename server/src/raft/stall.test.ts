@@ -31,7 +31,7 @@ describe("a leader whose heartbeats arrive while its entries do not", () => {
   test("a follower that is notified of a stall stops serving until entries arrive again", () => {
     const { term } = raft(1);
     stall(2);
-    expect(raft(2)).toMatchObject({ leader: 1, isStalled: true, isLed: false, isHeard: false });
+    expect(raft(2)).toMatchObject({ leader: 1, isStalled: true, isLed: false, hasLeaderContact: false });
     expect(
       raft(1)
         .followers()
@@ -42,7 +42,7 @@ describe("a leader whose heartbeats arrive while its entries do not", () => {
     expect(raft(3)).toMatchObject({ isLed: true, term });
     network.heal();
     network.tick(ALL, TIMEOUT);
-    expect(raft(2)).toMatchObject({ isStalled: false, isLed: true, isHeard: true, term });
+    expect(raft(2)).toMatchObject({ isStalled: false, isLed: true, hasLeaderContact: true, term });
   });
 
   test("a replication stall also stops a follower of an older version from serving", () => {
@@ -54,7 +54,7 @@ describe("a leader whose heartbeats arrive while its entries do not", () => {
       });
     stall(2);
     network.tick(ALL, TIMEOUT);
-    expect(raft(2)).toMatchObject({ leader: 1, isUnheard: true, isLed: false });
+    expect(raft(2)).toMatchObject({ leader: 1, isContactLost: true, isLed: false });
   });
 
   test("a leader that cannot replicate to a majority steps down, and lets another node win", () => {

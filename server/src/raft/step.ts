@@ -54,7 +54,7 @@ function stepPresentTerm(core: RaftCore, from: number, message: TermMessage): vo
       return;
     }
     if (core.role !== "follower" || core.leader !== from) core.becomeFollower(core.term, from);
-    core.heardLeader();
+    core.recordLeaderContact();
     core.ticksSinceElection = 0;
   }
   switch (message.kind) {
@@ -112,7 +112,7 @@ function stepRead(core: RaftCore, from: number, message: ReadMessage): void {
   } else if (core.role === "leader") {
     requestRead(core, from, message.context);
   } else {
-    core.refuseRead(from, message.context);
+    core.rejectRead(from, message.context);
   }
 }
 

@@ -22,7 +22,7 @@ export function transferLeadership(raft: RaftCore, to: number): TransferResult {
   if (role !== "voter") return { accepted: false, reason: "notAVoter" };
   if (raft.transfer !== undefined) return { accepted: false, reason: "transferring" };
   raft.transfer = { to, ticks: 0 };
-  furtherTransfer(raft, to, progress);
+  maybeSendTimeoutNow(raft, to, progress);
   return { accepted: true };
 }
 
@@ -30,7 +30,7 @@ export function transferLeadership(raft: RaftCore, to: number): TransferResult {
  * Sends TimeoutNow if `from` is the transfer target and has the whole log. It is repeated on every response,
  * since it may be lost.
  */
-export function furtherTransfer(raft: RaftCore, from: number, progress: Progress): void {
+export function maybeSendTimeoutNow(raft: RaftCore, from: number, progress: Progress): void {
   if (raft.transfer?.to !== from || progress.matchIndex < raft.log.lastIndex) return;
   raft.timeoutNowSentTo.add(from);
   raft.send(from, { kind: "timeoutNow", term: raft.term });

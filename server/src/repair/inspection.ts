@@ -37,7 +37,7 @@ export function inspect(path: string): Inspection {
 /** Inspects a directory for a caller that holds its lock, or failed to get it. */
 export function inspectLocked(path: string, inUse: boolean): Inspection {
   const identity = identityOf(path);
-  const told = {
+  const base = {
     directory: path,
     inUse,
     identity: identity === undefined ? null : identityReport(identity),
@@ -45,7 +45,7 @@ export function inspectLocked(path: string, inUse: boolean): Inspection {
   };
   if (inUse) {
     const problem = `${path} is in use by a running process: use \`quorate status\` to query the node, or stop it for a full inspection`;
-    return { ...told, last: NOTHING, log: null, state: null, members: [], problems: [problem] };
+    return { ...base, last: NOTHING, log: null, state: null, members: [], problems: [problem] };
   }
   const folder = join(path, "log");
   if (!existsSync(folder) && existsSync(join(path, "log.db"))) {
@@ -56,7 +56,7 @@ export function inspectLocked(path: string, inUse: boolean): Inspection {
   const log = existsSync(folder) ? inspectLog(folder, identity?.standing === "fresh") : undefined;
   const state = inspectState(join(path, "state.db"));
   return {
-    ...told,
+    ...base,
     last: lastOf(log, state.found),
     log: log?.report ?? null,
     state: state.found?.report ?? null,

@@ -1,9 +1,9 @@
 import { mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { decodeBatch } from "../codec/command-codec.js";
-import { freshHistoryId, freshIncarnation } from "../node/bootstrap/incarnation.js";
-import { clusterIdOf, freshMemberId } from "../node/members/first-members.js";
-import { freshFirstLeaseId } from "../node/requests/first-lease-id.js";
+import { newHistoryId, newIncarnation } from "../node/bootstrap/incarnation.js";
+import { clusterIdOf, newMemberId } from "../node/members/first-members.js";
+import { newFirstLeaseId } from "../node/requests/first-lease-id.js";
 import { sessionless } from "../node/requests/proposals.js";
 import { isDeltaFull } from "../node/state/state-flusher.js";
 import { ConfigurationError } from "../options/configuration-error.js";
@@ -67,13 +67,13 @@ export async function foundCluster(
   // Create the log folder first. A node refuses to start on a log without an identity, so an interruption is
   // safe.
   mkdirSync(directory.logFolder, { mode: 0o700 });
-  const memberId = freshMemberId(name);
-  const incarnation = freshIncarnation();
+  const memberId = newMemberId(name);
+  const incarnation = newIncarnation();
   const clusterId = clusterIdOf(incarnation, [{ name, address: peerAddress }]);
   const encoded = encodeConfiguration({
     members: [{ id: memberId, name, address: peerAddress, role: "voter" }],
   });
-  const history = freshHistoryId();
+  const history = newHistoryId();
   const { begin, record, revision, keys, leases } = await makeState(renewal(encoded, history));
   await beginLog(directory.logFolder, incarnation, begin);
   writeDurably(join(directory.path, RECOVERY_FILE), `${JSON.stringify(record, undefined, 2)}\n`);
@@ -133,7 +133,7 @@ function renewal(configuration: Uint8Array, history: string): Renew {
     if (machine.revision < revision) {
       throw new ConfigurationError(`cannot raise the revision to ${revision}: the limit is 2^52`);
     }
-    machine.renewHistory(history, freshFirstLeaseId());
+    machine.renewHistory(history, newFirstLeaseId());
     return begin;
   };
 }

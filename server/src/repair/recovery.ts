@@ -86,8 +86,8 @@ function checkSurvivor(
     throw new UnusableDataDirectory(`cannot recover: ${problem}${advice}`);
   }
   // If the state is missing, the log has all the data only if it was never compacted.
-  const tellsAll = state !== null || (log !== null && log.firstIndex === 1 && log.lastIndex > 0);
-  if (tellsAll && identity?.standing !== "fresh") return;
+  const isComplete = state !== null || (log !== null && log.firstIndex === 1 && log.lastIndex > 0);
+  if (isComplete && identity?.standing !== "fresh") return;
   throw new UnusableDataDirectory(
     `${directory} contains nothing to recover: inspect the directories of the other members, or restore a backup into a new cluster`,
   );

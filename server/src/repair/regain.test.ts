@@ -10,7 +10,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { hashOf } from "../node/tokens/fresh-token.js";
+import { hashOf } from "../node/tokens/new-token.js";
 import { lockDirectory } from "../storage/directory-lock.js";
 import { ClaimFile } from "../storage/identity/claim-file.js";
 import { type Identity, IdentityFile } from "../storage/identity/identity-file.js";

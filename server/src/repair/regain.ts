@@ -1,5 +1,5 @@
 import { lchownSync, statSync } from "node:fs";
-import { freshToken } from "../node/tokens/fresh-token.js";
+import { newToken } from "../node/tokens/new-token.js";
 import { isMemberName } from "../options/addresses.js";
 import { ConfigurationError } from "../options/configuration-error.js";
 import { UnusableDataDirectory } from "../storage/errors.js";
@@ -32,7 +32,7 @@ export function regain(directory: string, user: string): Regained {
       `${directory} does not belong to a cluster member: pass the --data-dir of a member`,
     );
   }
-  const { secret, hash, record } = freshToken(user, "", "", 0);
+  const { secret, hash, record } = newToken(user, "", "", 0);
   const file = new ClaimFile(directory);
   file.write({ user, id: record.id, hash, createdMs: record.createdMs });
   // Give the file to the directory's owner, since root often runs this for another user's node. If the file

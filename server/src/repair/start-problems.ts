@@ -29,7 +29,7 @@ export interface ReadDirectory {
  */
 export function startProblems(read: ReadDirectory): string[] {
   const { path, identity, log, state, stateDamage } = read;
-  const refusal = messageOf(() => {
+  const failure = messageOf(() => {
     const directory = openDataDirectory(path);
     // An empty directory accepts any node name.
     const name = identity?.name ?? "n1";
@@ -45,7 +45,7 @@ export function startProblems(read: ReadDirectory): string[] {
     }
   });
   // The message already says what to do.
-  if (refusal !== undefined) return [refusal];
+  if (failure !== undefined) return [failure];
   const damages = [log?.damage, stateDamage].filter((damage) => damage !== undefined);
   if (damages.length === 0 && log !== undefined) {
     const torn = messageOf(() => checkTogether(log, state, identity));

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { StateMachine } from "../state-machine/index.js";
 import { UnusableDataDirectory } from "../storage/errors.js";
 import { freeBytesOf } from "../storage/free-space.js";
-import { refusalBehind } from "../storage/refusal-kind.js";
+import { findOsError } from "../storage/os-error.js";
 import { StateFile } from "../storage/state/state-file.js";
 import type { StateReport } from "./report.js";
 
@@ -47,7 +47,7 @@ export function inspectState(file: string): {
     }
     const copy = join(folder, "state.db");
     copyDatabase(file, copy);
-    return readOrTell(copy, file);
+    return tryReadState(copy, file);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -66,14 +66,14 @@ function temporaryFolder(): string {
   }
 }
 
-function readOrTell(file: string, original: string): ReturnType<typeof inspectState> {
+function tryReadState(file: string, original: string): ReturnType<typeof inspectState> {
   try {
     return { found: readState(file), damage: undefined };
   } catch (error) {
     // A format that this version cannot read is not damage.
     if (error instanceof UnusableDataDirectory)
       throw new UnusableDataDirectory(error.message.replace(file, () => original));
-    if (refusalBehind(error) !== undefined) throw error;
+    if (findOsError(error) !== undefined) throw error;
     return { found: undefined, damage: error instanceof Error ? error.message : String(error) };
   }
 }

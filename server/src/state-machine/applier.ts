@@ -24,7 +24,7 @@ import type { Lease, LeaseTable } from "./leases/lease.js";
 import { endingLease } from "./leases/lease-end.js";
 import type { LeaseId } from "./leases/lease-id.js";
 import type { Session } from "./leases/session.js";
-import { isOvertaken, refusalOfGap } from "./leases/write-order.js";
+import { checkPredecessor, isOvertaken } from "./leases/write-order.js";
 import {
   type LeaseBounds,
   QUOTA_COUNTED_KEYS_MAX,
@@ -35,12 +35,12 @@ import {
 import type { MemberTable } from "./members.js";
 import { withdrawnResult } from "./mutation-withdrawal.js";
 import { measuringSubtree } from "./reads/subtree-measure.js";
-import { refuse } from "./results/refusal.js";
+import { reject } from "./results/rejection.js";
 import type { DoneResult, Result } from "./results/result.js";
 import { boundedResult } from "./results/result-bytes.js";
 import { ResultLoader, storedBytes } from "./results/result-loading.js";
 import type { AgreedLimits } from "./space/agreed-limits.js";
-import { refusalOfAlarm, withAlarm } from "./space/alarms.js";
+import { checkAlarms, withAlarm } from "./space/alarms.js";
 import type { QuotaTable } from "./space/quota.js";
 import type { SpaceGuard } from "./space/space-guard.js";
 import type { StepBudget } from "./step-budget.js";
@@ -62,7 +62,7 @@ export interface StateTables {
 }
 
 /** The result of a command, or the steps that compute it if the work grows with the stored data. */
-export type Outcome = Result | Steps<Result>;
+export type Execution = Result | Steps<Result>;
 
 /** Applies commands to the state, or refuses them. */
 export class Applier {
@@ -123,27 +123,27 @@ export class Applier {
    * Applies a command of the current entry after checking the exactly-once rules, the user's permissions and
    * the fence. If execution is incremental, it must run to completion before the next command.
    */
-  apply(command: Command): Outcome {
+  apply(command: Command): Execution {
     this.#mvcc.beginCommand(command.attributed === true && this.#auth.isOn ? command.user : "");
     const { sessionId, sequence } = command;
     if (sessionId === 0) return this.#loadBounded(this.#applyAllowed(command));
     const lease = this.#leases.get(sessionId);
     const session = lease?.session;
     if (lease === undefined || session === undefined) {
-      return refuse("SESSION_EXPIRED", `session ${sessionId} does not exist`);
+      return reject("SESSION_EXPIRED", `session ${sessionId} does not exist`);
     }
     // Check ownership before returning a retained result. Other users are told that the session does not
     // exist.
-    if (this.#auth.refusalOfLease(command.user ?? "", sessionId) !== undefined) {
-      return refuse(
+    if (this.#auth.checkLease(command.user ?? "", sessionId) !== undefined) {
+      return reject(
         "SESSION_EXPIRED",
         `session ${sessionId} does not belong to ${command.user || "an unauthenticated client"}`,
       );
     }
     if (sequence < 1)
-      return refuse("INVALID_ARGUMENT", "the sequence of a session's mutation must be at least 1");
+      return reject("INVALID_ARGUMENT", "the sequence of a session's mutation must be at least 1");
     if (sequence < session.lowestPending) {
-      return refuse(
+      return reject(
         "SEQUENCE_FORGOTTEN",
         `the result of sequence ${sequence} was acknowledged and forgotten`,
       );
@@ -155,20 +155,20 @@ export class Applier {
     if (command.body.kind === "acknowledge") return unapplied();
     const full = session.fullness(this.#limits.current.sessionResultBytesMax);
     if (full !== undefined) {
-      return refuse(
+      return reject(
         "SESSION_FULL",
         `the session has reached its limit of ${full} retained for retries: acknowledge results by raising its lowest pending sequence`,
       );
     }
     if (this.#leases.isFull && !endsItsSession(command) && !this.#isWithinReserve(session)) {
-      return refuse(
+      return reject(
         "SESSION_FULL",
         `the cluster has reached its limit of ${this.#leaseBounds.resultBytesMax} bytes of results retained for retries: acknowledge results, or close sessions that retain many`,
       );
     }
     if (command.after !== undefined) {
       if (isOvertaken(session, sequence)) return this.#keep(lease, session, sequence, withdrawnResult());
-      const gap = refusalOfGap(session, command.after);
+      const gap = checkPredecessor(session, command.after);
       if (gap !== undefined) return gap;
     }
     const outcome = this.#applyAllowed(command);
@@ -182,16 +182,16 @@ export class Applier {
     return this.#members.clusterLevel >= SESSION_RESERVE_LEVEL && resultBytes < SESSION_RESERVED_BYTES;
   }
 
-  #loadBounded(outcome: Outcome): Outcome {
+  #loadBounded(outcome: Execution): Execution {
     return "kind" in outcome && storedBytes(outcome) === 0 ? outcome : this.#loadingBounded(outcome);
   }
 
-  *#loadingBounded(outcome: Outcome): Steps<Result> {
+  *#loadingBounded(outcome: Execution): Steps<Result> {
     const result = "kind" in outcome ? outcome : yield* outcome;
     return storedBytes(result) === 0 ? result : yield* this.#resultLoader.loadingBounded(result);
   }
 
-  *#keeping(lease: Lease, session: Session, sequence: number, outcome: Outcome): Steps<Result> {
+  *#keeping(lease: Lease, session: Session, sequence: number, outcome: Execution): Steps<Result> {
     const bounded = boundedResult("kind" in outcome ? outcome : yield* outcome);
     const result = storedBytes(bounded) === 0 ? bounded : yield* this.#resultLoader.loadingAll(bounded);
     return this.#keep(lease, session, sequence, result);
@@ -209,20 +209,20 @@ export class Applier {
     return result;
   }
 
-  #applyAllowed(command: Command): Outcome {
+  #applyAllowed(command: Command): Execution {
     const { user = "", fence } = command;
     // Resolve lease aliases again: the proposing node may have been lagging, and not known all of them.
     const body =
       this.#members.clusterLevel === 0 ? command.body : this.#leases.aliases.resolveIn(command.body);
     if (command.byOperator !== true) {
-      const refusal = this.#auth.refusalOf(user, body, fence) ?? this.#auth.refusalOfEnd(command);
-      if (refusal !== undefined) return refusal;
+      const rejection = this.#auth.check(user, body, fence) ?? this.#auth.checkRevoke(command);
+      if (rejection !== undefined) return rejection;
     }
     const fenced = fence === undefined ? undefined : checkFence(this.#mvcc, fence);
-    return fenced ?? refusalOfAlarm(body, this.#limits.current) ?? this.#applyBody(body, user);
+    return fenced ?? checkAlarms(body, this.#limits.current) ?? this.#applyBody(body, user);
   }
 
-  #applyBody(body: CommandBody, user: string): Outcome {
+  #applyBody(body: CommandBody, user: string): Execution {
     switch (body.kind) {
       case "put":
         return this.#writer.checkPut(body) ?? this.#spaceGuard.checkPut(body) ?? this.#writer.put(body);
@@ -267,14 +267,14 @@ export class Applier {
   #setMember(member: SetMember): Result {
     const claimed = this.#members.get(member.memberId)?.incarnation;
     if (claimed !== undefined && claimed !== member.incarnation) {
-      return refuse(
+      return reject(
         "MEMBERSHIP_REFUSED",
         `member ${member.name} belongs to another data directory (incarnation ${claimed}, not ${member.incarnation}): remove the member and add it again`,
       );
     }
     const { clusterLevel } = this.#members;
     if (member.format > 0 && member.format < clusterLevel) {
-      return refuse(
+      return reject(
         "MEMBERSHIP_REFUSED",
         `member ${member.name} is below feature level ${clusterLevel}: upgrade it`,
       );
@@ -288,7 +288,7 @@ export class Applier {
     const isNew = this.#quotas.get(quota.key) === undefined;
     const keys = isNew ? mvcc.live.count(subtreeStart(quota.key), subtreeEnd(quota.key)) : 0;
     if (keys > QUOTA_COUNTED_KEYS_MAX) {
-      return refuse(
+      return reject(
         "INVALID_ARGUMENT",
         `cannot set a quota on a subtree with more than ${QUOTA_COUNTED_KEYS_MAX} keys; this one has ${keys}`,
       );
@@ -334,7 +334,7 @@ export class Applier {
   *#revoking(revoke: Revoke): Steps<Result> {
     if (revoke.lease === 0) return withdrawnResult();
     const lease = this.#leases.get(revoke.lease);
-    if (lease === undefined) return refuse("LEASE_NOT_FOUND", `lease ${revoke.lease} does not exist`);
+    if (lease === undefined) return reject("LEASE_NOT_FOUND", `lease ${revoke.lease} does not exist`);
     yield* endingLease(lease, this.#leases, this.#writer, this.#budget);
     this.leasesEnded.push(lease.id);
     return this.#done();
@@ -367,12 +367,12 @@ export class Applier {
   *#compacting(compact: Compact): Steps<Result> {
     const { revision } = compact;
     const mvcc = this.#mvcc;
-    if (revision < 0) return refuse("INVALID_ARGUMENT", "the revision must not be negative");
+    if (revision < 0) return reject("INVALID_ARGUMENT", "the revision must not be negative");
     if (revision > mvcc.revision) {
-      return refuse("FUTURE_REVISION", `revision ${revision} has not happened yet`, mvcc.revision);
+      return reject("FUTURE_REVISION", `revision ${revision} has not happened yet`, mvcc.revision);
     }
     if (revision <= mvcc.compactedRevision) {
-      return refuse("COMPACTED", `revision ${revision} was compacted`, mvcc.compactedRevision);
+      return reject("COMPACTED", `revision ${revision} was compacted`, mvcc.compactedRevision);
     }
     yield* mvcc.compacting(revision, this.#budget);
     return this.#done();
@@ -385,7 +385,7 @@ export class Applier {
    */
   *#raising({ revision }: Raise): Steps<Result> {
     if (revision < 0 || revision > RAISED_REVISION_MAX) {
-      return refuse("INVALID_ARGUMENT", `the revision must be from 0 to ${RAISED_REVISION_MAX}`);
+      return reject("INVALID_ARGUMENT", `the revision must be from 0 to ${RAISED_REVISION_MAX}`);
     }
     if (revision > this.#mvcc.revision) yield* this.#mvcc.raising(revision, this.#budget);
     return this.#done();
@@ -398,8 +398,8 @@ export class Applier {
       writer: this.#writer,
       spaceGuard: this.#spaceGuard,
     };
-    const refusal = yield* importing(tables, batch, this.#index, this.#budget);
-    if (refusal !== undefined) return refusal;
+    const rejection = yield* importing(tables, batch, this.#index, this.#budget);
+    if (rejection !== undefined) return rejection;
     this.hasImported = true;
     for (const { id } of batch.leases) this.leasesGranted.push(id);
     return this.#done();
@@ -417,5 +417,5 @@ function endsItsSession({ sessionId, fence, body }: Command): boolean {
 
 /** The result of an acknowledgement whose sequence number has no result. */
 function unapplied(): Result {
-  return refuse("OVERLOADED", "the write has not been applied: retry it");
+  return reject("OVERLOADED", "the write has not been applied: retry it");
 }

@@ -11,14 +11,14 @@ import {
 } from "./keys/key.js";
 import type { Mvcc } from "./keys/mvcc.js";
 import { QUEUE_STRAYS_MAX } from "./limits.js";
-import { refuse } from "./results/refusal.js";
+import { reject } from "./results/rejection.js";
 import type { ErrorResult } from "./results/result.js";
 
 /** Returns FENCED unless the lock or election is held with this fencing token now. */
 export function checkFence(mvcc: Mvcc, fence: Fence): ErrorResult | undefined {
   const owner = ownerOf(mvcc, fence);
   if (owner !== undefined && owner.createRevision === fence.token) return undefined;
-  return refuse("FENCED", `"${shownKey(fence.key)}" is not held under token ${fence.token}`);
+  return reject("FENCED", `"${shownKey(fence.key)}" is not held under token ${fence.token}`);
 }
 
 /**
@@ -32,7 +32,7 @@ export function checkNoEtcdContender(mvcc: Mvcc, key: Key): ErrorResult | undefi
   const locks = [key, key.replace(/\/(?:read|write)$/, "")];
   const lock = locks.find((each) => mvcc.etcdContenders.first(each) !== undefined);
   if (lock === undefined) return undefined;
-  return refuse(
+  return reject(
     "INVALID_ARGUMENT",
     `an etcd client holds or waits for "${shownKey(lock)}", and this client cannot queue behind it: upgrade the client`,
   );

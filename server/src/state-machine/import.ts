@@ -4,7 +4,7 @@ import { shownKey } from "./keys/key.js";
 import type { Mvcc } from "./keys/mvcc.js";
 import type { LeaseTable } from "./leases/lease.js";
 import { RAISED_REVISION_MAX } from "./limits.js";
-import { refuse } from "./results/refusal.js";
+import { reject } from "./results/rejection.js";
 import type { ErrorResult } from "./results/result.js";
 import type { SpaceGuard } from "./space/space-guard.js";
 import type { StepBudget } from "./step-budget.js";
@@ -41,27 +41,27 @@ export function* importing(
 ): Steps<ErrorResult | undefined> {
   const { mvcc, writer } = tables;
   if (revision >= RAISED_REVISION_MAX) {
-    return refuse("INVALID_ARGUMENT", `the revision must be below ${RAISED_REVISION_MAX}`);
+    return reject("INVALID_ARGUMENT", `the revision must be below ${RAISED_REVISION_MAX}`);
   }
   if (revision <= mvcc.revision) {
-    return refuse("COMPACTED", `the store is already past revision ${revision}`, mvcc.revision);
+    return reject("COMPACTED", `the store is already past revision ${revision}`, mvcc.revision);
   }
   const keys = new Set<string>();
   const granted = new Set(leases.map(({ id }) => id));
   for (const change of changes) {
     const { key, entry } = change;
     const defect = keys.has(key) ? "it is in the batch twice" : defectOf(change, revision, mvcc);
-    if (defect !== undefined) return refuse("INVALID_ARGUMENT", `cannot import ${shownKey(key)}: ${defect}`);
+    if (defect !== undefined) return reject("INVALID_ARGUMENT", `cannot import ${shownKey(key)}: ${defect}`);
     keys.add(key);
     const lease = entry?.lease ?? 0;
     if (lease !== 0 && !granted.has(lease) && tables.leases.get(lease) === undefined) {
-      return refuse("LEASE_NOT_FOUND", `cannot import ${shownKey(key)}: lease ${lease} does not exist`);
+      return reject("LEASE_NOT_FOUND", `cannot import ${shownKey(key)}: lease ${lease} does not exist`);
     }
   }
-  const refusal =
+  const rejection =
     tables.leases.checkImport(leases) ??
     (yield* tables.spaceGuard.checkingAll(changes.map(asWrite), false, budget));
-  if (refusal !== undefined) return refusal;
+  if (rejection !== undefined) return rejection;
 
   for (const lease of leases) tables.leases.import(lease, index);
   mvcc.beginImport(revision);

@@ -25,7 +25,7 @@ export { type ByteBudget, cut, resultBytes } from "./results/result-bytes.js";
 export { omitsValues } from "./results/result-loading.js";
 export type { Limits } from "./space/agreed-limits.js";
 export type { Quota, QuotaUsage, Usage } from "./space/quota.js";
-export { refusalOfLease } from "./space/stopped-growth.js";
+export { checkLeaseSpace } from "./space/stopped-growth.js";
 export type * from "./state-image.js";
 export { applyLeases } from "./state-image.js";
 export { type Applied, StateMachine } from "./state-machine.js";

@@ -1,5 +1,5 @@
 import type { CommandBody } from "./command.js";
-import { refuse } from "./results/refusal.js";
+import { reject } from "./results/rejection.js";
 import type { ErrorResult, Result } from "./results/result.js";
 
 /**
@@ -17,7 +17,7 @@ const withdrawn = "lease 0 does not exist";
 
 /** Returns the result of a withdrawn mutation, which is the error for revoking lease 0. */
 export function withdrawnResult(): ErrorResult {
-  return refuse("LEASE_NOT_FOUND", withdrawn);
+  return reject("LEASE_NOT_FOUND", withdrawn);
 }
 
 /** Whether a mutation's result shows that it was withdrawn. */

@@ -76,8 +76,8 @@ export interface Applied {
  *
  * An entry may be applied in steps, between which the caller does other work ({@link begin}).
  *
- * Invariant: a partly applied entry is never visible. Reads go through `#whole`, which first finishes the
- * entry. That blocks, so readers that can wait should check {@link isWhole}. Only data that changes within a
+ * Invariant: a partly applied entry is never visible. Reads go through `#afterApply`, which first finishes the
+ * entry. That blocks, so readers that can wait should check {@link isApplied}. Only data that changes within a
  * single step is read directly: users and permissions, members, limits, the history ID, and whether a lease
  * exists.
  */
@@ -159,7 +159,7 @@ export class StateMachine {
 
   /** The recent changes. Trim it once a delta is on disk. */
   get changeLog(): ChangeLog {
-    return this.#whole(this.#changeLog);
+    return this.#afterApply(this.#changeLog);
   }
 
   /** Index of the last entry applied, 0 before the first. */
@@ -174,34 +174,34 @@ export class StateMachine {
 
   /** The current revision: 0 for a store never written to. */
   get revision(): number {
-    return this.#whole(this.#mvcc).revision;
+    return this.#afterApply(this.#mvcc).revision;
   }
 
   /** The lowest readable revision, 0 when nothing was compacted. */
   get compactedRevision(): number {
-    return this.#whole(this.#mvcc).compactedRevision;
+    return this.#afterApply(this.#mvcc).compactedRevision;
   }
 
   /** See {@link Mvcc.revisionCompacting}. */
   revisionCompacting(versions: number): number {
-    return this.#whole(this.#mvcc).revisionCompacting(versions);
+    return this.#afterApply(this.#mvcc).revisionCompacting(versions);
   }
 
   /** Whether any user, role, password or token exists, or was deleted and is still in the history. */
   get retainsAuthRecords(): boolean {
-    const { live, deleted } = this.#whole(this.#mvcc);
+    const { live, deleted } = this.#afterApply(this.#mvcc);
     return [live, deleted].some((keys) => keys.count(authRange.key, authRange.end) > 0);
   }
 
   /** Number of client keys, excluding internal ones. */
   get keyCount(): number {
-    const { live } = this.#whole(this.#mvcc);
+    const { live } = this.#afterApply(this.#mvcc);
     return live.size - live.count(noPath, "\x01");
   }
 
   /** Sequence number of the last change. */
   get lastSeq(): number {
-    return this.#whole(this.#mvcc).lastSeq;
+    return this.#afterApply(this.#mvcc).lastSeq;
   }
 
   /**
@@ -209,12 +209,12 @@ export class StateMachine {
    * have no gaps.
    */
   firstSeqFrom(revision: number): number {
-    return this.#whole(this.#mvcc).firstSeqFrom(revision);
+    return this.#afterApply(this.#mvcc).firstSeqFrom(revision);
   }
 
   /** Number of leases, including sessions. */
   get leaseCount(): number {
-    return this.#whole(this.#leases).size;
+    return this.#afterApply(this.#leases).size;
   }
 
   /**
@@ -232,7 +232,7 @@ export class StateMachine {
 
   /** Hash of the whole state, 16 hexadecimal digits: equal on all nodes that applied the same entries. */
   get hash(): string {
-    const mvcc = this.#whole(this.#mvcc);
+    const mvcc = this.#afterApply(this.#mvcc);
     const digest = new Digest();
     digest.start(STATE_TAG);
     digest.number(this.#hash.a);
@@ -281,7 +281,7 @@ export class StateMachine {
     isAwaited = true,
   ): Application<Applied> {
     invariant(
-      this.isWhole && index === this.#appliedIndex + 1,
+      this.isApplied && index === this.#appliedIndex + 1,
       `entry ${index} follows entry ${this.#appliedIndex}`,
     );
     this.#applier.beginEntry(index, term, isAwaited);
@@ -298,7 +298,7 @@ export class StateMachine {
   }
 
   /** False while an entry is partly applied. */
-  get isWhole(): boolean {
+  get isApplied(): boolean {
     return this.#underWay === undefined;
   }
 
@@ -329,9 +329,9 @@ export class StateMachine {
 
   /** Reads from the current state of this node. */
   read(range: Range): RangeResult | ErrorResult {
-    const mvcc = this.#whole(this.#mvcc);
-    const refusal = checkRevision(mvcc, range.revision);
-    if (refusal !== undefined) return refusal;
+    const mvcc = this.#afterApply(this.#mvcc);
+    const rejection = checkRevision(mvcc, range.revision);
+    if (rejection !== undefined) return rejection;
     const outcome = readRange(
       mvcc,
       range.childrenOf === undefined ? range : { ...range, isUnlogged: true },
@@ -348,7 +348,7 @@ export class StateMachine {
 
   /** Returns the entry that holds the lock or election at `key`, whichever API created it. */
   lockHolder(key: Key): Omit<Entry, "value"> | undefined {
-    return firstContender(this.#whole(this.#mvcc), key);
+    return firstContender(this.#afterApply(this.#mvcc), key);
   }
 
   /** See {@link checkEtcdQueues}. The result is approximate, because an entry may be partly applied. */
@@ -358,7 +358,7 @@ export class StateMachine {
 
   /** Returns FENCED unless the fence's lock or election is held in this node's current state. */
   checkFence(fence: Fence): ErrorResult | undefined {
-    return checkFence(this.#whole(this.#mvcc), fence);
+    return checkFence(this.#afterApply(this.#mvcc), fence);
   }
 
   /**
@@ -366,7 +366,7 @@ export class StateMachine {
    * the change log no longer covers that period.
    */
   isUnchangedSince(revision: number, from: Key, end: Key | undefined): boolean {
-    const mvcc = this.#whole(this.#mvcc);
+    const mvcc = this.#afterApply(this.#mvcc);
     return mvcc.revision === revision || isUnchangedSince(this.#changeLog, mvcc.lastSeq, revision, from, end);
   }
 
@@ -375,7 +375,7 @@ export class StateMachine {
    * change is compacted. It is still available for a change exactly at the compacted revision.
    */
   previousOf(key: Key, revision: number): Entry | undefined {
-    const mvcc = this.#whole(this.#mvcc);
+    const mvcc = this.#afterApply(this.#mvcc);
     const entry = revision < mvcc.compactedRevision ? undefined : mvcc.getAt(key, revision - 1);
     return entry && loaded(entry);
   }
@@ -385,7 +385,7 @@ export class StateMachine {
    * changes are fetched lazily, so iterate before the next entry is applied.
    */
   history(range: HistoryRange): Iterable<Change> | ErrorResult {
-    return readHistory(this.#whole(this.#mvcc), range);
+    return readHistory(this.#afterApply(this.#mvcc), range);
   }
 
   /**
@@ -393,7 +393,7 @@ export class StateMachine {
    * to resume where a previous call stopped.
    */
   measure(key: Key, revision: number, from: Key | undefined, keysMax: number): Measured | ErrorResult {
-    const mvcc = this.#whole(this.#mvcc);
+    const mvcc = this.#afterApply(this.#mvcc);
     return checkRevision(mvcc, revision) ?? measureSubtree(mvcc, key, revision, from, keysMax);
   }
 
@@ -407,7 +407,7 @@ export class StateMachine {
     from: Key | undefined,
     visitsMax: number,
   ): ChildCount | ErrorResult {
-    const mvcc = this.#whole(this.#mvcc);
+    const mvcc = this.#afterApply(this.#mvcc);
     return checkRevision(mvcc, revision) ?? countChildren(mvcc, key, revision, from, visitsMax);
   }
 
@@ -434,12 +434,12 @@ export class StateMachine {
 
   /** Returns the quota set on exactly this subtree, with its usage, or undefined if there is none. */
   quota(key: Key): QuotaUsage | undefined {
-    return this.#whole(this.#quotas).get(key);
+    return this.#afterApply(this.#quotas).get(key);
   }
 
   /** Returns all quotas, in key order. */
   quotas(): QuotaUsage[] {
-    return this.#whole(this.#quotas).all();
+    return this.#afterApply(this.#quotas).all();
   }
 
   /** The cluster-wide limits, as set through the log. */
@@ -463,7 +463,7 @@ export class StateMachine {
 
   /** Bytes of everything retained: current versions, older ones and deletes. */
   get spaceBytes(): number {
-    return this.#whole(this.#mvcc).spaceBytes;
+    return this.#afterApply(this.#mvcc).spaceBytes;
   }
 
   /** No key of the state or its history is longer. It may be read at any time, and is not replicated. */
@@ -478,20 +478,20 @@ export class StateMachine {
 
   /** How many bytes of `spaceBytes` are history. */
   get historyBytes(): number {
-    return this.#whole(this.#mvcc).historyBytes;
+    return this.#afterApply(this.#mvcc).historyBytes;
   }
 
   /**
    * The last revision at which a put was rejected for lack of space that compaction could have freed; 0 for
    * none. This is not replicated, and is reset to 0 by a restore.
    */
-  get curableRefusalRevision(): number {
-    return this.#whole(this.#spaceGuard).curableRefusalRevision;
+  get curableNoSpaceRevision(): number {
+    return this.#afterApply(this.#spaceGuard).curableNoSpaceRevision;
   }
 
   /** Returns a lease or session, or undefined if it does not exist. */
   leaseInfo(id: LeaseId): LeaseInfo | undefined {
-    return this.#whole(this.#leases).get(id);
+    return this.#afterApply(this.#leases).get(id);
   }
 
   /**
@@ -504,12 +504,12 @@ export class StateMachine {
 
   /** Returns up to `max` leases and sessions after `id`, in ID order. */
   leasesAfter(id: LeaseId, max: number): readonly LeaseInfo[] {
-    return this.#whole(this.#leases).after(id, max);
+    return this.#afterApply(this.#leases).after(id, max);
   }
 
   /** Returns all leases and sessions, in no particular order. */
   allLeases(): Iterable<LeaseInfo> {
-    return this.#whole(this.#leases).all();
+    return this.#afterApply(this.#leases).all();
   }
 
   /**
@@ -590,7 +590,7 @@ export class StateMachine {
   }
 
   /** Returns `table` after finishing any partly applied entry: see the invariant above. */
-  #whole<Table>(table: Table): Table {
+  #afterApply<Table>(table: Table): Table {
     this.#underWay?.finish();
     return table;
   }

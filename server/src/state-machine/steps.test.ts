@@ -52,11 +52,11 @@ describe("an entry that is applied in steps", () => {
       let steps = 1;
       let applied = entry.step();
       for (; applied === undefined; steps += 1) {
-        expect(machine.isWhole).toBe(false);
+        expect(machine.isApplied).toBe(false);
         applied = entry.step();
       }
       expect(steps).toBeGreaterThan(3);
-      expect(machine.isWhole).toBe(true);
+      expect(machine.isApplied).toBe(true);
       expect(applied).toEqual(expected);
       expect(machine.hash).toBe(once.t.machine.hash);
       expect(machine.takeDelta()).toEqual(once.t.machine.takeDelta());
@@ -67,7 +67,7 @@ describe("an entry that is applied in steps", () => {
     const reads: ((t: TestMachine, lease: number) => unknown)[] = [
       ({ machine }) => [machine.revision, machine.compactedRevision, machine.lastSeq, machine.hash],
       ({ machine }) => [machine.keyCount, machine.leaseCount, machine.spaceBytes, machine.historyBytes],
-      ({ machine }) => [machine.quotas(), machine.quota("/a"), machine.curableRefusalRevision],
+      ({ machine }) => [machine.quotas(), machine.quota("/a"), machine.curableNoSpaceRevision],
       ({ machine }) => machine.read(range("/", { end: "0" })),
       ({ machine }) => machine.measure("/a", machine.revision, undefined, 1_000),
       ({ machine }, lease) => [...(machine.leaseInfo(lease)?.keys() ?? [])],
@@ -102,7 +102,7 @@ describe("an entry that is applied in steps", () => {
     expect(entry.step()).toBeUndefined();
     expect(t.machine.leaseWithoutKeys(lease)).toBeUndefined();
     expect(t.machine.leaseWithoutKeys(other)).toMatchObject({ id: other });
-    expect(t.machine.isWhole).toBe(false);
+    expect(t.machine.isApplied).toBe(false);
   });
 
   it("no entry can begin while another is partly applied", () => {

@@ -12,7 +12,7 @@ import type { LeaseId } from "./leases/lease-id.js";
 import type { MemberTable } from "./members.js";
 import { updateQueueMarker } from "./queue-markers.js";
 import { keysIn } from "./reads/range-read.js";
-import { refuse } from "./results/refusal.js";
+import { reject } from "./results/rejection.js";
 import type { DeleteResult, ErrorResult, PutResult } from "./results/result.js";
 import type { QuotaTable } from "./space/quota.js";
 import type { StepBudget } from "./step-budget.js";
@@ -44,24 +44,24 @@ export class Writer {
   checkPut(put: Put): ErrorResult | undefined {
     if (put.ignoreValue || put.ignoreLease) {
       if (put.sequential)
-        return refuse(
+        return reject(
           "INVALID_ARGUMENT",
           "a sequential put creates a new key, so it cannot keep a value or lease",
         );
       if (this.#mvcc.get(put.key) === undefined) {
-        return refuse(
+        return reject(
           "KEY_NOT_FOUND",
           `${shownKey(put.key)} does not exist: there is no value or lease to keep`,
         );
       }
     }
     if (put.lease !== 0 && !put.ignoreLease && this.#leases.get(put.lease) === undefined) {
-      return refuse("LEASE_NOT_FOUND", `lease ${put.lease} does not exist`);
+      return reject("LEASE_NOT_FOUND", `lease ${put.lease} does not exist`);
     }
     if (put.sequential && this.#mvcc.get(sequentialKey(put.key, this.#mvcc.writeRevision)) !== undefined) {
       // A client already created this key with an ordinary put. Overwriting it would leave a create revision
       // (the fencing token) that does not match its name.
-      return refuse("INVALID_ARGUMENT", "the key that the sequential put would create already exists");
+      return reject("INVALID_ARGUMENT", "the key that the sequential put would create already exists");
     }
     return put.unlessEtcdQueued === true ? checkNoEtcdContender(this.#mvcc, put.key) : undefined;
   }

@@ -14,7 +14,7 @@ export interface DiskBlocks {
 const DISK_BLOCK_BYTES_MAX = 65_536;
 
 /** Cached results of the `stat` command, by directory. */
-const asked = new Map<string, number>();
+const cache = new Map<string, number>();
 
 /** The timeout of `stat`, which may hang on a network folder. */
 const limits = { timeout: 1000, killSignal: "SIGKILL", encoding: "utf8" } as const;
@@ -24,22 +24,22 @@ const limits = { timeout: 1000, killSignal: "SIGKILL", encoding: "utf8" } as con
  * `stat` command.
  */
 export function blockBytesOf(directory: string, disk: DiskBlocks): number {
-  const known = toldBytes(directory, disk);
+  const known = knownBytes(directory, disk);
   return known ?? remembered(directory, spawnSync("stat", wordsFor(directory), limits).stdout, disk);
 }
 
 /** Like {@link blockBytesOf}, but asynchronous, for a folder that may hang. */
 export async function blockBytesLater(directory: string, disk: DiskBlocks): Promise<number> {
-  const known = toldBytes(directory, disk);
+  const known = knownBytes(directory, disk);
   if (known !== undefined) return known;
-  const answer = await promisify(execFile)("stat", wordsFor(directory), limits).catch(() => undefined);
-  return remembered(directory, answer?.stdout, disk);
+  const output = await promisify(execFile)("stat", wordsFor(directory), limits).catch(() => undefined);
+  return remembered(directory, output?.stdout, disk);
 }
 
-function toldBytes(directory: string, { bsize, frsize }: DiskBlocks): number | undefined {
+function knownBytes(directory: string, { bsize, frsize }: DiskBlocks): number | undefined {
   if (frsize !== undefined) return frsize;
   const same = bsize <= DISK_BLOCK_BYTES_MAX || process.platform !== "linux";
-  return same ? bsize : asked.get(directory);
+  return same ? bsize : cache.get(directory);
 }
 
 function wordsFor(directory: string): string[] {
@@ -47,8 +47,8 @@ function wordsFor(directory: string): string[] {
 }
 
 /** Falls back to `bsize` if the `stat` command is unavailable. */
-function remembered(directory: string, answer: string | null | undefined, { bsize }: DiskBlocks): number {
-  const bytes = Number(answer) || bsize;
-  asked.set(directory, bytes);
+function remembered(directory: string, output: string | null | undefined, { bsize }: DiskBlocks): number {
+  const bytes = Number(output) || bsize;
+  cache.set(directory, bytes);
   return bytes;
 }

@@ -6,7 +6,7 @@ import { syncDirectory } from "./durable-file.js";
 import { UnusableDataDirectory } from "./errors.js";
 import { type Identity, IdentityFile } from "./identity/identity-file.js";
 import { replaceAdvice } from "./identity/member-advice.js";
-import { refusalBehind } from "./refusal-kind.js";
+import { findOsError } from "./os-error.js";
 
 /** Paths inside a data directory. */
 export interface DataDirectory {
@@ -59,7 +59,7 @@ export function openDataDirectory(path: string): DataDirectory {
     syncDirectory(path);
     syncPath(dirname(path));
   } catch (cause) {
-    if (refusalBehind(cause) !== undefined) throw cause;
+    if (findOsError(cause) !== undefined) throw cause;
     throw new UnusableDataDirectory(`cannot create the data directory ${path}: ${String(cause)}`, { cause });
   }
   if (existsSync(join(path, REPLACEMENT_FOLDER))) {

@@ -1,6 +1,6 @@
 import { closeSync, fsyncSync, openSync, renameSync, rmSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
-import { refusalBehind } from "./refusal-kind.js";
+import { findOsError } from "./os-error.js";
 
 /**
  * Replaces a file atomically: after a crash it has the old text or the new one, and once this returns, the
@@ -56,6 +56,6 @@ export function createPrivately(file: string): void {
     closeSync(openSync(file, "wx", 0o600));
   } catch (error) {
     // Report system errors now, since SQLite would fail to open the file without giving the cause.
-    if (refusalBehind(error) !== undefined) throw error;
+    if (findOsError(error) !== undefined) throw error;
   }
 }

@@ -1,7 +1,7 @@
 import DatabaseConstructor, { type Database } from "better-sqlite3";
 import { createPrivately } from "./durable-file.js";
 import { CorruptData, UnusableDataDirectory } from "./errors.js";
-import { refusalBehind } from "./refusal-kind.js";
+import { findOsError } from "./os-error.js";
 import { openSqlite } from "./sqlite-driver.js";
 
 /**
@@ -82,7 +82,7 @@ function isMalformed(file: string): boolean {
     const verdict = String(db.pragma("quick_check(1)", { simple: true }));
     return verdict !== "ok" && !UNREADABLE_PAGE.test(verdict);
   } catch (error) {
-    return refusalBehind(error)?.kind !== "device";
+    return findOsError(error)?.kind !== "device";
   } finally {
     db?.close();
   }

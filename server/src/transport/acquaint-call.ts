@@ -32,7 +32,7 @@ export function addAcquaintanceService(
    */
   acquaint: (id: number, incarnation: string) => string,
 ): void {
-  const answer: handleUnaryCall<AcquaintRequest, AcquaintResponse> = (call, callback) => {
+  const handle: handleUnaryCall<AcquaintRequest, AcquaintResponse> = (call, callback) => {
     const caller = identify(call, admission, { isEmpty: true });
     if ("code" in caller) {
       logger.warn({ caller: call.getPeer(), reason: caller.details }, "rejected a call on the peer port");
@@ -42,7 +42,7 @@ export function addAcquaintanceService(
     const incarnation = acquaint(caller.id, caller.incarnation);
     callback(null, create(AcquaintResponseSchema, { incarnation }));
   };
-  server.addService({ acquaint: { ...method } }, { acquaint: answer });
+  server.addService({ acquaint: { ...method } }, { acquaint: handle });
 }
 
 /**

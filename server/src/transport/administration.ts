@@ -19,7 +19,7 @@ export type AdministeredChange = Exclude<AdministerRequest["request"], { case: u
 const NOT_UNDERSTOOD = status.INVALID_ARGUMENT;
 
 /**
- * Whether an error from passOn() means that the peer's version does not support the change, which was
+ * Whether an error from forwardChange() means that the peer's version does not support the change, which was
  * therefore not made.
  */
 export function isNotUnderstood(error: unknown): boolean {
@@ -30,7 +30,7 @@ export function isNotUnderstood(error: unknown): boolean {
 export function addAdministrationService(
   server: Server,
   admission: Admission,
-  administer: (change: AdministeredChange, answer: (response: AdministerResponse) => void) => void,
+  administer: (change: AdministeredChange, respond: (response: AdministerResponse) => void) => void,
 ): void {
   const handle: handleUnaryCall<AdministerRequest, AdministerResponse> = (call, callback) => {
     const caller = checkHandshake(call, admission);
@@ -44,7 +44,7 @@ export function addAdministrationService(
 }
 
 /** Forwards a change over the link to the presumed leader. Rejects with a ServiceError. */
-export function passOn(
+export function forwardChange(
   link: PeerLink,
   request: AdministeredChange,
   timeoutMs: number,

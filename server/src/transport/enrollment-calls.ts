@@ -71,14 +71,14 @@ export function rejectMemberCalls(
   server: Server,
   onMember: (clusterId: number, address: string) => void,
 ): void {
-  const refusal = {
+  const rejection = {
     code: status.FAILED_PRECONDITION,
     details: "the node has no data, and is waiting to join",
   };
-  const reject: handleUnaryCall<unknown, unknown> = (_, callback) => callback(refusal);
+  const reject: handleUnaryCall<unknown, unknown> = (_, callback) => callback(rejection);
   const exchange: handleClientStreamingCall<unknown, unknown> = ({ metadata }, callback) => {
     onMember(Number(metadata.get("quorate-cluster-id")[0]), String(metadata.get("quorate-address")[0] ?? ""));
-    callback(refusal);
+    callback(rejection);
   };
   server.addService(
     { exchange: { ...service.exchange }, acquaint: { ...service.acquaint }, inspect: { ...service.inspect } },

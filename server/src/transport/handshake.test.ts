@@ -8,11 +8,11 @@ import {
   handshakeMetadata,
   type IncomingCall,
   identify,
-  isDisownedRefusal,
+  isDisownedRejection,
   isRemoval,
-  otherTiming,
-  settle,
+  recheckCertificate,
   type Timing,
+  timingMismatch,
 } from "./handshake.js";
 
 const admission: Admission = {
@@ -23,14 +23,14 @@ const admission: Admission = {
   historyId: "ours",
   incarnationOf: () => undefined,
   scope: "",
-  mistakenBy: () => undefined,
+  onForeignCaller: () => undefined,
   otherIncarnationOf: (id, incarnation) => (id === 2 && incarnation !== "aa" ? "aa" : undefined),
-  meet: (_, { number }) => (number < 7 ? { number: 7, nonce: "77", before: [] } : undefined),
+  recordStart: (_, { number }) => (number < 7 ? { number: 7, nonce: "77", before: [] } : undefined),
   isRemoved: (id) => id === 4,
   namesOf: (id) => (id === 2 ? ["n2", "h"] : undefined),
   knownLeader: 0,
-  unsettledCallers: new Map(),
-  absence: undefined,
+  provisionalCallers: new Map(),
+  waitReason: undefined,
 };
 const right: Handshake = {
   clusterId: 9,
@@ -66,7 +66,7 @@ it("detects a peer with different timing, and assumes equal timing if the peer s
   const said = (timing?: Timing): Timing | undefined => {
     const caller = check(timing === undefined ? {} : { timing });
     if ("code" in caller) throw new Error(caller.details);
-    return otherTiming(caller, admission);
+    return timingMismatch(caller, admission);
   };
   expect([said(), said({ ...admission.timing })]).toEqual([undefined, undefined]);
   for (const other of [{ heartbeatMs: 50 }, { electionTimeoutMs: 3_000 }]) {
@@ -94,10 +94,10 @@ it("accepts a member's latest process start, and permanently rejects an older on
   const older = { number: 6, nonce: "66", before: [] };
   const refusal = refused({ lineage: older });
   expect(refusal).toMatchObject({ details: expect.stringMatching(/\(start 7 .* the caller is start 6\)/) });
-  expect(isDisownedRefusal(refusal, { ...right, lineage: older })).toBe(true);
+  expect(isDisownedRejection(refusal, { ...right, lineage: older })).toBe(true);
   // The rejection names one process start, so it does not apply after the peer restarts.
-  expect(isDisownedRefusal(refusal, { ...right, lineage })).toBe(false);
-  expect(isDisownedRefusal(refusal, right)).toBe(false);
+  expect(isDisownedRejection(refusal, { ...right, lineage })).toBe(false);
+  expect(isDisownedRejection(refusal, right)).toBe(false);
   expect(isRemoval(refusal, right)).toBe(false);
 });
 
@@ -111,16 +111,16 @@ it("admits a peer that sends no restart history, but rejects a malformed one", (
 });
 
 it("permanently stops a peer that returns with another data directory", () => {
-  expect(isDisownedRefusal(refused({ incarnation: "bb" }), { ...right, incarnation: "bb" })).toBe(true);
+  expect(isDisownedRejection(refused({ incarnation: "bb" }), { ...right, incarnation: "bb" })).toBe(true);
 });
 
 it("returns a retryable error if a peer's process start cannot be recorded", () => {
   const full = (): never => {
     throw new Error("ENOSPC");
   };
-  const refusal = check({ lineage }, { meet: full });
+  const refusal = check({ lineage }, { recordStart: full });
   expect(refusal).toMatchObject({ code: status.UNAVAILABLE, details: expect.stringMatching(/ENOSPC/) });
-  expect(isDisownedRefusal(Object.assign(new Error(), refusal), { ...right, lineage })).toBe(false);
+  expect(isDisownedRejection(Object.assign(new Error(), refusal), { ...right, lineage })).toBe(false);
 });
 
 it("rejects a removed member with the dedicated removal status", () => {
@@ -157,11 +157,11 @@ it("handshake errors name members and clusters as logs and `quorate member list`
 });
 
 it("a node that does not participate yet rejects Raft traffic, but accepts bootstrap registrations", () => {
-  expect(check({}, { absence: "waiting for n3" })).toEqual({
+  expect(check({}, { waitReason: "waiting for n3" })).toEqual({
     code: status.UNAVAILABLE,
     details: "waiting for n3",
   });
-  const forming = { ...admission, absence: "waiting for n3" };
+  const forming = { ...admission, waitReason: "waiting for n3" };
   expect(identify(plainCall({ ...right, incarnation: "bb" }), forming)).toMatchObject({ id: 2 });
 });
 
@@ -177,14 +177,14 @@ it("rechecks a provisionally accepted certificate once the member list is known"
     metadata: handshakeMetadata({ ...right, from: 5, address: "new:1" }),
     getAuthContext: () => ({ transportSecurityType: "ssl", sslPeerCertificate }),
   });
-  const joining: Admission = { ...admission, unsettledCallers: new Map() };
+  const joining: Admission = { ...admission, provisionalCallers: new Map() };
   const caller = checkHandshake(callBy(certificate("aa", "DNS:new")), joining);
   if ("code" in caller) throw new Error(caller.details);
-  expect(settle(caller, joining)).toEqual(caller);
+  expect(recheckCertificate(caller, joining)).toEqual(caller);
   const right5: Admission = { ...joining, namesOf: () => ["n5", "new"] };
-  expect(settle(caller, right5)).not.toHaveProperty("unsettled");
+  expect(recheckCertificate(caller, right5)).not.toHaveProperty("provisional");
   const wrong5: Admission = { ...joining, namesOf: () => ["n5", "elsewhere"], knownLeader: 2 };
-  expect(settle(caller, wrong5)).toMatchObject({ code: status.FAILED_PRECONDITION });
+  expect(recheckCertificate(caller, wrong5)).toMatchObject({ code: status.FAILED_PRECONDITION });
   expect(checkHandshake(callBy(certificate("bb", "DNS:n5")), wrong5)).toMatchObject({ id: 5 });
 });
 
@@ -204,7 +204,7 @@ it.each([
       throw new Error("recorded");
     };
     for (const changed of [...finalRefusals, { from: 3, lineage }]) {
-      const refusal = check({ ...changed, evidence: () => theirs }, { meet });
+      const refusal = check({ ...changed, evidence: () => theirs }, { recordStart: meet });
       expect(refusal).toEqual({
         code: status.FAILED_PRECONDITION,
         details: expect.stringContaining("another installation"),
@@ -225,7 +225,7 @@ it("ignores permanent rejections from older versions, which also send them to no
   for (const changed of finalRefusals) {
     const refusal = check(changed);
     const [error, caller] = [Object.assign(new Error(), refusal), { ...right, ...changed }];
-    const isFinal = (): boolean => isRemoval(error, caller) || isDisownedRefusal(error, caller);
+    const isFinal = (): boolean => isRemoval(error, caller) || isDisownedRejection(error, caller);
     expect(isFinal()).toBe(true);
     if ("code" in refusal) refusal.metadata?.remove("quorate-verified");
     expect(isFinal()).toBe(false);

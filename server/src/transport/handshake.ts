@@ -4,18 +4,18 @@
 //
 // `checkHandshake` checks, in this order:
 //
-// 1. The metadata (`claimed`): the protocol, cluster ID, scope and recipient match, and the caller was not
+// 1. The metadata (`checkClaim`): the protocol, cluster ID, scope and recipient match, and the caller was not
 //    removed. Two installations can have equal cluster and member IDs. So a caller counts as verified only if
 //    it knows this node's history ID or incarnation, or this node has recorded the caller's incarnation.
-// 2. The certificate, if any (`certified`): it names that member. A node without a known leader may lack the
-//    entry that added or moved the caller, so it can accept one provisionally. `settle` checks it again.
+// 2. The certificate, if any (`checkCertificate`): it names that member. A node without a known leader may lack the
+//    entry that added or moved the caller, so it can accept one provisionally. `recheckCertificate` checks it again.
 // 3. This node participates in the cluster. The nodes of a new cluster must reach each other before that, so
 //    their first calls use `identify`, which stops after step 2.
 // 4. The incarnation does not differ from the recorded one. Otherwise the caller has lost its data.
 // 5. The lineage continues the recorded one. Otherwise the directory was copied or restored. This step is
 //    last because it records the start, and an invalid caller must not supersede the real member.
 //
-// A caller may retry after most rejections, but `removal` and `disownedRefusal` stop it permanently. A caller
+// A caller may retry after most rejections, but `removal` and `disownedRejection` stop it permanently. A caller
 // with data gets those only if it is verified, and obeys them only if their trailers name it. So neither a
 // proxy's error nor an unrelated cluster can stop a member.
 import type { PeerCertificate } from "node:tls";
@@ -87,14 +87,14 @@ export interface Caller {
    * The caller's certificate, if this node cannot yet verify that it belongs to the member. It is rechecked
    * as this node catches up.
    */
-  readonly unsettled?: PeerCertificate;
+  readonly provisional?: PeerCertificate;
 }
 
 /** What identifies the caller of an incoming call: its metadata, and its connection. */
 export type IncomingCall = Pick<ServerUnaryCall<unknown, unknown>, "metadata" | "getAuthContext">;
 
 /** The gRPC status with which a call is refused. */
-export interface Refusal {
+export interface PeerRejection {
   readonly code: status;
   readonly details: string;
   readonly metadata?: Metadata;
@@ -110,7 +110,7 @@ export interface Admission extends KnownNames, ClusterEvidence {
   /** The recorded incarnation (data directory ID) of a current or former member. */
   incarnationOf(id: number): string | undefined;
   /** Called when a member of another cluster mistakes this node for one of its own. */
-  mistakenBy(id: number, address: string): void;
+  onForeignCaller(id: number, address: string): void;
   /**
    * Returns the member's recorded data directory ID if it differs from `incarnation`, and otherwise
    * undefined.
@@ -120,19 +120,19 @@ export interface Admission extends KnownNames, ClusterEvidence {
    * Records a member's latest process start, durably except for unknown callers beyond a limit. If a
    * different start takes precedence over this one, returns that start. Throws if recording fails.
    */
-  meet(id: number, lineage: StartLineage): StartVerdict;
+  recordStart(id: number, lineage: StartLineage): StartVerdict;
   /** Whether a committed entry removed the member from the cluster. */
   isRemoved(id: number): boolean;
   /**
    * The SHA-256 of each provisionally accepted certificate, keyed by the member ID that the caller claims.
    */
-  readonly unsettledCallers: Map<number, string>;
+  readonly provisionalCallers: Map<number, string>;
   /** Why the node does not take part yet; undefined when it does. */
-  readonly absence: string | undefined;
+  readonly waitReason: string | undefined;
 }
 
 /** Maximum number of provisionally accepted certificates to remember. It exceeds the size of any cluster. */
-const UNSETTLED_MAX = 64;
+const PROVISIONAL_MAX = 64;
 
 const UNVERIFIED = "The caller may instead belong to another installation with the same names and token";
 
@@ -145,7 +145,7 @@ const VERIFIED_KEY = "quorate-verified";
 const REMOVED_KEY = "quorate-removed";
 
 /** Returns the permanent rejection for a caller that was removed from the cluster. */
-export function removal(clusterId: number, id: number, isVerified = true): Refusal {
+export function removal(clusterId: number, id: number, isVerified = true): PeerRejection {
   const metadata = new Metadata();
   if (isVerified) metadata.set(VERIFIED_KEY, "1");
   // A proxy may return the same status code. Only this metadata makes a member stop for good.
@@ -188,8 +188,8 @@ const DISOWNED_KEY = "quorate-estranged";
  * The rejection that permanently disables the caller's process and data directory: the cluster has bound the
  * member to another directory, or has seen a newer copy of it.
  */
-export function disownedRefusal(clusterId: number, caller: Caller, details: string): Refusal {
-  if (!caller.isVerified) return refuse(`${details}. ${UNVERIFIED}`);
+export function disownedRejection(clusterId: number, caller: Caller, details: string): PeerRejection {
+  if (!caller.isVerified) return reject(`${details}. ${UNVERIFIED}`);
   const metadata = new Metadata();
   metadata.set(VERIFIED_KEY, "1");
   metadata.set(DISOWNED_KEY, disownedText(clusterId, caller.id, caller.incarnation, caller.lineage));
@@ -200,9 +200,9 @@ export function disownedRefusal(clusterId: number, caller: Caller, details: stri
  * The rejection for a caller whose process start was superseded by another, with a message for the operators
  * of both nodes.
  */
-export function overtaken(clusterId: number, caller: Caller, newest: StartLineage): Refusal {
+export function superseded(clusterId: number, caller: Caller, newest: StartLineage): PeerRejection {
   const number = caller.lineage?.number ?? 0;
-  return disownedRefusal(
+  return disownedRejection(
     clusterId,
     caller,
     `member ${idText(caller.id)} has already connected from another process, which may have ended since (start ${newest.number} of its data directory; the caller is start ${number}): one of them was started on a copy of the directory, or on an old one that was restored`,
@@ -210,7 +210,7 @@ export function overtaken(clusterId: number, caller: Caller, newest: StartLineag
 }
 
 /** Whether a call failed with the rejection that permanently disables this process's data directory. */
-export function isDisownedRefusal(
+export function isDisownedRejection(
   error: unknown,
   {
     clusterId,
@@ -263,14 +263,14 @@ function scopeText(scope: string): string {
  * member known under a different incarnation is rejected, because it has lost its disk, including its votes
  * and acknowledged entries.
  */
-export function checkHandshake(call: IncomingCall, admission: Admission): Caller | Refusal {
+export function checkHandshake(call: IncomingCall, admission: Admission): Caller | PeerRejection {
   const caller = identify(call, admission);
   if ("code" in caller) return caller;
-  if (admission.absence !== undefined) return { code: status.UNAVAILABLE, details: admission.absence };
+  if (admission.waitReason !== undefined) return { code: status.UNAVAILABLE, details: admission.waitReason };
   const { id, incarnation, lineage } = caller;
   const known = admission.otherIncarnationOf(id, incarnation);
   if (known !== undefined) {
-    return disownedRefusal(
+    return disownedRejection(
       admission.clusterId,
       caller,
       `member ${idText(id)} is known under incarnation ${known}, but the caller has ${incarnation}: it lost its data directory`,
@@ -287,10 +287,10 @@ export function recordLineage(
   admission: Admission,
   caller: Caller,
   lineage: StartLineage,
-): Refusal | undefined {
+): PeerRejection | undefined {
   let newest: StartVerdict;
   try {
-    newest = admission.meet(caller.id, lineage);
+    newest = admission.recordStart(caller.id, lineage);
   } catch (error) {
     // For example, the disk is full. The caller tries again, and this node's other writes will report the
     // problem.
@@ -300,7 +300,7 @@ export function recordLineage(
     const details = `an earlier process of member ${idText(caller.id)} is still connected: waiting for it to end`;
     return { code: status.UNAVAILABLE, details };
   }
-  return newest === undefined ? undefined : overtaken(admission.clusterId, caller, newest);
+  return newest === undefined ? undefined : superseded(admission.clusterId, caller, newest);
 }
 
 /**
@@ -312,88 +312,92 @@ export function identify(
   call: IncomingCall,
   admission: Admission,
   { isEmpty = false } = {},
-): Caller | Refusal {
-  const caller = claimed(call.metadata, admission, isEmpty);
+): Caller | PeerRejection {
+  const caller = checkClaim(call.metadata, admission, isEmpty);
   if ("code" in caller) return caller;
   const { sslPeerCertificate: certificate } = call.getAuthContext();
-  return certificate === undefined ? caller : certified(caller, certificate, admission);
+  return certificate === undefined ? caller : checkCertificate(caller, certificate, admission);
 }
 
 /** Rechecks a provisionally accepted certificate against the current membership. */
-export function settle(caller: Caller, admission: Admission): Caller | Refusal {
-  return caller.unsettled === undefined ? caller : certified(caller, caller.unsettled, admission);
+export function recheckCertificate(caller: Caller, admission: Admission): Caller | PeerRejection {
+  return caller.provisional === undefined ? caller : checkCertificate(caller, caller.provisional, admission);
 }
 
 /**
  * Returns the caller, or a rejection if its certificate does not belong to the member that it claims to be.
  */
-function certified(caller: Caller, certificate: PeerCertificate, admission: Admission): Caller | Refusal {
-  const { unsettledCallers } = admission;
-  const isLetIn = unsettledCallers.get(caller.id) === certificate.fingerprint256;
-  const verdict = judgeCertificate(caller, certificate, admission, isLetIn);
-  if (typeof verdict === "object") return refuse(verdict.problem);
-  unsettledCallers.delete(caller.id);
-  if (verdict === "unsettled") unsettledCallers.set(caller.id, certificate.fingerprint256);
-  const [oldest] = unsettledCallers.keys();
-  if (unsettledCallers.size > UNSETTLED_MAX && oldest !== undefined) unsettledCallers.delete(oldest);
-  const { unsettled: _, ...settled } = caller;
-  return verdict === "its own" ? settled : { ...settled, unsettled: certificate };
+function checkCertificate(
+  caller: Caller,
+  certificate: PeerCertificate,
+  admission: Admission,
+): Caller | PeerRejection {
+  const { provisionalCallers } = admission;
+  const wasAccepted = provisionalCallers.get(caller.id) === certificate.fingerprint256;
+  const verdict = judgeCertificate(caller, certificate, admission, wasAccepted);
+  if (typeof verdict === "object") return reject(verdict.problem);
+  provisionalCallers.delete(caller.id);
+  if (verdict === "unsettled") provisionalCallers.set(caller.id, certificate.fingerprint256);
+  const [oldest] = provisionalCallers.keys();
+  if (provisionalCallers.size > PROVISIONAL_MAX && oldest !== undefined) provisionalCallers.delete(oldest);
+  const { provisional: _, ...confirmed } = caller;
+  return verdict === "its own" ? confirmed : { ...confirmed, provisional: certificate };
 }
 
-function claimed(metadata: Metadata, admission: Admission, isEmpty: boolean): Caller | Refusal {
+function checkClaim(metadata: Metadata, admission: Admission, isEmpty: boolean): Caller | PeerRejection {
   const text = (key: string): string => String(metadata.get(key)[0] ?? "");
   const number = (key: string): number => Number(metadata.get(key)[0] ?? Number.NaN);
   if (number("quorate-protocol") !== PEER_PROTOCOL) {
-    return refuse(
+    return reject(
       `this node speaks peer protocol ${PEER_PROTOCOL}, but the caller speaks ${number("quorate-protocol")}`,
     );
   }
   const { clusterId, self } = admission;
   const callersCluster = number("quorate-cluster-id");
   if (callersCluster !== clusterId) {
-    return refuse(
+    return reject(
       `this node belongs to cluster ${idText(clusterId)}, but the caller belongs to ${idText(callersCluster)}: check --cluster-token and the names in --initial-cluster`,
     );
   }
   // An empty scope matches any other, so that a scope can be set on a running cluster, one node at a time.
   const scope = text(SCOPE_KEY);
   if (scope !== "" && admission.scope !== "" && scope !== scopeText(admission.scope)) {
-    return refuse(
+    return reject(
       `this node has --cluster-scope "${admission.scope}", but the caller has "${scope}": it belongs to another installation`,
     );
   }
   const from = number("quorate-from");
   const incarnation = text("quorate-incarnation");
-  const meant = number("quorate-to");
-  if (meant !== self) {
+  const to = number("quorate-to");
+  if (to !== self) {
     // Every member that a removed node knows may have been replaced since.
     const wasMember =
       isSameHistory(metadata, admission.historyId) && admission.incarnationOf(from) === incarnation;
     if (wasMember && admission.isRemoved(from)) return removal(clusterId, from);
-    return refuse(
-      `this node is member ${idText(self)}, but the caller wanted member ${idText(meant)}: check the addresses and DNS`,
+    return reject(
+      `this node is member ${idText(self)}, but the caller wanted member ${idText(to)}: check the addresses and DNS`,
     );
   }
   if (!Number.isSafeInteger(from) || from <= 0 || from === self || !/^[0-9a-f]{1,32}$/.test(incarnation)) {
-    return refuse(`member ${idText(from)} with incarnation "${incarnation}" does not belong to this cluster`);
+    return reject(`member ${idText(from)} with incarnation "${incarnation}" does not belong to this cluster`);
   }
   const evidence = compareEvidence(metadata, admission);
   if (evidence === "different") {
-    admission.mistakenBy(from, text("quorate-address"));
-    return refuse(
+    admission.onForeignCaller(from, text("quorate-address"));
+    return reject(
       `this node is not the member ${idText(self)} that the caller knows: it has lost its data directory, or belongs to another installation and has taken over the address`,
     );
   }
   const isVerified = evidence === "same" || admission.incarnationOf(from) === incarnation;
   if (admission.isRemoved(from)) {
     const removed = removal(clusterId, from, isVerified);
-    return isVerified || isEmpty ? removed : refuse(`${removed.details}. ${UNVERIFIED}`);
+    return isVerified || isEmpty ? removed : reject(`${removed.details}. ${UNVERIFIED}`);
   }
-  const said = text(LINEAGE_KEY);
-  const lineage = parseLineage(said);
-  if (said !== "" && lineage === undefined) {
-    return refuse(
-      `member ${idText(from)} sent an invalid start lineage, "${said}": it does not belong to this cluster`,
+  const sentLineage = text(LINEAGE_KEY);
+  const lineage = parseLineage(sentLineage);
+  if (sentLineage !== "" && lineage === undefined) {
+    return reject(
+      `member ${idText(from)} sent an invalid start lineage, "${sentLineage}": it does not belong to this cluster`,
     );
   }
   const readdressed = text("quorate-readdressed") === "1";
@@ -408,18 +412,18 @@ function claimed(metadata: Metadata, admission: Admission, isEmpty: boolean): Ca
   };
 }
 
-function parseTiming(said: string): Timing | undefined {
-  const [, heartbeatMs, electionTimeoutMs] = /^(\d{1,9})\/(\d{1,9})$/.exec(said) ?? [];
+function parseTiming(text: string): Timing | undefined {
+  const [, heartbeatMs, electionTimeoutMs] = /^(\d{1,9})\/(\d{1,9})$/.exec(text) ?? [];
   if (heartbeatMs === undefined) return undefined;
   return { heartbeatMs: Number(heartbeatMs), electionTimeoutMs: Number(electionTimeoutMs) };
 }
 
 /** Reports the caller's timing settings if they differ from this node's. */
-export function otherTiming({ timing: said }: Caller, { timing: own }: Admission): Timing | undefined {
-  const isSame = said?.heartbeatMs === own.heartbeatMs && said.electionTimeoutMs === own.electionTimeoutMs;
-  return isSame ? undefined : said;
+export function timingMismatch({ timing: sent }: Caller, { timing: own }: Admission): Timing | undefined {
+  const isSame = sent?.heartbeatMs === own.heartbeatMs && sent.electionTimeoutMs === own.electionTimeoutMs;
+  return isSame ? undefined : sent;
 }
 
-function refuse(details: string): Refusal {
+function reject(details: string): PeerRejection {
   return { code: status.FAILED_PRECONDITION, details };
 }

@@ -1,11 +1,11 @@
 import type { ExchangeRequest } from "@quorate/proto";
-import type { IncomingCall, Refusal } from "./handshake.js";
+import type { IncomingCall, PeerRejection } from "./handshake.js";
 
 /** An incoming Exchange call from a peer, over gRPC or the framed protocol. */
 export interface IncomingExchange extends IncomingCall {
   getPeer(): string;
   /** Ends the call. */
-  finish(refusal: Refusal | null): void;
+  finish(rejection: PeerRejection | null): void;
 }
 
 /** An accepted Exchange call. */

@@ -18,7 +18,7 @@ export function addInspectionService(server: Server, admission: Admission, inspe
   const handle: handleUnaryCall<InspectRequest, InspectResponse> = (call, callback) => {
     const caller = identify(call, admission);
     if ("code" in caller) return callback(caller);
-    if (caller.unsettled !== undefined) {
+    if (caller.provisional !== undefined) {
       return callback({ code: status.UNAVAILABLE, details: "the caller is not a known member yet" });
     }
     inspect(call.request).then(

@@ -43,11 +43,11 @@ export async function requestJoin(
     });
     return { kind: "answered", response };
   } catch (error) {
-    return answerOf(error);
+    return outcomeOf(error);
   }
 }
 
-function answerOf(error: unknown): JoinOutcome {
+function outcomeOf(error: unknown): JoinOutcome {
   const reason = hasStatus(error, status.UNIMPLEMENTED)
     ? "that address is not a client port: --join takes client endpoints, not the peer addresses of --initial-cluster"
     : callProblem(error);

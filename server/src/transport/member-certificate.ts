@@ -35,20 +35,20 @@ export type Verdict = "its own" | "unsettled" | { readonly problem: string };
  *
  * A member that was added or moved by an entry that this node lacks may be the leader. If this node refused
  * it, it would never get that entry (thesis, section 4.1). So while no known member leads, the address that
- * the caller itself gives is accepted. `isLetIn` is set if the same certificate was accepted that way before,
+ * the caller itself gives is accepted. `wasAccepted` is set if the same certificate was accepted that way before,
  * and is now checked against what this node has learned since.
  */
 export function judgeCertificate(
   claim: Claim,
   certificate: PeerCertificate,
   known: KnownNames,
-  isLetIn = false,
+  wasAccepted = false,
 ): Verdict {
   const names = known.namesOf(claim.id);
   // A leader whose address changed is already known, but may still be replicating that change.
-  const hearsOfMembers = known.knownLeader !== 0 && !(isLetIn && known.knownLeader === claim.id);
+  const learnsMembers = known.knownLeader !== 0 && !(wasAccepted && known.knownLeader === claim.id);
   if (names?.some((name) => isFor(certificate, name)) === true) return "its own";
-  const mayLackEntry = (names === undefined || claim.readdressed) && !hearsOfMembers;
+  const mayLackEntry = (names === undefined || claim.readdressed) && !learnsMembers;
   if (mayLackEntry && isFor(certificate, hostOf(claim.address))) return "unsettled";
   const shown = certificate.subjectaltname ?? "nobody";
   const problem =

@@ -17,7 +17,7 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { eventually, eventuallyPasses } from "../../../test/eventually.js";
 import { bounds } from "../bounds.js";
 import { type Lookup, plainDialling } from "./dialling.js";
-import { FRAMES_KEY, HEARD } from "./frames/frames.js";
+import { ACK, FRAMES_KEY } from "./frames/frames.js";
 import { type LinkOptions, PeerLink } from "./peer-link.js";
 import { SIDE_KEY } from "./side-stream.js";
 
@@ -491,7 +491,7 @@ it("entries do not overtake a backlog on the main stream when the framed stream 
     messageOf({ case: "appendEntries", value: { entries: [{ data: new Uint8Array(bytes) }] } });
   link.send(Array.from({ length: 30 }, () => append(1_000_000)));
   await eventually(() => sockets.length === 2);
-  for (const socket of sockets) socket.emit("data", Buffer.of(HEARD));
+  for (const socket of sockets) socket.emit("data", Buffer.of(ACK));
   link.send([append(0)]);
   peer.read();
   await eventuallyPasses(() => expect(peer.received.length).toBe(31));

@@ -12,11 +12,11 @@ import { DialTargets } from "./dial-targets.js";
 import { type Dialling, plainDialling } from "./dialling.js";
 import { FramedCall } from "./frames/framed-call.js";
 import { FRAMES_KEY } from "./frames/frames.js";
-import { type Handshake, handshakeMetadata, isDisownedRefusal, isRemoval } from "./handshake.js";
+import { type Handshake, handshakeMetadata, isDisownedRejection, isRemoval } from "./handshake.js";
 import { grpcCall } from "./outgoing-call.js";
 import { dialledClient, peerProblem } from "./peer-channel.js";
 import { SendQueue } from "./send-queue.js";
-import { SIDE_KEY, SideStream, type Way } from "./side-stream.js";
+import { SIDE_KEY, SideStream, type Transport } from "./side-stream.js";
 import { UrgentMessages } from "./urgent-messages.js";
 
 const service = grpcServiceDefinition(PeerService);
@@ -268,14 +268,14 @@ export class PeerLink {
    */
   send(messages: readonly PeerMessage[]): void {
     const sorted = this.#urgentMessages.sort(messages, performance.now());
-    const isWhole = sorted.urgent.length === 0 ? undefined : this.#urgent?.send(sorted.urgent);
-    const others = isWhole === undefined ? messages : sorted.others;
+    const areUrgentQueued = sorted.urgent.length === 0 ? undefined : this.#urgent?.send(sorted.urgent);
+    const others = areUrgentQueued === undefined ? messages : sorted.others;
     // Switch to frames only after the main stream's backlog. Otherwise the peer would reject the entries that
     // overtake it, and a slow link would carry the backlog twice.
     const framed = this.#queue?.isBacklogged ? undefined : this.#framed;
-    const areOthersWhole =
+    const areOthersQueued =
       others.length === 0 || (framed?.send(others) ?? this.#queue?.send(others)) === true;
-    if (isWhole === false || !areOthersWhole) this.#listener.onLost();
+    if (areUrgentQueued === false || !areOthersQueued) this.#listener.onLost();
   }
 
   /**
@@ -299,7 +299,7 @@ export class PeerLink {
     this.#hurried = call;
     clearTimeout(this.#dialTimer);
     const timeoutMs = Math.min(AWAKE_DIAL_TIMEOUT_MS, this.#dialTimeoutMs);
-    this.#dialTimer = setTimeout(() => this.#unanswered(call), timeoutMs);
+    this.#dialTimer = setTimeout(() => this.#dialTimedOut(call), timeoutMs);
   }
 
   get #currentTargets(): DialTargets {
@@ -371,7 +371,7 @@ export class PeerLink {
       (error) => {
         if (error !== null && this.#call === call) {
           if (isRemoval(error, this.handshake)) this.#listener.onRemoved(error.details);
-          else if (isDisownedRefusal(error, this.handshake)) this.#listener.onDisowned(error.details);
+          else if (isDisownedRejection(error, this.handshake)) this.#listener.onDisowned(error.details);
         }
         this.#broken(
           call,
@@ -379,7 +379,7 @@ export class PeerLink {
         );
       },
     );
-    call.on("metadata", (answer: Metadata) => {
+    call.on("metadata", (headers: Metadata) => {
       if (this.#call === call) {
         clearTimeout(this.#dialTimer);
         this.#reached = this.#dialled;
@@ -389,7 +389,7 @@ export class PeerLink {
           this.#seenAt = hostOf(target);
           this.#onSeen?.(this.#seenAt);
         }
-        if (this.#urgent === undefined) this.#openSideStreams(answer.get(FRAMES_KEY).length > 0);
+        if (this.#urgent === undefined) this.#openSideStreams(headers.get(FRAMES_KEY).length > 0);
       }
       this.#connected = this.#call === call;
       this.#redialMs = REDIAL_MIN_MS;
@@ -400,7 +400,7 @@ export class PeerLink {
     call.on("error", () => undefined);
     this.#call = call;
     this.#queue = new SendQueue(call);
-    this.#dialTimer = setTimeout(() => this.#unanswered(call), this.#dialTimeoutMs);
+    this.#dialTimer = setTimeout(() => this.#dialTimedOut(call), this.#dialTimeoutMs);
   }
 
   #openSideStreams(takesFrames: boolean): void {
@@ -410,20 +410,20 @@ export class PeerLink {
       made.set(SIDE_KEY, "1");
       return made;
     };
-    const open = (onLost: () => void, ...ways: Way[]): SideStream =>
+    const open = (onLost: () => void, ...ways: Transport[]): SideStream =>
       new SideStream({ ways, dialTimeoutMs: this.#dialTimeoutMs, onLost });
     const lost = (): void => this.#listener.onLost();
     const broken = (): void => {
       this.#listener.onBroken();
       lost();
     };
-    const byGrpc: Way = (listener) => grpcCall(this.newClient(), metadata(), listener);
+    const byGrpc: Transport = (listener) => grpcCall(this.newClient(), metadata(), listener);
     const connect = takesFrames ? this.#dialling(dialled, this.#target).connect : undefined;
     if (connect === undefined) {
       this.#urgent = open(lost, byGrpc);
       return;
     }
-    const inFrames: Way = (listener) => new FramedCall(connect(), metadata(), listener);
+    const inFrames: Transport = (listener) => new FramedCall(connect(), metadata(), listener);
     // Fall back to gRPC, in case a proxy between the nodes forwards only gRPC.
     this.#urgent = open(lost, inFrames, byGrpc);
     this.#framed = open(broken, inFrames, ({ onAccepted, onEnded }) =>
@@ -438,7 +438,7 @@ export class PeerLink {
   }
 
   /** Handles a dial timeout. */
-  #unanswered(call: ClientWritableStream<ExchangeRequest>): void {
+  #dialTimedOut(call: ClientWritableStream<ExchangeRequest>): void {
     if (this.#call !== call) return;
     this.#broken(call, `no response within ${this.#dialTimeoutMs} ms`);
     call.cancel();

@@ -15,11 +15,11 @@ import {
   type Caller,
   CHECKS_LEVEL_KEY,
   checkHandshake,
-  otherTiming,
-  type Refusal,
+  type PeerRejection,
+  recheckCertificate,
   recordLineage,
   removal,
-  settle,
+  timingMismatch,
 } from "./handshake.js";
 import type { Exchange, IncomingExchange } from "./incoming-exchange.js";
 import { SIDE_KEY } from "./side-stream.js";
@@ -43,9 +43,9 @@ function beginExchange(
   receiver: PeerReceiver,
   admission: Admission,
   logger: Logger,
-  refusal?: Refusal,
+  rejection?: PeerRejection,
 ): Exchange | undefined {
-  const caller = refusal ?? checkHandshake(call, admission);
+  const caller = rejection ?? checkHandshake(call, admission);
   if ("code" in caller) {
     // It is normal for a peer to call before this node is ready. The peer will retry.
     const level = caller.code === status.UNAVAILABLE ? "debug" : "warn";
@@ -54,7 +54,7 @@ function beginExchange(
     return undefined;
   }
   const { id } = caller;
-  const timing = otherTiming(caller, admission);
+  const timing = timingMismatch(caller, admission);
   if (timing !== undefined && call.metadata.get(SIDE_KEY).length === 0) {
     logger.warn(
       { peer: idText(id), ...timing, own: admission.timing },
@@ -63,7 +63,7 @@ function beginExchange(
   }
   let heeded = caller;
   let ended = false;
-  const end = (error: Refusal | null): void => {
+  const end = (error: PeerRejection | null): void => {
     if (ended) return;
     ended = true;
     receiver.left(id);
@@ -98,11 +98,11 @@ export function addPeerService(
   offersFrames = true,
   versions?: Pick<VersionGate, "check">,
 ): FramedService {
-  const begin = (call: IncomingExchange, refusal?: Refusal): Exchange | undefined =>
-    beginExchange(call, receiver, admission, logger, refusal);
+  const begin = (call: IncomingExchange, rejection?: PeerRejection): Exchange | undefined =>
+    beginExchange(call, receiver, admission, logger, rejection);
   const exchange: handleClientStreamingCall<ExchangeRequest, ExchangeResponse> = async (call, callback) => {
     call.on("error", () => undefined);
-    let rejected: Refusal | undefined;
+    let rejected: PeerRejection | undefined;
     // Framed connections need no such check: a caller opens them only after this call was accepted.
     if (versions !== undefined && call.metadata.get(CHECKS_LEVEL_KEY).length === 0) {
       const caller = checkHandshake(call, admission);
@@ -113,13 +113,13 @@ export function addPeerService(
       metadata: call.metadata,
       getAuthContext: () => call.getAuthContext(),
       getPeer: () => call.getPeer(),
-      finish: (refusal) => callback(refusal, undefined),
+      finish: (rejection) => callback(rejection, undefined),
     };
     const accepted = begin(incoming, rejected);
     if (accepted === undefined) return;
-    const answer = call.metadata.clone();
-    if (offersFrames) answer.set(FRAMES_KEY, "1");
-    call.sendMetadata(answer);
+    const headers = call.metadata.clone();
+    if (offersFrames) headers.set(FRAMES_KEY, "1");
+    call.sendMetadata(headers);
     call.on("data", accepted.receive);
     call.on("cancelled", accepted.end);
     call.on("end", accepted.end);
@@ -144,11 +144,11 @@ export function addPeerService(
  * if another process of the same member has connected since, or if its certificate turned out to be another
  * member's.
  */
-function recheckCaller(caller: Caller, admission: Admission): Caller | Refusal {
+function recheckCaller(caller: Caller, admission: Admission): Caller | PeerRejection {
   const { id, lineage } = caller;
   if (admission.isRemoved(id)) return removal(admission.clusterId, id, caller.isVerified);
   return (
     (lineage === undefined ? undefined : recordLineage(admission, caller, lineage)) ??
-    settle(caller, admission)
+    recheckCertificate(caller, admission)
   );
 }

@@ -35,7 +35,7 @@ export interface PeersOptions {
   readonly lastSeen: {
     /** The latest IP address, and then the one before it. */
     ipsOf(peer: number): readonly string[];
-    noteIp(peer: number, ip: string): void;
+    recordIp(peer: number, ip: string): void;
   };
   /** Called when messages to the peer may have been lost. */
   readonly onLost: (peer: number) => void;
@@ -227,7 +227,7 @@ export class Peers {
       ...earlier,
       dialling,
       recall: (dialled) => confirmedIp(dialled, lastSeen.ipsOf(id), self.scope ?? "", dialling),
-      onSeen: (ip) => lastSeen.noteIp(id, ip),
+      onSeen: (ip) => lastSeen.recordIp(id, ip),
     });
     this.#links.set(id, link);
   }

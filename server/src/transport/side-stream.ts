@@ -9,12 +9,12 @@ const REOPEN_MS = 1_000;
 export const SIDE_KEY = "quorate-urgent";
 
 /** Opens a call on a new connection to the peer's current address. */
-export type Way = (listener: CallListener) => OutgoingCall;
+export type Transport = (listener: CallListener) => OutgoingCall;
 
 /** Dependencies of {@link SideStream}. */
 export interface SideStreamParts {
   /** The transports, in order of preference. If the peer does not accept a call, the next one is tried. */
-  readonly ways: readonly Way[];
+  readonly ways: readonly Transport[];
   /** Milliseconds in which the peer must accept a call. */
   readonly dialTimeoutMs: number;
   /** Called when messages may have been lost. */

@@ -57,7 +57,7 @@ export class SnapshotCall {
       handshakeMetadata(this.#handshake),
     );
     this.#stream = stream;
-    stream.on("data", (response: SendSnapshotResponse) => this.#answered(response));
+    stream.on("data", (response: SendSnapshotResponse) => this.#receive(response));
     stream.on("error", (error) => {
       if (!hasStatus(error, status.UNIMPLEMENTED)) this.#fail(error);
       else if (this.#failure === undefined) {
@@ -107,7 +107,7 @@ export class SnapshotCall {
       piece,
       handshakeMetadata(this.#handshake),
       (error, response) => {
-        if (response !== undefined) this.#answered(response);
+        if (response !== undefined) this.#receive(response);
         else this.#fail(error ?? new Error("the peer did not respond"));
       },
     );
@@ -117,7 +117,7 @@ export class SnapshotCall {
     if (this.#timeoutsMs.push(timeoutMs) === 1) this.#restartTimer();
   }
 
-  #answered(response: SendSnapshotResponse): void {
+  #receive(response: SendSnapshotResponse): void {
     if (this.#timeoutsMs.shift() === undefined) return;
     this.#responses.push(response);
     this.#restartTimer();

@@ -6,7 +6,7 @@ import {
   SendSnapshotResponseSchema,
 } from "@quorate/proto";
 import type { Logger } from "pino";
-import type { IncomingCall, Refusal } from "./handshake.js";
+import type { IncomingCall, PeerRejection } from "./handshake.js";
 
 /** The progress of a snapshot transfer. */
 export interface SnapshotProgress {
@@ -40,15 +40,15 @@ export interface SnapshotHandlers {
   readonly streamSnapshot: handleBidiStreamingCall<SendSnapshotRequest, SendSnapshotResponse>;
 }
 
-type Outcome = SendSnapshotResponse | Pick<StatusObject, "code" | "details">;
+type PieceReply = SendSnapshotResponse | Pick<StatusObject, "code" | "details">;
 
 /** `admit` returns the caller, or a rejection. It is called for each piece. */
 export function snapshotHandlers(
   receiver: SnapshotPieces,
-  admit: (call: IncomingCall) => { readonly id: number } | Refusal,
+  admit: (call: IncomingCall) => { readonly id: number } | PeerRejection,
   logger: Logger,
 ): SnapshotHandlers {
-  const receive = async (call: IncomingCall, piece: SendSnapshotRequest): Promise<Outcome> => {
+  const receive = async (call: IncomingCall, piece: SendSnapshotRequest): Promise<PieceReply> => {
     const caller = admit(call);
     if ("code" in caller) return caller;
     try {

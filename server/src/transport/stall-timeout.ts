@@ -81,9 +81,9 @@ function timed(output: Writable, done: WriteCallback): WriteCallback {
  */
 function ifUnsaturated(session: Http2Session, unsaturated: () => void): void {
   const windowEnd = bytesSentOn(session) + (session.state.remoteWindowSize ?? 0);
-  let hasRoom = false;
+  let hasCapacity = false;
   ping(session, (roundTripMs) => {
-    hasRoom = roundTripMs < bounds.clientQueuedMs && bytesSentOn(session) < windowEnd;
+    hasCapacity = roundTripMs < bounds.clientQueuedMs && bytesSentOn(session) < windowEnd;
   });
-  setTimeout(() => hasRoom && unsaturated(), bounds.clientQueuedMs).unref();
+  setTimeout(() => hasCapacity && unsaturated(), bounds.clientQueuedMs).unref();
 }

@@ -5,7 +5,7 @@ import { grpcServiceDefinition, hostOf, InspectRequestSchema, PeerService } from
 import { idText } from "../raft/index.js";
 import { withHost } from "./dial-targets.js";
 import type { Dialling } from "./dialling.js";
-import { type Caller, handshakeMetadata, type Refusal } from "./handshake.js";
+import { type Caller, handshakeMetadata, type PeerRejection } from "./handshake.js";
 import { callOnce } from "./peer-channel.js";
 import type { PeerLink } from "./peer-link.js";
 
@@ -40,7 +40,10 @@ export class VersionGate {
   }
 
   /** Resolves to a rejection if the caller is too old. `source` is its IP address and port. */
-  async check({ id, lineage }: Pick<Caller, "id" | "lineage">, source: string): Promise<Refusal | undefined> {
+  async check(
+    { id, lineage }: Pick<Caller, "id" | "lineage">,
+    source: string,
+  ): Promise<PeerRejection | undefined> {
     const level = this.#parts.level();
     const link = this.#parts.link(id);
     if (level <= levelOf("recordedLevel") || link === undefined) return undefined;

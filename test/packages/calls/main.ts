@@ -26,7 +26,7 @@ const ignored = [
   // Members that only other parts of the SDK use.
   /^QuorateClient\.(?:routes|histories|readers)$/,
   /^(?:CacheIndex\.take|Held\.giveUp|Lease\.end|Transaction\.(?:end|spec))$/,
-  /^Watcher\.(?:beginsAgain|created?|end|events|initial|progress|served|setHistory|turn|unserved)$/,
+  /^Watcher\.(?:tryRestart|created?|end|events|initial|progress|served|setHistory|turn|unserved)$/,
 ];
 
 const [keyword, endpoint = ""] = process.argv.slice(2);

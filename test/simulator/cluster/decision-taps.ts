@@ -123,9 +123,9 @@ RaftCore.prototype.becomePreCandidate = function (this: RaftCore): void {
   becomePreCandidate.call(this);
 };
 
-const { heard } = LowSpaceControl.prototype;
+const { record } = LowSpaceControl.prototype;
 
-LowSpaceControl.prototype.heard = function (this: LowSpaceControl, from, isLow): void {
+LowSpaceControl.prototype.record = function (this: LowSpaceControl, from, isLow): void {
   judge((_court, knowledge) => knowledge.reportedSpace(from, isLow));
-  heard.call(this, from, isLow);
+  record.call(this, from, isLow);
 };

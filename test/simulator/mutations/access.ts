@@ -11,8 +11,8 @@ const watches = "server/src/operations/watches/client-watches.ts";
 
 const heldWhereApplied = {
   file: "server/src/state-machine/applier.ts",
-  find: "const refusal = this.#auth.refusalOf(user, body, fence) ?? this.#auth.refusalOfEnd(command);",
-  replace: "const refusal = undefined;",
+  find: "const rejection = this.#auth.check(user, body, fence) ?? this.#auth.checkRevoke(command);",
+  replace: "const rejection = undefined;",
 };
 
 /** A bug caught by simulated clients that authenticate while their permissions, roles and tokens change. */
@@ -30,14 +30,13 @@ export const accessMutations: readonly Mutation[] = [
     {
       file: mutations,
       find: "    this.#node.submit(command, done, operation.trace);\n",
-      replace: `    const refused = this.#node.machine.auth.refusalOf(user, body, fence);
-    if (refused !== undefined) done(refused);
-    else this.#node.submit(command, done, operation.trace);\n`,
+      replace:
+        "    const refused = this.#node.machine.auth.check(user, body, fence);\n    if (refused !== undefined) done(refused);\n    else this.#node.submit(command, done, operation.trace);\n",
     },
   ),
   shown("get-needs-no-right", "who is known may read any key", {
     file: reads,
-    find: "machine.auth.refusalOf(client.user, range) ?? advised(",
+    find: "machine.auth.check(client.user, range) ?? advised(",
     replace: "advised(",
   }),
   shown("list-tells-values", "who may see which keys there are is told their values", {
@@ -91,12 +90,12 @@ export const accessMutations: readonly Mutation[] = [
   }),
   shown("watch-needs-no-right", "a watch begins whoever asks for it, and ends when rights are looked at", {
     file: watches,
-    find: "access.refusalOf(spec) ??",
+    find: "access.check(spec) ??",
     replace: "",
   }),
   shown("watch-outlives-its-right", "a watch goes on after its user may not watch any more", {
     file: watches,
-    find: "    if (refusal !== undefined) this.end(watch, refusal);\n",
+    find: "    if (denial !== undefined) this.end(watch, denial);\n",
     replace: "",
   }),
   shown("session-outlives-its-token", "what a token has opened goes on after the token was taken back", {

@@ -39,7 +39,7 @@ export const availabilityMutations: readonly Mutation[] = [
     file: "sdk/src/session/session-connection.ts",
     find: "(isStopping && this.#isConnected)",
     replace:
-      "((isStopping || dialled.welcome.leaderEndpoint === this.#stream?.endpoint) && this.#isConnected)",
+      "((isStopping || opened.welcome.leaderEndpoint === this.#stream?.endpoint) && this.#isConnected)",
   }),
   late("lock-waiter-gets-no-heartbeats", "a lock waiter does not notice that its node is silent", {
     file: "sdk/src/watch/watcher.ts",

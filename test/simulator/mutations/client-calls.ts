@@ -14,7 +14,7 @@ export const clientCallMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/arguments/call.ts",
-        find: "if (given.length > parameters.length) refuseSurplus(parameters, given);",
+        find: "if (given.length > parameters.length) rejectSurplus(parameters, given);",
         replace: "",
       },
     ],
@@ -28,12 +28,12 @@ export const clientCallMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/process/deadline.ts",
-        find: "if (!this.#caughtUp && lateMs >= STOOD_STILL_MS) {",
+        find: "if (!this.#caughtUp && lateMs >= PROCESS_PAUSE_MS) {",
         replace: "if (!this.#caughtUp && lateMs === Number.POSITIVE_INFINITY) {",
       },
       {
         file: "sdk/src/process/deadline.ts",
-        find: "if (lateMs < STOOD_STILL_MS) return nowMs;",
+        find: "if (lateMs < PROCESS_PAUSE_MS) return nowMs;",
         replace: "if (lateMs < Number.POSITIVE_INFINITY) return nowMs;",
       },
     ],

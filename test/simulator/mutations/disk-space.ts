@@ -59,7 +59,7 @@ export const diskSpaceMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/operations/mutations.ts",
-        find: "refusalOfLease(body, limits) ??",
+        find: "checkLeaseSpace(body, limits) ??",
         replace: "",
       },
     ],

@@ -177,13 +177,13 @@ export const durabilityMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/node/members/member-list.ts",
-        find: "return this.otherIncarnationOf(id, incarnation) ?? this.#notes.note(id, incarnation);",
-        replace: "this.#notes.note(id, incarnation);\n    return incarnation;",
+        find: "return this.otherIncarnationOf(id, incarnation) ?? this.#peers.recordIncarnation(id, incarnation);",
+        replace: "this.#peers.recordIncarnation(id, incarnation);\n    return incarnation;",
       },
       {
         file: "server/src/transport/handshake.ts",
-        find: "  if (known !== undefined) {\n    return disownedRefusal(",
-        replace: '  if (known === "") {\n    return disownedRefusal(',
+        find: "  if (known !== undefined) {\n    return disownedRejection(",
+        replace: '  if (known === "") {\n    return disownedRejection(',
       },
       {
         file: "server/src/transport/handshake.ts",
@@ -214,7 +214,7 @@ export const durabilityMutations: readonly Mutation[] = [
       },
       {
         file: "server/src/node/members/member-list.ts",
-        find: "const known = [this.#machine().member(id)?.incarnation, this.#notes.incarnationOf(id)];",
+        find: "const known = [this.#machine().member(id)?.incarnation, this.#peers.incarnationOf(id)];",
         replace: "const known = [this.#machine().member(id)?.incarnation];",
       },
     ],
@@ -231,7 +231,7 @@ export const durabilityMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/node/members/member-list.ts",
-        find: "const isKept = noted !== undefined || this.find(id) !== undefined;",
+        find: "const isKept = stored !== undefined || this.find(id) !== undefined;",
         replace: "const isKept = this.find(id) !== undefined;",
       },
     ],
@@ -246,8 +246,8 @@ export const durabilityMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/node/members/member-list.ts",
-        find: "if (isKept || this.#notes.lineageCount < UNKNOWN_PEERS_MAX) {",
-        replace: "if (isKept || (!this.includesSelf && this.#notes.lineageCount < UNKNOWN_PEERS_MAX)) {",
+        find: "if (isKept || this.#peers.lineageCount < UNKNOWN_PEERS_MAX) {",
+        replace: "if (isKept || (!this.includesSelf && this.#peers.lineageCount < UNKNOWN_PEERS_MAX)) {",
       },
     ],
   },

@@ -130,7 +130,7 @@ export const etcdGuaranteeMutations: readonly Mutation[] = [
     {
       file: "server/src/api/etcd/lease/lease-methods.ts",
       find: "    this.#isRenewing = true;\n",
-      replace: "    this.#answer(ids, { ttlsMs: ids.map(() => 1_000) });\n    return;\n",
+      replace: "    this.#respond(ids, { ttlsMs: ids.map(() => 1_000) });\n    return;\n",
     },
   ),
   bug(

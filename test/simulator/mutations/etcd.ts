@@ -92,8 +92,8 @@ export const etcdMutations: readonly Mutation[] = [
   }),
   responseBug("revision-in-parts", "a watch that did not ask for parts gets half of a transaction", watches, {
     file: "server/src/api/etcd/watch/watch-stream.ts",
-    find: "if (this.#takesParts) this.#stream.tell(",
-    replace: "if (!this.#takesParts) this.#stream.tell(",
+    find: "if (this.#takesParts) this.#stream.sendEvents(",
+    replace: "if (!this.#takesParts) this.#stream.sendEvents(",
   }),
   responseBug("filters-swapped", "who wants no puts gets no deletes", watches, {
     file: "server/src/api/etcd/watch/watch-specs.ts",
@@ -102,8 +102,8 @@ export const etcdMutations: readonly Mutation[] = [
   }),
   responseBug("progress-before-events", "clients are told that they have all while a watch lags", watches, {
     file: "server/src/api/etcd/watch/watch-stream.ts",
-    find: "        if (revision !== undefined) {\n          this.say(NO_WATCH, {}, revision);",
-    replace: "        if (true) {\n          this.say(NO_WATCH, {}, revision);",
+    find: "        if (revision !== undefined) {\n          this.send(NO_WATCH, {}, revision);",
+    replace: "        if (true) {\n          this.send(NO_WATCH, {}, revision);",
   }),
   responseBug("delete-with-the-past", "a delete event holds the entry that nobody asked for", watches, {
     file: "server/src/api/etcd/watch/watch-responses.ts",

@@ -15,8 +15,8 @@ export const hearingMutations: readonly Mutation[] = [
     edits: [
       {
         file: hearing,
-        find: "    return this.#echoes && nowTick - this.#heardTick > this.#timeoutTicks;\n",
-        replace: "    return this.#echoes && nowTick - this.#heardTick > this.#timeoutTicks * 1_000_000;\n",
+        find: "    return this.#echoes && nowTick - this.#echoedTick > this.#timeoutTicks;\n",
+        replace: "    return this.#echoes && nowTick - this.#echoedTick > this.#timeoutTicks * 1_000_000;\n",
       },
       { file: hearing, find: "    return this.#confirmed && ", replace: "    return " },
     ],
@@ -31,7 +31,7 @@ export const hearingMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/node/members/leadership/leader-tracker.ts",
-        find: "    if (this.#parts.raft.isHeard) this.#ledAtMs",
+        find: "    if (this.#parts.raft.hasLeaderContact) this.#ledAtMs",
         replace: "    if (this.#parts.raft.leader !== 0) this.#ledAtMs",
       },
     ],
@@ -47,8 +47,8 @@ export const hearingMutations: readonly Mutation[] = [
     edits: [
       {
         file: hearing,
-        find: "    this.#heardTick = tick;\n",
-        replace: "    this.#heardTick = nowTick;\n",
+        find: "    this.#echoedTick = tick;\n",
+        replace: "    this.#echoedTick = nowTick;\n",
       },
     ],
   },

@@ -57,7 +57,7 @@ export const loadMutations: readonly Mutation[] = [
     "sdk/src/session/session-connection.test.ts",
     {
       file: "sdk/src/session/session-connection.ts",
-      find: "this.#unrenewedAtMs = Math.max(this.#renewedAtMs + thirdMs, performance.now()) + thirdMs;",
+      find: "this.#renewByMs = Math.max(this.#renewedAtMs + thirdMs, performance.now()) + thirdMs;",
       replace: "",
     },
   ),

@@ -140,8 +140,8 @@ export const ownershipMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/recipes/ownership/queue.ts",
-        find: "if (!isQueued(key, node.entry)) continue;\n      refuseItem(key, node.entry);",
-        replace: "if (isQueued(key, node.entry)) refuseItem(key, node.entry);",
+        find: "if (!isQueued(key, node.entry)) continue;\n      rejectItem(key, node.entry);",
+        replace: "if (isQueued(key, node.entry)) rejectItem(key, node.entry);",
       },
     ],
   },

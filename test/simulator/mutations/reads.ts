@@ -14,8 +14,8 @@ export const readMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/operations/reads/txn-read.ts",
-        find: "asked.revision === 0 ? { ...asked, revision } : asked",
-        replace: "asked",
+        find: "range.revision === 0 ? { ...range, revision } : range",
+        replace: "range",
       },
     ],
   },
@@ -55,9 +55,9 @@ export const readMutations: readonly Mutation[] = [
     edits: [
       {
         file: reads,
-        find: "    if (confirmed === undefined) this.#collected.push(fresh);\n",
+        find: "    if (confirmed === undefined) this.#collected.push(done);\n",
         replace:
-          "    const asked = [...this.#attempts.values()].at(-1);\n    if (confirmed === undefined) ((asked?.callers as Fresh[] | undefined) ?? this.#collected).push(fresh);\n",
+          "    const asked = [...this.#attempts.values()].at(-1);\n    if (confirmed === undefined) ((asked?.callers as ReadCallback[] | undefined) ?? this.#collected).push(done);\n",
       },
     ],
   },

@@ -220,12 +220,12 @@ export const replicationMutations: readonly Mutation[] = [
       {
         file: readIndex,
         find: 'import { majorityReached } from "./quorum.js";',
-        replace: 'import { hearsFromMajority, majorityReached } from "./quorum.js";',
+        replace: 'import { isQuorumActive, majorityReached } from "./quorum.js";',
       },
       {
         file: readIndex,
         find: "if (confirmsItself(raft, from))",
-        replace: "if (hearsFromMajority(raft))",
+        replace: "if (isQuorumActive(raft))",
       },
     ],
   },
@@ -271,7 +271,7 @@ export const replicationMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/raft/core.ts",
-        find: "for (const read of this.reads.abandon()) this.refuseRead(read.from, read.context);",
+        find: "for (const read of this.reads.abandon()) this.rejectRead(read.from, read.context);",
         replace:
           "for (const read of this.reads.abandon()) this.grantRead(read.from, read.context, this.log.committed);",
       },

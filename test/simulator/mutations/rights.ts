@@ -51,7 +51,7 @@ export const rightMutations: readonly Mutation[] = [
   }),
   permissionBug("lease-is-everybodys", "keys are put on a lease of somebody else", {
     file: auth,
-    find: '    if (operation.kind === "put") return this.refusalOfLease(user, operation.lease);\n',
+    find: '    if (operation.kind === "put") return this.checkLease(user, operation.lease);\n',
     replace: '    if (operation.kind === "put") return undefined;\n',
   }),
   permissionBug("shared-lease-checks-one-range", "only the first keys of a shared lease need permission", {
@@ -71,7 +71,7 @@ export const rightMutations: readonly Mutation[] = [
   ),
   permissionBug("session-tells-strangers", "the results that a session keeps are told to others", {
     file: "server/src/state-machine/applier.ts",
-    find: 'this.#auth.refusalOfLease(command.user ?? "", sessionId) !== undefined',
+    find: 'this.#auth.checkLease(command.user ?? "", sessionId) !== undefined',
     replace: "sessionId === 0",
   }),
   permissionBug(
@@ -92,7 +92,7 @@ export const rightMutations: readonly Mutation[] = [
   ),
   permissionBug("session-ended-by-its-id", "who knows the id of a session ends it", {
     file: "server/src/state-machine/applier.ts",
-    find: " ?? this.#auth.refusalOfEnd(command)",
+    find: " ?? this.#auth.checkRevoke(command)",
     replace: "",
   }),
   permissionBug(

@@ -108,7 +108,7 @@ export const serviceMutations: readonly Mutation[] = [
       ...appendsForHeartbeats,
       {
         file: replication,
-        find: "  progress.heardAtTick = raft.ticks;\n  if (result.rejected) {",
+        find: "  progress.lastContactTick = raft.ticks;\n  if (result.rejected) {",
         replace: "  if (result.rejected) {",
       },
     ],
@@ -165,8 +165,8 @@ export const serviceMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/watch/watcher.ts",
-        find: "const asked = this.#options.unservedTimeoutMs ?? bounds.watchUnservedMs;",
-        replace: "const asked = Number.POSITIVE_INFINITY;",
+        find: "const requestedMs = this.#options.unservedTimeoutMs ?? bounds.watchUnservedMs;",
+        replace: "const requestedMs = Number.POSITIVE_INFINITY;",
       },
     ],
   },
@@ -179,8 +179,8 @@ export const serviceMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/session/session-connection.ts",
-        find: "stream.health.isFailing || nowMs >= Math.min(this.#unrenewedAtMs, this.#stoppingAtMs)",
-        replace: "nowMs >= this.#stoppingAtMs",
+        find: "stream.health.isFailing || nowMs >= Math.min(this.#renewByMs, this.#leaveByMs)",
+        replace: "nowMs >= this.#leaveByMs",
       },
       {
         file: "sdk/src/session/session-connection.ts",

@@ -13,7 +13,7 @@ export const sessionMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/node/requests/reads.ts",
-        find: "if (!ofLeases && this.#count >=",
+        find: "if (!isKeepAlive && this.#count >=",
         replace: "if (this.#count >=",
       },
     ],
@@ -27,7 +27,7 @@ export const sessionMutations: readonly Mutation[] = [
     edits: [
       {
         file: renewing,
-        find: "final.has(answer.code)",
+        find: "final.has(response.code)",
         replace: "this.#limits.timeoutMs > 0",
       },
     ],

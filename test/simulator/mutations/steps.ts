@@ -13,12 +13,12 @@ export const stepMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/node/requests/apply-barrier.ts",
-        find: "    if (this.#whole) read();",
+        find: "    if (this.#isApplied) read();",
         replace: "    if (this.#waiting.length === 0) read();",
       },
       {
         file: "server/src/node/requests/requests.ts",
-        find: "else if (!applyBarrier.isWhole)",
+        find: "else if (!applyBarrier.isApplied)",
         replace: "else if (applyBarrier === undefined)",
       },
     ],
@@ -28,7 +28,7 @@ export const stepMutations: readonly Mutation[] = [
     wrong: "a linearizable read is served from a state that holds a part of the next entry",
     violates: ["ASSERT"],
     caughtBy: "simulator",
-    edits: [{ file: node, find: "this.#unanswered.push(ready);", replace: "this.#answer(ready);" }],
+    edits: [{ file: node, find: "this.#deferred.push(ready);", replace: "this.#serveFromState(ready);" }],
   },
   {
     name: "users-read-between-steps",
@@ -39,7 +39,7 @@ export const stepMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/operations/auth/auth-store.ts",
-        find: "begun the next entry.\n    await this.#node.whole();\n",
+        find: "begun the next entry.\n    await this.#node.entryApplied();\n",
         replace: "begun the next entry.\n",
       },
     ],

@@ -88,7 +88,7 @@ export const watchMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/process/abort-listeners.ts",
-        find: "    listeners.set(signal, told);\n",
+        find: "    listeners.set(signal, callbacks);\n",
         replace: "",
       },
     ],

@@ -51,7 +51,7 @@ export async function openPorts(): Promise<Ports> {
     http: undefined,
     onClientConnection: () => undefined,
     guardHttp: () => undefined,
-    refusedConnections: new Map(),
+    rejectedConnections: new Map(),
     expiries: () => new Map(),
     filesOf: () => ({}),
     close: () => undefined,

@@ -24,7 +24,7 @@ const enable = defineCommand({
     const { output, terminal } = context;
     const { user } = argv;
     const token = `quorate_${randomBytes(TOKEN_BYTES).toString("hex")}`;
-    const tell = (enabled: { readonly user: string; readonly token: string }): void =>
+    const printToken = (enabled: { readonly user: string; readonly token: string }): void =>
       output.document(
         enabled,
         () => `the token of ${enabled.user}, who has full access:\n  export QUORATE_TOKEN=${enabled.token}\n`,
@@ -34,11 +34,11 @@ const enable = defineCommand({
       // locked out.
       const isOff = !(await client.auth.whoAmI()).enabled;
       if (isOff) {
-        tell({ user, token });
+        printToken({ user, token });
         await terminal.flush();
       }
       const enabled = await client.auth.enable(user, { token });
-      if (enabled.token !== token || !isOff) tell(enabled);
+      if (enabled.token !== token || !isOff) printToken(enabled);
     });
     if (!output.structured) terminal.out("authentication is on\n");
   },

@@ -1,8 +1,8 @@
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { hasCode } from "../../errors/has-code.js";
+import { readInputFile } from "../../files/read-input.js";
 import { textIn } from "../../files/text.js";
-import { wholeFile } from "../../files/whole-input.js";
 import type { Terminal } from "../../terminal.js";
 
 /**
@@ -32,7 +32,7 @@ export async function readPassword(
     file === undefined && terminal.canPrompt
       ? await terminal.promptSecret(question)
       : textIn(
-          file === undefined ? await terminal.readInput() : await wholeFile(file, "--password-file"),
+          file === undefined ? await terminal.readInput() : await readInputFile(file, "--password-file"),
           "the password",
         ).replace(/\r?\n$/, "");
   if (/^\s|\s$|[\r\n]/.test(password ?? "")) {

@@ -4,7 +4,7 @@ import { withClient } from "../../client/client.js";
 import { type CommandGroup, defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { noteRemoved } from "../../output/removal-note.js";
+import { reportRemoved } from "../../output/removal-note.js";
 import { tableLines } from "../../output/table.js";
 import { isRange, parseRules, patternWarning, rightNames, ruleSyntax, ruleText } from "./rules.js";
 
@@ -46,7 +46,7 @@ const set = defineCommand({
     const notes = await withClient(context, single, async (client) => {
       const before = (await client.auth.listRoles()).filter((role) => role.name === argv.name);
       await client.auth.setRole(argv.name, { administrator, rules });
-      noteRemoved(
+      reportRemoved(
         context.terminal,
         `the role ${argv.name}`,
         before.flatMap(flagsOf),

@@ -4,7 +4,7 @@ import { withClient } from "../../client/client.js";
 import { type CommandGroup, defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { noteRemoved } from "../../output/removal-note.js";
+import { reportRemoved } from "../../output/removal-note.js";
 import { tableLines } from "../../output/table.js";
 import { adviseOnPassword, passwordFile, readCurrentPassword, readNewPassword } from "./password.js";
 
@@ -47,7 +47,7 @@ const set = defineCommand({
     if (requestsPerSecondMax === undefined && before?.requestsPerSecondMax !== undefined) {
       had.push(`--requests-per-second ${before.requestsPerSecondMax}`);
     }
-    noteRemoved(context.terminal, `the user ${argv.name}`, had, roles.map(flagOf));
+    reportRemoved(context.terminal, `the user ${argv.name}`, had, roles.map(flagOf));
     context.output.document({ name: argv.name, roles, requestsPerSecondMax }, () => "");
   },
 });

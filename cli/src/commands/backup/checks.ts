@@ -2,7 +2,7 @@ import type { BackupHeader } from "@quorate/common/backup/archive";
 import { administratorsIn, savedAuthRecord } from "@quorate/common/backup/auth-records";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { VALUE_BYTES_MAX } from "../../files/whole-input.js";
+import { VALUE_BYTES_MAX } from "../../files/read-input.js";
 import type { Terminal } from "../../terminal.js";
 import { isKeyName } from "../keys/foreign-names.js";
 import { isLeaseId } from "../lease/lease-id.js";

@@ -10,7 +10,7 @@ import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { hasCode } from "../../errors/has-code.js";
-import { writeWhole } from "../../files/whole-file.js";
+import { writeAtomic } from "../../files/atomic-write.js";
 import { keyProgress } from "../../output/progress.js";
 import { count } from "../../output/quantity.js";
 import type { Terminal } from "../../terminal.js";
@@ -74,7 +74,7 @@ async function save(
   // users may have existed who were deleted since.
   const usersAsOf = as.revision === undefined ? revision : now;
   try {
-    return await saveAll(client, file, { ...as, revision, usersAsOf }, whole(first, walk), context);
+    return await saveAll(client, file, { ...as, revision, usersAsOf }, prepended(first, walk), context);
   } catch (error) {
     if (!hasCode(error, "COMPACTED")) throw error;
     const message = `revision ${revision} was compacted before the backup finished. The cluster retains a backup's revision for a minute after each page is read, for at most an hour, and only while there is enough space. Retry with a faster destination; if the cluster is short of space, raise --space-bytes-max on its nodes, or give them more memory`;
@@ -115,7 +115,7 @@ async function saveAll(
   const lines = Readable.from(backupLines(head, auth, entries, onKey));
   const gzip = createGzip({ level: constants.Z_BEST_SPEED, chunkSize: PIECE_LENGTH });
   if (file === "-") await pipeline(lines, gzip, printed(terminal));
-  else await writeWhole(file, (draft) => pipeline(lines, gzip, createWriteStream(draft, { mode: 0o600 })));
+  else await writeAtomic(file, (draft) => pipeline(lines, gzip, createWriteStream(draft, { mode: 0o600 })));
   return { revision, keys, users: auth.records === undefined ? null : usersIn(auth.records) };
 }
 
@@ -142,7 +142,7 @@ async function savedAuth(
   return { enabled, records: undefined };
 }
 
-async function* whole(first: IteratorResult<Entry>, rest: AsyncIterable<Entry>): AsyncGenerator<Entry> {
+async function* prepended(first: IteratorResult<Entry>, rest: AsyncIterable<Entry>): AsyncGenerator<Entry> {
   if (first.done === true) return;
   yield first.value;
   yield* rest;

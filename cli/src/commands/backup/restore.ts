@@ -191,13 +191,13 @@ async function write(
 async function putAll(client: Quorate, keys: AsyncIterable<ExportedKey>): Promise<void> {
   const { op } = await import("@quorate/sdk");
   const inFlight: { readonly done: Promise<unknown>; readonly bytes: number }[] = [];
-  const hasRoomFor = (bytes: number): boolean =>
+  const hasCapacity = (bytes: number): boolean =>
     inFlight.length < RESTORE_TXNS_MAX &&
     inFlight.reduce((sum, txn) => sum + txn.bytes, bytes) <= RESTORE_BYTES_MAX;
   try {
     for await (const batch of batches(keys)) {
       const bytes = batch.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
-      while (inFlight.length > 0 && !hasRoomFor(bytes)) await inFlight.shift()?.done;
+      while (inFlight.length > 0 && !hasCapacity(bytes)) await inFlight.shift()?.done;
       const done = client.txn({ then: batch.map(({ key, value }) => op.put(key, value)) });
       // A failure is thrown later, when this promise is awaited.
       done.catch(() => undefined);

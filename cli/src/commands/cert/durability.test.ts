@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { recordFileSteps } from "../../../../test/file-steps.js";
-import { writeWhole } from "../../files/whole-file.js";
+import { writeAtomic } from "../../files/atomic-write.js";
 import { makeAuthority } from "./authority.js";
 import { copyTo } from "./copying.js";
 import { writeIssued } from "./files.js";
@@ -40,7 +40,7 @@ it("writes a file where directories cannot be synced, but reports a sync that fa
     vi.mocked(fsyncSync)
       .mockReturnValueOnce()
       .mockThrowOnce(Object.assign(new Error(code), { code }));
-    return writeWhole(join(dir, "file"), (draft) => writeFileSync(draft, code));
+    return writeAtomic(join(dir, "file"), (draft) => writeFileSync(draft, code));
   };
   await writeDespite("EINVAL");
   expect(readFileSync(join(dir, "file"), "utf8")).toBe("EINVAL");

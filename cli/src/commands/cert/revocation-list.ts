@@ -4,8 +4,8 @@ import { join } from "node:path";
 import type { X509Crl } from "@peculiar/x509";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
+import { writeAtomic } from "../../files/atomic-write.js";
 import { readPem } from "../../files/pem.js";
-import { writeWhole } from "../../files/whole-file.js";
 import { algorithm, type Issued, library, pemText, signingKeyOf } from "./authority.js";
 import { parsed } from "./files.js";
 
@@ -68,7 +68,7 @@ export async function revoke(
   });
   // Replaced atomically: a node may read it at any moment.
   const pem = pemText(x509.PemConverter.encode(renewed.rawData, "X509 CRL"));
-  await writeWhole(path, (draft) => writeFileSync(draft, pem));
+  await writeAtomic(path, (draft) => writeFileSync(draft, pem));
   return path;
 }
 

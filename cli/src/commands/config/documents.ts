@@ -78,7 +78,7 @@ export function stateOf(config: AnyConfig): ConfigVersion {
 }
 
 /** As {@link stateOf}. @throws CommandFailure when there is no document. */
-export function presentStateOf(config: AnyConfig, path: string): ConfigVersion {
+export function requireState(config: AnyConfig, path: string): ConfigVersion {
   const state = stateOf(config);
   if (Object.keys(state.documents).length > 0) return state;
   throw new CommandFailure(exitCode.failed, `${path}: there are no documents below it`);
@@ -176,16 +176,16 @@ export function isJson(text: string): boolean {
  * the document.
  */
 function jsonOf(value: unknown, what: string, place: string): unknown {
-  const refused = (why: string): CommandFailure =>
+  const invalid = (why: string): CommandFailure =>
     new CommandFailure(exitCode.usage, `${what}: ${place === "" ? "the document" : place} ${why}`);
   if (value === null || typeof value === "string" || typeof value === "boolean") return value;
   if (typeof value === "bigint") {
     if (Number.isSafeInteger(Number(value))) return Number(value);
-    throw refused(`is ${value}, which is too large to be read exactly: write it as a string, in quotes`);
+    throw invalid(`is ${value}, which is too large to be read exactly: write it as a string, in quotes`);
   }
   if (typeof value === "number") {
     if (Number.isFinite(value)) return value;
-    throw refused(`is ${value}, which JSON cannot represent`);
+    throw invalid(`is ${value}, which JSON cannot represent`);
   }
   if (Array.isArray(value)) return value.map((each, at) => jsonOf(each, what, `${place}[${at}]`));
   if (typeof value === "object" && Object.getPrototypeOf(value) === Object.prototype) {
@@ -194,5 +194,5 @@ function jsonOf(value: unknown, what: string, place: string): unknown {
       Object.entries(value).map(([name, each]) => [name, jsonOf(each, what, below(name))]),
     );
   }
-  throw refused("has a type that JSON cannot represent");
+  throw invalid("has a type that JSON cannot represent");
 }

@@ -2,7 +2,7 @@ import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { configPathArgument, openConfig, presentStateOf } from "./documents.js";
+import { configPathArgument, openConfig, requireState } from "./documents.js";
 
 /** `quorate config get PATH [NAME]`: prints one or all documents of a configuration. */
 export const configGet = defineCommand({
@@ -17,7 +17,7 @@ export const configGet = defineCommand({
   ],
   async run({ path, name }, context) {
     const { documents } = await withClient(context, { session: "none" }, async (client) =>
-      presentStateOf(await openConfig(client, path), path),
+      requireState(await openConfig(client, path), path),
     );
     const shown = name === undefined ? documents : documents[name];
     if (shown === undefined) {

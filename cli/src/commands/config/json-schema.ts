@@ -3,8 +3,8 @@ import type { JsonSchema } from "@quorate/sdk";
 import type { Options } from "../../arguments/option.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
+import { readInputFile } from "../../files/read-input.js";
 import { strayCharacterHint, textIn } from "../../files/text.js";
-import { wholeFile } from "../../files/whole-input.js";
 import type { Terminal } from "../../terminal.js";
 import { parseDocument } from "./documents.js";
 
@@ -36,7 +36,7 @@ export async function readSchema(file: string | undefined, terminal: Terminal): 
  * @throws CommandFailure (usage) when the file cannot be read or does not contain an object.
  */
 export async function schemaIn(file: string, what: string, terminal: Terminal): Promise<JsonSchema> {
-  const text = textIn(await wholeFile(file, what), `${what}: ${file}`);
+  const text = textIn(await readInputFile(file, what), `${what}: ${file}`);
   const schema = await parseDocument(`${what}: ${file}`, text, (line) => terminal.error(line));
   if (typeof schema === "object" && schema !== null) return Object.fromEntries(Object.entries(schema));
   throw new CommandFailure(

@@ -3,7 +3,7 @@ import type { Options } from "../../arguments/option.js";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
 import type { CommandContext } from "../../command.js";
-import { noteRemoved } from "../../output/removal-note.js";
+import { reportRemoved } from "../../output/removal-note.js";
 import { openConfig } from "./documents.js";
 import { checkFlags } from "./flags.js";
 import { assertValid, readSchema } from "./json-schema.js";
@@ -50,7 +50,7 @@ export async function publish(context: CommandContext, publication: Publication)
     // Fall back to the revision of the invalid state, so that a document that is not JSON can be repaired.
     const ifRevision = given ?? config.problem?.revision;
     const published = await config.publish(change, { ifRevision, note, ...fenced });
-    noteRemoved(context.terminal, path, Object.keys(present?.documents ?? {}), Object.keys(documents));
+    reportRemoved(context.terminal, path, Object.keys(present?.documents ?? {}), Object.keys(documents));
     return { revision: published.revision, names: Object.keys(change) };
   });
   context.output.document(

@@ -2,8 +2,8 @@ import { fenceOptions, readFence } from "../../arguments/fence-options.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
+import { readInputFile } from "../../files/read-input.js";
 import { strayCharacterHint, textIn } from "../../files/text.js";
-import { wholeFile } from "../../files/whole-input.js";
 import { configPathArgument, parseDocument } from "./documents.js";
 import { schemaOptions } from "./json-schema.js";
 import { publish, publishOptions } from "./publication.js";
@@ -30,7 +30,9 @@ export const configPublish = defineCommand({
   async run(argv, context) {
     const fenced = readFence(argv.fenceKey, argv.fenceToken);
     const bytes =
-      argv.file === "-" ? await context.terminal.readInput() : await wholeFile(argv.file, "config publish");
+      argv.file === "-"
+        ? await context.terminal.readInput()
+        : await readInputFile(argv.file, "config publish");
     const text = textIn(bytes, argv.file);
     const documents = await parseDocument(argv.file, text, (line) => context.terminal.error(line));
     if (typeof documents !== "object" || documents === null || Array.isArray(documents)) {

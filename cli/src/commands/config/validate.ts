@@ -1,6 +1,6 @@
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
-import { configPathArgument, openConfig, presentStateOf } from "./documents.js";
+import { configPathArgument, openConfig, requireState } from "./documents.js";
 import { checkFlags } from "./flags.js";
 import { assertValid, checkOf, readSchema, schemaOptions } from "./json-schema.js";
 
@@ -22,7 +22,7 @@ export const configValidate = defineCommand({
     const check = await readSchema(schema, context.terminal);
     const { kept, state } = await withClient(context, { session: "none" }, async (client) => {
       const config = await openConfig(client, path);
-      return { kept: config.schema, state: presentStateOf(config, path) };
+      return { kept: config.schema, state: requireState(config, path) };
     });
     const { revision, documents } = state;
     assertValid(path, check, documents);

@@ -23,8 +23,8 @@ export const consoleCommand = defineCommand({
     ["quorate console http://10.0.0.1:7402", "Open the console of another node"],
   ],
   async run({ url, print }, { options, output, terminal }) {
-    const asked = url === undefined ? options.endpoints.map(consoleAddress) : [url];
-    const address = await firstReachable(asked);
+    const candidates = url === undefined ? options.endpoints.map(consoleAddress) : [url];
+    const address = await firstReachable(candidates);
     output.document({ url: address }, () => `${address}\n`);
     if (print !== true && terminal.interactive) openBrowser(address);
   },

@@ -88,12 +88,12 @@ export const dev = defineCommand({
  * @throws CommandFailure (usage)
  */
 function checkMemory(nodes: string | undefined, dataDir: string | undefined): void {
-  const refuse = (why: string): never => {
+  const reject = (why: string): never => {
     throw new CommandFailure(exitCode.usage, why);
   };
   if (nodes !== undefined && nodes !== "1")
-    refuse(`--memory supports only one node: omit --nodes ${nodes} or --memory`);
-  if (dataDir !== undefined) refuse("--memory does not store data on disk: omit --data-dir or --memory");
+    reject(`--memory supports only one node: omit --nodes ${nodes} or --memory`);
+  if (dataDir !== undefined) reject("--memory does not store data on disk: omit --data-dir or --memory");
 }
 
 async function runCluster(plan: ClusterPlan, terminal: Terminal, colors: Colors): Promise<void> {
@@ -112,7 +112,7 @@ async function runCluster(plan: ClusterPlan, terminal: Terminal, colors: Colors)
   const keys = listenForKeys({ quit, restart: () => cluster.restartEnded() });
   try {
     const data = plan.inMemory ? "data in memory: nothing is kept" : `data and logs in ${plan.dataDir}`;
-    display.say(`quorate: ${count(plan.nodes.length, "node")}, ${data}`);
+    display.print(`quorate: ${count(plan.nodes.length, "node")}, ${data}`);
     cluster.start();
     await cluster.watch();
   } finally {
@@ -124,21 +124,21 @@ async function runCluster(plan: ClusterPlan, terminal: Terminal, colors: Colors)
 }
 
 async function announceStop(cluster: LocalCluster, display: Display, inMemory: boolean): Promise<void> {
-  display.say("stopping…");
+  display.print("stopping…");
   await cluster.stop();
-  display.say(inMemory ? "stopped; nothing is kept" : "stopped; the data is kept for the next start");
+  display.print(inMemory ? "stopped; nothing is kept" : "stopped; the data is kept for the next start");
 }
 
 /** Prints usage instructions once the cluster is ready. */
 function introduce(plan: ClusterPlan, display: Display, call: string): void {
   const endpoints = plan.nodes.map((node) => node.endpoint).join(",");
   const [first] = plan.nodes;
-  if (first !== undefined) display.say(`Console: ${consoleAddress(first.endpoint)}`);
-  display.say("In another terminal, in this directory:");
-  display.say(`  export QUORATE_ENDPOINTS=${endpoints}`);
-  display.say(`  ${call} put /hello world`);
-  display.say(`  ${call} get /hello`);
+  if (first !== undefined) display.print(`Console: ${consoleAddress(first.endpoint)}`);
+  display.print("In another terminal, in this directory:");
+  display.print(`  export QUORATE_ENDPOINTS=${endpoints}`);
+  display.print(`  ${call} put /hello world`);
+  display.print(`  ${call} get /hello`);
   const etcdEndpoints = plan.nodes.flatMap(({ etcdEndpoint }) => etcdEndpoint ?? []);
-  if (etcdEndpoints.length > 0) display.say(`  etcdctl --endpoints ${etcdEndpoints.join(",")} get /hello`);
-  display.say(`In TypeScript: const quorate = await connect("${endpoints}");`);
+  if (etcdEndpoints.length > 0) display.print(`  etcdctl --endpoints ${etcdEndpoints.join(",")} get /hello`);
+  display.print(`In TypeScript: const quorate = await connect("${endpoints}");`);
 }

@@ -6,7 +6,7 @@ import type { Terminal } from "../../terminal.js";
 /** Shows the state of a local cluster. */
 export interface Display {
   /** Prints a line that later updates do not overwrite. */
-  say(line: string): void;
+  print(line: string): void;
   /** Shows the present state of the nodes. */
   show(nodes: readonly NodeLine[]): void;
   /** Clears the status display and restores the terminal. */
@@ -31,7 +31,7 @@ export class LiveTable implements Display {
     this.#footer = footer;
   }
 
-  say(line: string): void {
+  print(line: string): void {
     const table = this.#drawn;
     this.#replace([line]);
     this.#drawn = [];
@@ -70,7 +70,7 @@ export class ChangeLines implements Display {
     this.#terminal = terminal;
   }
 
-  say(line: string): void {
+  print(line: string): void {
     this.#terminal.out(`${line}\n`);
   }
 
@@ -83,7 +83,7 @@ export class ChangeLines implements Display {
       const mark = `${node.role} ${node.term}`;
       if (this.#last.get(key) === mark) continue;
       this.#last.set(key, mark);
-      this.say(`${key} ${node.endpoint}: ${state}`);
+      this.print(`${key} ${node.endpoint}: ${state}`);
     }
   }
 

@@ -21,7 +21,7 @@ export class LocalCluster {
   readonly #nodes = new Map<string, NodeProcess>();
   readonly #stopping = new AbortController();
   #ready = false;
-  #refused: CommandFailure | undefined;
+  #failure: CommandFailure | undefined;
 
   /**
    * `call` is the CLI invocation shown in printed advice. `onReady` is called before the cluster is reported
@@ -62,7 +62,7 @@ export class LocalCluster {
     try {
       while (!this.#stopping.signal.aborted) {
         const nodes = this.#lines(viewOf([], await fetchStatuses(client, endpoints)).nodes);
-        if (this.#refused !== undefined) throw this.#refused;
+        if (this.#failure !== undefined) throw this.#failure;
         if (this.#stopping.signal.aborted) break;
         this.#display.show(nodes);
         this.#announce(nodes);
@@ -77,7 +77,7 @@ export class LocalCluster {
   restartEnded(): void {
     for (const node of [...this.#nodes.values()]) {
       if (node.exit === undefined || this.#stopping.signal.aborted) continue;
-      this.#display.say(`${node.plan.name}: restarting`);
+      this.#display.print(`${node.plan.name}: restarting`);
       this.#startNode(node.plan);
     }
   }
@@ -102,7 +102,7 @@ export class LocalCluster {
       // A node killed from outside had no chance to log why.
       const words = exit.lastLogMessage === "" || exit.signal !== null ? "" : `: ${exit.lastLogMessage}`;
       if (this.#plan.inMemory) {
-        this.#refused = new CommandFailure(
+        this.#failure = new CommandFailure(
           exitCode.failed,
           `${plan.name} exited (${how}), and its data is lost${words}`,
         );
@@ -110,15 +110,15 @@ export class LocalCluster {
       }
       // A node that fails at startup is probably misconfigured, so do not keep waiting.
       if (!this.#ready && exit.code === exitCode.usage) {
-        this.#refused = new CommandFailure(
+        this.#failure = new CommandFailure(
           exitCode.usage,
           `${plan.name} failed to start${words} (log: ${plan.logPath})`,
         );
         return;
       }
-      this.#display.say(`${plan.name} exited (${how})${words}`);
-      this.#display.say(`  log: ${plan.logPath}`);
-      this.#display.say(
+      this.#display.print(`${plan.name} exited (${how})${words}`);
+      this.#display.print(`  log: ${plan.logPath}`);
+      this.#display.print(
         `  to restart it: press r, or run  ${this.#call} server ${plan.flags.map(shellWord).join(" ")}`,
       );
     });
@@ -130,7 +130,7 @@ export class LocalCluster {
     this.#ready = true;
     this.#onReady();
     const endpoints = this.#plan.nodes.map((node) => node.endpoint).join(",");
-    this.#display.say(`ready: ${endpoints} (${leader.name} leads)`);
+    this.#display.print(`ready: ${endpoints} (${leader.name} leads)`);
   }
 
   /** Adds the names of unreachable nodes, which cannot report their own, and sorts all nodes. */

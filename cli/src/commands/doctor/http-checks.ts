@@ -12,7 +12,7 @@ import { exitCode } from "../../errors/exit-code.js";
 /** The timeout for a node's response, in milliseconds. */
 const TIMEOUT_MS = 5_000;
 
-interface Answer {
+interface HttpResponse {
   readonly status: number;
   readonly text: string;
 }
@@ -22,8 +22,8 @@ export async function httpFindings(url: URL, tls: TlsOptions | undefined): Promi
   const found = (severity: Severity, check: string, problem: string, advice: string): Finding => {
     return { severity, check, node: url.host, problem, advice };
   };
-  let ready: Answer;
-  let metrics: Answer;
+  let ready: HttpResponse;
+  let metrics: HttpResponse;
   try {
     ready = await get(new URL("/readyz", url), tls);
     metrics = await get(new URL("/metrics", url), tls);
@@ -75,7 +75,7 @@ export async function httpFindings(url: URL, tls: TlsOptions | undefined): Promi
   return [...findings, ...problems.map((problem) => ({ ...problem, node: url.host }))];
 }
 
-function get(url: URL, tls: TlsOptions | undefined): Promise<Answer> {
+function get(url: URL, tls: TlsOptions | undefined): Promise<HttpResponse> {
   const { ca, cert, key, serverName } = tls ?? {};
   // TLS does not allow a client to send an IP address as the server's name.
   const servername = serverName !== undefined && isIP(serverName) === 0 ? serverName : undefined;

@@ -37,7 +37,7 @@ export class ChangeInbox<Watch extends AsyncIterable<EtcdChanges>> {
   }
 
   /** Resolves when changes are available, or after `waitMs`. */
-  async any(waitMs: number, signal?: AbortSignal): Promise<void> {
+  async wait(waitMs: number, signal?: AbortSignal): Promise<void> {
     if (this.#received.length > 0 || this.#failure !== undefined || signal?.aborted === true) return;
     await new Promise<void>((resolve) => {
       const wake = (): void => {

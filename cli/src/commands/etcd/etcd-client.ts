@@ -68,7 +68,7 @@ export class EtcdClient implements Disposable {
 
   /** Reads a single key. */
   async entryOf(key: KeyRange): Promise<KeyValue | undefined> {
-    return (await this.connection.call(kv.range, wholeRange(key))).kvs[0];
+    return (await this.connection.call(kv.range, rangeRequest(key))).kvs[0];
   }
 
   /** Reads a range in pages at `revision`. If omitted, each page is read at the latest revision. */
@@ -76,7 +76,11 @@ export class EtcdClient implements Disposable {
     let from = key;
     let limit = FIRST_PAGE_ENTRIES;
     for (let more = true; more; ) {
-      const request = { ...wholeRange({ key: from, end }), limit: BigInt(limit), revision: BigInt(revision) };
+      const request = {
+        ...rangeRequest({ key: from, end }),
+        limit: BigInt(limit),
+        revision: BigInt(revision),
+      };
       const { kvs, header, more: hasMore } = await this.connection.call(kv.range, request, smallerPage);
       more = hasMore;
       yield { entries: kvs, revision: revision || Number(header?.revision), more };
@@ -149,11 +153,11 @@ function smallerPage(request: RangeRequest): RangeRequest {
 
 /** Builds the cheapest linearizable read. It requests one key, because for a range etcd counts all keys. */
 function revisionRequest({ key }: KeyRange): RangeRequest {
-  return { ...wholeRange(single(key)), countOnly: true };
+  return { ...rangeRequest(single(key)), countOnly: true };
 }
 
 /** Builds a request that reads the entire range. */
-export function wholeRange({ key, end }: KeyRange): RangeRequest {
+export function rangeRequest({ key, end }: KeyRange): RangeRequest {
   return {
     $typeName: "etcdserverpb.RangeRequest",
     key,

@@ -68,7 +68,7 @@ export class EtcdCopy implements Disposable {
     await this.#apply(this.#inbox?.take() ?? []);
     while (this.revision < until() && signal?.aborted !== true) {
       this.#inbox?.watch.requestProgress();
-      await this.#inbox?.any(POLL_MS, signal);
+      await this.#inbox?.wait(POLL_MS, signal);
       await this.#apply(this.#inbox?.take() ?? []);
     }
   }

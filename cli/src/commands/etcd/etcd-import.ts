@@ -12,7 +12,7 @@ import { readAccounts, requiresAuthentication } from "./etcd-accounts.js";
 import type { EtcdClient } from "./etcd-client.js";
 import { EtcdCopy } from "./etcd-copy.js";
 import type { EtcdAccess } from "./etcd-options.js";
-import { compared, someOf } from "./final-comparison.js";
+import { compareStores, someOf } from "./final-comparison.js";
 import { rangeBelow } from "./key-range.js";
 import { LeaseCopies } from "./lease-copies.js";
 import { PreservingTarget } from "./preserving-target.js";
@@ -89,7 +89,7 @@ export async function runImport(plan: ImportPlan): Promise<ImportReport> {
   await follow(copy, plan);
 
   const scope = { path, isPreserved: preserving !== undefined };
-  const { same, different, surplus } = await compared(client, etcd, copy, scope, plan);
+  const { same, different, surplus } = await compareStores(client, etcd, copy, scope, plan);
   const { revision } = copy;
   const check = (found: readonly string[], noun: string): void => {
     if (found.length > 0) throw notEqual(revision, someOf({ count: found.length, examples: found }, noun));

@@ -2,7 +2,7 @@ import type { RangeRequest, RequestOp, TxnResponse } from "@quorate/proto/etcd";
 import { PARTS_MAX } from "../keys/bounds.js";
 import { ChangeInbox } from "./change-inbox.js";
 import type { CopyLease } from "./copy-lease.js";
-import { type EtcdClient, wholeRange } from "./etcd-client.js";
+import { type EtcdClient, rangeRequest } from "./etcd-client.js";
 import { type EtcdChange, EtcdWatch, putOf } from "./etcd-watch.js";
 import { type KeyRange, single } from "./key-range.js";
 import { type Checkpoint, isLeased, type MirrorKeys, type MirrorSide, POLL_MS } from "./mirror-side.js";
@@ -39,14 +39,14 @@ export class EtcdSide implements MirrorSide, Disposable {
     return { changes: changes.filter(({ revision }) => !own.has(revision)), revision: this.#revision };
   }
 
-  async any(signal: AbortSignal): Promise<void> {
-    await this.#inbox.any(POLL_MS, signal);
+  async wait(signal: AbortSignal): Promise<void> {
+    await this.#inbox.wait(POLL_MS, signal);
   }
 
   async read(keys: readonly Uint8Array[]): Promise<readonly (EtcdChange | undefined)[]> {
     const present: (EtcdChange | undefined)[] = [];
     for (let at = 0; at < keys.length; at += PARTS_MAX) {
-      const success = keys.slice(at, at + PARTS_MAX).map((key) => rangeOf(wholeRange(single(key))));
+      const success = keys.slice(at, at + PARTS_MAX).map((key) => rangeOf(rangeRequest(single(key))));
       for (const { response } of (await this.#txn(success)).responses) {
         const entry = response.case === "responseRange" ? response.value.kvs[0] : undefined;
         present.push(entry && putOf(entry));

@@ -14,7 +14,7 @@ import { rangeBelow } from "./key-range.js";
 const COMPARISONS_MAX = 3;
 
 /** Compares both stores at etcd's current revision, once all changes up to it have been copied. */
-export async function compared(
+export async function compareStores(
   client: Quorate,
   etcd: EtcdClient,
   copy: EtcdCopy,

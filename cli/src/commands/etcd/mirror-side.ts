@@ -13,7 +13,7 @@ export interface MirrorSide {
    */
   take(): { readonly changes: readonly EtcdChange[]; readonly revision: number };
   /** Resolves when changes are available, or the signal is aborted. */
-  any(signal: AbortSignal): Promise<void>;
+  wait(signal: AbortSignal): Promise<void>;
   /**
    * Reads the current entry of each key and returns it as a change, or undefined if the key does not exist.
    */

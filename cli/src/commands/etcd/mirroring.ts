@@ -38,19 +38,19 @@ export async function mirrorBothWays(
   signal: AbortSignal,
 ): Promise<void> {
   const [one, other] = directions;
-  let notedMs = Number.NEGATIVE_INFINITY;
+  let checkpointAtMs = Number.NEGATIVE_INFINITY;
   for (let isLast = false; !isLast; ) {
     // Run once more after the abort, to write the checkpoints.
     isLast = signal.aborted;
-    const isNoteDue = isLast || performance.now() - notedMs > CHECKPOINT_INTERVAL_MS;
-    if (isNoteDue) notedMs = performance.now();
-    await copy(one, other, keys, isNoteDue);
-    await copy(other, one, keys, isNoteDue);
+    const isCheckpointDue = isLast || performance.now() - checkpointAtMs > CHECKPOINT_INTERVAL_MS;
+    if (isCheckpointDue) checkpointAtMs = performance.now();
+    await copy(one, other, keys, isCheckpointDue);
+    await copy(other, one, keys, isCheckpointDue);
     onProgress();
     if (isLast) return;
     const either = new AbortController();
     const wait = AbortSignal.any([signal, either.signal, AbortSignal.timeout(CHECKPOINT_INTERVAL_MS)]);
-    await Promise.race(directions.map(({ from }) => from.any(wait)));
+    await Promise.race(directions.map(({ from }) => from.wait(wait)));
     either.abort();
   }
 }
@@ -59,7 +59,7 @@ async function copy(
   direction: Direction,
   back: Direction,
   keys: MirrorKeys,
-  isNoteDue: boolean,
+  isCheckpointDue: boolean,
 ): Promise<void> {
   const { from, of, to } = direction;
   const { changes, revision } = from.take();
@@ -80,7 +80,7 @@ async function copy(
     );
     direction.copied += batch.length;
   }
-  if (batches.length === 0 && isNoteDue) await to.write([], { of, revision });
+  if (batches.length === 0 && isCheckpointDue) await to.write([], { of, revision });
   direction.revision = revision;
 }
 

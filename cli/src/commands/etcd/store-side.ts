@@ -54,8 +54,8 @@ export class StoreSide implements MirrorSide, AsyncDisposable {
     return { changes, revision: this.#revision };
   }
 
-  async any(signal: AbortSignal): Promise<void> {
-    await this.#inbox.any(POLL_MS, signal);
+  async wait(signal: AbortSignal): Promise<void> {
+    await this.#inbox.wait(POLL_MS, signal);
   }
 
   async read(keys: readonly Uint8Array[]): Promise<readonly (EtcdChange | undefined)[]> {

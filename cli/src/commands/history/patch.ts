@@ -11,8 +11,8 @@ export function patchBetween(names: readonly [old: string, now: string], old: st
   const options = { context: 3, maxEditLength: EDITS_MAX };
   const shortest = createTwoFilesPatch(...names, old, now, undefined, undefined, options);
   if (shortest !== undefined) return withoutTitle(shortest);
-  const whole = [structuredPatch(...names, old, ""), structuredPatch(...names, "", now)];
-  const hunks = whole.flatMap((patch) => patch.hunks);
+  const patches = [structuredPatch(...names, old, ""), structuredPatch(...names, "", now)];
+  const hunks = patches.flatMap((patch) => patch.hunks);
   const hunk = {
     oldStart: 1,
     oldLines: hunks.reduce((lines, { oldLines }) => lines + oldLines, 0),

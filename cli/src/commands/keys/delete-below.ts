@@ -25,7 +25,7 @@ export async function deleteBelow(
         // key, a recursive delete leaves it out.
         const isProtected = await client.txn({ then: [], otherwise: [op.delete(key)] }).then(
           () => false,
-          (refusal: unknown) => hasCode(refusal, "PERMISSION_DENIED"),
+          (rejection: unknown) => hasCode(rejection, "PERMISSION_DENIED"),
         );
         if (isProtected) return client.txn({ then: [subtree(key)] }, options);
         terminal.error(

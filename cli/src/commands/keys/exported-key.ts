@@ -20,7 +20,7 @@ export function parsedLine(line: string, number: number): unknown {
   try {
     return JSON.parse(line);
   } catch {
-    throw refused(number, `is not valid JSON${strayCharacterHint(line)}`);
+    throw invalidLine(number, `is not valid JSON${strayCharacterHint(line)}`);
   }
 }
 
@@ -31,13 +31,13 @@ export function parsedLine(line: string, number: number): unknown {
  */
 export function exportedRecord(record: unknown, number: number): ExportedKey {
   const parsed = parseExportRecord(record);
-  if ("problem" in parsed) throw refused(number, parsed.problem);
+  if ("problem" in parsed) throw invalidLine(number, parsed.problem);
   const { key, value, encoding, leased } = parsed;
   return { key, value: Buffer.from(value, encoding), leased };
 }
 
 /** Builds the error for an invalid line in an export. */
-export function refused(line: number, why: string, cause?: unknown): CommandFailure {
+export function invalidLine(line: number, why: string, cause?: unknown): CommandFailure {
   const message = `import: line ${line} ${why}; \`quorate export\` prints the expected format`;
   return new CommandFailure(exitCode.usage, message, { cause });
 }

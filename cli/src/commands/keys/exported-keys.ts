@@ -1,7 +1,7 @@
 import { misreadJson } from "../../files/near-json.js";
+import { INPUT_BYTES_MAX, tooLong } from "../../files/read-input.js";
 import { strayCharacterHint } from "../../files/text.js";
-import { INPUT_BYTES_MAX, tooLong } from "../../files/whole-input.js";
-import { type ExportedKey, exportedRecord, parsedLine, refused } from "./exported-key.js";
+import { type ExportedKey, exportedRecord, invalidLine, parsedLine } from "./exported-key.js";
 import { normalizedRecords } from "./foreign-records.js";
 
 /** An exported key, with the line number at which the key or its enclosing document starts. */
@@ -47,8 +47,8 @@ export async function* exportedKeys(lines: AsyncIterable<string>): AsyncGenerato
   if (document !== undefined) yield* document.keys();
 }
 
-function* keysIn(said: unknown, line: number): Generator<PlacedKey> {
-  for (const { record, flagged } of normalizedRecords(said, line)) {
+function* keysIn(parsed: unknown, line: number): Generator<PlacedKey> {
+  for (const { record, flagged } of normalizedRecords(parsed, line)) {
     yield { exported: exportedRecord(record, line), line, flagged };
   }
 }
@@ -83,10 +83,10 @@ class Document {
   async *keys(): AsyncGenerator<PlacedKey> {
     const line = this.#firstLine;
     const text = this.#lines.join("\n");
-    const said = /^\s*[[{]/.test(text) ? parsedJson(text) : undefined;
-    const read = said ?? (await parsedYaml(text, line)) ?? [];
+    const parsed = /^\s*[[{]/.test(text) ? parsedJson(text) : undefined;
+    const read = parsed ?? (await parsedYaml(text, line)) ?? [];
     // YAML parses JSON that follows a comment as one long string.
-    if (typeof read === "string") throw refused(line, `is not an object${strayCharacterHint(text)}`);
+    if (typeof read === "string") throw invalidLine(line, `is not an object${strayCharacterHint(text)}`);
     yield* keysIn(read, line);
   }
 }
@@ -108,11 +108,11 @@ async function parsedYaml(text: string, line: number): Promise<unknown> {
     // All exported values are strings, so only JSON-style documents need the check for typos that YAML
     // accepts.
     const misread = /^\s*[[{]/.test(text) ? misreadJson(yaml, document, false) : undefined;
-    if (misread !== undefined) throw refused(line, `begins a document in which ${misread}`);
+    if (misread !== undefined) throw invalidLine(line, `begins a document in which ${misread}`);
     return document.toJS();
   }
   const [reason] = problem.message.split(/:?\n/);
-  throw refused(
+  throw invalidLine(
     line,
     `begins a document that is neither JSON Lines nor YAML: ${reason}${strayCharacterHint(text)}`,
     problem,

@@ -1,4 +1,4 @@
-import { refused } from "./exported-key.js";
+import { invalidLine } from "./exported-key.js";
 import { nameOfBytes } from "./foreign-names.js";
 
 /** A record converted to the format of `quorate export`, but not yet validated. */
@@ -14,14 +14,14 @@ export interface NormalizedRecord {
  *
  * @throws CommandFailure (usage) that names the line.
  */
-export function normalizedRecords(said: unknown, line: number): readonly NormalizedRecord[] {
-  if (Array.isArray(said)) return said.flatMap((record) => normalizedRecords(record, line));
-  const asItIs = [{ record: said, flagged: false }];
-  if (typeof said !== "object" || said === null) return asItIs;
-  if ("header" in said) return "kvs" in said ? normalizedRecords(said.kvs, line) : [];
-  const { key, value, flags, lease } = lowerCase(said);
+export function normalizedRecords(parsed: unknown, line: number): readonly NormalizedRecord[] {
+  if (Array.isArray(parsed)) return parsed.flatMap((record) => normalizedRecords(record, line));
+  const asItIs = [{ record: parsed, flagged: false }];
+  if (typeof parsed !== "object" || parsed === null) return asItIs;
+  if ("header" in parsed) return "kvs" in parsed ? normalizedRecords(parsed.kvs, line) : [];
+  const { key, value, flags, lease } = lowerCase(parsed);
   if (typeof key !== "string") return asItIs;
-  if ("create_revision" in said)
+  if ("create_revision" in parsed)
     return [{ record: record(bytesIn(key, line), value, lease), flagged: false }];
   if (flags === undefined) return asItIs;
   // Skip an empty folder created in Consul's UI. In Quorate, a directory exists only while it contains a key.
@@ -44,5 +44,5 @@ function bytesIn(base64: string, line: number): Buffer {
   // Validate by re-encoding: Node.js skips invalid base64 characters, so two different keys could decode to
   // the same bytes.
   if (bytes.length > 0 && bytes.toString("base64") === base64) return bytes;
-  throw refused(line, `has the key ${JSON.stringify(base64)}, which is not valid base64`);
+  throw invalidLine(line, `has the key ${JSON.stringify(base64)}, which is not valid base64`);
 }

@@ -9,7 +9,7 @@ import { bytesOfName, nameOfBytes, wholeStore } from "./foreign-names.js";
 const PAGE_NODES_MAX = 1_000;
 
 /** The combined pages of a listing, all read at the same revision. */
-export interface WholeListing {
+export interface FullListing {
   /** The revision at which the listing was read. */
   readonly revision: number;
   /** The keys and directories, in path order. */
@@ -28,7 +28,7 @@ export async function listAll(
   path: string,
   options: ListOptions,
   nodesMax = Number.POSITIVE_INFINITY,
-): Promise<WholeListing> {
+): Promise<FullListing> {
   const first = await client.list(path, { ...options, limit: Math.min(PAGE_NODES_MAX, nodesMax) });
   const revision = options.revision ?? first.revision;
   // A serializable read may be served by another node that has not reached this revision yet.

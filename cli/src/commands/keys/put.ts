@@ -6,7 +6,7 @@ import { type CommandContext, defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { hasCode } from "../../errors/has-code.js";
-import { wholeFile } from "../../files/whole-input.js";
+import { readInputFile } from "../../files/read-input.js";
 import { entryJson, PREVIOUS_NOTE } from "../../output/entry.js";
 import { historyJson } from "../../output/json.js";
 import { leaseId } from "../lease/lease-id.js";
@@ -104,7 +104,7 @@ async function readValue(
     throw new CommandFailure(exitCode.usage, "put takes one value; quote it if it contains spaces");
   }
   if (file === "-") return terminal.readInput();
-  if (file !== undefined) return wholeFile(file, "--file");
+  if (file !== undefined) return readInputFile(file, "--file");
   if (value === undefined) {
     throw new CommandFailure(
       exitCode.usage,

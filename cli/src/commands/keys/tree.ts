@@ -41,7 +41,7 @@ export const tree = defineCommand({
     const read = { ...readOf(argv), keysOnly: !argv.values };
     const { revision, places } = await withClient(context, { session: "none" }, async (client) => {
       const found = await (depth === undefined
-        ? whole(client, path, read)
+        ? allLevels(client, path, read)
         : levels(client, path, read, depth));
       if (argv.path !== undefined) return found;
       for await (const entry of keysWithoutSlash(client, read)) found.places.push(placeOf(entry));
@@ -78,7 +78,7 @@ function placeOf(entry: Entry): ListedNode {
   return { path: entry.path, entry, childCount: 0 };
 }
 
-async function whole(client: Quorate, path: string, read: ListOptions): Promise<Places> {
+async function allLevels(client: Quorate, path: string, read: ListOptions): Promise<Places> {
   const walk = client.walk(path, read);
   const places: ListedNode[] = [];
   for await (const entry of walk) places.push(placeOf(entry));

@@ -114,14 +114,14 @@ function reportReleaseRequest(
   { command }: HoldRequest,
   terminal: Terminal,
 ): void {
-  const tell = (): void => {
+  const reportRequest = (): void => {
     const { reason } = releaseRequested;
     const until = command === undefined ? "Ctrl-C releases it" : "it is released when the command ends";
     const request = reason instanceof Error ? reason.message : String(reason);
     terminal.error(`quorate: ${valueLine(Buffer.from(request))} (${until})`);
   };
-  if (releaseRequested.aborted) tell();
-  else releaseRequested.addEventListener("abort", tell, { once: true });
+  if (releaseRequested.aborted) reportRequest();
+  else releaseRequested.addEventListener("abort", reportRequest, { once: true });
 }
 
 /** `responseTimeoutMs` is the time allowed for acquiring a free lock, however short `--wait` is. */

@@ -30,7 +30,7 @@ export const serviceWatch = defineCommand({
     await untilInterrupted(terminal, (signal) =>
       withClient(context, { session: "none", signal }, async (client) => {
         const service = await client.discover(argv.service, { signal });
-        const tell = async (): Promise<void> => {
+        const report = async (): Promise<void> => {
           const { instances } = service;
           if (command === undefined) {
             for (const changed of changesBetween(shown, instances)) {
@@ -46,7 +46,7 @@ export const serviceWatch = defineCommand({
           const input = Buffer.from(`${JSON.stringify(instances)}\n`);
           await runForState(command, { environment: {}, input }, terminal, signal);
         };
-        await forEachState(service, tell, signal);
+        await forEachState(service, report, signal);
       }),
     );
   },

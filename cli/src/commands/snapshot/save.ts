@@ -3,7 +3,7 @@ import { open } from "node:fs/promises";
 import { type SnapshotHeader, SnapshotReader, snapshotBytes } from "@quorate/common/backup/snapshot-file";
 import { withClient } from "../../client/client.js";
 import { type CommandContext, defineCommand } from "../../command.js";
-import { writeWhole } from "../../files/whole-file.js";
+import { writeAtomic } from "../../files/atomic-write.js";
 import { byteProgress } from "../../output/progress.js";
 import { bytes } from "../../output/quantity.js";
 import { checking } from "./snapshot-input.js";
@@ -30,7 +30,7 @@ export const snapshotSave = defineCommand({
       });
       return;
     }
-    const header = await writeWhole(file, async (draft) => {
+    const header = await writeAtomic(file, async (draft) => {
       await using opened = await open(draft, "w", 0o600);
       return await download(context, (piece) => writeFileSync(opened.fd, piece));
     });

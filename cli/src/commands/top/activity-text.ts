@@ -84,14 +84,14 @@ export function activityLines(activity: Activity, columns: number, colors: Color
 
 function summaryLines(activity: Activity): string[] {
   const { nodes, leader, term, revision, revisionsPerSecond } = activity;
-  const answering = nodes.filter(({ role }) => role !== "unreachable").length;
+  const reachable = nodes.filter(({ role }) => role !== "unreachable").length;
   const led = leader === null ? "no leader" : `${leader} leads in term ${term}`;
   const changes = `revision ${revision ?? "-"}, ${rate(revisionsPerSecond)} per second`;
   const { keys, leases, spaceBytes, spaceBytesMax } = activity;
   const bound = spaceBytesMax === null || spaceBytesMax <= 1 ? "" : ` of ${bytes(spaceBytesMax)}`;
   const space = spaceBytes === null ? "" : `, space ${bytes(spaceBytes)}${bound}`;
   return [
-    `${activity.time.slice(11, 19)}  ${answering} of ${nodes.length} nodes, ${led}`,
+    `${activity.time.slice(11, 19)}  ${reachable} of ${nodes.length} nodes, ${led}`,
     changes,
     `keys ${keys ?? "-"}, leases ${leases ?? "-"}${space}`,
   ];

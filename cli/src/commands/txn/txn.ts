@@ -4,8 +4,8 @@ import { withClient } from "../../client/client.js";
 import { type CommandContext, defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
+import { readInputFile } from "../../files/read-input.js";
 import { textIn } from "../../files/text.js";
-import { wholeFile } from "../../files/whole-input.js";
 import { entryJson, valueLine } from "../../output/entry.js";
 import { historyJson } from "../../output/json.js";
 import { count } from "../../output/quantity.js";
@@ -92,7 +92,7 @@ async function readClauses(
   if (byOptions)
     throw new CommandFailure(exitCode.usage, "txn: a file and --if, --then, --else cannot be combined");
   if (argv.file === "-") return clausesOf(textIn(await terminal.readInput(), "txn: stdin"));
-  return clausesOf(textIn(await wholeFile(argv.file, "txn"), `txn: ${argv.file}`));
+  return clausesOf(textIn(await readInputFile(argv.file, "txn"), `txn: ${argv.file}`));
 }
 
 function resultLines(result: TxnResult): string[] {

@@ -1,6 +1,6 @@
+import { BadArgument } from "../../arguments/bad-argument.js";
 import { call, options } from "../../arguments/call.js";
 import { positiveNumber, type Reader } from "../../arguments/readers.js";
-import { Refusal } from "../../arguments/refusal.js";
 import { bounds } from "../../bounds.js";
 import { acquireOptions } from "../ownership/arguments.js";
 
@@ -8,7 +8,7 @@ import { acquireOptions } from "../ownership/arguments.js";
 export const parties: Reader<number> = (given) => {
   const count = positiveNumber(given);
   if (count <= bounds.barrierPartiesMax) return count;
-  throw new Refusal(`expected ${bounds.barrierPartiesMax} at most, got ${count}`);
+  throw new BadArgument(`expected ${bounds.barrierPartiesMax} at most, got ${count}`);
 };
 
 /** Argument validators for the methods of `Barrier`. */

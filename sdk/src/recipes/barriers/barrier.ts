@@ -5,7 +5,7 @@ import { op } from "../../kv/op.js";
 import { onAbort } from "../../process/abort-listeners.js";
 import { Handle } from "../../process/handle.js";
 import { lazyAbortController } from "../../process/lazy-abort-controller.js";
-import { DISTURBED_PAUSE_MS, pause } from "../../process/retry.js";
+import { pause, RETRY_PAUSE_MS } from "../../process/retry.js";
 import { within } from "../../process/timeout.js";
 import { Cache } from "../cache/cache.js";
 import type { CachedClient } from "../cache/subtree-feed.js";
@@ -222,7 +222,7 @@ class Entrance {
         // A party's session has just ended, possibly this one. The next cache update shows the remaining
         // parties.
       }
-      await pause(DISTURBED_PAUSE_MS);
+      await pause(RETRY_PAUSE_MS);
     }
     this.#opening = false;
   }

@@ -74,10 +74,10 @@ async function follow(
  * cannot detect every function that returns a promise.
  */
 function evaluate(path: string, holds: Condition, entry: Entry | undefined): boolean {
-  const answer: unknown = holds(entry);
-  if (answer instanceof Promise) {
-    answer.catch(() => undefined);
+  const result: unknown = holds(entry);
+  if (result instanceof Promise) {
+    result.catch(() => undefined);
     throw new InvalidArgument(`until ${path}: the condition returned a promise: it must be synchronous`);
   }
-  return Boolean(answer);
+  return Boolean(result);
 }

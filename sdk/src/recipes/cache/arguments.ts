@@ -1,15 +1,15 @@
+import { unexpected } from "../../arguments/bad-argument.js";
 import { argument, call, options } from "../../arguments/call.js";
 import { optionsOf } from "../../arguments/option-reader.js";
 import { callOptions, path } from "../../arguments/parameters.js";
 import {
   abortSignal,
-  callableAtOnce,
   durationOrInfinity,
   listener,
   positiveNumber,
+  syncCallable,
   wholeNumber,
 } from "../../arguments/readers.js";
-import { unexpected } from "../../arguments/refusal.js";
 import type { CacheOptions } from "./cache-options.js";
 import type { CacheUpdate } from "./cache-update.js";
 
@@ -30,7 +30,7 @@ export function fallback(value: unknown): string {
 export const cacheCalls = {
   get: call("cache.get", path),
   entries: call("cache.entries"),
-  index: call("cache.index", argument("keysOf", callableAtOnce)),
+  index: call("cache.index", argument("keysOf", syncCallable)),
   onChange: call("cache.onChange", argument("listener", listener<CacheUpdate>)),
   reach: call("cache.reach", argument("revision", wholeNumber), options(callOptions)),
 };

@@ -48,7 +48,7 @@ export class Cache extends Handle implements AsyncDisposable {
   readonly #waiters = new Set<Waiter>();
   #entries: CachedEntries | undefined;
   #position: Position = { revision: 0, history: undefined };
-  #heardMs = Number.NEGATIVE_INFINITY;
+  #lastContactMs = Number.NEGATIVE_INFINITY;
 
   private constructor(client: CachedClient, path: string) {
     super();
@@ -92,7 +92,7 @@ export class Cache extends Handle implements AsyncDisposable {
    * at least every five seconds: if it has been longer, the contents may be out of date.
    */
   get silentMs(): number {
-    return performance.now() - this.#heardMs;
+    return performance.now() - this.#lastContactMs;
   }
 
   /**
@@ -237,10 +237,10 @@ export class Cache extends Handle implements AsyncDisposable {
     const { revision, history } = step;
     const before = this.history;
     const isOther = this.#isOther(history);
-    const isFirst = !Number.isFinite(this.#heardMs);
+    const isFirst = !Number.isFinite(this.#lastContactMs);
     const changes = this.#changes(step);
     this.#position = { revision, history };
-    this.#heardMs = performance.now();
+    this.#lastContactMs = performance.now();
     for (const index of this.#indexes) index.take(changes);
     this.#wake(isOther ? before : undefined);
     // If a listener closes the cache, the remaining listeners are skipped, since their reads would throw.
@@ -261,7 +261,7 @@ export class Cache extends Handle implements AsyncDisposable {
       else entries.put(entry);
       return { path, entry, previous };
     });
-    entries.refuseBeyondLimits();
+    entries.checkLimits();
     return changes;
   }
 

@@ -38,10 +38,10 @@ export class CachedEntries {
   }
 
   /** Throws TooLarge when a limit is exceeded. Call this after each complete change. */
-  refuseBeyondLimits(): void {
+  checkLimits(): void {
     const { entriesMax, bytesMax } = this.#limits;
-    if (this.#entries.size > entriesMax) this.#refuse(`${entriesMax} entries (entriesMax)`);
-    if (this.#bytes > bytesMax) this.#refuse(`${bytesMax} bytes (bytesMax)`);
+    if (this.#entries.size > entriesMax) this.#throwTooLarge(`${entriesMax} entries (entriesMax)`);
+    if (this.#bytes > bytesMax) this.#throwTooLarge(`${bytesMax} bytes (bytesMax)`);
   }
 
   delete(path: string): void {
@@ -51,7 +51,7 @@ export class CachedEntries {
     this.#bytes -= bytesOf(entry);
   }
 
-  #refuse(limit: string): never {
+  #throwTooLarge(limit: string): never {
     throw new TooLarge(
       `cache ${this.#root}: the subtree has more than ${limit}; cache a smaller subtree or raise the limit`,
     );

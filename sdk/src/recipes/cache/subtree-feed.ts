@@ -1,6 +1,6 @@
 import { isFinal } from "../../errors/classification.js";
 import { Compacted, HistoryChanged } from "../../errors/quorate-error.js";
-import { RefusalPause } from "../../process/retry.js";
+import { RejectionBackoff } from "../../process/retry.js";
 import type { ProgressWatchOptions, Watch, WatchEvent, WatchProgress } from "../../watch/watch-event.js";
 import type { CacheLimits } from "./cache-options.js";
 import { CachedEntries } from "./cached-entries.js";
@@ -59,7 +59,7 @@ export async function* feedSubtree(
 ): AsyncGenerator<FeedEvent, void, undefined> {
   let source = client;
   let position: Position | undefined;
-  const refusal = new RefusalPause();
+  const backoff = new RejectionBackoff();
   for (;;) {
     if (source !== client.latest) {
       source = client.latest;
@@ -73,7 +73,7 @@ export async function* feedSubtree(
       const options = { unservedTimeoutMs, signal, recursive: true, progress: true, mayMove: true } as const;
       for await (const fed of grouped(source.readers.watch(path, { ...options, ...start }), path, limits)) {
         position = fed;
-        refusal.reset();
+        backoff.reset();
         yield fed;
       }
       return;
@@ -85,7 +85,7 @@ export async function* feedSubtree(
         if (isRejected && !isOpen() && unservedTimeoutMs !== Number.POSITIVE_INFINITY) throw error;
       } else if (!isOpen() || isFinal(error)) throw error;
       else if (error instanceof Compacted) position = undefined;
-      await refusal.wait(error);
+      await backoff.wait(error);
     }
   }
 }
@@ -107,7 +107,7 @@ async function* grouped(
     } else if (event.initial) {
       if (event.entry === undefined) continue;
       entries.put(event.entry);
-      entries.refuseBeyondLimits();
+      entries.checkLimits();
     } else {
       events.push(event);
       // More events of this revision follow: the watch buffers a revision whole, or not at all.

@@ -226,10 +226,10 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
       const check = await compileSchema(schema).catch((cause: Error) => {
         throw new InvalidArgument(`keepSchema: schema: not a valid JSON Schema: ${cause.message}`, { cause });
       });
-      this.#mustPass("keepSchema", check(Object.fromEntries(changed(stored))));
+      this.#assertValid("keepSchema", check(Object.fromEntries(changed(stored))));
     }
     const { revision, succeeded } = await this.#commit(schemaChange(this.#paths, stored, schema), options);
-    if (!succeeded) this.#refuse("keepSchema", stored.revision, "another client published first");
+    if (!succeeded) this.#conflict("keepSchema", stored.revision, "another client published first");
     await this.#shownAt(revision, options);
     return { revision };
   }
@@ -320,7 +320,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
       const way = isKnown
         ? `, which is not valid: pass ifRevision ${stored.revision} to replace it, or roll back`
         : "";
-      this.#refuse("publish", ifRevision, `the current revision is ${stored.revision}${way}`);
+      this.#conflict("publish", ifRevision, `the current revision is ${stored.revision}${way}`);
     }
     const unreadable = stored.issues.filter(({ document }) => !change.has(document));
     const { issues } = await within(
@@ -334,13 +334,13 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     }
     if (stored.schema !== undefined) {
       const check = await compileSchema(parsed(stored.schema.text));
-      this.#mustPass("publish", check(Object.fromEntries(changed(stored, change))));
+      this.#assertValid("publish", check(Object.fromEntries(changed(stored, change))));
     }
     const published = publication(this.#paths, stored, change, note);
     if ("tooLarge" in published) throw new TooLarge(`publish: ${published.tooLarge}`);
     const outcome = await this.#commit(published, { ...mutation, ...left() });
     const { revision } = outcome;
-    if (!outcome.succeeded) this.#refuse("publish", ifRevision, "another client published first");
+    if (!outcome.succeeded) this.#conflict("publish", ifRevision, "another client published first");
     await this.#shownAt(revision, { signal: mutation.signal, ...left() });
     return { revision };
   }
@@ -353,13 +353,13 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
   }
 
   /** Throws InvalidDocument if validation against the stored schema found issues. */
-  #mustPass(action: string, issues: readonly DocumentIssue[]): void {
+  #assertValid(action: string, issues: readonly DocumentIssue[]): void {
     if (issues.length === 0) return;
     const message = `${action} ${this.#path}: the schema stored in the cluster rejects ${issuesShown(issues)}`;
     throw new InvalidDocument(message, issues, undefined);
   }
 
-  #refuse(action: string, revision: number, why: string): never {
+  #conflict(action: string, revision: number, why: string): never {
     const message = `${action} ${this.#path}: the configuration has changed since revision ${revision}: ${why}`;
     throw new CompareFailed(message, undefined);
   }

@@ -1,7 +1,7 @@
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import { configBounds, documentName } from "#common/recipes/configurations";
+import { BadArgument, unexpected } from "../../arguments/bad-argument.js";
 import { optional, readAt } from "../../arguments/readers.js";
-import { Refusal, unexpected } from "../../arguments/refusal.js";
 import type { JsonSchema } from "./schemas.js";
 
 /** Returns a copy of the caller's object. */
@@ -39,21 +39,21 @@ function asWritten(value: unknown): unknown {
   try {
     return JSON.parse(JSON.stringify(value));
   } catch {
-    throw new Refusal("cannot be serialized as JSON");
+    throw new BadArgument("cannot be serialized as JSON");
   }
 }
 
 /** Validates a map from document names to schemas. */
 export function schemas(value: unknown): Readonly<Record<string, StandardSchemaV1>> {
   const named = Object.entries(namedValues(value));
-  if (named.length === 0) throw new Refusal("expected at least one document");
+  if (named.length === 0) throw new BadArgument("expected at least one document");
   if (named.length > configBounds.documentsMax) {
-    throw new Refusal(`too many documents: ${named.length} (at most ${configBounds.documentsMax})`);
+    throw new BadArgument(`too many documents: ${named.length} (at most ${configBounds.documentsMax})`);
   }
   return Object.fromEntries(
     named.map(([name, each]) => {
       if (documentName.test(name)) return [name, readAt(schema, each, `.${name}`)];
-      throw new Refusal(
+      throw new BadArgument(
         `expected names of up to 64 letters, digits, "_" and "-", got ${JSON.stringify(name.slice(0, 70))}`,
       );
     }),

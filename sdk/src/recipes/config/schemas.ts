@@ -41,7 +41,7 @@ export async function validated<Of extends Schemas>(
       continue;
     }
     try {
-      const result: Answer = await schema["~standard"].validate(given.get(name));
+      const result: SchemaResult = await schema["~standard"].validate(given.get(name));
       if (result === undefined) throw new Error("the schema returned no result");
       if (result.issues === undefined) documents[name] = result.value;
       else issues.push(...result.issues.map((issue) => issueOf(name, issue)));
@@ -56,7 +56,7 @@ export async function validated<Of extends Schemas>(
 }
 
 /** A handwritten schema may fail to return a result. */
-type Answer = StandardSchemaV1.Result<unknown> | undefined;
+type SchemaResult = StandardSchemaV1.Result<unknown> | undefined;
 
 function issueOf(document: string, { message, path = [] }: StandardSchemaV1.Issue): DocumentIssue {
   return { document, message, path: path.map((part) => String(typeof part === "object" ? part.key : part)) };

@@ -51,7 +51,7 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
   /** The history ID that the instances come from. */
   #history: string | undefined;
   /** Whether the instances are those of the cache, so that its next changes apply to them. */
-  #isInStep = false;
+  #isInSync = false;
   /** The instances sorted by ID. Computed lazily, and cleared on each change. */
   #sorted: SortedInstances | undefined;
 
@@ -71,7 +71,7 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
     }
     this.#reload(false);
     cache.onChange(({ changes, history }) => {
-      if (this.#isInStep && history === this.#history) for (const change of changes) this.#apply(change);
+      if (this.#isInSync && history === this.#history) for (const change of changes) this.#apply(change);
       else this.#reload(true);
       this.#lost.expire(performance.now());
       this.#changed();
@@ -214,9 +214,9 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
   #reload(areInUse: boolean): void {
     const found = this.#cache.entries().flatMap((entry) => this.#instanceIn(entry) ?? []);
     const isNew = !this.#freshness.continues(this.#history);
-    this.#isInStep = !isNew || (this.#freshness.isLoaded && (found.length > 0 || this.#instances.size === 0));
-    this.#freshness.keeps(!this.#isInStep);
-    if (!this.#isInStep) return;
+    this.#isInSync = !isNew || (this.#freshness.isLoaded && (found.length > 0 || this.#instances.size === 0));
+    this.#freshness.keeps(!this.#isInSync);
+    if (!this.#isInSync) return;
     if (isNew && areInUse) void this.#awaitReturn();
     // The instances of a cluster that the reader has left again have not expired: they were never its own.
     const mayHaveExpired = isNew || this.#history === this.#cache.history;

@@ -15,8 +15,8 @@ import { CompareFailed } from "../../kv/compare-failed.js";
 import type { Entry } from "../../kv/entry.js";
 import { op } from "../../kv/op.js";
 import { onAbort } from "../../process/abort-listeners.js";
-import { RefusalWarning } from "../../process/refusal-warning.js";
-import { DISTURBED_PAUSE_MS, pause, RefusalPause } from "../../process/retry.js";
+import { RejectionWarning } from "../../process/rejection-warning.js";
+import { pause, RETRY_PAUSE_MS, RejectionBackoff } from "../../process/retry.js";
 import { warn } from "../../process/warning.js";
 import { deleteFromSession } from "../ownership/departure.js";
 import { nextSession } from "../ownership/next-session.js";
@@ -46,7 +46,7 @@ export class PersistentKey {
   readonly path: string;
   readonly #sessions: SessionSource;
   readonly #action: string;
-  readonly #refusals: RefusalWarning;
+  readonly #warning: RejectionWarning;
   readonly #leaving = new AbortController();
   readonly #over = new AbortController();
   readonly #ended: Promise<void>;
@@ -88,7 +88,7 @@ export class PersistentKey {
     this.#lastValue = lastValue;
     this.#sessions = sessions;
     this.#action = action;
-    this.#refusals = new RefusalWarning(`${action} ${path}: the key cannot be written`);
+    this.#warning = new RejectionWarning(`${action} ${path}: the key cannot be written`);
     this.path = path;
     this.#value = value;
     onAbort(this.#leaving.signal, () => this.#wake());
@@ -96,7 +96,7 @@ export class PersistentKey {
     keptBy.set(sessions, kept);
     const before = kept.get(path);
     kept.set(path, this);
-    this.#ended = this.#keep(before === undefined ? undefined : before.#giveWay()).finally(() => {
+    this.#ended = this.#keep(before === undefined ? undefined : before.#handOver()).finally(() => {
       if (kept.get(path) === this) kept.delete(path);
     });
   }
@@ -127,8 +127,8 @@ export class PersistentKey {
   }
 
   /** Why the last put failed, if it was refused. */
-  get refusal(): QuorateError | undefined {
-    return this.#refusals.refusal;
+  get rejection(): QuorateError | undefined {
+    return this.#warning.rejection;
   }
 
   /**
@@ -171,7 +171,7 @@ export class PersistentKey {
    * stopped writing, since writes within one session cannot be told apart. Returns the session that the key
    * may still be attached to, so that the replacement can delete the key if it fails to take over.
    */
-  async #giveWay(): Promise<SessionClient | undefined> {
+  async #handOver(): Promise<SessionClient | undefined> {
     this.#isReplaced = true;
     this.#leaving.abort(new Fenced(`${this.path}: this client has written the key again`));
     await this.#ended;
@@ -274,7 +274,7 @@ export class PersistentKey {
         // No timeout: a put that was abandoned with an unknown outcome could be applied after the delete.
         timeoutMs: Number.POSITIVE_INFINITY,
       });
-      const { revision } = await this.#refusals.of(put);
+      const { revision } = await this.#warning.of(put);
       this.#modRevision = revision;
       // The watch may have reported the key's deletion before the put's response arrived.
       this.#writtenVersion = this.#goneRevision > revision ? 0 : version;
@@ -282,7 +282,7 @@ export class PersistentKey {
     } catch (error) {
       if (!isLive(client)) return;
       // The session of an abandoned history is being closed.
-      if (error instanceof Closed && !this.#sessions.closed.aborted) return pause(DISTURBED_PAUSE_MS);
+      if (error instanceof Closed && !this.#sessions.closed.aborted) return pause(RETRY_PAUSE_MS);
       if (error instanceof CompareFailed) {
         const { current } = error;
         if (current !== undefined && !this.#isOwn(current)) {
@@ -292,10 +292,10 @@ export class PersistentKey {
         return;
       }
       // If an earlier put succeeded, the key itself is valid, so only this value is rejected.
-      const isRefused = error instanceof InvalidArgument || error instanceof TooLarge;
-      if (isFinal(error) && !(isRefused && this.#modRevision !== undefined)) throw error;
+      const isInvalid = error instanceof InvalidArgument || error instanceof TooLarge;
+      if (isFinal(error) && !(isInvalid && this.#modRevision !== undefined)) throw error;
       if (!isTemporary(error)) this.#settle(version, ({ reject }) => reject(error));
-      await pause(DISTURBED_PAUSE_MS);
+      await pause(RETRY_PAUSE_MS);
     }
   }
 
@@ -317,12 +317,12 @@ export class PersistentKey {
       unservedTimeoutMs: Number.POSITIVE_INFINITY,
       signal,
     } as const;
-    const refusal = new RefusalPause();
+    const backoff = new RejectionBackoff();
     for (;;) {
       try {
         const fromRevision = (this.#modRevision ?? 0) + 1;
         for await (const { entry, revision } of client.watch(this.path, { ...lasting, fromRevision })) {
-          refusal.reset();
+          backoff.reset();
           if (entry?.lease === client.sessionId) continue;
           this.#goneRevision = revision;
           this.#writtenVersion = 0;
@@ -332,7 +332,7 @@ export class PersistentKey {
         // Stop if aborted, or if the client was closed or the history ID changed, which the session reports.
         // Retry other errors, since a revoked permission may be restored.
         if (signal.aborted || isFinal(error)) return;
-        await refusal.wait(error);
+        await backoff.wait(error);
       }
     }
   }

@@ -3,7 +3,7 @@ import { InterruptiblePause } from "../../endpoints/interruptible-pause.js";
 import { onAbort, onceAborted } from "../../process/abort-listeners.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { Handle } from "../../process/handle.js";
-import { refuseAborted, within } from "../../process/timeout.js";
+import { throwIfAborted, within } from "../../process/timeout.js";
 import type { SessionSource } from "../ownership/queue-client.js";
 import { registrationCalls } from "./arguments.js";
 import { type Health, HealthCheck } from "./health-check.js";
@@ -55,7 +55,7 @@ export class Registration extends Handle implements AsyncDisposable {
     options: RegisterOptions,
   ): Promise<Registration> {
     const { id = randomId(), metadata = {}, weight = 1, load = 0, drainMs = 0 } = options;
-    refuseAborted(`register ${service}: not written`, options.signal);
+    throwIfAborted(`register ${service}: not written`, options.signal);
     const health = healthCheck(options);
     const timeoutMs = options.timeoutMs ?? sessions.requestTimeoutMs;
     const beganMs = performance.now();

@@ -1,8 +1,8 @@
+import { BadArgument, unexpected } from "../../arguments/bad-argument.js";
 import { argument, call, options } from "../../arguments/call.js";
 import { fieldsOf, optionsOf } from "../../arguments/option-reader.js";
 import { queueKey, work } from "../../arguments/parameters.js";
 import { durationOrInfinity, listOf, positiveNumber, type Reader } from "../../arguments/readers.js";
-import { Refusal, unexpected } from "../../arguments/refusal.js";
 import { bounds } from "../../bounds.js";
 import { propertyOf } from "../../errors/property.js";
 import { ownership } from "../../kv/option-readers.js";
@@ -13,10 +13,10 @@ import type { GateOptions } from "./gated-transaction.js";
 /** Validates a list of distinct lock keys. Acquiring the same key twice would deadlock. */
 export const distinctKeys: Reader<string[]> = (given) => {
   const keys = listOf(queueKey, bounds.lockedKeysMax)(given);
-  if (keys.length === 0) throw new Refusal("expected at least one key, got none");
+  if (keys.length === 0) throw new BadArgument("expected at least one key, got none");
   const twice = keys.find((each, index) => keys.indexOf(each) < index);
   if (twice === undefined) return keys;
-  throw new Refusal(`expected each key once, got ${JSON.stringify(twice)} twice`);
+  throw new BadArgument(`expected each key once, got ${JSON.stringify(twice)} twice`);
 };
 
 /** Validates a detached lock, which may have been parsed from JSON. */
@@ -42,7 +42,7 @@ const gatedLock: Reader<GatedLock> = (given) => {
 const gatedLocks: Reader<GatedLock[]> = (given) => {
   const several = propertyOf(given, "locks") ?? given;
   if (!Array.isArray(several)) return [gatedLock(given)];
-  if (several.length === 0) throw new Refusal("expected at least one lock, got none");
+  if (several.length === 0) throw new BadArgument("expected at least one lock, got none");
   return listOf(gatedLock, bounds.lockedKeysMax)(several);
 };
 

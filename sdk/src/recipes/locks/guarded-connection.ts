@@ -27,7 +27,7 @@ export class GuardedConnection<Client extends SqlClient> {
         if (typeof value !== "function" || name === "constructor") return value;
         if (name === "query") return (...given: unknown[]) => this.#query(given);
         if (name !== "release" && name !== "end") return value.bind(client);
-        return () => this.#refuse(`call ${name}()`);
+        return () => this.#reject(`call ${name}()`);
       },
     });
   }
@@ -48,7 +48,7 @@ export class GuardedConnection<Client extends SqlClient> {
     const callback = given.at(-1);
     const text = propertyOf(propertyOf(statement, "cursor") ?? statement, "text") ?? statement;
     const command = typeof text === "string" ? transactionControlIn(text) : undefined;
-    if (command !== undefined) this.#refuse(`run ${command} (use a SAVEPOINT for a nested transaction)`);
+    if (command !== undefined) this.#reject(`run ${command} (use a SAVEPOINT for a nested transaction)`);
     const { aborted, reason } = this.#ended.signal;
     if (aborted) {
       if (typeof callback === "function") return queueMicrotask(() => callback(reason));
@@ -73,7 +73,7 @@ export class GuardedConnection<Client extends SqlClient> {
     return result;
   }
 
-  #refuse(action: string): void {
+  #reject(action: string): void {
     const message = `fenceGate.transaction: the gate controls the transaction, so the work must not ${action}`;
     this.#ended.abort(new InvalidArgument(message));
   }

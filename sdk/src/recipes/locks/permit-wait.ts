@@ -2,7 +2,7 @@ import { holdersOf } from "#common/recipes/lock-queues";
 import { Compacted } from "../../errors/quorate-error.js";
 import { retryTemporary } from "../../process/retry.js";
 import { unlessAborted } from "../../process/timeout.js";
-import { entriesAhead, isQueued, readSince, refuseItem } from "../ownership/queue.js";
+import { entriesAhead, isQueued, readSince, rejectItem } from "../ownership/queue.js";
 import { type Entered, goneAfter, latest, Taken, type Turn, untilConfirmed } from "../ownership/turn.js";
 import {
   type Occupancy,
@@ -57,7 +57,7 @@ export async function waitForPermit(
   for (;;) {
     const { holders, waiters, revision }: Occupancy = await (blocking ? latest(read, signal) : read());
     const ahead = waiters.filter(({ createRevision }) => createRevision < entry.token);
-    for (const each of ahead) refuseItem(entry.key, each);
+    for (const each of ahead) rejectItem(entry.key, each);
     if (holders.length + ahead.length < permits) break;
     if (!blocking) throw new Taken();
     onWait?.();

@@ -64,7 +64,7 @@ export async function reserve<Client extends SqlClient>(
     return { client, giveBack: (state) => client.release(state !== "idle") };
   }
   if (!isConnection(database) && !reserved.has(database))
-    await unlessAborted(refuseHiddenPool(database), signal);
+    await unlessAborted(rejectHiddenPool(database), signal);
   if (reserved.has(database)) throw busyError();
   reserved.add(database);
   return {
@@ -96,7 +96,7 @@ function busyError(): InvalidArgument {
  * callers' statements. A pool with one free connection looks like a connection, so the others get a warning.
  * The object's `pool` is no substitute: the object may be bound to one of its connections.
  */
-async function refuseHiddenPool(database: SqlClient): Promise<void> {
+async function rejectHiddenPool(database: SqlClient): Promise<void> {
   const backend = async (): Promise<unknown> =>
     propertyOf((await database.query("SELECT pg_backend_pid() AS pid")).rows[0], "pid");
   const [first, second] = await Promise.all([backend(), backend()]);

@@ -3,7 +3,7 @@ import { withUnknownOutcome } from "../../errors/error-class.js";
 import { OutcomeUnknown } from "../../errors/quorate-error.js";
 import { abortWith } from "../../process/abort-listeners.js";
 import { lazyAbortController } from "../../process/lazy-abort-controller.js";
-import { refuseAborted } from "../../process/timeout.js";
+import { throwIfAborted } from "../../process/timeout.js";
 import { isCancellation } from "../ownership/cancellation.js";
 import { Held } from "../ownership/held.js";
 import type { WithLockOptions } from "../ownership/options.js";
@@ -30,7 +30,7 @@ export async function runOnce<Owned extends Held, Result>(
   let hasStarted = false;
   try {
     // Do not start work under an aborted signal: it might wait for ever for an `abort` event.
-    refuseAborted(`withLock ${lock.key}`, signal);
+    throwIfAborted(`withLock ${lock.key}`, signal);
     stop.throwIfAborted();
     hasStarted = true;
     result = await contender.supervise(() => work(stop, lock), holdMaxMs);

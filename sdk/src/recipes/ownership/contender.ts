@@ -8,7 +8,7 @@ import { HoldExceeded } from "./hold-limit.js";
 import { beginHold } from "./hold-observer.js";
 import type { AcquireOptions, HoldLimit, WaitListener } from "./options.js";
 import { deletedError, type OwnEntry } from "./own-entry.js";
-import { noteOwned } from "./owned-keys.js";
+import { recordOwned } from "./owned-keys.js";
 import type { QueueClient } from "./queue-client.js";
 import { type Admitted, waitInQueue } from "./queue-wait.js";
 import { exclusiveTurn, type Turn } from "./turn.js";
@@ -54,7 +54,7 @@ export class Contender implements Ownership {
     this.path = path;
     this.token = token;
     this.shared = shared;
-    this.#disown = noteOwned(client, key);
+    this.#disown = recordOwned(client, key);
     this.#unsubscribe = client.onLapse((reason) => this.#end(reason));
     if (holdMaxMs !== undefined) this.limitHold(holdMaxMs);
     if (client.lapsed) {

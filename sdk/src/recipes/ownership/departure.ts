@@ -3,7 +3,7 @@ import { Closed, HistoryChanged, OutcomeUnknown, SessionExpired } from "../../er
 import { compare } from "../../kv/compare.js";
 import { op } from "../../kv/op.js";
 import type { TxnCompare, TxnOp } from "../../kv/txn.js";
-import { DISTURBED_PAUSE_MS, pause } from "../../process/retry.js";
+import { pause, RETRY_PAUSE_MS } from "../../process/retry.js";
 import type { QueueEntry } from "./queue.js";
 import type { QueueClient } from "./queue-client.js";
 
@@ -56,7 +56,7 @@ export async function deleteFromSession(
       if (endsWithSession(error)) return;
       mayBeDeleted ||= error instanceof OutcomeUnknown;
     }
-    await pause(DISTURBED_PAUSE_MS);
+    await pause(RETRY_PAUSE_MS);
   }
 }
 

@@ -102,7 +102,7 @@ export class OwnEntry {
           if (event.kind === "delete" && event.path === path) {
             return this.#end(goneError(this.#client, this.#entry));
           }
-          this.#heed(event.entry);
+          this.#checkReleaseRequest(event.entry);
         }
         return;
       } catch (error) {
@@ -128,7 +128,7 @@ export class OwnEntry {
       );
       if (present) {
         const { nodes } = await retryTemporary(() => this.#client.list(this.#entry.path, { signal }), signal);
-        for (const { entry } of nodes) this.#heed(entry);
+        for (const { entry } of nodes) this.#checkReleaseRequest(entry);
         return revision;
       }
       this.#end(goneError(this.#client, this.#entry));
@@ -138,7 +138,7 @@ export class OwnEntry {
     return undefined;
   }
 
-  #heed(entry: Entry | undefined): void {
+  #checkReleaseRequest(entry: Entry | undefined): void {
     const { key, path } = this.#entry;
     if (entry?.path !== releaseRequestPath(path)) return;
     const note = entry.text();

@@ -6,7 +6,7 @@ const ownedBy = new WeakMap<QueueClient, Map<string, number>>();
  * Records that the client's session owns a key. Shared ownerships are reference-counted. Returns a function
  * that removes the record.
  */
-export function noteOwned(client: QueueClient, key: string): () => void {
+export function recordOwned(client: QueueClient, key: string): () => void {
   const keys = ownedBy.get(client) ?? new Map<string, number>();
   ownedBy.set(client, keys);
   keys.set(key, (keys.get(key) ?? 0) + 1);

@@ -48,8 +48,8 @@ export async function waitInQueue(
  * distinguishes a deleted entry from a revoked session, whose error takes precedence.
  */
 function leftQueue(client: QueueClient, entry: QueueEntry, signal: AbortSignal, turn?: Turn): Promise<void> {
-  const unanswered = (): QuorateError => new DeadlineExceeded(`${entry.key}: no response`);
+  const timedOut = (): QuorateError => new DeadlineExceeded(`${entry.key}: no response`);
   const left = leaveQueue(client, entry);
   turn?.onLeave?.(left);
-  return untilDeadline(left, client.requestTimeoutMs, unanswered, signal).catch(() => undefined);
+  return untilDeadline(left, client.requestTimeoutMs, timedOut, signal).catch(() => undefined);
 }

@@ -80,7 +80,7 @@ function isItem({ lease, version }: Entry): boolean {
 }
 
 /** Throws if an entry of the queue for `key` is an ordinary sequential key. */
-export function refuseItem(key: string, entry: Entry): void {
+export function rejectItem(key: string, entry: Entry): void {
   if (!isItem(entry)) return;
   throw new InvalidArgument(
     `${key}: ${entry.path} is a sequential key; use a separate path for a lock or election`,
@@ -217,7 +217,7 @@ async function scanQueue(
         return result(true, present);
       }
       if (!isQueued(key, node.entry)) continue;
-      refuseItem(key, node.entry);
+      rejectItem(key, node.entry);
       ahead.push(node.path);
     }
     const last = page.nodes.at(-1);

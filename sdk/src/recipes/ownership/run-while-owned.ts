@@ -3,7 +3,7 @@ import { withUnknownOutcome } from "../../errors/error-class.js";
 import { Fenced, SessionExpired } from "../../errors/quorate-error.js";
 import { abortWith } from "../../process/abort-listeners.js";
 import { lazyAbortController } from "../../process/lazy-abort-controller.js";
-import { DISTURBED_PAUSE_MS, pause, RestartPause } from "../../process/retry.js";
+import { pause, RETRY_PAUSE_MS, RestartPause } from "../../process/retry.js";
 import { warn } from "../../process/warning.js";
 import type { Held } from "./held.js";
 import { nextSession } from "./next-session.js";
@@ -136,7 +136,7 @@ async function acquireWithRetry<Owned>(
     } catch (error) {
       if (!signal.aborted) throw error;
     }
-    await pause(DISTURBED_PAUSE_MS);
+    await pause(RETRY_PAUSE_MS);
   }
   return undefined;
 }

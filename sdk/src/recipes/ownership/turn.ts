@@ -129,11 +129,11 @@ export async function enterQueue(
   });
   try {
     const timeoutMs = blocking ? Number.POSITIVE_INFINITY : client.requestTimeoutMs;
-    const refusal = (): QuorateError => {
+    const timeoutError = (): QuorateError => {
       const message = `${key}: not queued within ${duration(timeoutMs)}`;
       return client.lastError(message) ?? new DeadlineExceeded(message);
     };
-    return await untilDeadline(entered, timeoutMs, refusal, signal);
+    return await untilDeadline(entered, timeoutMs, timeoutError, signal);
   } catch (error) {
     timedOut?.abort(error);
     entered.then(

@@ -3,7 +3,7 @@ import { type Contender, type QueueRead, readContenders } from "#common/recipes/
 import type { LockContender } from "../../errors/lock-wait.js";
 import type { CallOptions } from "../../process/call-options.js";
 import { timeLeft } from "../../process/time-left.js";
-import { refuseAborted } from "../../process/timeout.js";
+import { throwIfAborted } from "../../process/timeout.js";
 import type { ContenderReader } from "./queue-client.js";
 
 /** The holders and waiters of a lock, semaphore or election. */
@@ -25,7 +25,7 @@ export async function who(
   const { contenders, revision } = await readContenders(reader, key, {});
   const all = (await withTimes(reader, await withOwners(reader, contenders), revision, {})).map(described);
   // An aborted read of the times only leaves them out.
-  refuseAborted(`who ${key}`, signal);
+  throwIfAborted(`who ${key}`, signal);
   return {
     holders: all.filter(({ state }) => state === "holds"),
     waiters: all.filter(({ state }) => state === "waits"),

@@ -2,7 +2,7 @@ import type { GroupPaths } from "#common/recipes/partition-groups";
 import type { QuorateError } from "../../errors/quorate-error.js";
 import { abortOf, onceAborted } from "../../process/abort-listeners.js";
 import { Deadline } from "../../process/deadline.js";
-import { RefusalWarning } from "../../process/refusal-warning.js";
+import { RejectionWarning } from "../../process/rejection-warning.js";
 import type { RunListeners } from "../ownership/options.js";
 import type { SessionSource } from "../ownership/queue-client.js";
 import { type OwnedWork, runWhileOwned } from "../ownership/run-while-owned.js";
@@ -38,13 +38,13 @@ export class PartitionRuns {
   readonly #runs = new Map<number, AbortController>();
   readonly #owned = new Map<number, Partition>();
   /** One warning shared by all partitions, of which there may be thousands. */
-  readonly #refusals: RefusalWarning;
+  readonly #warning: RejectionWarning;
   #wanted: ReadonlySet<number> = new Set();
   #epoch = 0;
 
   constructor(options: PartitionRunsOptions) {
     this.#options = options;
-    this.#refusals = new RefusalWarning(
+    this.#warning = new RejectionWarning(
       `partitions ${options.paths.root}: this worker cannot acquire all of its assigned partitions`,
     );
   }
@@ -66,8 +66,8 @@ export class PartitionRuns {
   }
 
   /** The error with which the last attempt to lock a partition was rejected, if any. */
-  get refusal(): QuorateError | undefined {
-    return this.#refusals.refusal;
+  get rejection(): QuorateError | undefined {
+    return this.#warning.rejection;
   }
 
   /** Starts runs for the partitions that an assignment gives the worker, and stops the others. */
@@ -88,7 +88,7 @@ export class PartitionRuns {
         "partitions",
         (client, waiting) => {
           const assigned = { id: partition, epoch: this.#epoch };
-          return this.#refusals.of(
+          return this.#warning.of(
             Partition.acquire(client, paths.partition(partition), assigned, id, waiting),
           );
         },

@@ -4,7 +4,7 @@ import { Closed, HistoryChanged } from "../../errors/quorate-error.js";
 import { onceAborted } from "../../process/abort-listeners.js";
 import { Deadline } from "../../process/deadline.js";
 import { Handle } from "../../process/handle.js";
-import { refuseAborted, within } from "../../process/timeout.js";
+import { throwIfAborted, within } from "../../process/timeout.js";
 import { Cache } from "../cache/cache.js";
 import type { CachedClient } from "../cache/subtree-feed.js";
 import { PersistentKey } from "../discovery/persistent-key.js";
@@ -94,7 +94,7 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
   ): Promise<PartitionWorker> {
     const { id = randomId(), weight = 1, drainMs = 30_000, settleMs = 1_000, onFailure, onIdle } = options;
     const notJoined = `partitions ${root}: not joined`;
-    refuseAborted(notJoined, options.signal);
+    throwIfAborted(notJoined, options.signal);
     const paths = new GroupPaths(root);
     const key = new PersistentKey(
       sessions,
@@ -218,7 +218,7 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
     const { sessions, key } = this.#parts;
     this.#idle.update(
       isIdle && !this.signal.aborted,
-      () => sessions.lastError ?? key.refusal ?? this.#runs.refusal ?? this.#planner.refusal,
+      () => sessions.lastError ?? key.rejection ?? this.#runs.rejection ?? this.#planner.rejection,
     );
   }
 

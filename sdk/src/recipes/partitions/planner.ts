@@ -1,7 +1,7 @@
 import type { QuorateError } from "../../errors/quorate-error.js";
 import { CompareFailed } from "../../kv/compare-failed.js";
-import { RefusalWarning } from "../../process/refusal-warning.js";
-import { DISTURBED_PAUSE_MS } from "../../process/retry.js";
+import { RejectionWarning } from "../../process/rejection-warning.js";
+import { RETRY_PAUSE_MS } from "../../process/retry.js";
 import type { SessionSource } from "../ownership/queue-client.js";
 import type { Group } from "./group.js";
 
@@ -34,7 +34,7 @@ export interface PlannerOptions {
  */
 export class Planner {
   readonly #options: PlannerOptions;
-  readonly #refusals: RefusalWarning;
+  readonly #warning: RejectionWarning;
   readonly #stopped = new AbortController();
   #timer: NodeJS.Timeout | undefined;
   /** The `Group.cause` for which the settle timer is running. */
@@ -44,12 +44,12 @@ export class Planner {
 
   constructor(options: PlannerOptions) {
     this.#options = options;
-    this.#refusals = new RefusalWarning(`partitions ${options.path}: no partition can be assigned`);
+    this.#warning = new RejectionWarning(`partitions ${options.path}: no partition can be assigned`);
   }
 
   /** The error from the last assignment write, if the cluster rejected it. */
-  get refusal(): QuorateError | undefined {
-    return this.#refusals.refusal;
+  get rejection(): QuorateError | undefined {
+    return this.#warning.rejection;
   }
 
   /** Called when the group may have changed. */
@@ -57,7 +57,7 @@ export class Planner {
     const { group, id, settleMs } = this.#options;
     const { next, cause, workers } = group();
     const turn = workers.findIndex((worker) => worker.id === id);
-    if (next === undefined || turn < 0 || this.#stopped.signal.aborted) return this.#rest();
+    if (next === undefined || turn < 0 || this.#stopped.signal.aborted) return this.#reset();
     if (cause === this.#cause) return;
     this.#cause = cause;
     const nowMs = performance.now();
@@ -68,10 +68,10 @@ export class Planner {
 
   stop(): void {
     this.#stopped.abort();
-    this.#rest();
+    this.#reset();
   }
 
-  #rest(): void {
+  #reset(): void {
     clearTimeout(this.#timer);
     this.#cause = undefined;
     this.#sinceMs = undefined;
@@ -89,12 +89,12 @@ export class Planner {
     if (next === undefined) return;
     try {
       const client = await sessions.onSession("partitions", { signal });
-      await this.#refusals.of(client.put(path, next, { ifModRevision: epoch }));
+      await this.#warning.of(client.put(path, next, { ifModRevision: epoch }));
     } catch (error) {
       // Another worker wrote an assignment first. It will arrive with the next group update.
       if (signal.aborted || error instanceof CompareFailed) return;
     }
     // The write may have failed, so schedule a retry until the new assignment is observed.
-    if (!signal.aborted) this.#wait(DISTURBED_PAUSE_MS);
+    if (!signal.aborted) this.#wait(RETRY_PAUSE_MS);
   }
 }

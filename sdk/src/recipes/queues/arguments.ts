@@ -1,4 +1,5 @@
 import { PRIORITY_MAX } from "#common/recipes/message-queues";
+import { unexpected } from "../../arguments/bad-argument.js";
 import { call, options } from "../../arguments/call.js";
 import { optionsOf } from "../../arguments/option-reader.js";
 import { callOptions, value, work } from "../../arguments/parameters.js";
@@ -13,7 +14,6 @@ import {
   upTo,
   wholeNumber,
 } from "../../arguments/readers.js";
-import { unexpected } from "../../arguments/refusal.js";
 import { bounds } from "../../bounds.js";
 import { mutationOptions } from "../../kv/option-readers.js";
 import { acquireOptions } from "../ownership/arguments.js";

@@ -15,8 +15,8 @@ import { Deadline } from "../../process/deadline.js";
 import type { Departures } from "../../process/departures.js";
 import { Handle } from "../../process/handle.js";
 import { lazyAbortController } from "../../process/lazy-abort-controller.js";
-import { RefusalWarning } from "../../process/refusal-warning.js";
-import { DISTURBED_PAUSE_MS, pause, retryTemporary } from "../../process/retry.js";
+import { RejectionWarning } from "../../process/rejection-warning.js";
+import { pause, RETRY_PAUSE_MS, retryTemporary } from "../../process/retry.js";
 import { timeLeft } from "../../process/time-left.js";
 import { within } from "../../process/timeout.js";
 import type { SubtreeStat } from "../../space/space.js";
@@ -166,8 +166,8 @@ export class MessageQueue extends Handle {
       queueCalls.consume(...given);
     const { signal: stopped } = signal === undefined ? new AbortController() : { signal };
     const { departures } = this.#sessions;
-    const refusals = new RefusalWarning(`queue.consume ${this.#paths.root}: cannot receive messages`);
-    const shared = { stopped, failing, departures, refusals };
+    const warning = new RejectionWarning(`queue.consume ${this.#paths.root}: cannot receive messages`);
+    const shared = { stopped, failing, departures, warning };
     const consuming = { ...shared, work: given[0], hasBegun: false, left: countMax };
     const consumers = Array.from({ length: concurrency }, () => this.#consume(consuming));
     const ends = await Promise.allSettled(consumers);
@@ -249,7 +249,7 @@ export class MessageQueue extends Handle {
       // The session may have expired, so deliver no message until a keepalive succeeds.
       void giveBack(client, claim, true);
       signal.throwIfAborted();
-      await pause(DISTURBED_PAUSE_MS);
+      await pause(RETRY_PAUSE_MS);
     }
   }
 
@@ -260,13 +260,13 @@ export class MessageQueue extends Handle {
       consuming.left -= 1;
       let isDone = false;
       try {
-        const message = await consuming.refusals.of(this.#receive("queue.consume", { signal: stopped }));
+        const message = await consuming.warning.of(this.#receive("queue.consume", { signal: stopped }));
         consuming.hasBegun = true;
         isDone = await processMessage(message, consuming);
       } catch (error) {
         if (stopped.aborted) return;
         if (isFinal(error, !consuming.hasBegun)) throw error;
-        await pause(DISTURBED_PAUSE_MS);
+        await pause(RETRY_PAUSE_MS);
       } finally {
         if (!isDone) consuming.left += 1;
       }
@@ -307,16 +307,16 @@ export class MessageQueue extends Handle {
       this.#lastError = error;
       // Pause inside the shared measurement, so that later senders cannot overtake those that are already
       // waiting.
-      if (isTemporary(error)) await pause(DISTURBED_PAUSE_MS);
+      if (isTemporary(error)) await pause(RETRY_PAUSE_MS);
       throw error;
     });
     this.#lastError = undefined;
-    const room = this.#lengthMax - keys;
-    if (room <= 0) {
+    const capacity = this.#lengthMax - keys;
+    if (capacity <= 0) {
       const message = `queue ${this.#paths.root} is full: it has ${keys} keys (lengthMax is ${this.#lengthMax})`;
       throw new QuotaExceeded(`${message}: wait until some messages have been processed`);
     }
-    this.#credit = Math.ceil(room / 10);
+    this.#credit = Math.ceil(capacity / 10);
   }
 }
 
@@ -327,7 +327,7 @@ interface Consuming {
   /** How to handle a message whose work threw. */
   readonly failing: Pick<ConsumeOptions, "retryDelayMs" | "onFailure">;
   readonly departures: Departures;
-  readonly refusals: RefusalWarning;
+  readonly warning: RejectionWarning;
   /** Whether any consumer has received a message. */
   hasBegun: boolean;
   /** How many more messages the consumers may receive in total. */

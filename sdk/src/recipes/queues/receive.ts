@@ -73,7 +73,7 @@ export class Claimant {
   /** The waiting receivers, in arrival order. */
   readonly #waiting = new Set<Receiver>();
   /** Aborted when the last receiver stops waiting; undefined while idle. */
-  #deserted: AbortController | undefined;
+  #noReceivers: AbortController | undefined;
   /** The number of consecutive claim races lost to other clients. */
   #misses = 0;
 
@@ -93,7 +93,7 @@ export class Claimant {
       const end = (settle: () => void): boolean => {
         if (!this.#waiting.delete(receiver)) return false;
         forget();
-        if (this.#waiting.size === 0) this.#deserted?.abort();
+        if (this.#waiting.size === 0) this.#noReceivers?.abort();
         settle();
         return true;
       };
@@ -104,14 +104,14 @@ export class Claimant {
       };
       this.#waiting.add(receiver);
       forget = onceAborted(signal, () => receiver.fail(signal.reason));
-      if (this.#deserted === undefined) void this.#serve();
+      if (this.#noReceivers === undefined) void this.#serve();
     });
   }
 
   async #serve(): Promise<void> {
     while (this.#waiting.size > 0) {
-      this.#deserted = new AbortController();
-      const { signal } = this.#deserted;
+      this.#noReceivers = new AbortController();
+      const { signal } = this.#noReceivers;
       try {
         while (!signal.aborted) await this.#round(signal);
       } catch (error) {
@@ -119,7 +119,7 @@ export class Claimant {
         if (!signal.aborted) for (const receiver of [...this.#waiting]) receiver.fail(error);
       }
     }
-    this.#deserted = undefined;
+    this.#noReceivers = undefined;
   }
 
   async #round(signal: AbortSignal): Promise<void> {

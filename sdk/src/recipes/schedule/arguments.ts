@@ -1,6 +1,6 @@
+import { BadArgument } from "../../arguments/bad-argument.js";
 import { optionsOf } from "../../arguments/option-reader.js";
 import { durationOrInfinity, nonEmptyText } from "../../arguments/readers.js";
-import { Refusal } from "../../arguments/refusal.js";
 import { runOptions } from "../ownership/arguments.js";
 import { CronSchedule } from "./cron-schedule.js";
 import type { CronOptions } from "./options.js";
@@ -20,7 +20,7 @@ function validated(text: string, read: (text: string) => unknown): string {
     read(text);
     return text;
   } catch (cause) {
-    throw new Refusal(cause instanceof Error ? cause.message : String(cause), { cause });
+    throw new BadArgument(cause instanceof Error ? cause.message : String(cause), { cause });
   }
 }
 

@@ -6,8 +6,8 @@ import type { Ownership, PutOptions } from "../../kv/options.js";
 import type { PutOutcome } from "../../kv/outcome.js";
 import { abortOf } from "../../process/abort-listeners.js";
 import type { CallOptions } from "../../process/call-options.js";
-import { RefusalWarning } from "../../process/refusal-warning.js";
-import { DISTURBED_PAUSE_MS, pause, pauseUnlessAborted, retryTemporary } from "../../process/retry.js";
+import { RejectionWarning } from "../../process/rejection-warning.js";
+import { pause, pauseUnlessAborted, RETRY_PAUSE_MS, retryTemporary } from "../../process/retry.js";
 import { warn } from "../../process/warning.js";
 import { Lock } from "../locks/lock.js";
 import { Held } from "../ownership/held.js";
@@ -55,10 +55,10 @@ export async function everyCron(
   { holdMaxMs, ...options }: RunOptions & HoldLimit,
 ): Promise<void> {
   let isFirst = true;
-  const refusals = new RefusalWarning(`everyCron ${key}: cannot run the job`);
+  const warning = new RejectionWarning(`everyCron ${key}: cannot run the job`);
   const turn = async (stop: AbortSignal, lock: Lock): Promise<void> => {
     const begin = (at: Date): Promise<void> =>
-      note(() => refusals.of(record.put(key, at.toISOString(), { fence: lock })), stop, isFirst);
+      recordRun(() => warning.of(record.put(key, at.toISOString(), { fence: lock })), stop, isFirst);
     let last = await lastOf(record, key, stop);
     if (last === undefined) {
       last = new Date(Date.now());
@@ -88,7 +88,7 @@ export async function everyCron(
     }
   };
   const lock = (client: SessionClient, waiting: AcquireOptions): Promise<Lock> =>
-    refusals.of(Lock.acquire(client, key, waiting));
+    warning.of(Lock.acquire(client, key, waiting));
   await runWhileOwned(sessions, "everyCron", lock, turn, options);
 }
 
@@ -102,7 +102,11 @@ async function lastOf(record: RunRecord, key: string, signal: AbortSignal): Prom
  * Records the start of a run, retrying until the error is permanent. Permission and quota errors count as
  * permanent only if `isFirst` is set. Retrying is safe because only the lock holder writes this key.
  */
-async function note(write: () => Promise<PutOutcome>, signal: AbortSignal, isFirst: boolean): Promise<void> {
+async function recordRun(
+  write: () => Promise<PutOutcome>,
+  signal: AbortSignal,
+  isFirst: boolean,
+): Promise<void> {
   while (!signal.aborted) {
     try {
       await write();
@@ -112,7 +116,7 @@ async function note(write: () => Promise<PutOutcome>, signal: AbortSignal, isFir
       if (error instanceof Fenced) await abortOf(signal);
       else if (isFinal(error, isFirst)) throw error;
     }
-    await pause(DISTURBED_PAUSE_MS);
+    await pause(RETRY_PAUSE_MS);
   }
 }
 

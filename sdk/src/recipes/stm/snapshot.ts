@@ -15,9 +15,9 @@ export interface Snapshot {
 export function snapshotOf({ revision, results }: TxnOutcome, { otherwise = [] }: TxnSpec): Snapshot {
   const entries = new Map<string, Entry | undefined>();
   for (const [index, result] of results.entries()) {
-    const asked = otherwise[index];
-    if (asked?.kind !== "get" || result.kind !== "get" || result.entry?.valueOmitted === true) continue;
-    entries.set(asked.path, result.entry);
+    const request = otherwise[index];
+    if (request?.kind !== "get" || result.kind !== "get" || result.entry?.valueOmitted === true) continue;
+    entries.set(request.path, result.entry);
   }
   return { revision, entries };
 }

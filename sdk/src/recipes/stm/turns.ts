@@ -38,12 +38,12 @@ export interface Turn {
  */
 export class Turns {
   /** For each key, the callbacks that start the queued transactions. The first one is running. */
-  readonly #lines = new Map<string, Set<(previous?: PreviousTxnState) => void>>();
+  readonly #queues = new Map<string, Set<(previous?: PreviousTxnState) => void>>();
   #lastResponseAtMs = Number.NEGATIVE_INFINITY;
 
   /** Whether any transaction is queued for the key. */
   isTaken(key: string): boolean {
-    return this.#lines.has(key);
+    return this.#queues.has(key);
   }
 
   /**
@@ -60,8 +60,8 @@ export class Turns {
 
   /** Joins the queue for a key. */
   join(key: string): Turn {
-    const line = this.#lines.get(key) ?? new Set();
-    this.#lines.set(key, line);
+    const line = this.#queues.get(key) ?? new Set();
+    this.#queues.set(key, line);
     let timer: NodeJS.Timeout | undefined;
     let begin = (_previous?: PreviousTxnState): void => undefined;
     const end = (previous?: PreviousTxnState): void => {
@@ -69,7 +69,7 @@ export class Turns {
       const [first] = line;
       if (!line.delete(begin) || first !== begin) return;
       const [next] = line;
-      if (next === undefined) this.#lines.delete(key);
+      if (next === undefined) this.#queues.delete(key);
       else next(previous);
     };
     const joinedAtMs = performance.now();

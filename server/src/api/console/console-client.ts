@@ -151,7 +151,7 @@ export class ConsoleClient {
             options.serializable || this.#isLocal ? 0 : "linearizable",
           );
         } catch (thrown) {
-          operations.refuse({ client }, name, [path], thrown, done);
+          operations.reject({ client }, name, [path], thrown, done);
         }
       }),
     );

@@ -17,7 +17,7 @@ import { deletionBelow } from "./deletions.js";
 import type { ConsoleMode } from "./exposure.js";
 import { admit, type GuardSettings } from "./guard.js";
 import { holdings } from "./holdings.js";
-import { answer, numberIn, readJson, readShortJson, sendProblem, textIn } from "./json-request.js";
+import { numberIn, readJson, readShortJson, sendJson, sendProblem, textIn } from "./json-request.js";
 import { withinRate } from "./pacing.js";
 import { PageFiles } from "./page-files.js";
 import { placesOf, rightsAt } from "./places.js";
@@ -120,9 +120,9 @@ export class Console {
       return { ...rightsAt(auth.person(caller.user), textIn(path)), configuration };
     },
     times: async ({ revisions }) => {
-      const asked = Array.isArray(revisions) ? revisions.slice(0, TIMES_MAX) : [];
+      const requested = Array.isArray(revisions) ? revisions.slice(0, TIMES_MAX) : [];
       const { marks } = this.#settings.operations.times;
-      return { times: asked.map((revision) => timeOfRevision(marks, numberIn(revision)) ?? 0) };
+      return { times: requested.map((revision) => timeOfRevision(marks, numberIn(revision)) ?? 0) };
     },
     survey: (_, { caller, reader }) => survey(this.#settings, reader, this.#isAdministrator(caller)),
     audit: async (given, { reader }) => {
@@ -157,18 +157,18 @@ export class Console {
     const path = request.url?.split("?", 1)[0] ?? "";
     try {
       if (path.startsWith(api)) {
-        if (request.method !== "POST") answer(response, 405, { error: "this path accepts only POST" });
-        else await this.#answer(path.slice(api.length), request, response);
+        if (request.method !== "POST") sendJson(response, 405, { error: "this path accepts only POST" });
+        else await this.#respond(path.slice(api.length), request, response);
         return;
       }
       if (request.method !== "GET" && request.method !== "HEAD") {
-        answer(response, 405, { error: "this path accepts only GET" });
+        sendJson(response, 405, { error: "this path accepts only GET" });
         return;
       }
       const page = request.url === "/?add-slash" ? "add-slash.js" : "";
       const name = path === "/" ? page : /^\/console\/([\w./-]+)$/.exec(path)?.[1];
       if (name !== undefined && (await this.#files.serve(name, request, response))) return;
-      answer(response, 404, { error: "not found: this port serves /, /livez, /readyz and /metrics" });
+      sendJson(response, 404, { error: "not found: this port serves /, /livez, /readyz and /metrics" });
     } catch (thrown) {
       sendProblem(response, thrown);
     }
@@ -178,7 +178,7 @@ export class Console {
     return this.#settings.mode === "read-only";
   }
 
-  async #answer(name: string, request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #respond(name: string, request: IncomingMessage, response: ServerResponse): Promise<void> {
     admit(request, this.#guard);
     const visitor = { token: this.#cookie.read(request), ...connectionOf(request) };
     const reader = this.#readerFor(visitor);
@@ -191,7 +191,7 @@ export class Console {
     };
     const open = Object.hasOwn(this.#openRoutes, name) ? this.#openRoutes[name] : undefined;
     if (open !== undefined) {
-      answer(response, 200, await open(await readShortJson(request), visit));
+      sendJson(response, 200, await open(await readShortJson(request), visit));
       return;
     }
     const route = Object.hasOwn(this.#routes, name) ? this.#routes[name] : undefined;
@@ -217,7 +217,7 @@ export class Console {
       const local = isStale ? { consistency: "CONSISTENCY_SERIALIZABLE" } : {};
       result = await callWithJson(method, { ...given, ...local }, reader);
     } else throw new RequestError("INVALID_ARGUMENT", `the console has no call ${name}`);
-    answer(response, 200, isStale ? { ...result, stale: true } : result);
+    sendJson(response, 200, isStale ? { ...result, stale: true } : result);
   }
 
   /**

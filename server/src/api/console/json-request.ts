@@ -65,7 +65,7 @@ export async function readShortJson(request: IncomingMessage): Promise<JsonObjec
   }
 }
 
-export function answer(response: ServerResponse, status: number, body: JsonValue): void {
+export function sendJson(response: ServerResponse, status: number, body: JsonValue): void {
   if (response.headersSent || response.destroyed) return;
   response.writeHead(status, {
     "content-type": "application/json",
@@ -80,7 +80,7 @@ export function answer(response: ServerResponse, status: number, body: JsonValue
 export function sendProblem(response: ServerResponse, thrown: unknown): void {
   const { code, message, revision, retryAfterMs } = problemOf(thrown);
   const status = statuses[errorDefinitions[code].grpcStatus ?? ""] ?? 500;
-  answer(response, status, {
+  sendJson(response, status, {
     error: { code, message, revision, ...(retryAfterMs === undefined ? {} : { retryAfterMs }) },
   });
 }

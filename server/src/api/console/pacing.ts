@@ -14,8 +14,8 @@ const RATE_WAIT_MS_MAX = 8_000;
  */
 export function withinRate(): Retry {
   const untilMs = performance.now() + RATE_WAIT_MS_MAX;
-  let row: Promise<unknown> = Promise.resolve();
-  const patiently = async <Response>(attempt: () => Promise<Response>): Promise<Response> => {
+  let queue: Promise<unknown> = Promise.resolve();
+  const withRetry = async <Response>(attempt: () => Promise<Response>): Promise<Response> => {
     for (;;) {
       try {
         return await attempt();
@@ -28,9 +28,9 @@ export function withinRate(): Retry {
   return (attempt) =>
     attempt().catch((thrown: unknown) => {
       if (!isOverRate(thrown)) throw thrown;
-      const answer = row.then(() => patiently(attempt));
-      row = answer.catch(() => undefined);
-      return answer;
+      const response = queue.then(() => withRetry(attempt));
+      queue = response.catch(() => undefined);
+      return response;
     });
 }
 

@@ -62,8 +62,8 @@ export function addEtcdServices(
 
 /** Wraps a method so that it also accepts responses that are already encoded. */
 function takingReady(method: GrpcMethod): MethodDefinition<Message, Ready> {
-  const responseSerialize = (answer: Ready): Buffer =>
-    Buffer.isBuffer(answer) ? answer : method.responseSerialize(answer);
+  const responseSerialize = (reply: Ready): Buffer =>
+    Buffer.isBuffer(reply) ? reply : method.responseSerialize(reply);
   return { ...method, responseSerialize };
 }
 
@@ -76,16 +76,16 @@ function unaryCall({ serve }: UnaryMethod, serving: Serving): handleUnaryCall<Me
     const client = clientOf(call);
     serving
       .begin(needsLeader(call), async () => {
-        const answer = await serve(call.request, client);
-        if (answer instanceof StreamedResponse) {
-          await sendStreamed(call, answer, serving, client);
+        const reply = await serve(call.request, client);
+        if (reply instanceof StreamedResponse) {
+          await sendStreamed(call, reply, serving, client);
           return undefined;
         }
-        return answer instanceof LongResponse ? await serving.written(answer, inProtobuf, client) : answer;
+        return reply instanceof LongResponse ? await serving.encode(reply, inProtobuf, client) : reply;
       })
       .then(
-        (answer) =>
-          answer === undefined ? callback({ code: status.OK, details: "OK" }) : callback(null, answer),
+        (reply) =>
+          reply === undefined ? callback({ code: status.OK, details: "OK" }) : callback(null, reply),
         (thrown: unknown) => callback(toStatus(toEtcdError(thrown))),
       );
   };
@@ -93,13 +93,13 @@ function unaryCall({ serve }: UnaryMethod, serving: Serving): handleUnaryCall<Me
 
 async function sendStreamed(
   call: Pick<Duplex, "sendMetadata">,
-  answer: StreamedResponse,
+  reply: StreamedResponse,
   serving: Serving,
   client: Client,
 ): Promise<void> {
-  const length = await serving.measured(answer, inProtobuf, client);
+  const length = await serving.measure(reply, inProtobuf, client);
   checkMessageLength(length);
-  await serving.send(answer, inProtobuf, client, beginMessage(call, length));
+  await serving.send(reply, inProtobuf, client, beginMessage(call, length));
 }
 
 function streamingCall(
@@ -130,7 +130,7 @@ function open(call: Duplex, { open: begin, desc }: StreamMethod, guard: Guard): 
     client,
     caller,
     needsLeader: needsLeader(call),
-    write: (answer, sent) => batches.write(answer, sent),
+    write: (reply, sent) => batches.write(reply, sent),
     pause: () => void (isTwoWay && call.pause()),
     resume: () => void (isTwoWay && call.resume()),
     tolerateStall: (holdsLittle) => tolerateSlowReader(call, holdsLittle),

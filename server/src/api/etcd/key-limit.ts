@@ -8,7 +8,7 @@ import { translated } from "./translated.js";
 const keyFields = new Set(["key", "rangeEnd", "name"]);
 
 /** Rejects a request with an oversized key, before anything copies or keeps the key. */
-export function keyLimit(operations: Pick<Operations, "state" | "refuse">): RequestCheck {
+export function keyLimit(operations: Pick<Operations, "state" | "reject">): RequestCheck {
   const check = (request: object): void => {
     if (hasLongerKey(request, operations.state.keyBytesMax)) throw etcdError("requestTooLarge");
   };

@@ -9,7 +9,7 @@ const limits: MutationLimits = {
   // No limit here: `toTxn` enforces etcd's limit on transaction operations.
   txnOperationsMax: Number.POSITIVE_INFINITY,
   leaseTtlMaxMs: bounds.etcdLeaseTtlMaxMs,
-  readsWhole: true,
+  isUnpaged: true,
 };
 
 /** The origin of an etcd API request, with the etcd-specific request limits. */

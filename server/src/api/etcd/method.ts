@@ -45,7 +45,7 @@ export function unary<Input extends DescMessage, Output extends DescMessage>(
 }
 
 /** An open streaming call. */
-export interface EtcdStream<Answer> extends ReplyStream<Answer | EncodedMessage> {
+export interface EtcdStream<Reply> extends ReplyStream<Reply | EncodedMessage> {
   readonly client: Client;
   readonly caller: Caller;
   /** Whether the client sent `hasleader`: it wants the stream to end when the node has lost its leader. */

@@ -29,7 +29,7 @@ export class Serving {
    * Calls `serve` once the store has its first revision. With `needsLeader`, fails if the node has no leader.
    * @throws EtcdError
    */
-  async begin<Answer>(needsLeader: boolean, serve: () => Answer | Promise<Answer>): Promise<Answer> {
+  async begin<Reply>(needsLeader: boolean, serve: () => Reply | Promise<Reply>): Promise<Reply> {
     if (needsLeader && this.#node.leader === 0) throw etcdError("noLeader");
     try {
       if (!this.#firstRevision.hasBegun) await this.#firstRevision.begin();
@@ -40,21 +40,21 @@ export class Serving {
   }
 
   /** Encodes a long response, yielding to the event loop between slices. */
-  async written(answer: LongResponse, form: Form, client: Client): Promise<Buffer> {
-    return await inTurns(writing(answer, form), this.#pace, client);
+  async encode(response: LongResponse, form: Form, client: Client): Promise<Buffer> {
+    return await inTurns(writing(response, form), this.#pace, client);
   }
 
   /** The length of a long response in bytes. */
-  async measured(answer: LongResponse, form: Form, client: Client): Promise<number> {
-    return await inTurns(measuring(answer, form), this.#pace, client);
+  async measure(response: LongResponse, form: Form, client: Client): Promise<number> {
+    return await inTurns(measuring(response, form), this.#pace, client);
   }
 
   /**
    * Writes a long response to `output`. Each slice is encoded when the one before has been sent.
    * @throws RequestError when the node stops, or the client is gone, before the end.
    */
-  async send(answer: LongResponse, form: Form, client: Client, output: Writable): Promise<void> {
-    const steps = form(answer, (piece) => output.write(piece));
+  async send(response: LongResponse, form: Form, client: Client, output: Writable): Promise<void> {
+    const steps = form(response, (piece) => output.write(piece));
     // Each step runs as a read, because it may load values.
     const step = (): Promise<boolean> =>
       new Promise((resolve, reject) => {

@@ -9,7 +9,7 @@ import { EtcdError } from "./errors.js";
  * any failed operation.
  */
 export function translated<Request, Question>(
-  operations: Pick<Operations, "refuse">,
+  operations: Pick<Operations, "reject">,
   name: OperationName,
   client: Client,
   request: Request,
@@ -19,7 +19,7 @@ export function translated<Request, Question>(
     return translate(request);
   } catch (thrown) {
     const problem = thrown instanceof EtcdError ? new RequestError(thrown.outcome, thrown.message) : thrown;
-    operations.refuse({ client }, name, [], problem, () => undefined);
+    operations.reject({ client }, name, [], problem, () => undefined);
     throw thrown;
   }
 }

@@ -114,7 +114,7 @@ function handOver({ bytes, held }: EncodedResponse): Buffer {
   return bytes;
 }
 
-const answerUntold: Failure = {
+const responseDropped: Failure = {
   kind: "failure",
   code: "OUTCOME_UNKNOWN",
   message:
@@ -172,9 +172,9 @@ class GuardedCalls {
           caller,
           new RequestClient(user, address, limiter, () => call.cancelled, onEnd),
         );
-        const told: typeof callback = (error, ...answer) => callback(this.#told(call, error), ...answer);
-        if (row.isLimited) this.#inShare(call, row, method, limiter, told, serve);
-        else serve(call, told);
+        const reply: typeof callback = (error, ...rest) => callback(this.#errorFor(call, error), ...rest);
+        if (row.isLimited) this.#inShare(call, row, method, limiter, reply, serve);
+        else serve(call, reply);
       });
     };
   }
@@ -204,13 +204,13 @@ class GuardedCalls {
    * The error to send to the client. If the call was denied as anonymous but this node has since identified
    * the caller, the error is retryable.
    */
-  #told(
+  #errorFor(
     call: UnaryCall,
     error: Parameters<sendUnaryData<unknown>>[0],
   ): Parameters<sendUnaryData<unknown>>[0] {
-    const isRefused =
+    const isDenied =
       error?.code === status.PERMISSION_DENIED && callerOf(call).user === "" && !call.cancelled;
-    if (!isRefused) return error;
+    if (!isDenied) return error;
     const problem = this.#guard.callers.problemOfAnonymous(this.#credentialsOf(call));
     return problem === undefined ? error : this.#toError(problem);
   }
@@ -229,11 +229,11 @@ class GuardedCalls {
   ): void {
     serve(call, (error, value, ...rest) => {
       if (error !== null || call.cancelled) callback(error, null, ...rest);
-      else this.#answer(call, row, method, limiter, value, callback);
+      else this.#respond(call, row, method, limiter, value, callback);
     });
   }
 
-  #answer(
+  #respond(
     call: UnaryCall,
     row: Call,
     { responseSerialize }: Method,
@@ -252,12 +252,12 @@ class GuardedCalls {
     // A read has already counted its response.
     const { memory, address } = clientOf(call);
     if (bytes.length > bounds.unreadSmallBytes && memory?.isCounted === false) {
-      const room = limiter.takeAnyRoom(address, bytes.length);
-      if ("kind" in room) {
-        callback(this.#toError(row.changes ? answerUntold : room));
+      const reservation = limiter.takeAnyMemory(address, bytes.length);
+      if ("kind" in reservation) {
+        callback(this.#toError(row.changes ? responseDropped : reservation));
         return;
       }
-      memory.keep(room);
+      memory.keep(reservation);
     }
     const held = (): void => {
       limiter.hold();

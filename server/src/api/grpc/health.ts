@@ -19,7 +19,7 @@ import { statusDetails } from "./status-details.js";
  */
 const liveness = "liveness";
 
-const answer = (said: Serving): HealthCheckResponse => create(HealthCheckResponseSchema, { status: said });
+const reply = (state: Serving): HealthCheckResponse => create(HealthCheckResponseSchema, { status: state });
 
 /** The inputs of the health service. */
 export interface HealthParts {
@@ -46,8 +46,8 @@ export function addHealthService(server: ServiceServer, { services, isReady }: H
     { request: { service } },
     callback,
   ) => {
-    const said = statusOf(service);
-    if (said !== Serving.SERVICE_UNKNOWN) callback(null, answer(said));
+    const state = statusOf(service);
+    if (state !== Serving.SERVICE_UNKNOWN) callback(null, reply(state));
     else callback({ code: status.NOT_FOUND, details: statusDetails(`unknown service ${service}`) });
   };
 
@@ -57,27 +57,27 @@ export function addHealthService(server: ServiceServer, { services, isReady }: H
       call.emit("error", { code: status.RESOURCE_EXHAUSTED, details });
       return;
     }
-    let told: Serving | undefined;
-    const tell = (): void => {
-      const said = statusOf(call.request.service);
+    let lastSent: Serving | undefined;
+    const sendIfChanged = (): void => {
+      const state = statusOf(call.request.service);
       // A slow client gets only the latest status, once its stream drains.
-      if (said === told || call.writableNeedDrain) return;
-      told = said;
-      call.write(answer(said));
+      if (state === lastSent || call.writableNeedDrain) return;
+      lastSent = state;
+      call.write(reply(state));
     };
-    const timer = setInterval(tell, bounds.healthIntervalMs);
+    const timer = setInterval(sendIfChanged, bounds.healthIntervalMs);
     const end = (): void => {
       clearInterval(timer);
       followers.delete(stop);
     };
     const stop = (): void => {
-      tell();
+      sendIfChanged();
       end();
       call.end();
     };
     followers.add(stop);
     call.once("cancelled", end);
-    tell();
+    sendIfChanged();
   };
 
   const methods = grpcServiceDefinition(Health);

@@ -18,7 +18,7 @@ import {
 import { withThrowingFieldLimit } from "./field-limit.js";
 import type { ServiceServer } from "./guarded-server.js";
 
-type Answer = NonNullable<MessageInitShape<typeof ServerReflectionResponseSchema>["messageResponse"]>;
+type Reply = NonNullable<MessageInitShape<typeof ServerReflectionResponseSchema>["messageResponse"]>;
 type Stream = ServerDuplexStream<ServerReflectionRequest, ServerReflectionResponse>;
 
 /** Adds gRPC server reflection. It needs no authentication, because it returns only the public schema. */
@@ -26,9 +26,9 @@ export function addReflectionService(server: ServiceServer, services: readonly D
   const description = new Description([...services, ServerReflection]);
   const serverReflectionInfo = (call: Stream): void => {
     call.on("data", (request: ServerReflectionRequest) => {
-      const messageResponse = description.answer(request.messageRequest);
-      const answer = { validHost: request.host, originalRequest: request, messageResponse };
-      if (call.write(create(ServerReflectionResponseSchema, answer))) return;
+      const messageResponse = description.respond(request.messageRequest);
+      const response = { validHost: request.host, originalRequest: request, messageResponse };
+      if (call.write(create(ServerReflectionResponseSchema, response))) return;
       // Read the next request only after this response is written.
       call.pause();
       call.once("drain", () => call.resume());
@@ -56,7 +56,7 @@ class Description {
     this.#types = createRegistry(...files);
   }
 
-  answer({ case: kind, value }: ServerReflectionRequest["messageRequest"]): Answer {
+  respond({ case: kind, value }: ServerReflectionRequest["messageRequest"]): Reply {
     switch (kind) {
       case "listServices": {
         const service = this.#services.map(({ typeName: name }) => ({ name }));
@@ -76,7 +76,7 @@ class Description {
   }
 }
 
-function responseWith(file: DescFile | undefined, name: string): Answer {
+function responseWith(file: DescFile | undefined, name: string): Reply {
   if (file === undefined) return failure(status.NOT_FOUND, `${name} was not found`);
   const files = new Set<DescFile>();
   addWithImports(file, files);
@@ -84,7 +84,7 @@ function responseWith(file: DescFile | undefined, name: string): Answer {
   return { case: "fileDescriptorResponse", value: { fileDescriptorProto } };
 }
 
-function failure(errorCode: number, errorMessage: string): Answer {
+function failure(errorCode: number, errorMessage: string): Reply {
   return { case: "errorResponse", value: { errorCode, errorMessage } };
 }
 

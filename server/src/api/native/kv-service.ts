@@ -6,7 +6,7 @@ import type { HistoryPage } from "../../operations/reads/history-page.js";
 import type { ServiceServer } from "../grpc/guarded-server.js";
 import { allBound } from "./history-binding.js";
 import { grpcHandlers, type Method, type MethodList, methodList } from "./method.js";
-import { revision, wholeNumber } from "./requests.js";
+import { revision, safeInteger } from "./requests.js";
 import { toEvent } from "./responses/watch-replies.js";
 import { operationMethod, unary } from "./unary.js";
 
@@ -39,7 +39,7 @@ function historyMethod(operations: Operations): Method<typeof KVService.method.h
     const { path, fromRevision, toRevision, limit } = call.request;
     const range = { key: keyOf(path), from: revision(fromRevision), to: revision(toRevision) };
     const page = await outcomeOf<HistoryPage>((done) =>
-      operations.history({ client: call.client }, range, wholeNumber(limit, "a limit"), done),
+      operations.history({ client: call.client }, range, safeInteger(limit, "a limit"), done),
     );
     return {
       $typeName: "quorate.v1.HistoryResponse",

@@ -19,7 +19,7 @@ it("lists a caller's own leases, however many leases of other users lie between 
     machine: {
       historyId: "",
       leasesAfter: (id: number, max: number) => t.machine.leasesAfter(id, max),
-      auth: { refusalOfLease: (_user: string, id: number) => (id % between === 0 ? undefined : refused) },
+      auth: { checkLease: (_user: string, id: number) => (id % between === 0 ? undefined : refused) },
     },
     read: (fresh: () => void) => fresh(),
     afterApply: (read: () => void) => read(),

@@ -16,7 +16,7 @@ import {
 import { describe, expect, it, vi } from "vitest";
 import { bounds } from "../../bounds.js";
 import { HeldHistory } from "../../node/maintenance/held-history.js";
-import type { Fresh } from "../../node/requests/reads.js";
+import type { ReadCallback } from "../../node/requests/reads.js";
 import { RevisionWaits } from "../../node/requests/revision-waits.js";
 import { unlimited } from "../../operations/limits/limiters.js";
 import { partialNode } from "../../operations/node.test-support.js";
@@ -25,21 +25,21 @@ import { type Origin, RequestClient } from "../../operations/origin.js";
 import { authKey, authValue, GROWTH_STOPPED_BYTES } from "../../state-machine/index.js";
 import { put, TestMachine, txn } from "../../state-machine/machine.test-support.js";
 import { toWireError } from "./errors.js";
-import { carryOut } from "./operation-call.js";
-import type { Answer } from "./responses/responses.js";
+import { execute } from "./operation-call.js";
+import type { OpResponse } from "./responses/responses.js";
 
 const WAIT_MS = 700;
 
 const of = (user: string): Origin => ({ client: new RequestClient(user, "", unlimited) });
 const unnumbered = of("");
 
-function execute(
+function send(
   operations: Operations,
   operation: Operation["operation"],
   origin: Origin,
-  reply: (answer: Answer) => void,
+  reply: (answer: OpResponse) => void,
 ): void {
-  carryOut(operations, operation, origin, (answer) =>
+  execute(operations, operation, origin, (answer) =>
     reply("code" in answer ? { case: "error", value: toWireError(answer) } : answer),
   );
 }
@@ -55,7 +55,7 @@ function standing(t = new TestMachine()) {
       submit: (command, done) => done(t.command(command)),
       read: (fresh) => fresh(),
       afterApply: (read) => read(),
-      readAt: (revision: number, waitMs: number, fresh: Fresh) => {
+      readAt: (revision: number, waitMs: number, fresh: ReadCallback) => {
         if (t.machine.revision >= revision) fresh();
         else waits.add(revision, waitMs, fresh);
       },
@@ -68,9 +68,9 @@ function standing(t = new TestMachine()) {
     }),
     WAIT_MS,
   );
-  const answers: Answer[] = [];
+  const answers: OpResponse[] = [];
   const get = (minRevision: bigint): void =>
-    execute(
+    send(
       operations,
       {
         case: "get",
@@ -85,8 +85,8 @@ function standing(t = new TestMachine()) {
 it("with space exhausted, new lease grants are rejected, but retried grants and revocations succeed", () => {
   const { t, operations } = standing();
   const ask = (operation: Operation["operation"], sessionId = 0, sequence = 0): string => {
-    const answers: Answer[] = [];
-    execute(operations, operation, { ...unnumbered, sessionId, sequence }, (answer) => answers.push(answer));
+    const answers: OpResponse[] = [];
+    send(operations, operation, { ...unnumbered, sessionId, sequence }, (answer) => answers.push(answer));
     const [answer] = answers;
     return answer?.case === "error" ? (ErrorCode[answer.value.code] ?? "") : (answer?.case ?? "");
   };
@@ -122,8 +122,8 @@ describe("a user who has used half of a cluster-wide limit", () => {
     }
     const { operations } = standing(t);
     const ask = (user: string, numbers: Partial<Origin>, operation: Operation["operation"]): string => {
-      const answers: Answer[] = [];
-      execute(operations, operation, { ...of(user), ...numbers }, (answer) => answers.push(answer));
+      const answers: OpResponse[] = [];
+      send(operations, operation, { ...of(user), ...numbers }, (answer) => answers.push(answer));
       const [answer] = answers;
       return answer?.case === "error" ? (ErrorCode[answer.value.code] ?? "") : (answer?.case ?? "");
     };
@@ -148,11 +148,11 @@ describe("a user who has used half of a cluster-wide limit", () => {
     expect(ask("bert", {}, grant)).toBe("grant");
     t.flush();
     t.restart();
-    expect(t.machine.auth.refusalOfMore("anna", more)).toMatchObject({
+    expect(t.machine.auth.checkLeaseShare("anna", more)).toMatchObject({
       code: "LEASES_EXCEEDED",
     });
     expect(t.by("anna", { kind: "revoke", lease: sessionId })).toMatchObject({ kind: "done" });
-    expect(t.machine.auth.refusalOfMore("anna", more)).toBeUndefined();
+    expect(t.machine.auth.checkLeaseShare("anna", more)).toBeUndefined();
   });
 
   it("a user at the retained-result limit cannot write on a session until results are acknowledged", () => {
@@ -231,7 +231,7 @@ it("limits concurrent transactions that scan many keys, without blocking other t
   );
   const answers: string[] = [];
   const ask = (asked: Operations, count: number): void =>
-    execute(asked, compares(count), unnumbered, (answer) => {
+    send(asked, compares(count), unnumbered, (answer) => {
       answers.push(answer.case === "error" ? (ErrorCode[answer.value.code] ?? "") : (answer.case ?? ""));
     });
   for (const count of [3, 2, 1, 0]) ask(busy, count);
@@ -286,7 +286,7 @@ it("a list returns a bounded page, and reports that more nodes exist", async () 
   const { t, operations, answers } = standing();
   for (const name of ["a", "b", "c", "d"]) t.run(put(`/d/${name}`));
   const list = (after: string, limit = 0n): void =>
-    execute(
+    send(
       operations,
       { case: "list", value: create(ListRequestSchema, { path: "/d", after, limit }) },
       unnumbered,
@@ -322,7 +322,7 @@ it("a stopping node fails queued reads without executing them", () => {
   // Each list uses the whole read budget of one iteration.
   vi.spyOn(performance, "now").mockImplementation(() => answers.length * bounds.readsTurnMs);
   const list = (): void =>
-    execute(
+    send(
       operations,
       { case: "list", value: create(ListRequestSchema, { path: "/" }) },
       unnumbered,
@@ -341,7 +341,7 @@ it("limits the number of leases in one keepalive", () => {
   vi.spyOn(bounds, "keepAliveLeasesMax", "get").mockReturnValue(2);
   const { operations, answers } = standing();
   const value = create(KeepAliveRequestSchema, { leaseIds: [1n, 2n, 3n] });
-  execute(operations, { case: "keepAlive", value }, unnumbered, (answer) => answers.push(answer));
+  send(operations, { case: "keepAlive", value }, unnumbered, (answer) => answers.push(answer));
   expect(answers).toMatchObject([{ case: "error", value: { code: ErrorCode.TOO_LARGE } }]);
 });
 
@@ -352,7 +352,7 @@ it("a transaction that reuses another's sequence number fails without affecting 
   if (session.kind !== "grant") throw new Error("no session");
   const number = { sessionId: Number(session.lease), sequence: 1, lowestPending: 1 };
   t.command({ user: "", ...number, fence: undefined, body: { ...kept, then: [kept, kept] } });
-  execute(
+  send(
     operations,
     {
       case: "txn",

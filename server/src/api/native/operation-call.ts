@@ -17,6 +17,7 @@ import { ResponseBudget } from "../../operations/reads/response-budget.js";
 import { leaseIdOf } from "../../state-machine/index.js";
 import {
   revision,
+  safeInteger,
   toDelete,
   toFence,
   toGet,
@@ -24,25 +25,24 @@ import {
   toList,
   toPut,
   toTxn,
-  wholeNumber,
 } from "./requests.js";
 import { toCachedListResponse } from "./responses/list-response.js";
 import {
-  type Answer,
-  toAnswer,
+  type OpResponse,
   toGetResponse,
   toKeepAliveResponse,
+  toResponse,
   toTimeToLiveResponse,
 } from "./responses/responses.js";
 
 /** Called with an operation's response or error. */
-export type Reply = (answer: Answer | Problem) => void;
+export type Reply = (response: OpResponse | Problem) => void;
 
 /**
  * Executes an operation from a session stream or the equivalent unary call. Never throws: an invalid
  * operation gets an error response.
  */
-export function carryOut(
+export function execute(
   operations: Operations,
   operation: Operation["operation"],
   origin: Origin,
@@ -55,7 +55,7 @@ export function carryOut(
   try {
     translate(operations, operation, origin, reply);
   } catch (thrown) {
-    operations.refuse(origin, operation.case, pathsIn(operation), thrown, reply);
+    operations.reject(origin, operation.case, pathsIn(operation), thrown, reply);
   }
 }
 
@@ -133,7 +133,7 @@ function change(
   operations.change<Mutation["kind"]>(
     origin,
     mutation,
-    (outcome) => reply(isProblem(outcome) ? outcome : toAnswer(outcome, mutation)),
+    (outcome) => reply(isProblem(outcome) ? outcome : toResponse(outcome, mutation)),
     toFence(fence),
   );
 }
@@ -145,7 +145,7 @@ function freshnessOf({ consistency, minRevision }: GetRequest | ListRequest): Fr
 function toLeaseRequest({ leaseId: id, keys, after, limit }: TimeToLiveRequest): LeaseRequest {
   const page = {
     after: after === "" ? "" : keyOf(after),
-    limit: wholeNumber(limit, "a limit"),
+    limit: safeInteger(limit, "a limit"),
   };
   return { kind: "timeToLive", lease: leaseIdOf(id), keys: keys ? page : undefined };
 }

@@ -8,8 +8,8 @@ import { type ErrorResult, isWithdrawn, type Result } from "../../state-machine/
 import { secretIn } from "../grpc/credentials.js";
 import { callerOf } from "../grpc/guarded-server.js";
 import { toGrpcError, toWireError } from "./errors.js";
-import { toSessionId, wholeNumber } from "./requests.js";
-import { toAnswer } from "./responses/responses.js";
+import { safeInteger, toSessionId } from "./requests.js";
+import { toResponse } from "./responses/responses.js";
 
 /** The outcome of a mutation, or why it is not known. */
 export type OutcomeReply =
@@ -36,11 +36,11 @@ export function findOutcome(
   operations: Pick<Operations, "queryOutcome">,
   { user, secret }: { readonly user: string; readonly secret: PresentedSecret },
   request: OutcomeRequest,
-  done: (answer: OutcomeReply) => void,
+  done: (reply: OutcomeReply) => void,
 ): void {
   try {
     const sessionId = toSessionId(request.sessionId);
-    const sequence = wholeNumber(request.sequence, "a sequence");
+    const sequence = safeInteger(request.sequence, "a sequence");
     if (sessionId === 0 || sequence === 0) {
       throw new RequestError(
         "INVALID_ARGUMENT",
@@ -49,7 +49,7 @@ export function findOutcome(
     }
     operations.queryOutcome(
       { user, secret, sessionId, sequence },
-      (outcome) => done(answerTo(outcome, request.sequence)),
+      (outcome) => done(replyTo(outcome, request.sequence)),
       (problem) =>
         done(problem.code === "SESSION_EXPIRED" ? found(Verdict.FORGOTTEN, {}) : { kind: "failed", problem }),
     );
@@ -58,11 +58,11 @@ export function findOutcome(
   }
 }
 
-function answerTo(outcome: Result | Failure, sequence: bigint): OutcomeReply {
+function replyTo(outcome: Result | Failure, sequence: bigint): OutcomeReply {
   if (outcome.kind === "failure") return { kind: "failed", problem: outcome };
-  if (outcome.kind === "error") return answerToRefusal(outcome);
+  if (outcome.kind === "error") return replyToError(outcome);
   try {
-    const result = toAnswer(outcome);
+    const result = toResponse(outcome);
     return found(Verdict.APPLIED, {
       result: { $typeName: "quorate.v1.OperationResult", sequence, result },
     });
@@ -75,17 +75,17 @@ function answerTo(outcome: Result | Failure, sequence: bigint): OutcomeReply {
  * Converts an error result to an outcome. Apart from session errors, any error means that the mutation was
  * rejected or withdrawn, and so was not applied.
  */
-function answerToRefusal(refusal: ErrorResult): OutcomeReply {
-  switch (refusal.code) {
+function replyToError(error: ErrorResult): OutcomeReply {
+  switch (error.code) {
     case "SESSION_EXPIRED":
     case "SEQUENCE_FORGOTTEN":
       return found(Verdict.FORGOTTEN, {});
     case "SESSION_FULL":
       // The query could not mark the mutation's sequence number as cancelled, so the mutation may still be
       // applied.
-      return { kind: "failed", problem: refusal };
+      return { kind: "failed", problem: error };
     default:
-      return found(Verdict.NOT_APPLIED, isWithdrawn(refusal) ? {} : { refusal: toWireError(refusal) });
+      return found(Verdict.NOT_APPLIED, isWithdrawn(error) ? {} : { refusal: toWireError(error) });
   }
 }
 

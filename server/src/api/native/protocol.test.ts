@@ -107,7 +107,7 @@ type Handler = (call: unknown, callback: sendUnaryData<unknown>) => void;
 
 it("audits a call's source address even if the client has disconnected", () => {
   const records: AuditRecord[] = [];
-  const audit = new Audit({ note: (record) => void records.push(record) }, () => "n1");
+  const audit = new Audit({ append: (record) => void records.push(record) }, () => "n1");
   const { login } = grpcServiceDefinition(AuthService);
   let peer = "10.0.0.1:5000";
   const leaving: Handler = (_, callback) => {
@@ -206,7 +206,7 @@ it("unread responses are limited per user, and other users are still served", as
     const waiting = begin(idler, "idler", "Get");
     // The write has already been executed at this point.
     expect((await begin(idler, "idler", "Put")).refusal).toBe("OUTCOME_UNKNOWN");
-    expect(limiters.refused.get("answers")).toBe(1);
+    expect(limiters.rejected.get("answers")).toBe(1);
     for (let i = 0; i < 10; i += 1) {
       const { refusal, taken } = await begin(reader, "reader", "Get");
       expect(refusal).toBeUndefined();

@@ -101,20 +101,20 @@ function toOperation({ operation }: TxnOperationRequest, depth: number): TxnOper
     case "list":
       return toList(operation.value);
     case "put":
-      refuseInner(operation.value);
+      checkNested(operation.value);
       return toPut(operation.value);
     case "delete":
-      refuseInner(operation.value);
+      checkNested(operation.value);
       return toDelete(operation.value);
     case "txn":
-      refuseInner(operation.value);
+      checkNested(operation.value);
       return toNestedTxn(operation.value, depth + 1);
     case undefined:
       throw new RequestError("INVALID_ARGUMENT", "an operation of the transaction is empty");
   }
 }
 
-function refuseInner(request: {
+function checkNested(request: {
   readonly fence?: FenceRequest | undefined;
   readonly exactlyOnce?: unknown;
 }): void {
@@ -143,7 +143,7 @@ function toTarget({ target }: CompareRequest): Compare["target"] {
     case "version":
     case "createRevision":
     case "modRevision":
-      return { kind: target.case, number: wholeNumber(target.value, "a number to compare with") };
+      return { kind: target.case, number: safeInteger(target.value, "a number to compare with") };
     case "leaseId":
       return { kind: "lease", number: leaseIdOf(target.value) };
     case "value":
@@ -160,7 +160,7 @@ export function toFence(request: FenceRequest | undefined): Fence | undefined {
   }
   return {
     key: keyOf(request.key),
-    token: wholeNumber(request.token, "a fencing token"),
+    token: safeInteger(request.token, "a fencing token"),
     owner: request.shared ? "anyQueued" : "firstContender",
   };
 }
@@ -173,7 +173,7 @@ export function toGrant(request: GrantRequest): Grant {
     session: false,
     ...(request.restored && {
       restored: {
-        remainingMs: wholeNumber(request.restored.remainingMs, "the remaining time"),
+        remainingMs: safeInteger(request.restored.remainingMs, "the remaining time"),
         owner: request.restored.user,
       },
     }),
@@ -185,25 +185,25 @@ export function toGrant(request: GrantRequest): Grant {
  * client.
  */
 export function toSessionId(id: bigint): number {
-  return wholeNumber(id, "a lease id");
+  return safeInteger(id, "a lease id");
 }
 
 /** Returns the requested result limit, capped at `max`. A limit of 0 means `max`. */
 export function limitWithin(value: bigint, max: number): number {
-  const limit = wholeNumber(value, "a limit");
+  const limit = safeInteger(value, "a limit");
   return limit === 0 ? max : Math.min(limit, max);
 }
 
 /** Converts the revision to read at, where 0 means the current revision. */
 export function revision(value: bigint): number {
-  return wholeNumber(value, "a revision");
+  return safeInteger(value, "a revision");
 }
 
 /**
  * Converts a 64-bit integer from the wire to a number. All incoming integers must go through this function,
  * because an out-of-range value would be rounded or could not be written to the log.
  */
-export function wholeNumber(value: bigint, what: string): number {
+export function safeInteger(value: bigint, what: string): number {
   const number = Number(value);
   if (!(number >= 0 && Number.isSafeInteger(number))) {
     throw new RequestError("INVALID_ARGUMENT", `${what} must be non-negative and below 2^53; got ${value}`);

@@ -15,7 +15,7 @@ it("reads queued behind a slow client run over several event-loop iterations, ev
   const replies = new SessionReplies(stream, { historyId: "h" }, new UnsentBytes(), () => undefined);
   const long = new RequestError("INTERNAL", "x".repeat(1_024));
   for (let sequence = 1n; sequence <= bounds.streamUnsentBytesMax / 1_024; sequence += 1n) {
-    replies.answer(sequence, long);
+    replies.reply(sequence, long);
   }
   replies.flush();
 

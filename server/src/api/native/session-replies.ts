@@ -6,7 +6,7 @@ import { Outflow, type ReplyMemory, type ReplyStream } from "../grpc/outflow.js"
 import { toWireError } from "./errors.js";
 import type { History } from "./history-binding.js";
 import { responseBytes } from "./responses/response-bytes.js";
-import type { Answer } from "./responses/responses.js";
+import type { OpResponse } from "./responses/responses.js";
 
 /** A message from the server on a session stream. */
 export type Reply = Written<SessionReply>;
@@ -61,9 +61,9 @@ export class SessionReplies {
   }
 
   /** Queues the response to an operation. */
-  answer(sequence: bigint, answer: Answer | Problem): void {
+  reply(sequence: bigint, reply: OpResponse | Problem): void {
     if (this.#isClosed) return;
-    const result: Answer = "code" in answer ? { case: "error", value: toWireError(answer) } : answer;
+    const result: OpResponse = "code" in reply ? { case: "error", value: toWireError(reply) } : reply;
     const bytes = responseBytes(result);
     this.#results.push({ $typeName: "quorate.v1.OperationResult", sequence, result });
     this.#resultBytes.push(bytes);
@@ -96,7 +96,7 @@ export class SessionReplies {
   }
 
   /** Sends a reply without operation results. */
-  tell(
+  notify(
     about: Partial<
       Pick<Reply, "welcome" | "leaderEndpoint" | "endpoints" | "stopping" | "sessions" | "clusterSessions">
     >,

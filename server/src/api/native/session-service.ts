@@ -24,7 +24,7 @@ import { toGrpcError } from "./errors.js";
 import type { Heartbeats, WaitingStream } from "./heartbeats.js";
 import { boundToHistory, problemOfHistory } from "./history-binding.js";
 import { OpenSessions } from "./open-sessions.js";
-import { carryOut } from "./operation-call.js";
+import { execute } from "./operation-call.js";
 import { outcomeCall } from "./outcome-call.js";
 import { toSessionId } from "./requests.js";
 import { SessionIntake } from "./session-intake.js";
@@ -137,7 +137,7 @@ class SessionCall implements Client, WaitingStream {
       if (problem !== undefined) this.#fail(problem);
     });
     const forgetDismissal = sessions.onDismissal(() => {
-      if (this.#state === "open") this.#replies.tell({ stopping: true });
+      if (this.#state === "open") this.#replies.notify({ stopping: true });
     });
     sessions.opened();
     this.#unsubscribe = () => {
@@ -172,7 +172,7 @@ class SessionCall implements Client, WaitingStream {
     this.#isReceiving = false;
     if (this.#state !== "open" || !(hasRequests || this.#isStandingBy)) return undefined;
     // Reads wait while their client downloads earlier responses, or for memory.
-    if (this.#call.writableLength > 0 || this.limiter.isAwaitingRoom(this.address))
+    if (this.#call.writableLength > 0 || this.limiter.isAwaitingMemory(this.address))
       this.#progressAtMs = performance.now();
     const isSlow = this.#inFlight > 0 && performance.now() - this.#progressAtMs >= STALLED_MS;
     // A follower can confirm reads while the writes that it forwards are lost. A slow leader slows all.
@@ -226,20 +226,20 @@ class SessionCall implements Client, WaitingStream {
     for (const { sequence, operation, trace, after } of request.operations) {
       const number = Number(sequence);
       if (!(number >= 1 && Number.isSafeInteger(number))) {
-        this.#replies.answer(sequence, badSequence);
+        this.#replies.reply(sequence, badSequence);
         continue;
       }
       if (after !== undefined && after >= sequence) {
-        this.#replies.answer(sequence, badPredecessor);
+        this.#replies.reply(sequence, badPredecessor);
         continue;
       }
       // Keepalives are never rejected because of overload.
       if (this.#inFlight >= bounds.sessionInFlightMax && operation.case !== "keepAlive") {
-        this.#replies.answer(sequence, streamFull);
+        this.#replies.reply(sequence, streamFull);
         continue;
       }
       this.#inFlight++;
-      carryOut(
+      execute(
         this.#operations,
         operation,
         {
@@ -250,9 +250,9 @@ class SessionCall implements Client, WaitingStream {
           after: after === undefined ? undefined : Number(after),
           parent: trace,
         },
-        (answer) => {
+        (response) => {
           this.#inFlight--;
-          this.#replies.answer(sequence, answer);
+          this.#replies.reply(sequence, response);
         },
       );
     }
@@ -284,7 +284,7 @@ class SessionCall implements Client, WaitingStream {
     const isStale =
       hasDrifted(this.#reportedSessions, this.#sessions.count) ||
       hasDrifted(this.#reportedClusterSessions, this.#operations.state.sessionCount);
-    if (isStale && this.#state === "open") this.#replies.tell(this.#reportCounts());
+    if (isStale && this.#state === "open") this.#replies.notify(this.#reportCounts());
   }
 
   #reportCounts(): { readonly sessions: bigint; readonly clusterSessions: bigint } {
@@ -353,7 +353,7 @@ class SessionCall implements Client, WaitingStream {
       ...(this.#heartbeats && { heartbeats: true }),
     };
     const dismissal = this.#sessions.isDismissed && { stopping: true };
-    this.#replies.tell({ welcome, endpoints: [...this.#memberEndpoints], ...dismissal });
+    this.#replies.notify({ welcome, endpoints: [...this.#memberEndpoints], ...dismissal });
   }
 
   /** Tells the client if the leader or the members have changed. */
@@ -365,7 +365,7 @@ class SessionCall implements Client, WaitingStream {
     this.#leaderEndpoint = leaderEndpoint;
     this.#memberEndpoints = memberEndpoints;
     if (leader !== "" || members.length > 0)
-      this.#replies.tell({ leaderEndpoint: leader, endpoints: members });
+      this.#replies.notify({ leaderEndpoint: leader, endpoints: members });
   }
 
   #close(): void {

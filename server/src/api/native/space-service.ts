@@ -16,7 +16,7 @@ import type { Key, QuotaUsage, SetQuota } from "../../state-machine/index.js";
 import type { ServiceServer } from "../grpc/guarded-server.js";
 import { allBound } from "./history-binding.js";
 import { grpcHandlers, type Method, type MethodList, methodList, type UnaryCall } from "./method.js";
-import { toFence, wholeNumber } from "./requests.js";
+import { safeInteger, toFence } from "./requests.js";
 
 /** Registers the RPCs for subtree sizes and quotas on a gRPC server. */
 export function addSpaceService(
@@ -27,8 +27,8 @@ export function addSpaceService(
   /** @throws RequestError if the caller may not list a subtree. */
   const checkList = (call: UnaryCall<unknown>, key: Key): void => {
     const scope = { key, recursive: true };
-    const refusal = state.auth.refusalOfScope(call.caller.user, "list", scope);
-    if (refusal !== undefined) throw errorOf(refusal);
+    const rejection = state.auth.checkScope(call.caller.user, "list", scope);
+    if (rejection !== undefined) throw errorOf(rejection);
   };
 
   const stat: Method<typeof SpaceService.method.stat> = async (call) => {
@@ -79,8 +79,8 @@ function toSetQuota(request: SetQuotaRequest): SetQuota {
   return {
     kind: "quota",
     key: directoryKeyOf(request.path),
-    keysMax: wholeNumber(request.keysMax, "a quota's key limit"),
-    bytesMax: wholeNumber(request.bytesMax, "a quota's byte limit"),
+    keysMax: safeInteger(request.keysMax, "a quota's key limit"),
+    bytesMax: safeInteger(request.bytesMax, "a quota's byte limit"),
   };
 }
 

@@ -29,7 +29,7 @@ import { bounds } from "../../bounds.js";
 import { noQuorum } from "../../node/failure.js";
 import { HeldHistory } from "../../node/maintenance/held-history.js";
 import type { Done } from "../../node/requests/proposals.js";
-import type { Fresh } from "../../node/requests/reads.js";
+import type { ReadCallback } from "../../node/requests/reads.js";
 import { WatchHub } from "../../node/watches/watch-hub.js";
 import { Callers } from "../../operations/auth/callers.js";
 import { Guard } from "../../operations/auth/guard.js";
@@ -68,8 +68,8 @@ class StubNode {
   /** The number of values read. */
   valuesRead = 0;
   /** If set, reads queue here, as without a quorum. Otherwise they complete immediately. */
-  waiting: Fresh[] | undefined;
-  isHeard = false;
+  waiting: ReadCallback[] | undefined;
+  hasLeaderContact = false;
   readonly machine = this.state.machine;
   readonly heldHistory = new HeldHistory();
 
@@ -79,7 +79,7 @@ class StubNode {
       get revision() {
         return machine.revision;
       },
-      isWhole: true,
+      isApplied: true,
       compactedRevision: 0,
       changesFrom: (revision, limit, seq) => machine.changeLog.from(revision, limit, seq),
       previousOf: () => undefined,
@@ -92,16 +92,16 @@ class StubNode {
     };
   }
 
-  read(fresh: Fresh): void {
+  read(fresh: ReadCallback): void {
     if (this.waiting === undefined) fresh();
     else this.waiting.push(fresh);
   }
 
-  readAt(_revision: number, _waitMs: number, fresh: Fresh): void {
+  readAt(_revision: number, _waitMs: number, fresh: ReadCallback): void {
     this.read(fresh);
   }
 
-  afterApply(read: Fresh): void {
+  afterApply(read: ReadCallback): void {
     read();
   }
 
@@ -383,7 +383,7 @@ describe("a watch stream", () => {
       request({ case: "create", value: { watchId, path: "/d/a", startRevision } });
     call.write(from(1n, 1n));
     await eventually(() => node.waiting?.length === 1);
-    node.isHeard = true;
+    node.hasLeaderContact = true;
     // One watch starts at a revision that this node has not reached, and another at the current revision.
     for (const [watchId, start] of [
       [2n, 1n],
@@ -441,7 +441,7 @@ describe("a watch stream", () => {
     vi.spyOn(bounds, "authPollMs", "get").mockReturnValue(1);
     node.state.turnOn("root");
     const looks = vi.spyOn(callers, "problemOf").mockReturnValue(undefined);
-    const held = vi.spyOn(node.machine.auth, "refusalOfScope").mockReturnValue(undefined);
+    const held = vi.spyOn(node.machine.auth, "checkScope").mockReturnValue(undefined);
     const call = openWatches();
     let begun = 0;
     call.on("data", () => (begun += 1));
@@ -731,7 +731,7 @@ describe("a session stream", () => {
         answers.push([sequence, result.case === "error" ? ErrorCode[result.value.code] : result.case]);
       }
     });
-    const waiting: Fresh[] = [];
+    const waiting: ReadCallback[] = [];
     node.waiting = waiting;
     call.write(gets(1, 3));
     await eventually(() => answers.length === 1);
@@ -759,7 +759,7 @@ describe("a session stream", () => {
     unread.cancel();
     const limiter = callers.limiters.of("", "127.0.0.1:1");
     await eventually(() => limiter.isIdle(Number.POSITIVE_INFINITY));
-    expect(callers.limiters.refused.get("in flight")).toBeGreaterThan(0);
+    expect(callers.limiters.rejected.get("in flight")).toBeGreaterThan(0);
     // These reads complete only after the stream has ended.
     node.waiting = [];
     const call = await openSession();

@@ -9,14 +9,14 @@ import { secretIn } from "../grpc/credentials.js";
 import { clientOf } from "../grpc/guarded-server.js";
 import { toGrpcError } from "./errors.js";
 import type { UnaryCall } from "./method.js";
-import { carryOut } from "./operation-call.js";
-import { toSessionId, wholeNumber } from "./requests.js";
-import type { Answer } from "./responses/responses.js";
+import { execute } from "./operation-call.js";
+import { safeInteger, toSessionId } from "./requests.js";
+import type { OpResponse } from "./responses/responses.js";
 
 type Case = Exclude<Operation["operation"]["case"], undefined>;
 type RequestOf<Name extends Case> = Extract<Operation["operation"], { case: Name }>["value"];
-type Response = Exclude<Answer, { case: "error" | undefined }>["value"];
-type ResponseOf<Name extends Case> = Extract<Answer, { case: Name }>["value"];
+type Response = Exclude<OpResponse, { case: "error" | undefined }>["value"];
+type ResponseOf<Name extends Case> = Extract<OpResponse, { case: Name }>["value"];
 
 /** Creates the unary equivalent of the session stream operation with the same name. */
 export function unary<Name extends Case>(
@@ -28,9 +28,9 @@ export function unary<Name extends Case>(
       const operation = { case: name, value: call.request } as Operation["operation"];
       const parent = operations.observers.tracer === undefined ? undefined : parentOf(call.metadata);
       const origin = originOf(call.request, clientOf(call), secretIn(call.metadata), parent);
-      carryOut(operations, operation, origin, (answer) => {
-        if ("code" in answer) callback(toGrpcError(answer));
-        else if (answer.case !== undefined && answer.case !== "error") callback(null, answer.value);
+      execute(operations, operation, origin, (response) => {
+        if ("code" in response) callback(toGrpcError(response));
+        else if (response.case !== undefined && response.case !== "error") callback(null, response.value);
       });
     } catch (thrown) {
       callback(toGrpcError(problemOf(thrown)));
@@ -46,9 +46,9 @@ export function operationMethod<Name extends Case>(
   return ({ request, client }) =>
     new Promise<unknown>((resolve, reject) => {
       const operation = { case: name, value: request } as Operation["operation"];
-      carryOut(operations, operation, originOf(request, client, noSecret, undefined), (answer) => {
-        if ("code" in answer) reject(errorOf(answer));
-        else resolve(answer.value);
+      execute(operations, operation, originOf(request, client, noSecret, undefined), (response) => {
+        if ("code" in response) reject(errorOf(response));
+        else resolve(response.value);
       });
     }) as Promise<ResponseOf<Name>>;
 }
@@ -63,8 +63,8 @@ function originOf(
   const once = (request as { exactlyOnce?: ExactlyOnce }).exactlyOnce;
   if (once === undefined) return { client, secret, parent };
   const sessionId = toSessionId(once.sessionId);
-  const sequence = wholeNumber(once.sequence, "a sequence");
-  const lowestPending = wholeNumber(once.lowestPending, "a lowest pending sequence");
+  const sequence = safeInteger(once.sequence, "a sequence");
+  const lowestPending = safeInteger(once.lowestPending, "a lowest pending sequence");
   if (sessionId === 0 || sequence === 0) {
     throw new RequestError(
       "INVALID_ARGUMENT",

@@ -4,16 +4,16 @@ import type { NodeOptions } from "../node-options.js";
 import type { StartCheck } from "./start-check.js";
 
 /**
- * Returns the data that the peer port needs to admit callers. `absence` is the reason why the node is not
+ * Returns the data that the peer port needs to admit callers. `waitReason` is the reason why the node is not
  * participating yet, if any. `leader` is the leader's ID, or 0.
  */
 export function admissionOf(
   { identity, heartbeatMs, electionTimeoutMs, clusterScope }: NodeOptions,
   memberList: MemberList,
   startCheck: StartCheck,
-  absence: () => string | undefined,
+  waitReason: () => string | undefined,
   leader: () => number,
-  mistakenBy: Admission["mistakenBy"],
+  onForeignCaller: Admission["onForeignCaller"],
 ): Admission {
   const { clusterId, memberId } = identity;
   return {
@@ -24,19 +24,20 @@ export function admissionOf(
     get historyId() {
       return memberList.historyId;
     },
-    mistakenBy,
+    onForeignCaller,
     incarnationOf: (id) => memberList.incarnationOf(id),
     timing: { heartbeatMs, electionTimeoutMs },
     otherIncarnationOf: (id, incarnation) => memberList.otherIncarnationOf(id, incarnation),
-    meet: (id, lineage) => memberList.meet(id, lineage, (known) => startCheck.judge(id, lineage, known)),
+    recordStart: (id, lineage) =>
+      memberList.recordStart(id, lineage, (known) => startCheck.judge(id, lineage, known)),
     namesOf: (id) => memberList.certifiedNamesOf(id),
     get knownLeader() {
       return memberList.find(leader())?.id ?? 0;
     },
-    unsettledCallers: new Map(),
+    provisionalCallers: new Map(),
     isRemoved: (id) => memberList.isRemoved(id),
-    get absence() {
-      return absence();
+    get waitReason() {
+      return waitReason();
     },
   };
 }

@@ -35,18 +35,18 @@ class Acquaintance {
       historyId: "",
       incarnationOf: () => undefined,
       scope: "",
-      mistakenBy: () => undefined,
+      onForeignCaller: () => undefined,
       otherIncarnationOf: () => undefined,
       namesOf: () => undefined,
       knownLeader: 0,
-      unsettledCallers: new Map(),
-      meet: () => undefined,
+      provisionalCallers: new Map(),
+      recordStart: () => undefined,
       isRemoved: (id: number) => removed.includes(id),
       timing: { heartbeatMs: 100, electionTimeoutMs: 1_000 },
-      absence: "forming",
+      waitReason: "forming",
     };
     addAcquaintanceService(this.#server, admission, logger, (id, incarnation) =>
-      this.notes.note(id, incarnation),
+      this.notes.recordIncarnation(id, incarnation),
     );
     this.#port = await new Promise<number>((resolve, reject) => {
       const address = `127.0.0.1:${this.#port}`;
@@ -113,7 +113,7 @@ it("bootstrap can be repeated with the same data directory", async () => {
 
 it("bootstrap fails if any member has recorded a different data directory for this node", async () => {
   for (const other of others) await other.listen();
-  others[1]?.notes.note(1, "aa");
+  others[1]?.notes.recordIncarnation(1, "aa");
   await expect(form("bb")).rejects.toThrow(UnusableDataDirectory);
   await expect(form("bb")).rejects.toThrow(
     /n3 knows a different one for this member.*quorate member replace/,

@@ -55,7 +55,7 @@ export class ClusterBootstrap {
    */
   async run(): Promise<void> {
     for (const { name } of this.#parts.others) this.#waiting.set(name, NOT_CONTACTED);
-    this.#tellProgress();
+    this.#reportProgress();
     this.#progress = setInterval(() => this.#logProgress(), PROGRESS_INTERVAL_MS);
     try {
       await Promise.all(this.#parts.others.map((peer) => this.#acquaint(peer)));
@@ -73,20 +73,20 @@ export class ClusterBootstrap {
 
   async #acquaint({ id, name, address }: PeerAddress): Promise<void> {
     for (let retryMs = RETRY_MIN_MS; ; retryMs = Math.min(2 * retryMs, RETRY_MAX_MS)) {
-      const known = await this.#ask(address, id, name);
+      const known = await this.#request(address, id, name);
       if (known === this.#parts.handshake.incarnation) break;
       if (known !== undefined) throw this.#forgotten(name);
       await this.#pause(retryMs);
     }
     this.#waiting.delete(name);
-    this.#tellProgress();
+    this.#reportProgress();
   }
 
   /**
    * Returns the incarnation that the given member has recorded for this node; undefined if it did not
    * respond.
    */
-  async #ask(address: string, id: number, name: string): Promise<string | undefined> {
+  async #request(address: string, id: number, name: string): Promise<string | undefined> {
     try {
       return await introduceTo(address, this.#parts.dialling, { ...this.#parts.handshake, to: id });
     } catch (error) {
@@ -99,8 +99,8 @@ export class ClusterBootstrap {
       const before = this.#waiting.get(name);
       this.#waiting.set(name, problem);
       if (before !== problem) {
-        this.#parts.logger.info({ member: name, problem }, this.#words());
-        this.#tellProgress();
+        this.#parts.logger.info({ member: name, problem }, this.#waitReason());
+        this.#reportProgress();
       }
       return undefined;
     }
@@ -117,20 +117,20 @@ export class ClusterBootstrap {
     });
   }
 
-  #words(): string {
+  #waitReason(): string {
     const names = [...this.#waiting.keys()].sort().join(", ");
     return `waiting for ${names}: a new cluster needs all its members at its first start`;
   }
 
-  #tellProgress(): void {
+  #reportProgress(): void {
     if (this.#waiting.size === 0) return;
     const problems = [...this.#waiting].filter(([, problem]) => problem !== NOT_CONTACTED);
-    const told = problems.map(([name, problem]) => `; ${name}: ${problem}`);
-    this.#parts.onWaiting([this.#words(), ...told].join(""));
+    const details = problems.map(([name, problem]) => `; ${name}: ${problem}`);
+    this.#parts.onWaiting([this.#waitReason(), ...details].join(""));
   }
 
   #logProgress(): void {
-    this.#parts.logger.info({ problems: Object.fromEntries(this.#waiting) }, this.#words());
+    this.#parts.logger.info({ problems: Object.fromEntries(this.#waiting) }, this.#waitReason());
   }
 
   #forgotten(informant: string): UnusableDataDirectory {

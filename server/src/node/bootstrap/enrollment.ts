@@ -18,7 +18,7 @@ import {
 import { callProblem, hasStatus } from "../../transport/peer-channel.js";
 import { type Contact, nextStep } from "./enrollment-step.js";
 import { foundingObstacle } from "./founding.js";
-import { freshIncarnation } from "./incarnation.js";
+import { newIncarnation } from "./incarnation.js";
 import { type Installation, installationOf, mismatchOf } from "./installation.js";
 
 /** Milliseconds between two rounds of contacting the other nodes. */
@@ -79,7 +79,7 @@ export class Enrollment {
     const { options, known } = parts;
     this.#parts = parts;
     this.#installation = installationOf(options);
-    this.#incarnation = known?.standing === "fresh" ? known.incarnation : freshIncarnation();
+    this.#incarnation = known?.standing === "fresh" ? known.incarnation : newIncarnation();
     addDiscoveryService(server, () => ({
       ...this.#installation,
       name: options.name,

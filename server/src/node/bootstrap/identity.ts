@@ -16,7 +16,7 @@ import { NONCES_MAX, startText } from "../../transport/start-lineage.js";
 import { clusterIdOf, memberIdOf } from "../members/first-members.js";
 import { needsEnrollment } from "./enrollment.js";
 import { foundingObstacle } from "./founding.js";
-import { freshIncarnation, freshNonce } from "./incarnation.js";
+import { newIncarnation, newNonce } from "./incarnation.js";
 import { joinCluster } from "./joining.js";
 import { checkNoSurvivorSeen } from "./survivor-check.js";
 
@@ -37,7 +37,7 @@ function founderIdentity(options: ServerOptions): Identity {
     clusterId,
     memberId,
     name,
-    incarnation: freshIncarnation(),
+    incarnation: newIncarnation(),
     standing: "fresh",
     starts: 0,
     nonces: [],
@@ -177,7 +177,7 @@ function warnOfIgnoredOptions(
  * that mark is mistaken, so the start clears it.
  */
 export function started(read: Identity): Identity {
-  const nonces = [freshNonce(), ...read.nonces].slice(0, NONCES_MAX);
+  const nonces = [newNonce(), ...read.nonces].slice(0, NONCES_MAX);
   const standing = read.standing === "disowned" ? "formed" : read.standing;
   return { ...read, standing, starts: read.starts + 1, nonces };
 }
@@ -200,7 +200,7 @@ export function latestStartOf({ identityFile }: DataDirectory): string {
  * any peer.
  * @throws UnusableDataDirectory if another process has used the directory since it was read.
  */
-export function noteStart({ path, identityFile }: DataDirectory, read: Identity, now: Identity): void {
+export function recordStart({ path, identityFile }: DataDirectory, read: Identity, now: Identity): void {
   const { incarnation, standing, starts } = identityFile.read();
   if (incarnation !== read.incarnation || standing !== read.standing || starts !== read.starts) {
     throw new UnusableDataDirectory(`${path} was in use by another process until now: start this node again`);

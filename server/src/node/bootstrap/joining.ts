@@ -7,7 +7,7 @@ import { memberLabel } from "../../storage/identity/member-advice.js";
 import type { Dialling } from "../../transport/dialling.js";
 import { requestJoin } from "../../transport/join-call.js";
 import { firstMemberJoins, isFirstMember } from "../members/first-members.js";
-import { freshIncarnation } from "./incarnation.js";
+import { newIncarnation } from "./incarnation.js";
 
 /** Milliseconds between two rounds of requests to all endpoints. */
 const RETRY_MS = 500;
@@ -42,25 +42,25 @@ export async function joinCluster(
   logger: Logger,
 ): Promise<Identity> {
   const file = directory.identityFile;
-  const noted = before ?? (await beginJoining(options, file, logger));
+  const stored = before ?? (await beginJoining(options, file, logger));
   try {
-    const told = await ask(options, noted.incarnation, logger);
+    const assigned = await requestIdentity(options, stored.incarnation, logger);
     // If the member was removed and re-added under the same name since the first request, use the new
     // member's identity. Otherwise keep the stored identity, which has a start count that the cluster does
     // not know.
-    const identity = isSame(told, noted) ? noted : told;
-    if (identity !== noted) file.write(identity);
+    const identity = isSame(assigned, stored) ? stored : assigned;
+    if (identity !== stored) file.write(identity);
     const { clusterId } = identity;
     logger.info({ clusterId, directory: directory.path }, `joined the cluster as ${memberLabel(identity)}`);
     return identity;
   } catch (error) {
-    if (error instanceof ConfigurationError) emptyDataDirectory(directory, noted);
+    if (error instanceof ConfigurationError) emptyDataDirectory(directory, stored);
     throw error;
   }
 }
 
 async function beginJoining(options: JoinOptions, file: IdentityFile, logger: Logger): Promise<Identity> {
-  const identity = { ...(await ask(options, "", logger)), incarnation: freshIncarnation() };
+  const identity = { ...(await requestIdentity(options, "", logger)), incarnation: newIncarnation() };
   file.write(identity);
   return identity;
 }
@@ -69,12 +69,12 @@ async function beginJoining(options: JoinOptions, file: IdentityFile, logger: Lo
  * Looks up this node's member in the cluster. A non-empty `incarnation` also binds the member to this data
  * directory.
  */
-async function ask(
+async function requestIdentity(
   { name, clientEndpoint, endpoints, dialling, level = NEWEST_LEVEL }: JoinOptions,
   incarnation: string,
   logger: Logger,
 ): Promise<Identity> {
-  const { clusterId, member } = await askAny(
+  const { clusterId, member } = await requestFromAny(
     endpoints,
     { name, incarnation, clientEndpoint, level },
     dialling,
@@ -102,7 +102,7 @@ function isSame(one: Identity, other: Identity): boolean {
   return one.clusterId === other.clusterId && one.memberId === other.memberId;
 }
 
-async function askAny(
+async function requestFromAny(
   endpoints: readonly string[],
   request: Parameters<typeof requestJoin>[1],
   dialling: Dialling,
@@ -111,10 +111,10 @@ async function askAny(
   for (let round = 0; ; round++) {
     const problems: Record<string, string> = {};
     for (const endpoint of endpoints) {
-      const answer = await requestJoin(endpoint, request, dialling);
-      if (answer.kind === "answered") return answer.response;
-      if (answer.kind === "refused") throw new ConfigurationError(`--join ${endpoint}: ${answer.reason}`);
-      problems[endpoint] = answer.reason;
+      const reply = await requestJoin(endpoint, request, dialling);
+      if (reply.kind === "answered") return reply.response;
+      if (reply.kind === "refused") throw new ConfigurationError(`--join ${endpoint}: ${reply.reason}`);
+      problems[endpoint] = reply.reason;
     }
     if (round % ROUNDS_A_LINE === 0)
       logger.info({ problems }, "waiting for a cluster member to respond to the join request");

@@ -106,8 +106,8 @@ export class DiskStall implements Part {
   #measure(): number {
     const { raft, electionTimeoutMs } = this.#parts;
     const { lastIndex, commitIndex } = raft.status();
-    this.#appended.note(lastIndex, this.#clockMs);
-    this.#committed.note(commitIndex, this.#clockMs);
+    this.#appended.record(lastIndex, this.#clockMs);
+    this.#committed.record(commitIndex, this.#clockMs);
     const appendedMs = this.#appended.passedMs(raft.applicableIndex);
     const committedMs = this.#committed.passedMs(raft.applicableIndex);
     if (appendedMs === undefined || committedMs === undefined) return 0;

@@ -2,7 +2,7 @@
 export class IndexTimes {
   readonly #marks: { readonly index: number; readonly atMs: number }[] = [];
 
-  note(index: number, atMs: number): void {
+  record(index: number, atMs: number): void {
     // The log was truncated.
     while ((this.#marks.at(-1)?.index ?? 0) > index) this.#marks.pop();
     if (this.#marks.at(-1)?.index !== index) this.#marks.push({ index, atMs });

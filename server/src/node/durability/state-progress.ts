@@ -63,7 +63,7 @@ export class StateProgress {
     this.#blockedMs = isBehind && appliedIndex === this.#appliedIndex ? this.#blockedMs + tickMs : 0;
     this.#appliedIndex = appliedIndex;
     this.#clockMs += tickMs;
-    this.#committed.note(commitIndex, this.#clockMs);
+    this.#committed.record(commitIndex, this.#clockMs);
     this.applyPendingMs = this.#clockMs - (this.#committed.passedMs(appliedIndex) ?? this.#clockMs);
     const isWaiting = durableIndex < appliedIndex && durableIndex === this.#durableIndex;
     this.#durableIndex = durableIndex;

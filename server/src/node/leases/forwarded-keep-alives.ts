@@ -22,7 +22,7 @@ export class ForwardedKeepAlives {
     return context;
   }
 
-  answered(context: number, outcome: readonly number[] | Failure): void {
+  complete(context: number, outcome: readonly number[] | Failure): void {
     const waiting = this.#waiting.get(context);
     this.#waiting.delete(context);
     waiting?.done(outcome);
@@ -31,11 +31,11 @@ export class ForwardedKeepAlives {
   /** A keepalive without a response for `giveUpMs` fails; the client sends another. */
   expire(nowMs: number, giveUpMs: number): void {
     for (const [context, { startedAtMs }] of [...this.#waiting]) {
-      if (nowMs - startedAtMs >= giveUpMs) this.answered(context, noQuorum);
+      if (nowMs - startedAtMs >= giveUpMs) this.complete(context, noQuorum);
     }
   }
 
   failAll(failure: Failure): void {
-    for (const context of [...this.#waiting.keys()]) this.answered(context, failure);
+    for (const context of [...this.#waiting.keys()]) this.complete(context, failure);
   }
 }

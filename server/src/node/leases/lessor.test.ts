@@ -6,7 +6,7 @@ import { bounds } from "../../bounds.js";
 import type { Checkpoint, Expire } from "../../state-machine/index.js";
 import { TestMachine } from "../../state-machine/machine.test-support.js";
 import type { Failure } from "../failure.js";
-import type { Fresh } from "../requests/reads.js";
+import type { ReadCallback } from "../requests/reads.js";
 import type { Settlement } from "../requests/requests.js";
 import { Lessor, type LessorParts } from "./lessor.js";
 
@@ -132,7 +132,7 @@ test("a leader that stalled does not expire a lease with a received but unconfir
   const t = new TestMachine();
   const lease = t.lease({ ttlMs: 1_000 });
   // Confirmation takes a round of heartbeats: a round trip plus a write to a follower's disk.
-  const waiting: Fresh[] = [];
+  const waiting: ReadCallback[] = [];
   const { keeper, proposed } = leading(t, (fresh) => waiting.push(fresh));
   const tick = (ms: number): void => {
     vi.advanceTimersByTime(ms);
@@ -160,7 +160,7 @@ test("a leader that stalled does not expire a lease with a received but unconfir
 test("a new leader serves a renewal that is confirmed before its lease timers have started", () => {
   const t = new TestMachine();
   const lease = t.lease({ ttlMs: 1_000 });
-  const waiting: Fresh[] = [];
+  const waiting: ReadCallback[] = [];
   const { keeper } = leading(t, (fresh) => waiting.push(fresh));
   keeper.leaderChanged();
   const answers = renew(keeper, [lease]);
@@ -245,7 +245,7 @@ test("a stopping node responds to the keepalives that wait in a batch", () => {
 
 test("a keepalive is answered early, and only once, if no unapplied entry up to its read index revokes the lease", () => {
   const { t, lease, other } = checkpointed();
-  const reads: Fresh[] = [];
+  const reads: ReadCallback[] = [];
   let scannedIndex = 8;
   const read: LessorParts["requests"]["read"] = (fresh, _, confirmed) => {
     reads.push(fresh);
@@ -276,7 +276,7 @@ test("a leader deposed while applying an entry does not answer keepalives early"
 test("a forwarded keepalive waits for a read index unless it confirms the leadership itself", () => {
   const t = new TestMachine();
   const leaseIds = [BigInt(t.lease({ ttlMs: 60_000 }))];
-  const reads: Fresh[] = [];
+  const reads: ReadCallback[] = [];
   const sent: unknown[] = [];
   const outbox: LessorParts["outbox"] = { queue: (_to, { value }) => void sent.push(value) };
   const { keeper } = leading(t, (fresh) => void reads.push(fresh), { outbox });

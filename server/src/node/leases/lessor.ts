@@ -8,7 +8,7 @@ import { expiryUndecided, type Failure, noQuorum, stopping } from "../failure.js
 import type { MemberList } from "../members/member-list.js";
 import type { Part } from "../part.js";
 import type { PeerOutbox } from "../peer-outbox.js";
-import type { Fresh } from "../requests/reads.js";
+import type { ReadCallback } from "../requests/reads.js";
 import type { Requests } from "../requests/requests.js";
 import type { StateKeeper } from "../state/state-keeper.js";
 import { during } from "../turn-shares.js";
@@ -47,7 +47,7 @@ interface ConfirmedRenewal {
   /** The term in which it arrived. */
   readonly term: number;
   readonly index: number;
-  readonly answer: Renewed;
+  readonly respond: Renewed;
 }
 
 const CHECKPOINT_FORMAT = formatOf({ kind: "checkpoint", term: 0, leases: [], asOfIndex: 0 });
@@ -76,14 +76,14 @@ export class Lessor implements Part {
   renew(ids: readonly LeaseId[], peek: boolean, done: Renewed): void {
     const ttlMs = peek ? undefined : this.#batchedTtlMs(ids);
     if (ttlMs === undefined) {
-      this.#passOn(ids, peek, done);
+      this.#forward(ids, peek, done);
       return;
     }
     // Mark the renewal as pending, so that the session cannot expire while its keepalive waits to be batched.
     const { term } = this.#parts.raft;
     this.#clock.renewalBegins(ids, term, performance.now());
     this.#gathered.add(ttlMs, () => {
-      this.#passOn(ids, false, done);
+      this.#forward(ids, false, done);
       this.#clock.renewalEnded(ids, term);
     });
   }
@@ -99,7 +99,7 @@ export class Lessor implements Part {
     return lease?.isSession ? lease.ttlMs : undefined;
   }
 
-  #passOn(ids: readonly LeaseId[], peek: boolean, done: Renewed): void {
+  #forward(ids: readonly LeaseId[], peek: boolean, done: Renewed): void {
     const { raft, self, outbox } = this.#parts;
     const { leader } = raft;
     if (leader === 0) {
@@ -125,18 +125,18 @@ export class Lessor implements Part {
     const { term } = raft;
     if (!peek) this.#clock.renewalBegins(ids, term, performance.now());
     let confirmed: ConfirmedRenewal | undefined;
-    let isAnswered = false;
-    const answer: Renewed = (outcome) => {
-      isAnswered = true;
+    let hasResponded = false;
+    const respond: Renewed = (outcome) => {
+      hasResponded = true;
       this.#clock.renewalEnded(ids, term);
       done(outcome);
     };
     const onConfirmed = (index: number): void => {
-      confirmed = { ids, term, index, answer };
+      confirmed = { ids, term, index, respond };
       this.#confirmed.add(confirmed);
     };
-    const fresh: Fresh = (failure) => {
-      if (isAnswered) return;
+    const onRead: ReadCallback = (failure) => {
+      if (hasResponded) return;
       if (confirmed !== undefined) this.#confirmed.delete(confirmed);
       if (!peek) this.#clock.renewalEnded(ids, term);
       // Start the lease timers if needed: a new leader may become up to date through the same read that
@@ -148,8 +148,8 @@ export class Lessor implements Part {
       else if (this.#mustReset(ids)) this.#resetAndRenew(ids, done);
       else done(this.#clock.renew(ids, performance.now()) ?? expiryUndecided);
     };
-    if (isConfirmed) fresh();
-    else requests.read(fresh, !peek, peek ? undefined : onConfirmed);
+    if (isConfirmed) onRead();
+    else requests.read(onRead, !peek, peek ? undefined : onConfirmed);
   }
 
   /**
@@ -167,11 +167,11 @@ export class Lessor implements Part {
     if (!clock.isRunning || raft.leader !== self || raft.term !== clock.term) return false;
     const scannedIndex = revocations.scan();
     for (const renewal of [...this.#confirmed]) {
-      const { ids, term, index, answer } = renewal;
+      const { ids, term, index, respond } = renewal;
       if (index > scannedIndex) continue;
       this.#confirmed.delete(renewal);
       if (term !== clock.term || ids.some((id) => revocations.has(id) || !clock.isPlainlyAlive(id))) continue;
-      answer(clock.renew(ids, performance.now()) ?? expiryUndecided);
+      respond(clock.renew(ids, performance.now()) ?? expiryUndecided);
     }
     return this.#confirmed.size > 0;
   }
@@ -206,19 +206,19 @@ export class Lessor implements Part {
   receive(from: number, message: Message): void {
     if (message.case === "renewLeasesResult") {
       const { context, rejected, ttlsMs } = message.value;
-      this.#renewals.answered(Number(context), rejected ? noQuorum : ttlsMs.map(Number));
+      this.#renewals.complete(Number(context), rejected ? noQuorum : ttlsMs.map(Number));
       return;
     }
     const { raft, self, outbox } = this.#parts;
     const { context, leaseIds, peek, term } = message.value;
-    const answer = (outcome: readonly number[] | Failure): void => {
+    const respond = (outcome: readonly number[] | Failure): void => {
       const rejected = "kind" in outcome;
       const value = { context, rejected, ttlsMs: rejected ? [] : outcome.map(BigInt) };
       outbox.queue(from, { case: "renewLeasesResult", value });
     };
     const isConfirmed = raft.isConfirmedBy(from, Number(term));
-    if (raft.leader === self) this.#renewHere(leaseIds.map(leaseIdOf), peek, answer, isConfirmed);
-    else answer(noQuorum);
+    if (raft.leader === self) this.#renewHere(leaseIds.map(leaseIdOf), peek, respond, isConfirmed);
+    else respond(noQuorum);
   }
 
   applied({ leasesGranted, leasesEnded }: Pick<Applied, "leasesGranted" | "leasesEnded">): void {

@@ -41,19 +41,19 @@ it("holds a revision without a time limit until its reader releases it", () => {
 it("the leader holds a revision that is read at a follower until the follower releases it", () => {
   const follower = new HeldHistory();
   follower.readOn(7, 0);
-  held.heard(2, told(follower.own(0)), 0);
-  held.heard(3, 0, 0);
+  held.record(2, told(follower.own(0)), 0);
+  held.record(3, 0, 0);
   expect(held.oldest(0)).toBe(7);
-  held.heard(2, told(follower.own(historyHeldMs)), historyHeldMs);
+  held.record(2, told(follower.own(historyHeldMs)), historyHeldMs);
   expect(held.oldest(historyHeldMs)).toBe(none);
 });
 
 it("a new leader does not compact revisions being paged through on other nodes until the page timeout", () => {
   const last = new HeldHistory();
-  last.heard(3, 7, 0);
-  held.heard("leader", told(last.oldest(0)), 0);
+  last.record(3, 7, 0);
+  held.record("leader", told(last.oldest(0)), 0);
   // The previous leader is now a follower without readers.
-  held.heard(1, told(last.own(1)), 1);
+  held.record(1, told(last.own(1)), 1);
   expect(held.oldest(historyHeldMs - 1)).toBe(7);
   // A follower never reports the leader's hold back as its own.
   expect(held.own(1)).toBe(none);

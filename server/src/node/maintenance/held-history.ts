@@ -46,7 +46,7 @@ export class HeldHistory {
    * Records the oldest revision that a follower is serving reads at, or that the leader retains. 0 means
    * none.
    */
-  heard(reporter: number | "leader", revision: number, nowMs: number): void {
+  record(reporter: number | "leader", revision: number, nowMs: number): void {
     if (revision === 0) this.#reports.delete(reporter);
     else this.#reports.set(reporter, { revision, loggedMs: nowMs });
   }

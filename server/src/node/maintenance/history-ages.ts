@@ -17,7 +17,7 @@ export class HistoryAges {
   }
 
   /** Records the current revision. */
-  note(nowMs: number, revision: number): void {
+  record(nowMs: number, revision: number): void {
     const last = this.#samples[this.#samples.length - 1];
     if (last !== undefined && nowMs - last.atMs < this.#keptMs / SAMPLES) return;
     this.#samples.push({ atMs: nowMs, revision });

@@ -9,7 +9,7 @@ function state(revision: number, compactedRevision = 0, space: Partial<HistorySt
     spaceBytes: 0,
     historyBytes: 0,
     spaceBytesMax: 0,
-    curableRefusalRevision: 0,
+    curableNoSpaceRevision: 0,
     isMemoryLow: false,
     heldRevision: Number.POSITIVE_INFINITY,
     ...space,
@@ -122,8 +122,8 @@ describe("compaction under space pressure", () => {
   });
 
   const space = { spaceBytes: 700, historyBytes: 10, spaceBytesMax: 1_000 };
-  const refused = (curableRefusalRevision: number, revision: number, compactedRevision: number) =>
-    compaction.due(0, state(revision, compactedRevision, { ...space, curableRefusalRevision }));
+  const refused = (curableNoSpaceRevision: number, revision: number, compactedRevision: number) =>
+    compaction.due(0, state(revision, compactedRevision, { ...space, curableNoSpaceRevision }));
 
   it("after a rejected put, proposes compacting all history, however small, until the compaction is applied", () => {
     expect(refused(100, 101, 50)).toBe(101);
@@ -136,8 +136,8 @@ describe("compaction under space pressure", () => {
 
   it("a new leader does not compact for a put rejected before the last compaction", () => {
     const late = new HistoryCompaction({ historyRevisionsKept: 1_000, historyKeptMs: 0 });
-    expect(late.due(0, state(120, 100, { ...space, curableRefusalRevision: 100 }))).toBeUndefined();
-    expect(late.due(0, state(120, 100, { ...space, curableRefusalRevision: 0 }))).toBeUndefined();
+    expect(late.due(0, state(120, 100, { ...space, curableNoSpaceRevision: 100 }))).toBeUndefined();
+    expect(late.due(0, state(120, 100, { ...space, curableNoSpaceRevision: 0 }))).toBeUndefined();
   });
 
   it("does not compact if that cannot free space", () => {

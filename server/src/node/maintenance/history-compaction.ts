@@ -18,7 +18,7 @@ export interface HistoryState {
    * The revision at which a put was last rejected for lack of space that compaction could free, or 0 if none
    * is known.
    */
-  readonly curableRefusalRevision: number;
+  readonly curableNoSpaceRevision: number;
   /** Whether memory is low. History uses memory as well as disk space. */
   readonly isMemoryLow: boolean;
   /** The oldest revision being read, which is retained unless space is low; Infinity for none. */
@@ -56,7 +56,7 @@ export class HistoryCompaction {
     const { revision, compactedRevision } = state;
     let old = this.#byCount(state);
     if (this.#retention.historyKeptMs !== 0) {
-      this.#ages.note(nowMs, revision);
+      this.#ages.record(nowMs, revision);
       old = Math.max(old, this.#ages.oldRevision(nowMs));
     }
     const step = Math.min(
@@ -64,7 +64,7 @@ export class HistoryCompaction {
       this.#readUpTo(old, nowMs, state),
       compactedRevision + bounds.historyForgottenMax,
     );
-    const target = Math.max(step, bySpace(state), byRefusal(state));
+    const target = Math.max(step, bySpace(state), byRejection(state));
     return target > compactedRevision ? target : undefined;
   }
 
@@ -99,8 +99,8 @@ export class HistoryCompaction {
  * Invariant: this compaction stays due, across leader changes, until one at or after the rejection's revision
  * is applied. A lost proposal is therefore repeated, but not an applied one or one that would free nothing.
  */
-function byRefusal({ revision, compactedRevision, curableRefusalRevision }: HistoryState): number {
-  return curableRefusalRevision > compactedRevision ? revision : 0;
+function byRejection({ revision, compactedRevision, curableNoSpaceRevision }: HistoryState): number {
+  return curableNoSpaceRevision > compactedRevision ? revision : 0;
 }
 
 /**

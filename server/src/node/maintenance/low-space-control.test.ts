@@ -49,7 +49,7 @@ function leader(voters: number) {
   });
   const tell = (low: readonly number[]): void => {
     capacity.isLow = low.includes(LEADER);
-    for (const id of ids) if (id !== LEADER && !down.has(id)) lowSpace.heard(id, low.includes(id));
+    for (const id of ids) if (id !== LEADER && !down.has(id)) lowSpace.record(id, low.includes(id));
   };
   return { lowSpace, handOver, tell, down, behind, old, transfers };
 }
@@ -77,9 +77,9 @@ it.each<[voters: number, low: number[], down: number[], stops: boolean]>([
 
 it("a new leader keeps the low-space decision until every active voter has reported", () => {
   const t = leader(3);
-  t.lowSpace.heard(2, false);
+  t.lowSpace.record(2, false);
   expect([t.lowSpace.stopsGrowth(true), t.lowSpace.stopsGrowth(false)]).toEqual([true, false]);
-  t.lowSpace.heard(3, false);
+  t.lowSpace.record(3, false);
   expect(t.lowSpace.stopsGrowth(true)).toBe(false);
   t.lowSpace.leaderChanged();
   expect(t.lowSpace.stopsGrowth(true)).toBe(true);

@@ -33,7 +33,7 @@ export class LowSpaceControl implements Part {
   }
 
   /** Records the space status from a member's heartbeat response. */
-  heard(from: number, isLow: boolean): void {
+  record(from: number, isLow: boolean): void {
     this.#reports.set(from, isLow);
   }
 

@@ -4,7 +4,7 @@ import { formatOf } from "../../codec/command-format.js";
 import type { Raft } from "../../raft/index.js";
 import { type CommandBody, GROWTH_STOPPED_BYTES, type Limits } from "../../state-machine/index.js";
 import type { LogStore } from "../../storage/log/log-store.js";
-import { freshHistoryId } from "../bootstrap/incarnation.js";
+import { newHistoryId } from "../bootstrap/incarnation.js";
 import type { LogQueue } from "../durability/log-queue.js";
 import type { NodeOptions } from "../node-options.js";
 import type { Part } from "../part.js";
@@ -76,7 +76,7 @@ export class Maintenance implements Part {
       submit,
       format: formatOf({ kind: "historyId", id: "" }),
       isMissing: () => state.machine.historyId === "",
-      command: () => ({ kind: "historyId", id: freshHistoryId() }),
+      command: () => ({ kind: "historyId", id: newHistoryId() }),
     });
   }
 
@@ -115,7 +115,7 @@ export class Maintenance implements Part {
     // Also compact a small history if that frees enough space for a rejected put.
     const isWorthIt =
       historyBytes >= (1 - bounds.spaceFullRatio) * spaceBytesMax ||
-      machine.curableRefusalRevision > machine.compactedRevision;
+      machine.curableNoSpaceRevision > machine.compactedRevision;
     if (isTight && isWorthIt && this.#parts.raft.leadsUpToDate) this.#compact(nowMs);
   }
 
@@ -160,7 +160,7 @@ export class Maintenance implements Part {
   #compact(nowMs: number): void {
     if (this.#compactionProposed) return;
     const { machine } = this.#parts.state;
-    const { revision, compactedRevision, spaceBytes, historyBytes, curableRefusalRevision } = machine;
+    const { revision, compactedRevision, spaceBytes, historyBytes, curableNoSpaceRevision } = machine;
     // Use the configured limit, not the lower one imposed for low disk space, since compacting would not free
     // disk space.
     const { spaceBytesMax } = this.#growthStopped ? this.#parts.options : machine.limits;
@@ -170,14 +170,14 @@ export class Maintenance implements Part {
       spaceBytes,
       historyBytes,
       spaceBytesMax,
-      curableRefusalRevision,
+      curableNoSpaceRevision,
       isMemoryLow: this.#parts.memory.isLow,
       heldRevision: this.#parts.heldHistory.oldest(nowMs),
     });
     const goal = Math.max(due ?? 0, this.#compactionGoal);
     if (goal <= compactedRevision) return;
     // The retry of a rejected put needs the space at once.
-    const isUrgent = curableRefusalRevision > compactedRevision;
+    const isUrgent = curableNoSpaceRevision > compactedRevision;
     const target = isUrgent
       ? goal
       : Math.min(goal, machine.revisionCompacting(bounds.compactionEntryVersions));

@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { type AdministerResponse, AdministerResponseSchema, ErrorCode } from "@quorate/proto";
 import type { AdministeredChange } from "../../transport/administration.js";
-import { type Failure, membershipRefused } from "../failure.js";
+import { changeRejected, type Failure } from "../failure.js";
 import { type Decision, type Missing, unsettled } from "./administrative-decision.js";
 
 /** A decision and the term in which it was made. */
@@ -37,7 +37,7 @@ export function fromWire(
   const { message } = error;
   switch (error.code) {
     case ErrorCode.MEMBERSHIP_REFUSED:
-      return membershipRefused(message);
+      return changeRejected(message);
     case ErrorCode.OVERLOADED:
       return { kind: "failure", code: "OVERLOADED", message };
     case ErrorCode.UNAVAILABLE:

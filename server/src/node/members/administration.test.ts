@@ -4,7 +4,7 @@ import type { Configuration, Raft } from "../../raft/index.js";
 import { removal } from "../../transport/handshake.js";
 import type { PeerLink } from "../../transport/peer-link.js";
 import { noQuorum } from "../failure.js";
-import type { Fresh } from "../requests/reads.js";
+import type { ReadCallback } from "../requests/reads.js";
 import { type AdministeredChange, type AdministeredDone, Administration } from "./administration.js";
 import type { MemberList } from "./member-list.js";
 
@@ -44,9 +44,9 @@ function asked(change: AdministeredChange, world: Partial<World> = {}) {
     committed: three,
     ...world,
   };
-  const reads: Fresh[] = [];
+  const reads: ReadCallback[] = [];
   const changes: unknown[] = [];
-  const passedOn: ((error: Error | null, response?: AdministerResponse) => void)[] = [];
+  const handleForwarded: ((error: Error | null, response?: AdministerResponse) => void)[] = [];
   const answers: Parameters<AdministeredDone>[0][] = [];
   let appliedIndex = 8;
   /** Whether the target was, or may still be, instructed to campaign. */
@@ -83,7 +83,8 @@ function asked(change: AdministeredChange, world: Partial<World> = {}) {
     isConnected: true,
     handshake: { clusterId: CLUSTER, from: self },
     client: {
-      makeUnaryRequest: (...call: unknown[]) => passedOn.push(call.at(-1) as (typeof passedOn)[number]),
+      makeUnaryRequest: (...call: unknown[]) =>
+        handleForwarded.push(call.at(-1) as (typeof handleForwarded)[number]),
     },
   } as unknown as PeerLink;
   const administration = new Administration({
@@ -107,7 +108,7 @@ function asked(change: AdministeredChange, world: Partial<World> = {}) {
     raft.term = term;
     administration.leaderChanged();
   };
-  return { administration, reads, changes, answers, passedOn, apply, transfer, lead };
+  return { administration, reads, changes, answers, handleForwarded, apply, transfer, lead };
 }
 
 const removalOf = (member: string): AdministeredChange => ({
@@ -183,8 +184,10 @@ describe("a removal", () => {
       [noN3, /there is no member "n3"/],
     ] as const) {
       const leader = asked(transferTo(""), { newest: noN3 });
-      const { reads, answers, passedOn } = asked(removalOf("n3"), { self: 2, committed });
-      leader.administration.passedOn(removalOf("n3"), (response) => passedOn[0]?.(null, response));
+      const { reads, answers, handleForwarded } = asked(removalOf("n3"), { self: 2, committed });
+      leader.administration.handleForwarded(removalOf("n3"), (response) =>
+        handleForwarded[0]?.(null, response),
+      );
       await turn();
       expect(answers).toEqual([]);
       reads[0]?.();
@@ -196,13 +199,13 @@ describe("a removal", () => {
     const atLeader = asked(removalOf("n2"), { self: 2 });
     atLeader.administration.removed();
     expect(atLeader.answers).toEqual([{ kind: "done", memberId: 2 }]);
-    atLeader.passedOn[0]?.(new Error("the link broke"));
+    atLeader.handleForwarded[0]?.(new Error("the link broke"));
     await turn();
     expect(atLeader.answers).toHaveLength(1);
 
     const refused = asked(removalOf("n2"), { self: 2 });
     const refusal = removal(CLUSTER, 2);
-    refused.passedOn[0]?.(Object.assign(new Error(refusal.details), refusal));
+    refused.handleForwarded[0]?.(Object.assign(new Error(refusal.details), refusal));
     await turn();
     expect(refused.answers).toEqual([{ kind: "done", memberId: 2 }]);
 
@@ -223,7 +226,9 @@ it("a stopping node responds to every pending membership change exactly once", a
   deciding.administration.stop();
   expect(deciding.answers).toMatchObject([{ kind: "failure", code: "OUTCOME_UNKNOWN" }]);
   const leader = asked(transferTo(""));
-  leader.administration.passedOn(removalOf("n3"), (response) => deciding.passedOn[0]?.(null, response));
+  leader.administration.handleForwarded(removalOf("n3"), (response) =>
+    deciding.handleForwarded[0]?.(null, response),
+  );
   await turn();
   deciding.administration.applied();
   expect(deciding.answers).toHaveLength(1);
@@ -274,8 +279,8 @@ describe("a change of an address", () => {
   });
 
   it("an address change that the leader's version does not support fails definitely", async () => {
-    const { answers, passedOn } = asked(moveOf("n3", "new:3"), { self: 2 });
-    passedOn[0]?.(Object.assign(new Error("a change of an unknown kind"), { code: 3 }));
+    const { answers, handleForwarded } = asked(moveOf("n3", "new:3"), { self: 2 });
+    handleForwarded[0]?.(Object.assign(new Error("a change of an unknown kind"), { code: 3 }));
     await turn();
     expect(answers).toEqual([refusal(/the leader runs a version that does not support this change/)]);
   });
@@ -333,8 +338,10 @@ describe("leadership transfer", () => {
 
   it("a forwarded leadership transfer that times out has an unknown outcome, even if the forwarding node is now leader", async () => {
     const leader = asked(transferTo(""));
-    const { answers, administration, passedOn, transfer, lead } = asked(transferTo("n2"), { self: 3 });
-    leader.administration.passedOn(transferTo("n2"), (response) => passedOn[0]?.(null, response));
+    const { answers, administration, handleForwarded, transfer, lead } = asked(transferTo("n2"), { self: 3 });
+    leader.administration.handleForwarded(transferTo("n2"), (response) =>
+      handleForwarded[0]?.(null, response),
+    );
     await turn();
     lead(3, 5);
     transfer.told = false;
@@ -345,8 +352,10 @@ describe("leadership transfer", () => {
   it("a lagging node does not mistake the target's earlier term for a completed leadership transfer", async () => {
     const leader = asked(transferTo(""));
     leader.lead(1, 6);
-    const { answers, passedOn, lead } = asked(transferTo("n2"), { self: 3 });
-    leader.administration.passedOn(transferTo("n2"), (response) => passedOn[0]?.(null, response));
+    const { answers, handleForwarded, lead } = asked(transferTo("n2"), { self: 3 });
+    leader.administration.handleForwarded(transferTo("n2"), (response) =>
+      handleForwarded[0]?.(null, response),
+    );
     await turn();
     lead(2, 5);
     expect(answers).toEqual([]);
@@ -374,8 +383,10 @@ describe("leadership transfer", () => {
 
   it("a forwarded transfer to the current leader is confirmed by the leader", async () => {
     const leader = asked(transferTo(""));
-    const { answers, passedOn } = asked(transferTo("n1"), { self: 2 });
-    leader.administration.passedOn(transferTo("n1"), (response) => passedOn[0]?.(null, response));
+    const { answers, handleForwarded } = asked(transferTo("n1"), { self: 2 });
+    leader.administration.handleForwarded(transferTo("n1"), (response) =>
+      handleForwarded[0]?.(null, response),
+    );
     await turn();
     expect(answers).toEqual([]);
     leader.reads[0]?.();

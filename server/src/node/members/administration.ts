@@ -1,11 +1,11 @@
 import type { AdministerResponse } from "@quorate/proto";
 import type { Member, Raft } from "../../raft/index.js";
-import { type AdministeredChange, isNotUnderstood, passOn } from "../../transport/administration.js";
+import { type AdministeredChange, forwardChange, isNotUnderstood } from "../../transport/administration.js";
 import { isRemoval } from "../../transport/handshake.js";
 import type { PeerLink } from "../../transport/peer-link.js";
-import { type Failure, membershipRefused, noQuorum, stopping } from "../failure.js";
+import { changeRejected, type Failure, noQuorum, stopping } from "../failure.js";
 import type { Part } from "../part.js";
-import type { Fresh } from "../requests/reads.js";
+import type { ReadCallback } from "../requests/reads.js";
 import { type Decided, fromWire, namedBy, toWire } from "./administration-codec.js";
 import { decide, findMember, type Missing, unknown, unsettled } from "./administrative-decision.js";
 import type { MemberList } from "./member-list.js";
@@ -24,8 +24,8 @@ export interface AdministrationParts {
   readonly raft: Raft;
   readonly memberList: MemberList;
   readonly appliedIndex: () => number;
-  /** Calls `fresh` once this node has applied every write that any node acknowledged before the call. */
-  readonly read: (fresh: Fresh) => void;
+  /** Calls `done` once this node has applied every write that any node acknowledged before the call. */
+  readonly read: (done: ReadCallback) => void;
   readonly link: (peer: number) => PeerLink | undefined;
   /** Called when Raft has work to do. */
   readonly schedule: () => void;
@@ -55,27 +55,27 @@ export class Administration implements Part {
   readonly #parts: AdministrationParts;
   #waits: Wait[] = [];
   /** Changes that the leader is deciding, or that wait for a read of the committed configuration. */
-  readonly #asked = new Set<PendingChange>();
+  readonly #pending = new Set<PendingChange>();
 
   constructor(parts: AdministrationParts) {
     this.#parts = parts;
   }
 
   /**
-   * Requests a change, and calls `answer` once this node has applied it or it has failed. Only the leader
+   * Requests a change, and calls `respond` once this node has applied it or it has failed. Only the leader
    * decides on the change and looks up the member. A member is reported as missing only on the basis of a
    * committed configuration, because the leader's latest one may never commit.
    */
-  change(change: AdministeredChange, answer: AdministeredDone): void {
+  change(change: AdministeredChange, respond: AdministeredDone): void {
     const { self, memberList } = this.#parts;
     const removesSelf =
       change.case === "remove" &&
       findMember(memberList.applied.configuration, change.value.member)?.id === self;
-    const asked: PendingChange = { removesSelf, done: answer };
-    this.#asked.add(asked);
+    const pending: PendingChange = { removesSelf, done: respond };
+    this.#pending.add(pending);
     // Completes only once: a removed node may respond before the leader's decision arrives.
     const done: AdministeredDone = (outcome) => {
-      if (this.#asked.delete(asked)) answer(outcome);
+      if (this.#pending.delete(pending)) respond(outcome);
     };
     this.#decideAnywhere(change, (decision) => {
       switch (decision.kind) {
@@ -83,15 +83,15 @@ export class Administration implements Part {
           done(decision);
           return;
         case "missing":
-          this.#tellMissing(decision.named, done);
+          this.#reportMissing(decision.named, done);
           return;
         case "decided":
-          if (this.#asked.delete(asked)) this.#wait(change, decision, answer);
+          if (this.#pending.delete(pending)) this.#wait(change, decision, respond);
       }
     });
   }
 
-  #tellMissing(named: string, done: AdministeredDone): void {
+  #reportMissing(named: string, done: AdministeredDone): void {
     const { memberList, read } = this.#parts;
     read((failure) => {
       const isCommitted = findMember(memberList.applied.configuration, named) !== undefined;
@@ -112,20 +112,20 @@ export class Administration implements Part {
       // Without a connection to the leader the request is never sent, so it is known to have had no effect.
       if (leaderLink === undefined || !leaderLink.isConnected) decided(noQuorum);
       else
-        passOn(leaderLink, change, timeoutMs).then(
+        forwardChange(leaderLink, change, timeoutMs).then(
           (response) => decided(fromWire(response, namedBy(change))),
           (error: unknown) => {
             // The leader rejects the calls of a removed node, and only a committed entry removes one.
             if (isRemoval(error, leaderLink.handshake)) this.removed();
-            decided(isNotUnderstood(error) ? olderLeader : unanswered(error));
+            decided(isNotUnderstood(error) ? olderLeader : noResponse(error));
           },
         );
     }
   }
 
   /** Handles a change forwarded by another node. */
-  passedOn(change: AdministeredChange, answer: (response: AdministerResponse) => void): void {
-    this.#decide(change, (decision) => answer(toWire(decision)));
+  handleForwarded(change: AdministeredChange, respond: (response: AdministerResponse) => void): void {
+    this.#decide(change, (decision) => respond(toWire(decision)));
   }
 
   #decide(change: AdministeredChange, decided: (decision: Decided | Missing | Failure) => void): void {
@@ -172,16 +172,16 @@ export class Administration implements Part {
   }
 
   #settle(): void {
-    this.#answerWaits((wait) => this.#outcomeOf(wait));
+    this.#completeWaits((wait) => this.#outcomeOf(wait));
   }
 
   /** Completes the pending changes whose outcome is now known. */
-  #answerWaits(answerOf: (wait: Wait) => Parameters<AdministeredDone>[0] | undefined): void {
+  #completeWaits(resultOf: (wait: Wait) => Parameters<AdministeredDone>[0] | undefined): void {
     if (this.#waits.length === 0) return;
     const waits = this.#waits;
     this.#waits = [];
     for (const wait of waits) {
-      const outcome = answerOf(wait);
+      const outcome = resultOf(wait);
       if (outcome === undefined) this.#waits.push(wait);
       else wait.done(outcome);
     }
@@ -208,13 +208,13 @@ export class Administration implements Part {
       change.case === "remove" && decision.memberId === self;
     const waits = this.#waits.filter(mine);
     this.#waits = this.#waits.filter((wait) => !mine(wait));
-    const asked = [...this.#asked].filter(({ removesSelf }) => removesSelf);
-    for (const each of asked) this.#asked.delete(each);
-    for (const { done } of [...waits, ...asked]) done({ kind: "done", memberId: self });
+    const pending = [...this.#pending].filter(({ removesSelf }) => removesSelf);
+    for (const each of pending) this.#pending.delete(each);
+    for (const { done } of [...waits, ...pending]) done({ kind: "done", memberId: self });
   }
 
   tick(nowMs: number): void {
-    this.#answerWaits((wait) => this.#failureOf(wait, nowMs));
+    this.#completeWaits((wait) => this.#failureOf(wait, nowMs));
   }
 
   /**
@@ -225,16 +225,17 @@ export class Administration implements Part {
   #failureOf({ change, decision, giveUpAtMs }: Wait, nowMs: number): Failure | undefined {
     const { raft } = this.#parts;
     const { memberId, term } = decision;
-    if (change.case === "transfer" && raft.term === term && raft.cannotTakeOver(memberId)) return neverTold;
+    if (change.case === "transfer" && raft.term === term && raft.cannotTakeOver(memberId))
+      return targetBehind;
     if (giveUpAtMs > nowMs) return undefined;
     return change.case === "transfer" ? leaderUnknown : outcomeUnknown;
   }
 
   stop(): void {
     // Includes changes still pending at the leader, since this node will not apply their results.
-    const unanswered = [...this.#waits.splice(0), ...this.#asked];
-    this.#asked.clear();
-    for (const { done } of unanswered) done({ ...stopping, code: "OUTCOME_UNKNOWN" });
+    const unfinished = [...this.#waits.splice(0), ...this.#pending];
+    this.#pending.clear();
+    for (const { done } of unfinished) done({ ...stopping, code: "OUTCOME_UNKNOWN" });
   }
 }
 
@@ -262,7 +263,7 @@ const outcomeUnknown: Failure = {
   message: "the leader changed before the outcome was known: check `quorate member list` before trying again",
 };
 
-const neverTold = membershipRefused(
+const targetBehind = changeRejected(
   "leadership was not transferred: the target did not catch up with the log in time; retry when it has caught up",
 );
 
@@ -273,12 +274,12 @@ const leaderUnknown: Failure = {
     "the other node may have become leader, or may still do so: `quorate member list` shows the current leader",
 };
 
-const olderLeader = membershipRefused(
+const olderLeader = changeRejected(
   "the leader runs a version that does not support this change: upgrade it first",
 );
 
 /** Returns the failure to report when the RPC to the leader failed and the outcome is unknown. */
-function unanswered(error: unknown): Failure {
+function noResponse(error: unknown): Failure {
   const problem = error instanceof Error ? error.message : String(error);
   return {
     ...outcomeUnknown,

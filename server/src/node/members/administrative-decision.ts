@@ -7,8 +7,8 @@ import type {
   TransferResult,
 } from "../../raft/index.js";
 import type { AdministeredChange } from "../../transport/administration.js";
-import { type Failure, handingOver, leaderOverloaded, membershipRefused, noQuorum } from "../failure.js";
-import { freshMemberId } from "./first-members.js";
+import { changeRejected, type Failure, handingOver, leaderOverloaded, noQuorum } from "../failure.js";
+import { newMemberId } from "./first-members.js";
 import { type PriorityOf, successorOf } from "./leadership/successor.js";
 
 /** An accepted change, which is either in progress or a no-op. */
@@ -76,16 +76,16 @@ function add(raft: DecidingRaft, name: string, address: string): Decision | Miss
     return { kind: "decided", memberId: namesake.id, index: raft.configurationIndex };
   }
   if (namesake !== undefined) {
-    return membershipRefused(
+    return changeRejected(
       `a member "${name}" already exists at ${namesake.address}: remove it first (\`quorate member remove ${name}\`), or choose another name`,
     );
   }
   const neighbour = members.find((member) => member.address === address);
   if (neighbour !== undefined) return addressTaken(neighbour);
   if (members.length >= bounds.membersMax) {
-    return membershipRefused(`a cluster is limited to ${bounds.membersMax} members`);
+    return changeRejected(`a cluster is limited to ${bounds.membersMax} members`);
   }
-  const id = freshMemberId(name);
+  const id = newMemberId(name);
   return decided(raft.changeMembership({ kind: "addLearner", id, name, address }), id, name);
 }
 
@@ -100,7 +100,7 @@ function promote(raft: DecidingRaft, self: number, named: string): Decision | Mi
   // Raft itself checks whether the learner is up and has caught up.
   const short = shortage(raft, [self, member.id], voters);
   if (short !== undefined) {
-    return membershipRefused(
+    return changeRejected(
       `after promoting "${member.name}", ${short}: restart the voters that are down first`,
     );
   }
@@ -133,16 +133,14 @@ function update(
   const short =
     member.role === "voter" && voters.length > 2 ? shortage(raft, [self], voters, member.id) : undefined;
   if (short !== undefined) {
-    return membershipRefused(
-      `while "${member.name}" moves, ${short}: restart the voters that are down first`,
-    );
+    return changeRejected(`while "${member.name}" moves, ${short}: restart the voters that are down first`);
   }
   const { id, name } = member;
   return decided(raft.changeMembership({ kind: "readdress", id, address }), id, name);
 }
 
 function addressTaken({ name, address }: Member): Failure {
-  return membershipRefused(`member "${name}" already has the peer address ${address}`);
+  return changeRejected(`member "${name}" already has the peer address ${address}`);
 }
 
 function remove(raft: DecidingRaft, self: number, named: string): Decision | Missing | Failure {
@@ -159,11 +157,9 @@ function replace(raft: DecidingRaft, self: number, named: string): Decision | Mi
   if (member === undefined) return missing(named);
   const { id, name } = member;
   if (!raft.isSilent(id)) {
-    return membershipRefused(
-      `"${name}" is running, or was a moment ago: stop its node before you replace it`,
-    );
+    return changeRejected(`"${name}" is running, or was a moment ago: stop its node before you replace it`);
   }
-  const newId = freshMemberId(name);
+  const newId = newMemberId(name);
   return (
     removalProblem(raft, self, member) ??
     decided(raft.changeMembership({ kind: "replace", id, newId }), newId, name)
@@ -175,7 +171,7 @@ function removalProblem(raft: DecidingRaft, self: number, member: Member): Failu
   const voters = members.filter(({ id, role }) => role === "voter" && id !== member.id);
   const short = member.role === "voter" && voters.length > 0 ? shortage(raft, [self], voters) : undefined;
   if (short === undefined) return undefined;
-  return membershipRefused(
+  return changeRejected(
     `without "${member.name}", ${short}: restart the voters that are down, or promote learners, first`,
   );
 }
@@ -189,17 +185,17 @@ function transfer(
   const id = named === "" ? successorOf(raft, priorityOf) : findMember(raft.configuration, named)?.id;
   if (id === undefined) {
     return named === ""
-      ? membershipRefused("there is no other voter to transfer leadership to")
+      ? changeRejected("there is no other voter to transfer leadership to")
       : missing(named);
   }
   if (id === self) return { kind: "decided", memberId: id, index: 0 };
   const name = raft.configuration.members.find((member) => member.id === id)?.name ?? named;
   if (raft.followers().some((each) => each.id === id && each.standing === "voter" && !each.active)) {
-    return membershipRefused(`"${name}" is not responding: restart it first, or choose another voter`);
+    return changeRejected(`"${name}" is not responding: restart it first, or choose another voter`);
   }
   const result = raft.transferLeadership(id);
   if (result.accepted) return { kind: "decided", memberId: id, index: 0 };
-  return transferRefusal(result.reason, name);
+  return transferRejection(result.reason, name);
 }
 
 /**
@@ -239,7 +235,7 @@ function missing(named: string): Missing {
  * who gets it for a removal may shut the machine down.
  */
 export function unknown(named: string): Failure {
-  return membershipRefused(`there is no member "${named}"; \`quorate member list\` lists all members`);
+  return changeRejected(`there is no member "${named}"; \`quorate member list\` lists all members`);
 }
 
 /**
@@ -247,7 +243,7 @@ export function unknown(named: string): Failure {
  * may be rolled back.
  */
 export function unsettled(named: string): Failure {
-  return membershipRefused(
+  return changeRejected(
     `a change of member "${named}" is not committed yet: retry once it has been committed`,
   );
 }
@@ -267,21 +263,21 @@ function decided(
     case "transferring":
       return handingOver;
     case "pendingChange":
-      return membershipRefused(
+      return changeRejected(
         "the previous membership change is not committed yet: retry once it has been committed",
       );
     case "learnerBehind":
       return learnerBehind(name);
     case "lastVoter":
-      return membershipRefused(`"${name}" is the last voter: promote another member first`);
+      return changeRejected(`"${name}" is the last voter: promote another member first`);
     case "memberExists":
-      return membershipRefused(`a member "${name}" already exists`);
+      return changeRejected(`a member "${name}" already exists`);
     case "addressTaken":
-      return membershipRefused(`a member other than "${name}" already has that peer address`);
+      return changeRejected(`a member other than "${name}" already has that peer address`);
     case "unknownMember":
       return missing(name);
     case "notALearner":
-      return membershipRefused(`"${name}" is not a learner`);
+      return changeRejected(`"${name}" is not a learner`);
   }
 }
 
@@ -290,12 +286,12 @@ function decided(
  * yet.
  */
 export function learnerBehind(name: string): Failure {
-  return membershipRefused(
+  return changeRejected(
     `learner "${name}" has not caught up with the log yet, or is not running: retry once it has caught up`,
   );
 }
 
-function transferRefusal(
+function transferRejection(
   reason: Extract<TransferResult, { accepted: false }>["reason"],
   name: string,
 ): Missing | Failure {
@@ -303,12 +299,12 @@ function transferRefusal(
     case "notLeader":
       return noQuorum;
     case "transferring":
-      return membershipRefused("a leadership transfer is already in progress: retry after a moment");
+      return changeRejected("a leadership transfer is already in progress: retry after a moment");
     case "notAVoter":
-      return membershipRefused(`"${name}" is a learner: promote it first`);
+      return changeRejected(`"${name}" is a learner: promote it first`);
     case "unknownMember":
       return missing(name);
     case "alreadyLeader":
-      return membershipRefused(`"${name}" is already the leader`);
+      return changeRejected(`"${name}" is already the leader`);
   }
 }

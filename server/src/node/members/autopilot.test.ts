@@ -2,7 +2,7 @@ import { pino } from "pino";
 import { beforeEach, describe, expect, it } from "vitest";
 import { bounds } from "../../bounds.js";
 import { type FollowerStatus, idText, type Member } from "../../raft/index.js";
-import { membershipRefused } from "../failure.js";
+import { changeRejected } from "../failure.js";
 import type { AdministeredChange, AdministeredDone } from "./administration.js";
 import { Autopilot } from "./autopilot.js";
 
@@ -93,7 +93,7 @@ describe("automatic promotion", () => {
     leader.pass(STEADY_MS + TICK_MS);
     expect(leader.pass(3 * bounds.autopilotRetryMs)).toBe(1);
     for (let times = 1; times <= 3; times++) {
-      leader.asked[times - 1]?.done(membershipRefused("too few voters are up"));
+      leader.asked[times - 1]?.done(changeRejected("too few voters are up"));
       expect(leader.pass(bounds.autopilotRetryMs)).toBe(times + 1);
     }
     expect(leader.lines).toEqual([expect.stringMatching(/cannot promote a member yet/)]);

@@ -38,7 +38,7 @@ export class Autopilot implements Part {
   readonly #absent = new SteadyMembers();
   #isRequestPending = false;
   #nextMs = 0;
-  #refusal = "";
+  #lastRejection = "";
   /** How many members this node promoted. */
   promotions = 0;
   /** How many members this node removed. */
@@ -89,7 +89,7 @@ export class Autopilot implements Part {
     if (silentForMs < bounds.steadyMs) return `it must be silent for ${bounds.steadyMs / 1_000} s`;
     if (this.#isRequestPending) return "another membership change is in progress";
     const value = { $typeName: "quorate.v1.ReplaceMemberRequest", member: idText(id) } as const;
-    this.#ask({ case: "replace", value }, { peer: id, silentForMs }, nowMs, () => {
+    this.#request({ case: "replace", value }, { peer: id, silentForMs }, nowMs, () => {
       this.replacements += 1;
       return "replaced a member that has lost its data with a learner (--auto-replace)";
     });
@@ -105,7 +105,7 @@ export class Autopilot implements Part {
   #promote(id: number, nowMs: number): void {
     const facts = { peer: id, keptUpForMs: Math.round(this.#ready.forMs(id)) };
     const value = { $typeName: "quorate.v1.PromoteMemberRequest", member: idText(id) } as const;
-    this.#ask({ case: "promote", value }, facts, nowMs, () => {
+    this.#request({ case: "promote", value }, facts, nowMs, () => {
       this.promotions += 1;
       return "promoted a learner to a voter after it caught up with the log (--promotion automatic)";
     });
@@ -114,14 +114,14 @@ export class Autopilot implements Part {
   #remove(id: number, nowMs: number): void {
     const facts = { peer: id, silentForMs: Math.round(this.#silent.forMs(id)) };
     const value = { $typeName: "quorate.v1.RemoveMemberRequest", member: idText(id) } as const;
-    this.#ask({ case: "remove", value }, facts, nowMs, () => {
+    this.#request({ case: "remove", value }, facts, nowMs, () => {
       this.removals += 1;
       return "removed a voter that was unreachable for too long and has been replaced";
     });
   }
 
   /** Requests a change. On success, `done` increments its counter and returns the log message. */
-  #ask(change: AdministeredChange, facts: object, nowMs: number, done: () => string): void {
+  #request(change: AdministeredChange, facts: object, nowMs: number, done: () => string): void {
     const { administration, logger } = this.#parts;
     this.#isRequestPending = true;
     this.#nextMs = nowMs + bounds.autopilotRetryMs;
@@ -129,9 +129,9 @@ export class Autopilot implements Part {
       this.#isRequestPending = false;
       if (outcome.kind === "done") {
         logger.info(facts, done());
-      } else if (outcome.message !== this.#refusal) {
+      } else if (outcome.message !== this.#lastRejection) {
         // Logged once, however often the change is retried.
-        this.#refusal = outcome.message;
+        this.#lastRejection = outcome.message;
         logger.warn({ ...facts, reason: outcome.message }, `cannot ${change.case} a member yet`);
       }
     });

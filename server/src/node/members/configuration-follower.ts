@@ -63,7 +63,7 @@ export class ConfigurationFollower implements Part {
     const { memberList, roundTrips, decommission, logger } = this.#parts;
     const wasMember = this.#wasMember;
     this.#wasMember = memberList.includesSelf;
-    memberList.noteNewMembers();
+    memberList.recordNewMembers();
     const { members } = memberList.applied.configuration;
     roundTrips.keep(new Set(members.map(({ id }) => id)));
     logger.info(

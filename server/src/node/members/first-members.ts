@@ -45,6 +45,6 @@ export function joinsAgain(name: string): string {
  * Generates the ID of a member added after bootstrap. It is partly random, because an earlier member may have
  * had the same name.
  */
-export function freshMemberId(name: string): number {
+export function newMemberId(name: string): number {
   return numberOf(`member\0${name}\0${randomBytes(16).toString("hex")}`) + 1;
 }

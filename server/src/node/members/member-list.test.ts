@@ -117,24 +117,24 @@ it("permanently remembers a member's latest process start", () => {
     { number: 4, nonce: "bb", before: [] },
     { number: 5, nonce: "cc", before: [] },
   ];
-  expect(memberList().meet(2, first)).toBeUndefined();
-  expect(memberList().meet(2, first)).toBeUndefined();
-  expect(memberList().meet(2, twin)).toEqual(first);
-  expect(memberList().meet(2, next)).toBeUndefined();
-  expect(memberList().meet(2, first)).toEqual(next);
+  expect(memberList().recordStart(2, first)).toBeUndefined();
+  expect(memberList().recordStart(2, first)).toBeUndefined();
+  expect(memberList().recordStart(2, twin)).toEqual(first);
+  expect(memberList().recordStart(2, next)).toBeUndefined();
+  expect(memberList().recordStart(2, first)).toEqual(next);
   notes = new KnownPeers(join(dir, "peers.json"));
-  expect(memberList().meet(2, { number: 5, nonce: "dd", before: [] })).toEqual(next);
+  expect(memberList().recordStart(2, { number: 5, nonce: "dd", before: [] })).toEqual(next);
 });
 
 /** Records calls from unknown peers, each with its own process start. */
 function meetUnknownPeers(known: MemberList, from: number, count: number): void {
-  for (let id = from; id < from + count; id++) known.meet(id, { number: 1, nonce: "ff", before: [] });
+  for (let id = from; id < from + count; id++) known.recordStart(id, { number: 1, nonce: "ff", before: [] });
 }
 
 it("rejects an outdated process start of a peer that is not yet known as a member, also after a restart", () => {
-  expect(memberList().meet(7, { number: 4, nonce: "aa", before: [] })).toBeUndefined();
+  expect(memberList().recordStart(7, { number: 4, nonce: "aa", before: [] })).toBeUndefined();
   notes = new KnownPeers(join(dir, "peers.json"));
-  expect(memberList().meet(7, { number: 4, nonce: "bb", before: [] })).toMatchObject({
+  expect(memberList().recordStart(7, { number: 4, nonce: "bb", before: [] })).toMatchObject({
     number: 4,
     nonce: "aa",
   });
@@ -144,49 +144,55 @@ it("keeps unknown peers in memory once the disk limit is reached, and persists t
   const known = memberList();
   meetUnknownPeers(known, 1_000, 64);
   const lineage = { number: 4, nonce: "aa", before: [] };
-  expect(known.meet(7, lineage)).toBeUndefined();
-  expect(known.meet(7, { number: 4, nonce: "bb", before: [] })).toEqual(lineage);
+  expect(known.recordStart(7, lineage)).toBeUndefined();
+  expect(known.recordStart(7, { number: 4, nonce: "bb", before: [] })).toEqual(lineage);
   expect(notes.lineageOf(7)).toBeUndefined();
   configure(voter(1), voter(2), voter(7));
   // The peer's connection may last until this node restarts, so there may be no second handshake.
-  known.noteNewMembers();
+  known.recordNewMembers();
   expect(notes.lineageOf(7)).toBe("4-aa");
-  expect(known.meet(7, lineage)).toBeUndefined();
+  expect(known.recordStart(7, lineage)).toBeUndefined();
   // Any host can connect, so the least recent unknown peers are evicted.
   meetUnknownPeers(known, 100, 100);
-  expect(known.meet(100, { number: 1, nonce: "cc", before: [] })).toBeUndefined();
-  expect(known.meet(199, { number: 1, nonce: "cc", before: [] })).toMatchObject({ nonce: "ff" });
+  expect(known.recordStart(100, { number: 1, nonce: "cc", before: [] })).toBeUndefined();
+  expect(known.recordStart(199, { number: 1, nonce: "cc", before: [] })).toMatchObject({ nonce: "ff" });
 });
 
 it("a joining node records a bounded number of peers before it knows the members", () => {
   const joining = memberList({ ...identity, memberId: 9, founders: [] });
-  expect(joining.meet(2, { number: 4, nonce: "aa", before: [] })).toBeUndefined();
+  expect(joining.recordStart(2, { number: 4, nonce: "aa", before: [] })).toBeUndefined();
   notes = new KnownPeers(join(dir, "peers.json"));
   const again = memberList({ ...identity, memberId: 9, founders: [] });
-  expect(again.meet(2, { number: 4, nonce: "bb", before: [] })).toMatchObject({ number: 4, nonce: "aa" });
-  for (let id = 100; id < 200; id++) again.meet(id, { number: 1, nonce: "cc", before: [] });
+  expect(again.recordStart(2, { number: 4, nonce: "bb", before: [] })).toMatchObject({
+    number: 4,
+    nonce: "aa",
+  });
+  for (let id = 100; id < 200; id++) again.recordStart(id, { number: 1, nonce: "cc", before: [] });
   expect(notes.lineageCount).toBe(64);
 });
 
 it("rejects a peer's outdated process start even before any configuration is applied", () => {
   configure(voter(1), voter(2), voter(7));
-  expect(memberList().meet(7, { number: 4, nonce: "aa", before: [] })).toBeUndefined();
+  expect(memberList().recordStart(7, { number: 4, nonce: "aa", before: [] })).toBeUndefined();
   meetUnknownPeers(memberList(), 1_000, 64);
   // The node restarts, and has applied nothing yet.
   machine = new StateMachine({ change: () => undefined });
   notes = new KnownPeers(join(dir, "peers.json"));
   const next = { number: 5, nonce: "bb", before: ["aa"] };
   const known = memberList();
-  expect(known.meet(7, next)).toBeUndefined();
-  expect(known.meet(7, { number: 5, nonce: "cc", before: ["aa"] })).toMatchObject({ number: 5, nonce: "bb" });
+  expect(known.recordStart(7, next)).toBeUndefined();
+  expect(known.recordStart(7, { number: 5, nonce: "cc", before: ["aa"] })).toMatchObject({
+    number: 5,
+    nonce: "bb",
+  });
   expect(notes.lineageOf(7)).toBe("5-bb");
 });
 
 it("drops the recorded process starts of removed members", () => {
   const known = memberList();
-  known.meet(2, { number: 1, nonce: "aa", before: [] });
+  known.recordStart(2, { number: 1, nonce: "aa", before: [] });
   configure(voter(1), voter(3));
-  known.meet(3, { number: 1, nonce: "bb", before: [] });
+  known.recordStart(3, { number: 1, nonce: "bb", before: [] });
   expect([notes.lineageOf(2), notes.lineageOf(3)]).toEqual([undefined, "1-bb"]);
 });
 

@@ -48,7 +48,7 @@ export class MemberList {
   /** The cluster's initial configuration. Empty if this node is not an initial member. */
   readonly #founding: Configuration;
   readonly #addressBook: ReadonlyMap<string, string>;
-  readonly #notes: KnownPeers;
+  readonly #peers: KnownPeers;
   /** The latest process starts of peers that are not members as of the applied index, least recent first. */
   readonly #unknownPeers = new Map<number, StartLineage>();
   #decodedFrom: Uint8Array | undefined;
@@ -59,7 +59,7 @@ export class MemberList {
     this.#machine = () => state.machine;
     this.#founding = { members: identity.founders.map((founder) => ({ ...founder, role: "voter" })) };
     this.#addressBook = addressBook;
-    this.#notes = knownPeers;
+    this.#peers = knownPeers;
     this.#decoded = { index: 0, configuration: this.#founding };
   }
 
@@ -102,12 +102,12 @@ export class MemberList {
     const { members } = this.applied.configuration;
     const inUse = formatInUse(this.#machine(), members);
     return members.find(({ id, role }) => {
-      const told = this.#machine().member(id)?.format;
-      if (told === undefined) {
+      const announced = this.#machine().member(id)?.format;
+      if (announced === undefined) {
         return id === this.#self || (id !== unreachableId && role === "voter" && this.#mayTakePart(id));
       }
-      if (told >= format) return false;
-      return told >= inUse || role === "voter";
+      if (announced >= format) return false;
+      return announced >= inUse || role === "voter";
     });
   }
 
@@ -146,10 +146,10 @@ export class MemberList {
    * the voters at the time and those promoted since.
    */
   isOlderThanVoters(id: number): boolean {
-    const told = this.applied.configuration.members.filter(
+    const announced = this.applied.configuration.members.filter(
       (member) => member.role === "voter" && this.formatOf(member.id) > 0,
     );
-    return told.length > 0 && told.every((voter) => this.formatOf(voter.id) > this.formatOf(id));
+    return announced.length > 0 && announced.every((voter) => this.formatOf(voter.id) > this.formatOf(id));
   }
 
   /** Returns the newest command format that the member supports, or 0 if it has not joined yet. */
@@ -189,7 +189,7 @@ export class MemberList {
 
   /** The ID of the member's data directory, as recorded in the log or during bootstrap. */
   incarnationOf(id: number): string | undefined {
-    return this.#machine().member(id)?.incarnation ?? this.#notes.incarnationOf(id);
+    return this.#machine().member(id)?.incarnation ?? this.#peers.incarnationOf(id);
   }
 
   /**
@@ -198,7 +198,7 @@ export class MemberList {
    * latter show that it may have voted.
    */
   otherIncarnationOf(id: number, incarnation: string): string | undefined {
-    const known = [this.#machine().member(id)?.incarnation, this.#notes.incarnationOf(id)];
+    const known = [this.#machine().member(id)?.incarnation, this.#peers.incarnationOf(id)];
     return known.find((each) => each !== undefined && each !== incarnation);
   }
 
@@ -206,7 +206,7 @@ export class MemberList {
    * Durably records a new node's data directory ID, unless one is already recorded. Returns the recorded ID.
    */
   acquaint(id: number, incarnation: string): string {
-    return this.otherIncarnationOf(id, incarnation) ?? this.#notes.note(id, incarnation);
+    return this.otherIncarnationOf(id, incarnation) ?? this.#peers.recordIncarnation(id, incarnation);
   }
 
   /**
@@ -215,23 +215,23 @@ export class MemberList {
    * restart too. But any host can connect, so beyond a limit the starts of unknown peers are only cached in
    * memory. `checkEnded` decides whether a descendant of the recorded start may replace it.
    */
-  meet(
+  recordStart(
     id: number,
     lineage: StartLineage,
     checkEnded: (known: StartLineage) => StartVerdict = () => undefined,
   ): StartVerdict {
     const text = startText(lineage);
-    const noted = this.#notes.lineageOf(id);
-    if (noted === text) return undefined;
-    const known = noted === undefined ? this.#unknownPeers.get(id) : parseLineage(noted);
+    const stored = this.#peers.lineageOf(id);
+    if (stored === text) return undefined;
+    const known = stored === undefined ? this.#unknownPeers.get(id) : parseLineage(stored);
     if (known !== undefined && startText(known) !== text) {
       const verdict = isAcceptedStart(lineage, known) ? checkEnded(known) : known;
       if (verdict !== undefined) return verdict;
     }
     this.#unknownPeers.delete(id);
-    const isKept = noted !== undefined || this.find(id) !== undefined;
-    if (isKept || this.#notes.lineageCount < UNKNOWN_PEERS_MAX) {
-      this.#noteLineage(id, text);
+    const isKept = stored !== undefined || this.find(id) !== undefined;
+    if (isKept || this.#peers.lineageCount < UNKNOWN_PEERS_MAX) {
+      this.#recordLineage(id, text);
       return undefined;
     }
     this.#unknownPeers.set(id, lineage);
@@ -245,16 +245,16 @@ export class MemberList {
    * Called after a configuration is applied. Persists the process starts of new members that connected before
    * they were known.
    */
-  noteNewMembers(): void {
+  recordNewMembers(): void {
     for (const [id, lineage] of [...this.#unknownPeers]) {
       if (this.find(id) === undefined) continue;
       this.#unknownPeers.delete(id);
-      this.#noteLineage(id, startText(lineage));
+      this.#recordLineage(id, startText(lineage));
     }
   }
 
-  #noteLineage(id: number, text: string): void {
-    this.#notes.noteLineage(id, text, (other) => !this.isRemoved(other));
+  #recordLineage(id: number, text: string): void {
+    this.#peers.recordLineage(id, text, (other) => !this.isRemoved(other));
   }
 
   /** The ID of the cluster's history; "" until this node has applied it. */
@@ -264,15 +264,15 @@ export class MemberList {
 
   /** Returns the last two IP addresses at which a member was reached, possibly before a restart. */
   ipsOf(id: number): string[] {
-    return this.#notes.ipsOf(id);
+    return this.#peers.ipsOf(id);
   }
 
-  noteIp(id: number, ip: string): void {
+  recordIp(id: number, ip: string): void {
     // A node that is still catching up knows the other members only from their incoming connections.
-    this.#notes.noteIp(
+    this.#peers.recordIp(
       id,
       ip,
-      (other) => this.find(other) !== undefined || this.#notes.lineageOf(other) !== undefined,
+      (other) => this.find(other) !== undefined || this.#peers.lineageOf(other) !== undefined,
     );
   }
 

@@ -2,7 +2,10 @@ import { expect, it } from "vitest";
 import { Rejections } from "./rejections.js";
 
 /** The rejections of member 1 among `count` voters. */
-function rejectionsOf(count: number, contact: { isHeard: boolean; leaderlessMs: number }): Rejections {
+function rejectionsOf(
+  count: number,
+  contact: { hasLeaderContact: boolean; leaderlessMs: number },
+): Rejections {
   const members = Array.from({ length: count }, (_, at) => ({
     id: at + 1,
     name: `n${at + 1}`,
@@ -10,13 +13,13 @@ function rejectionsOf(count: number, contact: { isHeard: boolean; leaderlessMs: 
     role: "voter" as const,
   }));
   return new Rejections({
-    raft: { isHeard: contact.isHeard, configuration: { members } },
+    raft: { hasLeaderContact: contact.hasLeaderContact, configuration: { members } },
     leaderlessMs: () => contact.leaderlessMs,
     electionTimeoutMs: 1_000,
   });
 }
 
-const working = { isHeard: true, leaderlessMs: 0 };
+const working = { hasLeaderContact: true, leaderlessMs: 0 };
 
 it("a member of a working majority stops only when the voters that accept it are no quorum", () => {
   const ofThree = rejectionsOf(3, working);
@@ -31,12 +34,12 @@ it("rejections that are a minute apart do not add up", () => {
 });
 
 it("an election does not expose a member to one stale node", () => {
-  expect(rejectionsOf(3, { isHeard: false, leaderlessMs: 2_000 }).isDecisive(2, 0)).toBe(false);
+  expect(rejectionsOf(3, { hasLeaderContact: false, leaderlessMs: 2_000 }).isDecisive(2, 0)).toBe(false);
 });
 
 it.each([
   ["never had a leader", 0],
   ["has long had none", 60_000],
 ])("a node that %s stops at the first rejection", (_, leaderlessMs) => {
-  expect(rejectionsOf(3, { isHeard: false, leaderlessMs }).isDecisive(2, 0)).toBe(true);
+  expect(rejectionsOf(3, { hasLeaderContact: false, leaderlessMs }).isDecisive(2, 0)).toBe(true);
 });

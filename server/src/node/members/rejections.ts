@@ -7,7 +7,7 @@ const REJECTION_KEPT_MS = 5_000;
 
 /** The dependencies of `Rejections`. */
 export interface RejectionsParts {
-  readonly raft: Pick<Raft, "isHeard" | "configuration">;
+  readonly raft: Pick<Raft, "hasLeaderContact" | "configuration">;
   /** See `LeaderTracker.leaderlessMs`. */
   readonly leaderlessMs: (nowMs: number) => number;
   readonly electionTimeoutMs: number;
@@ -41,6 +41,6 @@ export class Rejections {
   #isWorking(nowMs: number): boolean {
     const { raft, leaderlessMs, electionTimeoutMs } = this.#parts;
     const withoutMs = leaderlessMs(nowMs);
-    return raft.isHeard || (withoutMs > 0 && withoutMs < LEADERLESS_TIMEOUTS * electionTimeoutMs);
+    return raft.hasLeaderContact || (withoutMs > 0 && withoutMs < LEADERLESS_TIMEOUTS * electionTimeoutMs);
   }
 }

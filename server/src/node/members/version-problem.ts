@@ -1,7 +1,7 @@
 import { levelOf } from "@quorate/common/feature-levels";
 import type { Raft } from "../../raft/index.js";
 import type { AdministeredChange } from "../../transport/administration.js";
-import { type Failure, membershipRefused } from "../failure.js";
+import { changeRejected, type Failure } from "../failure.js";
 import { findMember, learnerBehind } from "./administrative-decision.js";
 import type { MemberList } from "./member-list.js";
 
@@ -30,7 +30,7 @@ function unreadable(raft: Raft, memberList: MemberList, named: string): Failure 
   const isSilent = moved !== undefined && raft.isSilent(moved);
   const older = memberList.lacking(levelOf("addressChanges"), isSilent ? moved : undefined);
   if (older === undefined) return undefined;
-  return membershipRefused(
+  return changeRejected(
     memberList.formatOf(older.id) === 0
       ? `member "${older.name}" has not reported its version yet: retry after a moment; if it is down, start or remove it`
       : `member "${older.name}" runs a version that does not support address changes: upgrade it first`,
@@ -47,5 +47,5 @@ function outdated(raft: Raft, memberList: MemberList, named: string): Failure | 
   const { name } = member;
   return memberList.formatOf(member.id) === 0
     ? learnerBehind(name)
-    : membershipRefused(`learner "${name}" runs an older version than every voter: upgrade it first`);
+    : changeRejected(`learner "${name}" runs an older version than every voter: upgrade it first`);
 }

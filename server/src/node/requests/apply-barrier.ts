@@ -1,7 +1,7 @@
 import { bounds } from "../../bounds.js";
 import { overloaded, stopping } from "../failure.js";
 import type { Part } from "../part.js";
-import type { Fresh } from "./reads.js";
+import type { ReadCallback } from "./reads.js";
 
 /** Maximum queued reads to run per event-loop iteration. Each may take as long as a small list. */
 const READS_AT_ONCE = 64;
@@ -11,22 +11,22 @@ const READS_AT_ONCE = 64;
  * a direct read would run all remaining steps and block the node.
  */
 export class ApplyBarrier implements Part {
-  #waiting: Fresh[] = [];
-  #whole = true;
+  #waiting: ReadCallback[] = [];
+  #isApplied = true;
 
   /** Whether the last entry is fully applied and all parts of the node have been notified. */
-  get isWhole(): boolean {
-    return this.#whole;
+  get isApplied(): boolean {
+    return this.#isApplied;
   }
 
   /** Marks an entry as partly applied. */
   begin(): void {
-    this.#whole = false;
+    this.#isApplied = false;
   }
 
   /** Called once the entry is applied. Runs the queued reads, in steps, before the next entry may begin. */
   *ending(): Generator<void, void> {
-    this.#whole = true;
+    this.#isApplied = true;
     while (this.#waiting.length > 0) {
       for (const read of this.#waiting.splice(0, READS_AT_ONCE)) read();
       yield;
@@ -34,8 +34,8 @@ export class ApplyBarrier implements Part {
   }
 
   /** Runs a read now, or once the current entry is applied. */
-  add(read: Fresh): void {
-    if (this.#whole) read();
+  add(read: ReadCallback): void {
+    if (this.#isApplied) read();
     else if (this.#waiting.length < bounds.pendingReadsMax) this.#waiting.push(read);
     else read(overloaded("reads waiting for a large change to finish", bounds.pendingReadsMax));
   }

@@ -13,7 +13,7 @@ import type { Proposals } from "./proposals.js";
  */
 const HAND_OVER_MS = 250;
 
-type Refused = Extract<Proposal, { accepted: false }>["reason"];
+type RejectionReason = Extract<Proposal, { accepted: false }>["reason"];
 
 /** The dependencies of `ProposalRoute`. */
 export interface ProposalRouteParts {
@@ -122,7 +122,7 @@ export class ProposalRoute {
   }
 }
 
-function failureOf(reason: Refused): Failure {
+function failureOf(reason: RejectionReason): Failure {
   switch (reason) {
     case "notLeader":
       return noQuorum;

@@ -256,7 +256,7 @@ export class Proposals implements Part {
   }
 
   stop(): void {
-    this.#refuseCollected(stopping);
+    this.#rejectCollected(stopping);
     for (const id of [...this.#waiting.keys()]) this.fail(id, { ...stopping, code: "OUTCOME_UNKNOWN" });
   }
 
@@ -289,7 +289,7 @@ export class Proposals implements Part {
   }
 
   /** Fails the commands that were collected but never sent, and so are known not to have been applied. */
-  #refuseCollected(failure: Failure): void {
+  #rejectCollected(failure: Failure): void {
     this.#close();
     for (const { callers } of [...this.#takeOfLeases(), ...this.#ready.splice(0)]) {
       this.#pendingCount -= callers.length;

@@ -26,7 +26,7 @@ test("a read is served once its index is applied, not before", () => {
   const { reads, begin } = asking();
   const outcomes = collect(reads);
   const context = begin();
-  reads.answered([{ context, index: 7 }], 6);
+  reads.receive([{ context, index: 7 }], 6);
   expect(outcomes).toEqual([]);
   reads.applied({ index: 7 });
   expect(outcomes).toEqual(["fresh"]);
@@ -39,9 +39,9 @@ test("a read index response that arrives after a retry serves the read exactly o
   reads.tick(500);
   const [first = 0, second = 0] = contexts;
   expect(second).toBeGreaterThan(first);
-  reads.answered([{ context: first, index: 1 }], 1);
+  reads.receive([{ context: first, index: 1 }], 1);
   expect(outcomes).toEqual(["fresh"]);
-  reads.answered([{ context: second, index: 1 }], 1);
+  reads.receive([{ context: second, index: 1 }], 1);
   reads.tick(2_000);
   expect(outcomes).toEqual(["fresh"]);
 });
@@ -52,7 +52,7 @@ test("the read index of earlier reads does not serve later reads", () => {
   const context = begin();
   const later = collect(reads);
   begin();
-  reads.answered([{ context, index: 1 }], 1);
+  reads.receive([{ context, index: 1 }], 1);
   expect([earlier, later]).toEqual([["fresh"], []]);
 });
 
@@ -62,9 +62,9 @@ test("a rejected read index fails the read only if it belongs to the latest atte
   reads.request(0);
   reads.tick(500);
   const [first = 0, second = 0] = contexts;
-  reads.answered([{ context: first, index: undefined }], 1);
+  reads.receive([{ context: first, index: undefined }], 1);
   expect(outcomes).toEqual([]);
-  reads.answered([{ context: second, index: undefined }], 1);
+  reads.receive([{ context: second, index: undefined }], 1);
   expect(outcomes).toMatchObject([{ code: "NO_QUORUM" }]);
 });
 
@@ -74,7 +74,7 @@ test("pending read index requests are resent immediately to a new leader", () =>
   begin();
   reads.leaderChanged();
   expect(contexts).toHaveLength(2);
-  reads.answered([{ context: contexts.at(-1) ?? 0, index: 1 }], 1);
+  reads.receive([{ context: contexts.at(-1) ?? 0, index: 1 }], 1);
   expect(outcomes).toEqual(["fresh"]);
 });
 
@@ -83,7 +83,7 @@ test("a read fails with NO_QUORUM if its index is never confirmed or never appli
   const unconfirmed = collect(reads);
   begin();
   const unapplied = collect(reads);
-  reads.answered([{ context: begin(), index: 9 }], 1);
+  reads.receive([{ context: begin(), index: 9 }], 1);
   reads.tick(2_000);
   for (const outcomes of [unconfirmed, unapplied]) expect(outcomes).toMatchObject([{ code: "NO_QUORUM" }]);
 });
@@ -91,7 +91,7 @@ test("a read fails with NO_QUORUM if its index is never confirmed or never appli
 test("a refused read index fails its reads", () => {
   const { reads, begin } = asking();
   const outcomes = collect(reads);
-  reads.answered([{ context: begin(), index: undefined }], 5);
+  reads.receive([{ context: begin(), index: undefined }], 5);
   expect(outcomes).toMatchObject([{ code: "NO_QUORUM" }]);
 });
 
@@ -102,7 +102,7 @@ test("a keepalive's read is exempt from the limit on pending reads", () => {
   const outcomes: (Failure | "fresh")[] = [];
   reads.collect((failure) => outcomes.push(failure ?? "fresh"), true);
   expect(outcomes).toEqual([]);
-  reads.answered([{ context: begin(), index: 1 }], 1);
+  reads.receive([{ context: begin(), index: 1 }], 1);
   expect(outcomes).toEqual(["fresh"]);
   vi.restoreAllMocks();
 });
@@ -112,7 +112,7 @@ test("reads are rejected while too many are pending, and accepted again afterwar
   const { reads, begin } = asking();
   const taken = [collect(reads), collect(reads)];
   expect(collect(reads)).toMatchObject([{ code: "OVERLOADED" }]);
-  reads.answered([{ context: begin(), index: 1 }], 1);
+  reads.receive([{ context: begin(), index: 1 }], 1);
   expect(taken).toEqual([["fresh"], ["fresh"]]);
   expect(collect(reads)).toEqual([]);
   vi.restoreAllMocks();

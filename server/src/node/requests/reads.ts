@@ -4,13 +4,13 @@ import { type Failure, noQuorum, overloaded, stopping } from "../failure.js";
 import type { AppliedEntry, Part } from "../part.js";
 
 /** Called once: without an argument when this node's state is fresh enough to read. */
-export type Fresh = (failure?: Failure) => void;
+export type ReadCallback = (failure?: Failure) => void;
 
 /** Called at most once, with the read index, as soon as it is known: it may not be applied yet. */
 export type Confirmed = (index: number) => void;
 
 interface ReadBatch {
-  readonly callers: readonly Fresh[];
+  readonly callers: readonly ReadCallback[];
   /** Listeners that have not received the read index yet. */
   readonly listeners: Confirmed[];
   readonly startedAtMs: number;
@@ -43,9 +43,9 @@ export interface ReadsParts {
  */
 export class Reads implements Part {
   readonly #parts: ReadsParts;
-  #collected: Fresh[] = [];
+  #collected: ReadCallback[] = [];
   /** The collected reads that can use their read index before it is applied. */
-  #urgent: { readonly fresh: Fresh; readonly confirmed: Confirmed }[] = [];
+  #urgent: { readonly done: ReadCallback; readonly confirmed: Confirmed }[] = [];
   /** Unanswered reads, by the context of each attempt. */
   readonly #attempts = new Map<number, ReadBatch>();
   /** Confirmed reads whose index is not applied yet, in no order: there are few. */
@@ -62,14 +62,14 @@ export class Reads implements Part {
    * Adds a read to the current batch. A keepalive's read is never rejected for overload, or its lease could
    * expire.
    */
-  collect(fresh: Fresh, ofLeases = false, confirmed?: Confirmed): void {
-    if (!ofLeases && this.#count >= bounds.pendingReadsMax) {
-      fresh(overloaded("pending reads of this node", bounds.pendingReadsMax));
+  collect(done: ReadCallback, isKeepAlive = false, confirmed?: Confirmed): void {
+    if (!isKeepAlive && this.#count >= bounds.pendingReadsMax) {
+      done(overloaded("pending reads of this node", bounds.pendingReadsMax));
       return;
     }
     this.#count++;
-    if (confirmed === undefined) this.#collected.push(fresh);
-    else this.#urgent.push({ fresh, confirmed });
+    if (confirmed === undefined) this.#collected.push(done);
+    else this.#urgent.push({ done, confirmed });
   }
 
   /** Requests one read index from Raft for all reads of this turn. */
@@ -86,12 +86,12 @@ export class Reads implements Part {
     if (this.#urgent.length > 0) this.#request([], nowMs);
   }
 
-  #request(others: readonly Fresh[], nowMs: number): void {
+  #request(others: readonly ReadCallback[], nowMs: number): void {
     const urgent = this.#urgent.splice(0);
     const context = this.#nextContext++;
     const contexts = [context];
     this.#attempts.set(context, {
-      callers: urgent.map(({ fresh }) => fresh).concat(others),
+      callers: urgent.map(({ done }) => done).concat(others),
       listeners: urgent.map(({ confirmed }) => confirmed),
       startedAtMs: nowMs,
       attemptedAtMs: nowMs,
@@ -102,7 +102,7 @@ export class Reads implements Part {
 
   /**
    * Reports read indexes to the reads that have a `Confirmed` callback. It does not serve the reads, so
-   * `answered` must be called afterwards.
+   * `receive` must be called afterwards.
    */
   announce(states: readonly ReadState[]): void {
     for (const { context, index } of states) {
@@ -112,7 +112,7 @@ export class Reads implements Part {
   }
 
   /** Takes Raft's responses, and serves the reads that `appliedIndex` allows. */
-  answered(states: readonly ReadState[], appliedIndex: number): void {
+  receive(states: readonly ReadState[], appliedIndex: number): void {
     for (const { context, index } of states) {
       const batch = this.#attempts.get(context);
       if (batch === undefined) continue;
@@ -156,7 +156,7 @@ export class Reads implements Part {
       this.#confirmed = this.#confirmed.filter(({ batch }) => nowMs - batch.startedAtMs < giveUpMs);
       for (const { batch } of late) this.#finish(batch.callers, noQuorum);
     }
-    for (const batch of this.#unanswered) {
+    for (const batch of this.#unconfirmed) {
       if (nowMs - batch.startedAtMs < giveUpMs) continue;
       this.#forget(batch);
       this.#finish(batch.callers, noQuorum);
@@ -167,18 +167,18 @@ export class Reads implements Part {
   /** Repeats the unanswered attempts that were made at least `agoMs` ago. */
   #retryPending(nowMs: number, agoMs: number): void {
     const again: number[] = [];
-    for (const batch of this.#unanswered) {
+    for (const batch of this.#unconfirmed) {
       if (nowMs - batch.attemptedAtMs < agoMs) continue;
-      const fresh = this.#nextContext++;
+      const retryContext = this.#nextContext++;
       batch.attemptedAtMs = nowMs;
-      batch.contexts.push(fresh);
-      this.#attempts.set(fresh, batch);
-      again.push(fresh);
+      batch.contexts.push(retryContext);
+      this.#attempts.set(retryContext, batch);
+      again.push(retryContext);
     }
     for (const context of again) this.#parts.raft.readIndex(context);
   }
 
-  get #unanswered(): ReadonlySet<ReadBatch> {
+  get #unconfirmed(): ReadonlySet<ReadBatch> {
     return new Set(this.#attempts.values());
   }
 
@@ -193,10 +193,10 @@ export class Reads implements Part {
   /** Fails all reads, `atOnce` of them in each turn of the event loop. */
   #failAll(failure: Failure, atOnce: number = bounds.failedAtOnceMax): void {
     const batches = [
-      ...this.#unanswered,
+      ...this.#unconfirmed,
       ...this.#confirmed.map(({ batch }) => batch),
       { callers: this.#collected },
-      { callers: this.#urgent.splice(0).map(({ fresh }) => fresh) },
+      { callers: this.#urgent.splice(0).map(({ done }) => done) },
     ];
     this.#attempts.clear();
     this.#confirmed = [];
@@ -208,13 +208,13 @@ export class Reads implements Part {
     );
   }
 
-  #failSome(callers: readonly Fresh[], failure: Failure, atOnce: number): void {
+  #failSome(callers: readonly ReadCallback[], failure: Failure, atOnce: number): void {
     this.#finish(callers.slice(0, atOnce), failure);
     if (callers.length > atOnce) setImmediate(() => this.#failSome(callers.slice(atOnce), failure, atOnce));
   }
 
-  #finish(callers: readonly Fresh[], failure?: Failure): void {
+  #finish(callers: readonly ReadCallback[], failure?: Failure): void {
     this.#count -= callers.length;
-    for (const fresh of callers) fresh(failure);
+    for (const done of callers) done(failure);
   }
 }

@@ -7,7 +7,7 @@ import type { Turns } from "../turns.js";
 import type { ApplyBarrier } from "./apply-barrier.js";
 import { withFirstLeaseId } from "./first-lease-id.js";
 import { type Done, type Proposals, sessionless } from "./proposals.js";
-import type { Confirmed, Fresh, Reads } from "./reads.js";
+import type { Confirmed, ReadCallback, Reads } from "./reads.js";
 import type { RevisionWaits } from "./revision-waits.js";
 
 /** The outcome of a proposal made by the leader itself. `unknown` means that it may still be applied. */
@@ -44,7 +44,7 @@ export class Requests {
    */
   submit(command: Command, done: Done, ofLeases = false, trace?: OperationTrace): void {
     const { turns, memberList, proposals } = this.#parts;
-    if (turns.over) {
+    if (turns.isStopped) {
       done(stopping);
       return;
     }
@@ -75,32 +75,32 @@ export class Requests {
   }
 
   /**
-   * Calls `fresh` once this node has applied every write that any node acknowledged before the call.
+   * Calls `done` once this node has applied every write that any node acknowledged before the call.
    * Keepalive reads set `ofLeases`, which exempts them from load shedding. `confirmed` may be called before
-   * `fresh`.
+   * `done`.
    */
-  read(fresh: Fresh, ofLeases = false, confirmed?: Confirmed): void {
+  read(done: ReadCallback, isKeepAlive = false, confirmed?: Confirmed): void {
     const { turns, reads, unsafeSkipReadIndex } = this.#parts;
-    if (turns.over) {
-      fresh(stopping);
+    if (turns.isStopped) {
+      done(stopping);
     } else if (unsafeSkipReadIndex) {
-      fresh();
+      done();
     } else {
-      reads.collect(fresh, ofLeases, confirmed);
+      reads.collect(done, isKeepAlive, confirmed);
       turns.schedule();
     }
   }
 
   /**
-   * Calls `fresh` when this node's state has reached `revision`, with a failure if it does not within
+   * Calls `done` when this node's state has reached `revision`, with a failure if it does not within
    * `waitMs`.
    */
-  readAt(revision: number, waitMs: number, fresh: Fresh): void {
+  readAt(revision: number, waitMs: number, done: ReadCallback): void {
     const { turns, state, revisionWaits, applyBarrier } = this.#parts;
-    if (turns.over) fresh(stopping);
-    else if (!applyBarrier.isWhole)
-      applyBarrier.add((failure) => (failure ? fresh(failure) : this.readAt(revision, waitMs, fresh)));
-    else if (state.revision >= revision) fresh();
-    else revisionWaits.add(revision, performance.now() + waitMs, fresh);
+    if (turns.isStopped) done(stopping);
+    else if (!applyBarrier.isApplied)
+      applyBarrier.add((failure) => (failure ? done(failure) : this.readAt(revision, waitMs, done)));
+    else if (state.revision >= revision) done();
+    else revisionWaits.add(revision, performance.now() + waitMs, done);
   }
 }

@@ -2,11 +2,11 @@ import { bounds } from "../../bounds.js";
 import { type Failure, overloaded, stopping } from "../failure.js";
 import type { AppliedEntry, Part } from "../part.js";
 import type { StateKeeper } from "../state/state-keeper.js";
-import type { Fresh } from "./reads.js";
+import type { ReadCallback } from "./reads.js";
 
 interface Wait {
   readonly revision: number;
-  readonly fresh: Fresh;
+  readonly done: ReadCallback;
   readonly giveUpAtMs: number;
 }
 
@@ -26,12 +26,12 @@ export class RevisionWaits implements Part {
     this.#state = state;
   }
 
-  add(revision: number, giveUpAtMs: number, fresh: Fresh): void {
+  add(revision: number, giveUpAtMs: number, done: ReadCallback): void {
     if (this.#waits.length >= bounds.pendingReadsMax) {
-      fresh(overloaded("reads of this node that wait for a revision", bounds.pendingReadsMax));
+      done(overloaded("reads of this node that wait for a revision", bounds.pendingReadsMax));
       return;
     }
-    this.#waits.push({ revision, fresh, giveUpAtMs });
+    this.#waits.push({ revision, done, giveUpAtMs });
     this.#lowest = Math.min(this.#lowest, revision);
   }
 
@@ -76,6 +76,6 @@ export class RevisionWaits implements Part {
       (low, { revision }) => Math.min(low, revision),
       Number.POSITIVE_INFINITY,
     );
-    for (const wait of waits) if (ends(wait)) wait.fresh(outcome(wait));
+    for (const wait of waits) if (ends(wait)) wait.done(outcome(wait));
   }
 }

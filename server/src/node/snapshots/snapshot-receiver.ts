@@ -5,7 +5,7 @@ import { crc32 } from "node:zlib";
 import type { SendSnapshotRequest } from "@quorate/proto";
 import { removeDatabase } from "../../storage/database-files.js";
 import { checkFreeSpace } from "../../storage/free-space.js";
-import { refusalBehind } from "../../storage/refusal-kind.js";
+import { findOsError } from "../../storage/os-error.js";
 import { DamagedSnapshot, type SnapshotProgress } from "../../transport/snapshot-service.js";
 
 /** Maximum bytes written between two syncs: syncing a large file at once would delay writes to the log. */
@@ -189,7 +189,7 @@ export class SnapshotReceiver {
     } catch (cause) {
       this.#drop();
       // After a system error, such as a full disk, the file is still valid and the sender needs no new copy.
-      if (refusalBehind(cause) !== undefined) throw cause;
+      if (findOsError(cause) !== undefined) throw cause;
       throw new DamagedSnapshot(`the snapshot cannot be installed: ${String(cause)}`, { cause });
     }
     const installed = target.committedIndex() >= lastIndex;

@@ -63,12 +63,12 @@ export class StateAgreement implements Part {
 
   /** Records this node's state hash at an index that it has applied or started from. */
   applied({ index, hash }: Pick<StatePosition, "index" | "hash">): void {
-    this.#own.note(index, hash);
+    this.#own.record(index, hash);
     if (this.#awaited.size === 0) return;
     for (const [awaited, from] of this.#awaited) {
       if (awaited > index) continue;
       this.#awaited.delete(awaited);
-      this.#answer(from, awaited);
+      this.#sendHash(from, awaited);
     }
   }
 
@@ -96,7 +96,7 @@ export class StateAgreement implements Part {
       case "stateSample":
         return this.#sampled(from, index);
       case "stateAnswer":
-        return this.#answered(from, index, hash, nowMs);
+        return this.#receiveHash(from, index, hash, nowMs);
       case "stateVerdict":
         return this.#judged(from, index, hash, message.value.majority);
     }
@@ -126,7 +126,7 @@ export class StateAgreement implements Part {
 
   #sampled(from: number, index: number): void {
     if (index <= this.#own.newestIndex) {
-      this.#answer(from, index);
+      this.#sendHash(from, index);
       return;
     }
     this.#awaited.set(index, from);
@@ -136,7 +136,7 @@ export class StateAgreement implements Part {
     }
   }
 
-  #answer(to: number, index: number): void {
+  #sendHash(to: number, index: number): void {
     const hash = this.#own.at(index);
     // The hash is missing if a snapshot skipped this index or the request came too late. In that case, wait
     // for the next round.
@@ -144,7 +144,7 @@ export class StateAgreement implements Part {
       this.#parts.send(to, { case: "stateAnswer", value: { index: BigInt(index), hash } });
   }
 
-  #answered(from: number, index: number, hash: string, nowMs: number): void {
+  #receiveHash(from: number, index: number, hash: string, nowMs: number): void {
     const round = this.#rounds.get(index);
     if (round === undefined || this.#parts.leader() !== this.#parts.self) return;
     round.hashes.set(from, hash);

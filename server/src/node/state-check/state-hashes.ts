@@ -15,7 +15,7 @@ export class StateHashes {
     return this.#newest;
   }
 
-  note(index: number, hash: string): void {
+  record(index: number, hash: string): void {
     const slot = index % this.#kept;
     this.#indexes[slot] = index;
     this.#hashes[slot] = hash;

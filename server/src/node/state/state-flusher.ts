@@ -99,7 +99,7 @@ export class StateFlusher {
   async flushed(): Promise<void> {
     const { appliedIndex } = this.#parts.machine();
     while (this.#written < appliedIndex && !this.#isStopped) {
-      if (this.#parts.machine().isWhole) this.#flush();
+      if (this.#parts.machine().isApplied) this.#flush();
       await (this.#busy ?? nextTurn());
     }
     if (this.#isStopped) throw new Error("the state is no longer written to this file");
@@ -120,7 +120,7 @@ export class StateFlusher {
     const machine = this.#parts.machine();
     const handOver = (steps: Steps<Promise<void>>): void => void finish(steps).catch(() => undefined);
     if (this.#steps !== undefined) handOver(this.#steps);
-    if (machine.isWhole && this.#written < machine.appliedIndex)
+    if (machine.isApplied && this.#written < machine.appliedIndex)
       handOver(this.#parts.store.writing(machine.takeDelta()));
     this.abandon();
   }

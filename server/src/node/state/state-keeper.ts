@@ -127,8 +127,8 @@ export class StateKeeper implements HistoryReader {
     return this.#current.historyId;
   }
 
-  get isWhole(): boolean {
-    return this.#current.isWhole;
+  get isApplied(): boolean {
+    return this.#current.isApplied;
   }
 
   get revision(): number {

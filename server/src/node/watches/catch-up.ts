@@ -107,7 +107,7 @@ export class CatchUp {
     setImmediate(() => {
       this.#isScheduled = false;
       if (this.#isStopped) return;
-      if (this.#history.isWhole) during("watches", () => this.#step());
+      if (this.#history.isApplied) during("watches", () => this.#step());
       const isScanning = this.#lagging.size > this.#waiting.size;
       if (isScanning || this.#isPassDue || this.#pass !== undefined) this.#schedule();
     });

@@ -13,7 +13,7 @@ function store() {
   /** The position of each revision's first change. */
   const firsts = [0];
   const history = {
-    isWhole: true,
+    isApplied: true,
     revision: 0,
     compactedRevision: 0,
     readCount: 0,

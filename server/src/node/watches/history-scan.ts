@@ -11,7 +11,7 @@ const OFFERS_PER_CHANGE = 256;
 /** Where lagging watches get the changes that they missed. */
 export interface WatchHistory {
   /** False while an entry is partly applied, when history cannot be read. */
-  readonly isWhole: boolean;
+  readonly isApplied: boolean;
   readonly revision: number;
   readonly compactedRevision: number;
   /**

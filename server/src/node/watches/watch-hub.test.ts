@@ -33,7 +33,7 @@ function revisionOf(revision: number, count: number): Change[] {
 
 class History implements WatchHistory {
   readonly changes: Change[] = [];
-  isWhole = true;
+  isApplied = true;
   compactedRevision = 0;
   /** The revision to which the store was raised. */
   raised = 0;

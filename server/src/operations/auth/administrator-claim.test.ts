@@ -4,7 +4,7 @@ import type { Failure } from "../../node/failure.js";
 import { authKey, authOnKey, type Command, type Result } from "../../state-machine/index.js";
 import { del, put, TestMachine } from "../../state-machine/machine.test-support.js";
 import { Audit, type AuditRecord } from "../observers/audit.js";
-import { type Claim, type ClaimSurroundings, carryOut } from "./administrator-claim.js";
+import { applyClaim, type Claim, type ClaimParts } from "./administrator-claim.js";
 
 const claim: Claim = { user: "anna", id: "t", hash: "ab".repeat(32), createdMs: 1 };
 
@@ -19,7 +19,7 @@ class Claimed {
   carryOut(): Promise<void> {
     const node = {
       machine: this.state.machine,
-      whole: () => Promise.resolve(),
+      entryApplied: () => Promise.resolve(),
       read: (fresh: (failure?: Failure) => void) => fresh(this.failure),
       submit: (command: Command, told: (result: Result) => void) => {
         this.done.push("submitted");
@@ -30,9 +30,9 @@ class Claimed {
         this.stop = stop;
         return () => undefined;
       },
-    } as unknown as ClaimSurroundings["node"];
+    } as unknown as ClaimParts["node"];
     const sink = { note: (record: AuditRecord) => void this.records.push(record) };
-    return carryOut(claim, {
+    return applyClaim(claim, {
       node,
       logger: pino({ level: "silent" }),
       audit: new Audit(sink, () => "n1"),

@@ -18,8 +18,11 @@ export interface Claim {
 }
 
 /** The dependencies of processing a claim. */
-export interface ClaimSurroundings {
-  readonly node: Pick<Node, "machine" | "read" | "afterApply" | "whole" | "submit" | "memberList" | "onStop">;
+export interface ClaimParts {
+  readonly node: Pick<
+    Node,
+    "machine" | "read" | "afterApply" | "entryApplied" | "submit" | "memberList" | "onStop"
+  >;
   readonly logger: Logger;
   readonly audit: Audit | undefined;
   /** Deletes the claim for good. */
@@ -35,7 +38,7 @@ const NOTE = "created by `quorate auth regain`";
  * Invariant: a claim is carried out at most once. It is deleted before any change is submitted. Otherwise a
  * token that was revoked since would be valid again after the next start.
  */
-export async function carryOut(claim: Claim, surroundings: ClaimSurroundings): Promise<void> {
+export async function applyClaim(claim: Claim, surroundings: ClaimParts): Promise<void> {
   const { node, logger, audit, forget } = surroundings;
   const { user } = claim;
   const store = new AuthStore(node);
@@ -43,10 +46,10 @@ export async function carryOut(claim: Claim, surroundings: ClaimSurroundings): P
   const forgetStop = node.onStop(() => {
     stopped = true;
   });
-  let told = "";
+  let lastLogged = "";
   while (!stopped) {
     try {
-      await store.fresh();
+      await store.catchUp();
       if (!store.isOn) {
         forget();
         logger.warn("`quorate auth regain` is not needed: authentication is off");
@@ -62,12 +65,12 @@ export async function carryOut(claim: Claim, surroundings: ClaimSurroundings): P
     } catch (err) {
       // The attempt can fail temporarily, for example without a leader.
       const message = String(err);
-      if (message !== told)
+      if (message !== lastLogged)
         logger.warn(
           { err, user },
           "cannot yet grant the administrator access requested by `quorate auth regain`",
         );
-      told = message;
+      lastLogged = message;
     }
     await new Promise((resolve) => setTimeout(resolve, bounds.claimRetryMs).unref());
   }

@@ -10,7 +10,7 @@ function administered() {
   const store = new AuthStore({
     machine: state.machine,
     read: (fresh: () => void) => fresh(),
-    whole: () => Promise.resolve(),
+    entryApplied: () => Promise.resolve(),
     submit: (command: Command, done: Done) => done(state.command(command)),
     memberList: { understands: () => true },
   } as unknown as AuthNode);

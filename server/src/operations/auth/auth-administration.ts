@@ -1,5 +1,5 @@
 import { bounds } from "../../bounds.js";
-import { freshToken } from "../../node/tokens/fresh-token.js";
+import { newToken } from "../../node/tokens/new-token.js";
 import {
   authKey,
   authOnKey,
@@ -71,7 +71,7 @@ export class AuthAdministration {
       const { id, compares, writes } = this.#store.administratorNamed(name, role);
       const puts = [turnedOn.put, ...writes];
       if (tokenHash !== undefined) {
-        const { secret, hash, record } = freshToken(name, id, "created when authentication was enabled", 0);
+        const { secret, hash, record } = newToken(name, id, "created when authentication was enabled", 0);
         if (tokenHash === "") token = secret;
         puts.push(putOf(authKey("token", tokenHash || hash), authValue<"token">(record)));
       }
@@ -191,11 +191,11 @@ export class AuthAdministration {
     if (note.length > NOTE_CHARACTERS_MAX) {
       throw new RequestError("TOO_LARGE", `a token's note is limited to ${NOTE_CHARACTERS_MAX} characters`);
     }
-    await this.#store.fresh();
+    await this.#store.catchUp();
     checkFreeSpace(this.#store.count("token") + 1, bounds.authTokensMax, "tokens");
     const found = this.#store.find("user", name);
     if (found === undefined) throw new RequestError("INVALID_ARGUMENT", `there is no user ${name}`);
-    const { secret, hash, record } = freshToken(name, found.record.id, note, ttlMs);
+    const { secret, hash, record } = newToken(name, found.record.id, note, ttlMs);
     const done = await this.#store.write(
       caller,
       [exists(authKey("user", name))],
@@ -206,7 +206,7 @@ export class AuthAdministration {
   }
 
   async deleteToken(caller: Caller, id: string): Promise<{ deleted: boolean }> {
-    await this.#store.fresh();
+    await this.#store.catchUp();
     const token = (await this.#store.all("token")).find(({ record }) => record.id === id);
     if (token === undefined) return { deleted: false };
     await checkAdministratorIsLeft(this.#store, caller, { tokenHash: token.name });
@@ -236,7 +236,7 @@ export class AuthAdministration {
   /** Runs a read-modify-write operation, retrying after a concurrent modification. */
   async #changing(change: () => Promise<boolean>): Promise<void> {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
-      await this.#store.fresh();
+      await this.#store.catchUp();
       if (await change()) return;
     }
     throw new RequestError(

@@ -55,7 +55,7 @@ it("revokes a deleted user's leases among many leases of other users", async () 
 });
 
 it.each<[string, (store: AuthStore) => Promise<unknown>]>([
-  ["a linearizable read", (store) => store.fresh()],
+  ["a linearizable read", (store) => store.catchUp()],
   ["listing records", (store) => store.all("role")],
   ["a write", (store) => store.write(nobody, [], [])],
   ["revoking a user's leases", (store) => store.endLeasesOfDeleted("ann", nobody)],
@@ -66,7 +66,7 @@ it.each<[string, (store: AuthStore) => Promise<unknown>]>([
   const store = new AuthStore({
     machine: t.machine,
     read: (fresh: () => void) => fresh(),
-    whole: () => new Promise<void>((resolve) => waits.add(() => resolve())),
+    entryApplied: () => new Promise<void>((resolve) => waits.add(() => resolve())),
     submit: ({ body }: Command, done: (outcome: unknown) => void) => done(t.run(body)),
     memberList: { understands: () => true },
   } as unknown as AuthNode);

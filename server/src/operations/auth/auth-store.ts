@@ -38,7 +38,10 @@ const ADMINISTRATOR_ROLE = "administrator";
 const LEASES_AT_A_TIME = 100;
 
 /** The node interface needed to change users, roles and tokens. */
-export type AuthNode = Pick<Node, "machine" | "read" | "afterApply" | "whole" | "submit" | "memberList">;
+export type AuthNode = Pick<
+  Node,
+  "machine" | "read" | "afterApply" | "entryApplied" | "submit" | "memberList"
+>;
 
 /** A record with its name, and the revision that last changed it. */
 export interface Named<Kind extends AuthKind> {
@@ -66,10 +69,10 @@ export class AuthStore {
   }
 
   /** Resolves when this node's state reflects everything acknowledged before. */
-  async fresh(): Promise<void> {
+  async catchUp(): Promise<void> {
     await new StateReader(this.#node).linearizableRead(() => undefined);
     // The iteration that confirmed the read may have begun the next entry.
-    await this.#node.whole();
+    await this.#node.entryApplied();
   }
 
   get isOn(): boolean {
@@ -93,7 +96,7 @@ export class AuthStore {
     const records: Named<Kind>[] = [];
     const { first, end } = rangeOf(kind);
     for (let key = first; ; ) {
-      await this.#node.whole();
+      await this.#node.entryApplied();
       const page = this.#read({ key, end, limit: bounds.authSavedMax, uncounted: true });
       for (const { entry } of page.entries) if (entry !== undefined) records.push(named(kind, entry));
       const last = page.entries.at(-1);
@@ -181,7 +184,7 @@ export class AuthStore {
         const outcome = await this.#outcomeOf(sessionless({ kind: "revoke", lease: id }, undefined, user));
         // A lease may have ended meanwhile, usually by expiring.
         const isGone = outcome.kind === "error" && outcome.code === "LEASE_NOT_FOUND";
-        if (outcome.kind !== "done" && !isGone) throw refusalIn(outcome);
+        if (outcome.kind !== "done" && !isGone) throw errorIn(outcome);
       });
       await Promise.all(ends);
     }
@@ -191,7 +194,7 @@ export class AuthStore {
   async #leasesOf(name: string): Promise<LeaseId[]> {
     const found: LeaseId[] = [];
     for (let last: LeaseId = 0; ; ) {
-      await this.#node.whole();
+      await this.#node.entryApplied();
       const part: readonly LeaseInfo[] = this.#node.machine.leasesAfter(last, bounds.searchedLeasesMax);
       for (const { id, owner, isShared } of part) {
         if (owner === name && !isShared) found.push(id);
@@ -223,7 +226,7 @@ export class AuthStore {
   /** Resolves when every member understands the commands of `writeByOperator`. */
   async understoodByAll(what: string): Promise<void> {
     await requireClusterVersion(this.#node, levelOf("operatorAccess"), what);
-    await this.#node.whole();
+    await this.#node.entryApplied();
   }
 
   /**
@@ -241,12 +244,12 @@ export class AuthStore {
   async #submit(command: Command): Promise<boolean> {
     const outcome = await this.#outcomeOf(command);
     if (outcome.kind === "txn") return outcome.succeeded;
-    throw refusalIn(outcome);
+    throw errorIn(outcome);
   }
 
   async #outcomeOf(command: Command): Promise<Result | Failure> {
     const outcome = await new Promise<Result | Failure>((resolve) => this.#node.submit(command, resolve));
-    await this.#node.whole();
+    await this.#node.entryApplied();
     return outcome;
   }
 }
@@ -272,7 +275,7 @@ function needsEtcdAuthFormat(write: Put | DeleteRange): boolean {
 }
 
 /** Returns the error for a change that was rejected. */
-function refusalIn(outcome: Result | Failure): RequestError {
+function errorIn(outcome: Result | Failure): RequestError {
   return outcome.kind === "error" || outcome.kind === "failure"
     ? new RequestError(outcome.code, outcome.message)
     : new RequestError("INTERNAL", `a change of users returned ${outcome.kind}`);

@@ -25,7 +25,7 @@ beforeEach(() => {
   const node = {
     machine: state.machine,
     read: (fresh: () => void) => fresh(),
-    whole: () => Promise.resolve(),
+    entryApplied: () => Promise.resolve(),
     submit: (command: Command, told: (result: Result) => void) => told(state.command(command)),
     memberList: { understands: () => true },
   } as unknown as AuthNode;

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { administratorsIn, type SavedAuthRecord, savedAuthRecord } from "@quorate/common/backup/auth-records";
 import { bounds } from "../../bounds.js";
-import { freshToken } from "../../node/tokens/fresh-token.js";
+import { newToken } from "../../node/tokens/new-token.js";
 import {
   authKey,
   authOnKey,
@@ -58,7 +58,7 @@ export class AuthTransfer {
    * response.
    */
   async save({ user }: Caller, asOf: number, next: string): Promise<SavedPage> {
-    await this.#store.fresh();
+    await this.#store.catchUp();
     const first = authRange.key + next;
     const { entries, more } = this.#read({ key: first, end: authRange.end }, asOf);
     // Enforced even while authentication is off, because password hashes allow offline guessing.
@@ -125,7 +125,7 @@ export class AuthTransfer {
       );
     }
     const { user, id } = administratorFor([certified, caller.user], saved);
-    const { secret, hash, record } = freshToken(
+    const { secret, hash, record } = newToken(
       user,
       id,
       "created to restore a backup",

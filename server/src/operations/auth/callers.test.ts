@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import { bounds } from "../../bounds.js";
 import { nextTurn } from "../../node/next-turn.js";
-import type { Fresh } from "../../node/requests/reads.js";
-import { hashOf } from "../../node/tokens/fresh-token.js";
+import type { ReadCallback } from "../../node/requests/reads.js";
+import { hashOf } from "../../node/tokens/new-token.js";
 import { authKey, authOnKey, authValue, type CommandBody } from "../../state-machine/index.js";
 import { del, put, TestMachine } from "../../state-machine/machine.test-support.js";
 import { type Caller, Callers } from "./callers.js";
@@ -11,7 +11,7 @@ import { newLoginToken } from "./login-tokens.js";
 
 const secret = "quorate_1";
 let state: TestMachine;
-let reads: Fresh[];
+let reads: ReadCallback[];
 let callers: Callers;
 
 /** Applies a command as an administrator, which is required once authentication is on. */
@@ -35,7 +35,7 @@ function setToken(expiresMs = 0): void {
 beforeEach(() => {
   state = new TestMachine();
   reads = [];
-  const node = { machine: state.machine, read: (fresh: Fresh) => void reads.push(fresh) };
+  const node = { machine: state.machine, read: (fresh: ReadCallback) => void reads.push(fresh) };
   callers = new Callers(node);
   change(put(authKey("role", "all"), authValue<"role">({ administrator: true, rules: [] })));
   for (const [name, id, ...roles] of [
@@ -220,7 +220,7 @@ describe("a client that disconnects during authentication", () => {
   it("a disconnect during authentication causes no exception", async () => {
     turnOn();
     const issuer = { known: () => undefined, check: async () => undefined, following: () => () => true };
-    const node = { machine: state.machine, read: (fresh: Fresh) => void reads.push(fresh) };
+    const node = { machine: state.machine, read: (fresh: ReadCallback) => void reads.push(fresh) };
     for (const [asked, token] of [
       [callers, "quorate_2"],
       [new Callers(node, undefined, issuer), "a.b.c"],

@@ -1,6 +1,6 @@
 import { bounds } from "../../bounds.js";
 import type { Node } from "../../node/node.js";
-import { hashOf } from "../../node/tokens/fresh-token.js";
+import { hashOf } from "../../node/tokens/new-token.js";
 import type { Auth } from "../../state-machine/index.js";
 import { type Problem, problemOf, RequestError } from "../errors.js";
 import { type LimiterBounds, Limiters } from "../limits/limiters.js";
@@ -149,8 +149,8 @@ export class Callers {
   #identify(shown: Credentials, done: (caller: Caller | Problem) => void, lasts: boolean): void {
     const find = (): Caller | RequestError => this.#find(shown);
     const found = find();
-    const isUnheardOf = lasts && found === nobody && isShown(shown);
-    if (!(found instanceof RequestError) && !isUnheardOf) {
+    const isUnrecognized = lasts && found === nobody && isShown(shown);
+    if (!(found instanceof RequestError) && !isUnrecognized) {
       done(found);
       return;
     }
@@ -297,13 +297,13 @@ export class Callers {
  * certificate or throws, and an exception in a read callback would stop the node.
  */
 function remembered({ token, certificateName }: Credentials): Credentials {
-  let isAsked = false;
+  let isCached = false;
   let name: string | undefined;
   return {
     token,
     certificateName: () => {
-      if (!isAsked) name = certificateName();
-      isAsked = true;
+      if (!isCached) name = certificateName();
+      isCached = true;
       return name;
     },
   };

@@ -3,7 +3,7 @@ import { decodeTextFile } from "@quorate/common/text-encoding";
 import type { Logger } from "pino";
 import { bounds } from "../../bounds.js";
 import type { Node } from "../../node/node.js";
-import { hashOf } from "../../node/tokens/fresh-token.js";
+import { hashOf } from "../../node/tokens/new-token.js";
 import { ConfigurationError, NotThereYet } from "../../options/configuration-error.js";
 import { AuthAdministration } from "./auth-administration.js";
 import { type AuthNode, AuthStore } from "./auth-store.js";
@@ -50,7 +50,7 @@ export async function createFirstAdministrator(
   });
   while (!isStopped) {
     try {
-      await store.fresh();
+      await store.catchUp();
       if (lacksUsers(node)) {
         await new AuthAdministration(store).enable("root", tokenHash);
         logger.info("authentication is on, with the token of --root-token-file for root");

@@ -17,7 +17,7 @@ export class Guard {
   /** Undefined if there is no audit log. */
   readonly audit: Audit | undefined;
   /** Calls that were not admitted, by the code of their error. */
-  readonly refused = new Map<string, number>([
+  readonly rejected = new Map<string, number>([
     ["UNAUTHENTICATED", 0],
     ["PERMISSION_DENIED", 0],
   ]);
@@ -44,7 +44,7 @@ export class Guard {
       call,
       credentials,
       (caller) => {
-        const problem = isCaller(caller) ? this.#refusalOf(call, caller) : caller;
+        const problem = isCaller(caller) ? this.#checkPolicy(call, caller) : caller;
         if (problem === undefined) {
           // Audit a stream when it starts: the client receives its secrets even if it never reads to the end.
           if (lasts && isCaller(caller))
@@ -52,9 +52,9 @@ export class Guard {
           done(caller);
           return;
         }
-        const before = this.refused.get(problem.code);
-        if (before !== undefined) this.refused.set(problem.code, before + 1);
-        this.audit?.refused(`/${call.method}`, isCaller(caller) ? caller.user : "", address, problem);
+        const before = this.rejected.get(problem.code);
+        if (before !== undefined) this.rejected.set(problem.code, before + 1);
+        this.audit?.denied(`/${call.method}`, isCaller(caller) ? caller.user : "", address, problem);
         done(problem);
       },
       lasts,
@@ -66,8 +66,8 @@ export class Guard {
    * reject it.
    */
   track(call: Call, client: Client, request: object): EndCall | Problem {
-    const refusal = call.isLimited ? client.limiter.begin() : undefined;
-    if (refusal !== undefined) return refusal;
+    const rejection = call.isLimited ? client.limiter.begin() : undefined;
+    if (rejection !== undefined) return rejection;
     let isEnded = false;
     return (code, response) => {
       if (isEnded) return;
@@ -111,15 +111,15 @@ export class Guard {
     lasts: boolean,
   ): void {
     const identified = (caller: Caller | Problem): void => {
-      if (isCaller(caller) && this.#refusalOf(call, caller) !== undefined)
+      if (isCaller(caller) && this.#checkPolicy(call, caller) !== undefined)
         this.#node.read(() => done(caller));
       else done(caller);
     };
     this.callers.identify(credentials, identified, lasts);
   }
 
-  #refusalOf({ policy }: Call, { user }: Caller): Problem | undefined {
-    return policy === "administrator" ? this.#node.machine.auth.refusalOfAdministration(user) : undefined;
+  #checkPolicy({ policy }: Call, { user }: Caller): Problem | undefined {
+    return policy === "administrator" ? this.#node.machine.auth.checkAdministrator(user) : undefined;
   }
 }
 

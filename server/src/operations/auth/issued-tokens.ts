@@ -1,7 +1,7 @@
 import { errors, jwtVerify } from "jose";
 import type { Logger } from "pino";
 import { bounds } from "../../bounds.js";
-import { hashOf } from "../../node/tokens/fresh-token.js";
+import { hashOf } from "../../node/tokens/new-token.js";
 import type { ServerOptions } from "../../options/server-options.js";
 import { RequestError } from "../errors.js";
 import type { IssuedToken, Issuer } from "./callers.js";
@@ -65,9 +65,9 @@ export class IssuedTokens implements Issuer {
       });
       const user = payload[claim];
       if (typeof user !== "string") throw new errors.JWTInvalid(`its "${claim}" claim is not a string`);
-      this.#note(token, user, (payload.exp ?? 0) * 1_000 + jwtClockSkewMs);
+      this.#cache(token, user, (payload.exp ?? 0) * 1_000 + jwtClockSkewMs);
     } catch (error) {
-      if (error instanceof errors.JOSEError) throw refusalOf(error);
+      if (error instanceof errors.JOSEError) throw rejectionOf(error);
       throw new RequestError("UNAVAILABLE", `cannot verify a token: ${String(error)}`);
     }
   }
@@ -92,7 +92,7 @@ export class IssuedTokens implements Issuer {
     };
   }
 
-  #note(token: string, user: string, expiresMs: number): void {
+  #cache(token: string, user: string, expiresMs: number): void {
     const hash = hashOf(token);
     this.#checked.delete(hash);
     this.#checked.set(hash, { user, expiresMs, checkedAtMs: performance.now() });
@@ -101,7 +101,7 @@ export class IssuedTokens implements Issuer {
   }
 }
 
-function refusalOf(error: errors.JOSEError): RequestError {
+function rejectionOf(error: errors.JOSEError): RequestError {
   const why = error instanceof errors.JWTExpired ? "it has expired" : error.message;
   return new RequestError("UNAUTHENTICATED", `invalid token: ${why}`);
 }

@@ -137,19 +137,23 @@ function urlSource(given: string): KeySource {
     unknownKeyPollMs: bounds.issuerKeysUnknownKeyPollMs,
     read: async () => {
       const signal = AbortSignal.timeout(bounds.issuerKeysTimeoutMs);
-      const answer = await fetch(url, { signal, redirect: "error", headers: { accept: "application/json" } });
-      if (!answer.ok) throw new Error(`${given} responded with status ${answer.status}`);
-      return await textWithin(answer, bounds.issuerKeysBytesMax);
+      const response = await fetch(url, {
+        signal,
+        redirect: "error",
+        headers: { accept: "application/json" },
+      });
+      if (!response.ok) throw new Error(`${given} responded with status ${response.status}`);
+      return await textWithin(response, bounds.issuerKeysBytesMax);
     },
   };
 }
 
-async function textWithin(answer: Response, bytesMax: number): Promise<string> {
+async function textWithin(response: Response, bytesMax: number): Promise<string> {
   const chunks: Uint8Array[] = [];
   let bytes = 0;
-  for await (const chunk of answer.body ?? []) {
+  for await (const chunk of response.body ?? []) {
     bytes += chunk.byteLength;
-    if (bytes > bytesMax) throw new Error(`the response from ${answer.url} exceeds ${bytesMax} bytes`);
+    if (bytes > bytesMax) throw new Error(`the response from ${response.url} exceeds ${bytesMax} bytes`);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString("utf8");

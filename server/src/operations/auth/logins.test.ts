@@ -24,7 +24,7 @@ beforeEach(async () => {
   const node: Pick<AuthNode, "machine" | "read" | "whole"> & { submit: unknown; memberList: unknown } = {
     machine: state.machine,
     read: (fresh) => fresh(),
-    whole: () => Promise.resolve(),
+    entryApplied: () => Promise.resolve(),
     submit: (command: Command, done: Done) => done(state.command(command)),
     memberList: { understands: () => true },
   };

@@ -59,11 +59,11 @@ export class Logins {
 
   /** Returns a token; "" while authentication is off. */
   async login(
-    { user, password, ttlMs: asked, isRenewed }: Login,
+    { user, password, ttlMs: requestedMs, isRenewed }: Login,
     { peer, user: known, isGivenUp }: LoginClient,
   ): Promise<{ readonly token: string; readonly ttlMs: number }> {
     const name = checkedName(user, "a user");
-    const ttlMs = asked || bounds.loginTtlMs;
+    const ttlMs = requestedMs || bounds.loginTtlMs;
     if (ttlMs > bounds.loginTtlMaxMs) {
       throw new RequestError(
         "INVALID_ARGUMENT",
@@ -71,7 +71,7 @@ export class Logins {
       );
     }
     // A partitioned node falls back to its local state, as it does when verifying tokens.
-    await this.#store.fresh().catch(() => undefined);
+    await this.#store.catchUp().catch(() => undefined);
     if (!this.#store.isOn) return { token: "", ttlMs: 0 };
     const address = known === name ? undefined : networkOf(addressOf(peer));
     const kept = this.#node.machine.auth.password(name);
@@ -119,19 +119,19 @@ export class Logins {
     { user, password, currentPassword }: NewPassword,
     isGivenUp: () => boolean,
   ): Promise<void> {
-    const refusal = this.#node.machine.auth.refusalOfAdministration(caller.user);
-    if (refusal !== undefined && (user !== caller.user || currentPassword === "" || password === "")) {
+    const denial = this.#node.machine.auth.checkAdministrator(caller.user);
+    if (denial !== undefined && (user !== caller.user || currentPassword === "" || password === "")) {
       const own = "to change your own password, provide the current one";
-      throw new RequestError("PERMISSION_DENIED", `${refusal.message}: ${own}`);
+      throw new RequestError("PERMISSION_DENIED", `${denial.message}: ${own}`);
     }
     const name = checkedName(user, "a user");
     if (password !== "")
       checkNewPassword(password, Math.max(bounds.passwordBytesMin, this.#passwordBytesMin));
-    await this.#store.fresh();
+    await this.#store.catchUp();
     const found = this.#store.find("user", name);
     if (found === undefined) throw noUser(name);
     const key = authKey("password", name);
-    if (refusal !== undefined) {
+    if (denial !== undefined) {
       const before = this.#store.find("password", name);
       // The password of an earlier user with the same name does not count.
       const kept = before?.record.userId === found.record.id ? before.record : undefined;
@@ -168,7 +168,7 @@ export class Logins {
    */
   async storePassword(caller: Caller, name: string, password: string | undefined): Promise<void> {
     if (password !== undefined) this.checkLength(password);
-    await this.#store.fresh();
+    await this.#store.catchUp();
     const found = this.#store.find("user", name);
     if (found === undefined) throw noUser(name);
     const key = authKey("password", name);

@@ -14,7 +14,7 @@ async function renewed(ids: readonly number[]) {
   const node = {
     machine: {
       leaseAliases: { resolve: (id: number) => id },
-      auth: { refusalOfLease: (_user: string, id: number) => (id % 2 === 1 ? refused : undefined) },
+      auth: { checkLease: (_user: string, id: number) => (id % 2 === 1 ? refused : undefined) },
       leaseWithoutKeys: (id: number) => ({ id, secretHash: "" }),
     },
     renewLeases: (own: readonly number[], _peek: boolean, done: (ttlsMs: number[]) => void) => {

@@ -3,7 +3,7 @@ import type { Node } from "../../node/node.js";
 import type { LeaseId } from "../../state-machine/index.js";
 import { type Problem, RequestError } from "../errors.js";
 import type { Origin } from "../origin.js";
-import { noSecret, refusalOfSecret, whenKnown } from "../session-secret.js";
+import { checkSecret, noSecret, whenKnown } from "../session-secret.js";
 
 /** The node interface needed to renew leases. */
 type RenewingNode = Pick<Node, "machine" | "read" | "renewLeases">;
@@ -20,7 +20,7 @@ export interface KeptAlive {
  */
 interface Renewal {
   readonly ttlsMs: readonly number[];
-  readonly refusal: Problem | undefined;
+  readonly denial: Problem | undefined;
   /** Whether the caller may renew any of them. */
   readonly isAllowed: boolean;
 }
@@ -47,14 +47,14 @@ export function keepAlive(
     const end = begin + bounds.keepAlivePartMax;
     renew(node, ids.slice(begin, end), origin, done, (part) => {
       const ttlsMs = before.ttlsMs.concat(part.ttlsMs);
-      const refusal = before.refusal ?? part.refusal;
+      const denial = before.denial ?? part.denial;
       const isAllowed = before.isAllowed || part.isAllowed;
-      if (end < ids.length) setImmediate(() => renewFrom(end, { ttlsMs, refusal, isAllowed }));
-      else if (refusal !== undefined && !isAllowed) done(refusal);
+      if (end < ids.length) setImmediate(() => renewFrom(end, { ttlsMs, denial, isAllowed }));
+      else if (denial !== undefined && !isAllowed) done(denial);
       else done({ kind: "keptAlive", ttlsMs });
     });
   };
-  renewFrom(0, { ttlsMs: [], refusal: undefined, isAllowed: false });
+  renewFrom(0, { ttlsMs: [], denial: undefined, isAllowed: false });
 }
 
 function renew(
@@ -73,15 +73,15 @@ function renew(
         return;
       }
       const ids = given.map((id) => node.machine.leaseAliases.resolve(id));
-      const refusals = new Map<LeaseId, Problem>();
+      const denials = new Map<LeaseId, Problem>();
       for (const id of ids) {
-        const refusal = refusalOfRenewal(node, id, origin);
-        if (refusal !== undefined) refusals.set(id, refusal);
+        const denial = checkRenewal(node, id, origin);
+        if (denial !== undefined) denials.set(id, denial);
       }
-      const own = refusals.size === 0 ? ids : ids.filter((id) => !refusals.has(id));
-      const [refusal] = refusals.values();
-      if (refusal !== undefined && own.length === 0) {
-        done({ ttlsMs: ids.map(() => 0), refusal, isAllowed: false });
+      const own = denials.size === 0 ? ids : ids.filter((id) => !denials.has(id));
+      const [denial] = denials.values();
+      if (denial !== undefined && own.length === 0) {
+        done({ ttlsMs: ids.map(() => 0), denial, isAllowed: false });
         return;
       }
       node.renewLeases(own, false, (outcome) => {
@@ -91,20 +91,20 @@ function renew(
         }
         const left = outcome.values();
         const ttlsMs =
-          refusals.size === 0 ? outcome : ids.map((id) => (refusals.has(id) ? 0 : (left.next().value ?? 0)));
-        done({ ttlsMs, refusal, isAllowed: true });
+          denials.size === 0 ? outcome : ids.map((id) => (denials.has(id) ? 0 : (left.next().value ?? 0)));
+        done({ ttlsMs, denial, isAllowed: true });
       });
     },
     true,
   );
 }
 
-function refusalOfRenewal(
+function checkRenewal(
   { machine }: RenewingNode,
   id: LeaseId,
   { client, sessionId, secret = noSecret }: Origin,
 ): Problem | undefined {
-  const refusal = machine.auth.refusalOfLease(client.user, id);
+  const denial = machine.auth.checkLease(client.user, id);
   const lease = machine.leaseWithoutKeys(id);
-  return refusal ?? (lease === undefined || id === sessionId ? undefined : refusalOfSecret(lease, secret));
+  return denial ?? (lease === undefined || id === sessionId ? undefined : checkSecret(lease, secret));
 }

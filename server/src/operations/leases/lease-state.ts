@@ -3,7 +3,7 @@ import type { Key, LeaseInfo, StateMachine } from "../../state-machine/index.js"
 import type { Problem } from "../errors.js";
 import type { LeaseRequest } from "../operation-request.js";
 import { ResponseBudget } from "../reads/response-budget.js";
-import { isOwnerless, refusalOfKeys } from "./ownerless-leases.js";
+import { checkKeys, isOwnerless } from "./ownerless-leases.js";
 
 /** Encoding overhead per path (tag and length), in bytes. */
 const PATH_OVERHEAD_BYTES = 8;
@@ -24,25 +24,25 @@ export interface LeaseState {
 export function leaseState(
   machine: StateMachine,
   user: string,
-  { lease: id, keys: asked }: LeaseRequest,
+  { lease: id, keys: wanted }: LeaseRequest,
   remainingMs: number,
 ): LeaseState | Problem {
-  const refusal = machine.auth.refusalOfLease(user, id, asked === undefined ? "none" : "list");
-  if (refusal !== undefined) return refusal;
+  const denial = machine.auth.checkLease(user, id, wanted === undefined ? "none" : "list");
+  if (denial !== undefined) return denial;
   const lease = machine.leaseInfo(id);
-  if (lease === undefined || asked === undefined) {
+  if (lease === undefined || wanted === undefined) {
     return { kind: "lease", remainingMs, lease, keys: [], more: false };
   }
   const isGuarded = isOwnerless(machine, user, lease);
-  const limit = asked.limit === 0 ? bounds.listNodesMax : Math.min(asked.limit, bounds.listNodesMax);
+  const limit = wanted.limit === 0 ? bounds.listNodesMax : Math.min(wanted.limit, bounds.listNodesMax);
   const byteBudget = new ResponseBudget();
   const keys: Key[] = [];
   let more = false;
-  for (const key of lease.keys(asked.after === "" ? "" : `${asked.after}\0`)) {
+  for (const key of lease.keys(wanted.after === "" ? "" : `${wanted.after}\0`)) {
     more = keys.length >= limit || !byteBudget.take(key.length + PATH_OVERHEAD_BYTES);
     if (more) break;
     keys.push(key);
   }
-  const hidden = isGuarded ? refusalOfKeys(machine, user, "list", keys) : undefined;
+  const hidden = isGuarded ? checkKeys(machine, user, "list", keys) : undefined;
   return hidden ?? { kind: "lease", remainingMs, lease, keys, more };
 }

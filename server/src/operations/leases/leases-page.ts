@@ -29,7 +29,7 @@ export function findLeases(
     const { machine } = node;
     const part = machine.leasesAfter(id, bounds.searchedLeasesMax);
     for (const lease of part) {
-      if (machine.auth.refusalOfLease(client.user, lease.id, "list") === undefined) found.push(lease);
+      if (machine.auth.checkLease(client.user, lease.id, "list") === undefined) found.push(lease);
     }
     const last = part[bounds.searchedLeasesMax - 1];
     if (last === undefined || found.length > limit) {

@@ -11,15 +11,15 @@ import type { ReadPace } from "../reads/read-pace.js";
 const STEP_KEYS = 1_024;
 
 /** Returns an error if the user lacks the permission for any of these keys, otherwise undefined. */
-export function refusalOfKeys(
+export function checkKeys(
   { auth }: Pick<StateMachine, "auth">,
   user: string,
   right: Right,
   keys: Iterable<Key>,
 ): Problem | undefined {
   for (const key of keys) {
-    const refusal = auth.refusalOfScope(user, right, { key, recursive: false });
-    if (refusal !== undefined) return refusal;
+    const denial = auth.checkScope(user, right, { key, recursive: false });
+    if (denial !== undefined) return denial;
   }
   return undefined;
 }
@@ -56,9 +56,9 @@ export function checkEnd(
       keys.push(key);
       if (keys.length === STEP_KEYS) break;
     }
-    const refusal = refusalOfKeys(machine, client.user, "delete", keys);
+    const denial = checkKeys(machine, client.user, "delete", keys);
     const last = keys[STEP_KEYS - 1];
-    if (refusal !== undefined || last === undefined) done(refusal);
+    if (denial !== undefined || last === undefined) done(denial);
     else pace.makeLater(() => lookAfter(last), done, client);
   };
   // A node that lags may not know the lease yet, or not all of its keys.

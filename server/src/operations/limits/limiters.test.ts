@@ -43,7 +43,7 @@ describe("the limiter of a user", () => {
     expect(taken(all.of("anna", ""), 5)).toBe(1);
     vi.advanceTimersByTime(60_000);
     expect(taken(all.of("anna", ""), 150)).toBe(100);
-    expect(all.refused.get("rate")).toBe(50 + 1 + 50 + 4 + 50);
+    expect(all.rejected.get("rate")).toBe(50 + 1 + 50 + 4 + 50);
   });
 
   it("a user's own rate limit overrides the general one", () => {
@@ -62,7 +62,7 @@ describe("the limiter of a user", () => {
     });
     limiter.end(2);
     expect(taken(limiter, 5)).toBe(2);
-    expect(all.refused.get("in flight")).toBe(2 + 1 + 3);
+    expect(all.rejected.get("in flight")).toBe(2 + 1 + 3);
   });
 });
 

@@ -57,7 +57,7 @@ const IDLE_MS = 1_000;
  */
 export class Limiters {
   /** Refused requests, by the limit that they exceeded. */
-  readonly refused = new Map<LimitedBy, number>([
+  readonly rejected = new Map<LimitedBy, number>([
     ["rate", 0],
     ["in flight", 0],
     ["answers", 0],
@@ -85,7 +85,7 @@ export class Limiters {
       name,
       () => this.#rateOf(user),
       this.#limits.userRequestsInFlightMax,
-      this.refused,
+      this.rejected,
       this.#unread,
     );
     this.#limiters.set(name, limiter);
@@ -116,7 +116,7 @@ export class Limiter {
   readonly #name: string;
   readonly #rate: () => number;
   readonly #inFlightMax: number;
-  readonly #refused: Map<LimitedBy, number>;
+  readonly #rejected: Map<LimitedBy, number>;
   /** Shared by all limiters. */
   readonly #unread: UnreadResponses;
   #inFlight = 0;
@@ -128,13 +128,13 @@ export class Limiter {
     name: string,
     rate: () => number,
     inFlightMax: number,
-    refused: Map<LimitedBy, number>,
+    rejected: Map<LimitedBy, number>,
     unread: UnreadResponses,
   ) {
     this.#name = name;
     this.#rate = rate;
     this.#inFlightMax = inFlightMax;
-    this.#refused = refused;
+    this.#rejected = rejected;
     this.#unread = unread;
   }
 
@@ -143,7 +143,7 @@ export class Limiter {
    */
   begin(): Failure | undefined {
     if (this.#inFlightMax !== 0 && this.#inFlight >= this.#inFlightMax) {
-      return this.#refusal("in flight", `${this.#inFlightMax} requests in flight at this node`);
+      return this.#reject("in flight", `${this.#inFlightMax} requests in flight at this node`);
     }
     const rate = this.#rate();
     if (rate !== 0) {
@@ -153,7 +153,7 @@ export class Limiter {
       this.#tokens = tokens;
       if (tokens < 1) {
         const retryAfterMs = Math.ceil(((1 - tokens) * 1_000) / rate);
-        return this.#refusal(
+        return this.#reject(
           "rate",
           `${rate} ${rate === 1 ? "request" : "requests"} per second at this node`,
           retryAfterMs,
@@ -171,29 +171,29 @@ export class Limiter {
   }
 
   /** Counts a response that cannot wait in whichever budget has room, or returns an error. */
-  takeAnyRoom(address: string, bytes: number): Reservation | Failure {
-    if (this.hasRoom(address, bytes)) return this.takeRoom(address, bytes);
+  takeAnyMemory(address: string, bytes: number): Reservation | Failure {
+    if (this.hasMemory(address, bytes)) return this.takeMemory(address, bytes);
     if (this.#unread.large.fits(this, bytes)) return this.#unread.large.take(this, bytes);
-    return this.#refusal("answers", "unread responses at this node");
+    return this.#reject("answers", "unread responses at this node");
   }
 
   /** Whether a response fits now. `address` (host:port) identifies its connection. */
-  hasRoom(address: string, bytes: number): boolean {
+  hasMemory(address: string, bytes: number): boolean {
     return this.#unread.paged.fits(this, bytes, laneOf(address, bytes));
   }
 
   /** Counts a response that is about to be sent. */
-  takeRoom(address: string, bytes: number): Reservation {
+  takeMemory(address: string, bytes: number): Reservation {
     return this.#unread.paged.take(this, bytes, laneOf(address, bytes));
   }
 
   /** Reserves memory for a response that does not fit now. */
-  awaitRoom(address: string, bytes: number, granted: () => void, isGone: () => boolean): Reservation {
+  awaitMemory(address: string, bytes: number, granted: () => void, isGone: () => boolean): Reservation {
     return this.#unread.paged.reserve(this, bytes, granted, laneOf(address, bytes), isGone);
   }
 
   /** Whether a large read of this connection waits for memory. */
-  isAwaitingRoom(address: string): boolean {
+  isAwaitingMemory(address: string): boolean {
     return this.#unread.paged.isBlocked(address);
   }
 
@@ -227,8 +227,8 @@ export class Limiter {
     return this.#inFlight === 0 && nowMs - this.#filledAtMs > IDLE_MS;
   }
 
-  #refusal(bound: LimitedBy, limit: string, retryAfterMs?: number): Failure {
-    this.#refused.set(bound, (this.#refused.get(bound) ?? 0) + 1);
+  #reject(bound: LimitedBy, limit: string, retryAfterMs?: number): Failure {
+    this.#rejected.set(bound, (this.#rejected.get(bound) ?? 0) + 1);
     const when = retryAfterMs === undefined ? "after a delay" : `in ${retryAfterMs} ms`;
     const message = `${this.#name} has reached the limit of ${limit}: try again ${when}`;
     return {

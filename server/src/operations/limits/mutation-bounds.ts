@@ -29,7 +29,7 @@ export function checked(
       checkBytes(mutation, agreed);
       return mutation;
     case "txn":
-      checkWhole(mutation, limits?.txnOperationsMax ?? agreed.txnOperationsMax, agreed);
+      checkTxnLimits(mutation, limits?.txnOperationsMax ?? agreed.txnOperationsMax, agreed);
       return mutation;
     case "grant":
       return checkedGrant(mutation, limits);
@@ -79,7 +79,7 @@ export function checkedGrant(grant: Grant, limits: MutationLimits = bounds): Gra
   return ttlMs < bounds.leaseTtlMinMs ? { ...grant, ttlMs: bounds.leaseTtlMinMs } : grant;
 }
 
-function checkWhole(txn: Txn, operationsMax: number, agreed: RequestLimits): void {
+function checkTxnLimits(txn: Txn, operationsMax: number, agreed: RequestLimits): void {
   const defect = checkTxn(txn, operationsMax);
   switch (defect?.kind) {
     case undefined:

@@ -29,5 +29,5 @@ export interface MutationLimits {
   /**
    * Set for protocols without pagination, where a transaction's reads must either return everything or fail.
    */
-  readonly readsWhole?: true;
+  readonly isUnpaged?: true;
 }

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { bounds } from "../../bounds.js";
 import { put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { refusalOfRetaining } from "./retained-results.js";
+import { checkRetainedBytes } from "./retained-results.js";
 
 const MIB = 1_048_576;
 
@@ -13,7 +13,7 @@ it("a node without memory rejects only large results, and more results of the se
   for (const session of idle) t.on(session, 1, body);
   const node = { machine: t.machine, memory: { freeBytes: MIB } };
   const codeOf = (sessionId: number, returnedBytes: number): string | undefined =>
-    refusalOfRetaining(node, { user: "", sessionId, body, returnedBytes })?.code;
+    checkRetainedBytes(node, { user: "", sessionId, body, returnedBytes })?.code;
   const [other, first = 0] = [t.session(), ...idle];
   expect([0, 2_000, MIB].map((bytes) => codeOf(other, bytes))).toEqual([
     undefined,

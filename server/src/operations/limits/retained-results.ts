@@ -41,14 +41,14 @@ export function retainedBytesMax({ memory }: Pick<RetainingNode, "memory">): num
  *
  * Invariant: a write with a small result, in a session that retains little, is never rejected.
  */
-export function refusalOfRetaining(node: RetainingNode, write: RetainedWrite): ErrorResult | undefined {
+export function checkRetainedBytes(node: RetainingNode, write: RetainedWrite): ErrorResult | undefined {
   const { machine } = node;
   const { user, sessionId, body, returnedBytes } = write;
   const ownBytes = machine.leaseWithoutKeys(sessionId)?.session?.resultBytes ?? 0;
   const isSmall = returnedBytes <= bounds.smallResultBytesMax && ownBytes < SESSION_RESERVED_BYTES;
   if (isSmall || body.kind === "revoke") return undefined;
   const bytes = machine.roughResultBytes;
-  if (returnedBytes === 0 || bytes <= retainedBytesMax(node)) return machine.auth.refusalOfResults(user);
+  if (returnedBytes === 0 || bytes <= retainedBytesMax(node)) return machine.auth.checkResultShare(user);
   return {
     kind: "error",
     code: "SESSION_FULL",

@@ -17,7 +17,7 @@ let audit: Audit;
 beforeEach(() => {
   vi.useFakeTimers();
   records = [];
-  audit = new Audit({ note: (record) => void records.push(record) }, () => "n1");
+  audit = new Audit({ append: (record) => void records.push(record) }, () => "n1");
 });
 afterEach(() => void vi.useRealTimers());
 
@@ -50,12 +50,12 @@ it("truncates overlong names in audit records", () => {
 it("rate-limits audit records of anonymous rejections, but not those of known users", () => {
   for (let i = 0; i < 10 * bounds.auditAnonymousMax; i += 1) {
     logIn("anna");
-    audit.refused("/quorate.v1.KVService/Get", "", "10.0.0.1:5000", refusal);
+    audit.denied("/quorate.v1.KVService/Get", "", "10.0.0.1:5000", refusal);
   }
   expect(records).toHaveLength(bounds.auditAnonymousMax);
   logIn("anna", "", null);
   logIn("anna", "bert");
-  audit.refused("/quorate.v1.KVService/Get", "bert", "10.0.0.1:5000", refusal);
+  audit.denied("/quorate.v1.KVService/Get", "bert", "10.0.0.1:5000", refusal);
   expect(records).toHaveLength(bounds.auditAnonymousMax + 3);
   vi.advanceTimersByTime(60_000);
   logIn("anna");

@@ -4,7 +4,7 @@ import { isProblem, type Problem } from "../errors.js";
 import {
   isGranted,
   type OperationRequest,
-  type Outcome,
+  type OpResult,
   type RequestInfo,
   subjectsOf,
 } from "../operation-request.js";
@@ -54,12 +54,12 @@ export type GivenRights = Pick<AuditRecord, "roles" | "administrator">;
 
 /** The destination of audit records. */
 export interface AuditSink {
-  note(record: AuditRecord): void;
+  append(record: AuditRecord): void;
   /** The number of records lost since the last successful write. */
   readonly lost?: number;
 }
 
-const refusals: ReadonlySet<string> = new Set(["UNAUTHENTICATED", "PERMISSION_DENIED"]);
+const denialCodes: ReadonlySet<string> = new Set(["UNAUTHENTICATED", "PERMISSION_DENIED"]);
 
 /**
  * Records every change that clients request and every permission denial. Records of failed calls and joins
@@ -79,17 +79,17 @@ export class Audit {
   }
 
   /** Audits a completed operation. */
-  operation({ call, request, origin }: RequestInfo, outcome: Outcome | Problem): void {
+  operation({ call, request, origin }: RequestInfo, outcome: OpResult | Problem): void {
     const code = isProblem(outcome) ? outcome.code : undefined;
-    const isRefused = code !== undefined && refusals.has(code);
-    if (!call.changes && !isRefused) return;
+    const isDenied = code !== undefined && denialCodes.has(code);
+    if (!call.changes && !isDenied) return;
     const { client, sessionId = 0, sequence = 0 } = origin;
-    this.#note({
+    this.#record({
       user: client.user,
       address: client.address,
       call: call.audited,
       outcome: code ?? "ok",
-      subjects: isGranted(outcome) ? [`lease ${outcome.lease}`] : subjectsOf(request, isRefused),
+      subjects: isGranted(outcome) ? [`lease ${outcome.lease}`] : subjectsOf(request, isDenied),
       ...(sessionId === 0 ? {} : { session: sessionId, sequence }),
       ...(code !== undefined || outcome.revision === undefined ? {} : { revision: outcome.revision }),
       ...extentOf(request, outcome),
@@ -107,7 +107,7 @@ export class Audit {
     code: string | undefined,
     given: GivenRights = {},
   ): void {
-    if (!call.changes && (code === undefined || !refusals.has(code))) return;
+    if (!call.changes && (code === undefined || !denialCodes.has(code))) return;
     const record = {
       user,
       address,
@@ -116,32 +116,32 @@ export class Audit {
       subjects,
       ...(code === undefined ? given : {}),
     };
-    if (user === "" && (code !== undefined || call.isRationed)) this.#noteAnonymous(record);
-    else this.#note(record);
+    if (user === "" && (code !== undefined || call.isRationed)) this.#recordAnonymous(record);
+    else this.#record(record);
   }
 
   /**
    * Records a call or stream request that failed authentication or authorization. Ignores other rejections.
    */
-  refused(
+  denied(
     call: string,
     user: string,
     address: string,
     { code }: Problem,
     subjects: readonly string[] = [],
   ): void {
-    if (!refusals.has(code)) return;
+    if (!denialCodes.has(code)) return;
     const record = { user, address, call, subjects, outcome: code };
-    if (user === "") this.#noteAnonymous(record);
-    else this.#note(record);
+    if (user === "") this.#recordAnonymous(record);
+    else this.#record(record);
   }
 
   /** Records that `quorate auth regain` made a user an administrator. */
   regained(user: string): void {
-    this.#note({ user: "", address: "", call: "auth regain", subjects: [user], outcome: "ok" });
+    this.#record({ user: "", address: "", call: "auth regain", subjects: [user], outcome: "ok" });
   }
 
-  #noteAnonymous(record: Omit<AuditRecord, "time" | "node">): void {
+  #recordAnonymous(record: Omit<AuditRecord, "time" | "node">): void {
     const nowMs = performance.now();
     if (nowMs - this.#minuteBeganMs >= 60_000) {
       this.#minuteBeganMs = nowMs;
@@ -152,21 +152,21 @@ export class Audit {
       return;
     }
     this.#ofNobody += 1;
-    this.#note({ ...record, ...(this.#leftOut === 0 ? {} : { leftOut: this.#leftOut }) });
+    this.#record({ ...record, ...(this.#leftOut === 0 ? {} : { leftOut: this.#leftOut }) });
     this.#leftOut = 0;
   }
 
-  #note(record: Omit<AuditRecord, "time" | "node">): void {
+  #record(record: Omit<AuditRecord, "time" | "node">): void {
     // Truncate the names, because a rejected request may not have been validated.
     const subjects = record.subjects.map((subject) => subject.slice(0, bounds.pathBytesMax));
-    this.#sink.note({ time: new Date().toISOString(), node: this.#node(), ...record, subjects });
+    this.#sink.append({ time: new Date().toISOString(), node: this.#node(), ...record, subjects });
   }
 }
 
 /** The audit details of a change, beyond its keys. */
 function extentOf(
   request: OperationRequest,
-  outcome: Outcome | Problem,
+  outcome: OpResult | Problem,
 ): Pick<AuditRecord, "recursive" | "end" | "deleted" | "succeeded"> {
   if ("succeeded" in outcome && typeof outcome.succeeded === "boolean")
     return { succeeded: outcome.succeeded };

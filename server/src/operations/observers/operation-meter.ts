@@ -33,7 +33,7 @@ export class OperationMeter {
   }
 
   /** Records the completion of an operation. `code` is its error code, if it failed. */
-  answered(code: WireErrorCode | undefined): void {
+  completed(code: WireErrorCode | undefined): void {
     if (code === undefined) this.succeeded += 1;
     else this.failures.set(code, (this.failures.get(code) ?? 0) + 1);
   }

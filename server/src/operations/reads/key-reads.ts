@@ -10,7 +10,7 @@ import { deferringValues } from "./deferred-values.js";
 import { ListCache } from "./list-cache.js";
 import type { ReadPace } from "./read-pace.js";
 import { pagedBytes, readInSteps } from "./reserved-steps.js";
-import { readingWhole, type Selection } from "./whole-read.js";
+import { readingUnpaged, type Selection } from "./unpaged-read.js";
 import { withinMemory } from "./within-memory.js";
 
 /**
@@ -29,7 +29,7 @@ export interface KeyReadsParts {
 }
 
 /** The options of a list that is read completely, whatever its size. */
-export interface WholeList {
+export interface UnpagedList {
   readonly selection?: Selection | undefined;
   /** Whether the caller uses each value only while it encodes it, as a step of a paced read. */
   readonly streamsValues?: boolean;
@@ -53,37 +53,37 @@ export class KeyReads {
     const { node, pace } = this.#parts;
     const get = (): void => {
       const { machine } = node;
-      end(machine.auth.refusalOf(client.user, range) ?? advised(machine.read(range), freshness));
+      end(machine.auth.check(client.user, range) ?? advised(machine.read(range), freshness));
     };
     const read = (): void => this.#afterApply(end, get);
     const end = withinMemory<RangeResult>(pace, client, resultBytes, read, (found) => operation.end(found));
     const readUnlessGone = (): void => (client.isGone ? end(unawaited) : read());
-    this.#whenFresh(operation, freshness, () => {
+    this.#whenReadable(operation, freshness, () => {
       if (node.machine.mayReadStorage(range)) pace.make(read, end, client);
       else if (client.whenWritable === undefined) readUnlessGone();
       else client.whenWritable(readUnlessGone);
     });
   }
 
-  /** Reads a list incrementally. Returns as much as fits in one response, or everything if `whole` is set. */
+  /** Reads a list incrementally. Returns as much as fits in one response, or everything if `unpaged` is set. */
   list(
     operation: InFlightOperation<RangeResult>,
     range: Range,
     freshness: Freshness,
-    whole?: WholeList,
+    unpaged?: UnpagedList,
   ): void {
-    const bytesMax = whole === undefined ? bounds.responseBytesMax : bounds.unpagedResponseBytesMax;
-    const isCached = whole?.selection === undefined;
-    const defer = whole?.streamsValues === true ? this.#defer : undefined;
+    const bytesMax = unpaged === undefined ? bounds.responseBytesMax : bounds.unpagedResponseBytesMax;
+    const isCached = unpaged?.selection === undefined;
+    const defer = unpaged?.streamsValues === true ? this.#defer : undefined;
     const { node, pace } = this.#parts;
     const { client } = operation.origin;
     const read = (): void => this.#afterApply(end, list);
     const bytesOf = (found: RangeResult): number => pagedBytes(client, bytesMax, found);
     const end = withinMemory(pace, client, bytesOf, read, (found) => operation.end(found));
     const list = (): void => {
-      const refusal = node.machine.auth.refusalOf(client.user, range);
-      if (refusal !== undefined) {
-        end(refusal);
+      const denial = node.machine.auth.check(client.user, range);
+      if (denial !== undefined) {
+        end(denial);
         return;
       }
       const kept = isCached ? this.#kept.find(node.machine, range, bytesMax) : undefined;
@@ -100,29 +100,29 @@ export class KeyReads {
         end(advised(outcome, freshness));
       };
       const begin = (bytes: number): Steps<RangeResult | Problem> =>
-        whole === undefined
+        unpaged === undefined
           ? readingBounded(() => node.machine, range, bytes)
-          : readingWhole(() => node.machine, range, bytes, { selection: whole.selection, defer });
+          : readingUnpaged(() => node.machine, range, bytes, { selection: unpaged.selection, defer });
       readInSteps<RangeResult>(pace, { client, bytesMax, canGrow: true, begin, done });
     };
-    this.#whenFresh(operation, freshness, () => pace.make(read, end, client));
+    this.#whenReadable(operation, freshness, () => pace.make(read, end, client));
   }
 
-  #whenFresh(operation: InFlightOperation<RangeResult>, freshness: Freshness, read: () => void): void {
+  #whenReadable(operation: InFlightOperation<RangeResult>, freshness: Freshness, read: () => void): void {
     const { node, minRevisionWaitMs } = this.#parts;
-    const fresh = (failure?: Failure): void => {
+    const onReadable = (failure?: Failure): void => {
       if (failure === undefined) read();
       else operation.end(failure);
     };
-    if (freshness === "linearizable") node.read(fresh);
-    else node.readAt(freshness, minRevisionWaitMs, fresh);
+    if (freshness === "linearizable") node.read(onReadable);
+    else node.readAt(freshness, minRevisionWaitMs, onReadable);
   }
 
   /** Waits again for any partly applied entry, since the read may have been queued. */
-  #afterApply(refuse: (failure: Failure) => void, read: () => void): void {
+  #afterApply(reject: (failure: Failure) => void, read: () => void): void {
     const { node, requestLog } = this.#parts;
     node.afterApply((failure) => {
-      if (failure !== undefined) refuse(failure);
+      if (failure !== undefined) reject(failure);
       else if (requestLog === undefined) read();
       else requestLog.reading(read);
     });

@@ -30,19 +30,19 @@ export function readTxn(
   done: (outcome: Result | Problem) => void,
 ): void {
   const { client, sessionId = 0, limits } = origin;
-  const readsWhole = limits?.readsWhole === true;
+  const isUnpaged = limits?.isUnpaged === true;
   function* begin(bytesMax: number): Steps<TxnResult | Problem> {
     for (let attempt = 0; attempt < bounds.statAttemptsMax; attempt += 1) {
       const outcome =
-        refusalOfSession(node, client.user, sessionId) ??
-        node.machine.auth.refusalOf(client.user, txn, fence) ??
+        checkSessionAccess(node, client.user, sessionId) ??
+        node.machine.auth.check(client.user, txn, fence) ??
         (fence && node.machine.checkFence(fence)) ??
-        (yield* readingTxn(() => node.machine, txn, readsWhole, bytesMax));
+        (yield* readingTxn(() => node.machine, txn, isUnpaged, bytesMax));
       if (outcome !== undefined) return outcome;
     }
     return overtaken;
   }
-  const bytesMax = txnBytesMax(readsWhole);
+  const bytesMax = txnBytesMax(isUnpaged);
   const read = (): void => readInSteps<TxnResult>(pace, { client, bytesMax, begin, done: end });
   const end = withinMemory<TxnResult>(
     pace,
@@ -58,8 +58,8 @@ export function readTxn(
 }
 
 /** Checks the request's session. Another user's session is reported as nonexistent. */
-function refusalOfSession({ machine }: ReadingNode, user: string, id: number): Problem | undefined {
+function checkSessionAccess({ machine }: ReadingNode, user: string, id: number): Problem | undefined {
   if (id === 0) return undefined;
   const exists = machine.leaseWithoutKeys(id)?.session !== undefined;
-  return exists && machine.auth.refusalOfLease(user, id) === undefined ? undefined : expired(id);
+  return exists && machine.auth.checkLease(user, id) === undefined ? undefined : expired(id);
 }

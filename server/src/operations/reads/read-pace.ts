@@ -8,7 +8,7 @@ import type { Client } from "../origin.js";
 interface PacedRead {
   readonly make: () => void;
   /** Called instead of `make` if the node stops first, or the client no longer waits. */
-  readonly refuse: (failure: Failure) => void;
+  readonly reject: (failure: Failure) => void;
   readonly client: Client | undefined;
 }
 
@@ -39,12 +39,12 @@ export class ReadPace {
    * Runs a read now, or queues it behind the reads already waiting. If it cannot run, calls `refuse` with the
    * reason.
    */
-  make(make: () => void, refuse: PacedRead["refuse"], client?: Client): void {
+  make(make: () => void, reject: PacedRead["reject"], client?: Client): void {
     if (this.#isOver) {
-      refuse(stopping);
+      reject(stopping);
       return;
     }
-    const read = { make, refuse, client };
+    const read = { make, reject, client };
     if (this.#tookMs >= bounds.readsTurnMs || this.#waiting.length > 0) this.#waiting.push(read);
     else this.#make(read);
     if (this.#isScheduled) return;
@@ -53,14 +53,14 @@ export class ReadPace {
   }
 
   /** Schedules the next step of a long read for a later event-loop iteration. */
-  makeLater(read: () => void, refuse: PacedRead["refuse"], client?: Client): void {
-    setImmediate(() => this.make(read, refuse, client));
+  makeLater(read: () => void, reject: PacedRead["reject"], client?: Client): void {
+    setImmediate(() => this.make(read, reject, client));
   }
 
   /** Called when the node stops. */
   stop(): void {
     this.#isOver = true;
-    for (const { refuse } of this.#waiting.splice(0)) refuse(stopping);
+    for (const { reject } of this.#waiting.splice(0)) reject(stopping);
   }
 
   #make(read: PacedRead): void {
@@ -68,14 +68,14 @@ export class ReadPace {
     else read.client.whenWritable(() => this.#makeNow(read));
   }
 
-  #makeNow({ make, refuse, client }: PacedRead): void {
+  #makeNow({ make, reject, client }: PacedRead): void {
     if (this.#isOver || client?.isGone) {
-      refuse(this.#isOver ? stopping : unawaited);
+      reject(this.#isOver ? stopping : unawaited);
       return;
     }
     this.#afterApply((failure) => {
       if (failure === undefined) this.#count(make);
-      else refuse(failure);
+      else reject(failure);
     });
   }
 

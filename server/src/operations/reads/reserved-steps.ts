@@ -4,7 +4,7 @@ import { type RangeResult, resultBytes, type Steps, type TxnResult } from "../..
 import { isProblem, type Problem } from "../errors.js";
 import type { Client } from "../origin.js";
 import type { ReadPace } from "./read-pace.js";
-import { ResponseTooLarge } from "./whole-read.js";
+import { ResponseTooLarge } from "./unpaged-read.js";
 
 /** An incremental read whose first step reads only a small amount. */
 export interface SteppedRead<Found> {
@@ -30,8 +30,8 @@ export function readInSteps<Found extends RangeResult | TxnResult>(
 ): void {
   let bytesMax = firstBytesMax;
   const memory = bytesMax > bounds.responseBytesMax ? client.memory : undefined;
-  const refuse = (failure: Failure): void => done(failure);
-  const later = (read: () => void): void => pace.makeLater(read, refuse, client);
+  const reject = (failure: Failure): void => done(failure);
+  const later = (read: () => void): void => pace.makeLater(read, reject, client);
   const restart = (): void => later(() => go(begin(bytesMax)));
   const go = (steps: Steps<Found | Problem>): void => {
     const step = steps.next();

@@ -21,7 +21,7 @@ import {
 import { isProblem, type Problem, RequestError } from "../errors.js";
 import { readingBounded } from "./bounded-read.js";
 import { ReadStep, STEP_ENTRIES } from "./read-step.js";
-import { ResponseTooLarge, readingWhole } from "./whole-read.js";
+import { ResponseTooLarge, readingUnpaged } from "./unpaged-read.js";
 
 type Read = Pick<StateMachine, "read" | "revision" | "countChildren">;
 
@@ -29,13 +29,13 @@ type Read = Pick<StateMachine, "read" | "revision" | "countChildren">;
  * Returns the maximum response size of a read-only transaction, which depends on whether the protocol
  * supports pagination.
  */
-export function txnBytesMax(readsWhole: boolean): number {
-  return readsWhole ? bounds.unpagedResponseBytesMax : bounds.responseBytesMax;
+export function txnBytesMax(isUnpaged: boolean): number {
+  return isUnpaged ? bounds.unpagedResponseBytesMax : bounds.responseBytesMax;
 }
 
 /**
  * Evaluates a read-only transaction incrementally. The state may change between steps. If the byte limit is
- * exceeded, it fails when `readsWhole` is set, and is otherwise truncated like any native API response.
+ * exceeded, it fails when `isUnpaged` is set, and is otherwise truncated like any native API response.
  *
  * Invariant: the result equals that of applying the transaction at the revision of the first step. Returns
  * undefined if that revision is compacted midway.
@@ -43,10 +43,10 @@ export function txnBytesMax(readsWhole: boolean): number {
 export function* readingTxn(
   machine: () => Read,
   txn: Txn,
-  readsWhole: boolean,
-  bytesMax = txnBytesMax(readsWhole),
+  isUnpaged: boolean,
+  bytesMax = txnBytesMax(isUnpaged),
 ): Steps<TxnResult | Problem | undefined> {
-  const read = new TxnRead(machine, readsWhole, bytesMax);
+  const read = new TxnRead(machine, isUnpaged, bytesMax);
   const outcome = yield* read.evaluating(txn);
   const isOvertaken =
     outcome.kind === "error" && outcome.code === "COMPACTED" && outcome.revision > read.revision;
@@ -56,15 +56,15 @@ export function* readingTxn(
 class TxnRead {
   readonly revision: number;
   readonly #machine: () => Read;
-  readonly #readsWhole: boolean;
+  readonly #isUnpaged: boolean;
   readonly #byteBudget: ByteBudget;
   readonly #comparer = new Comparer(true);
   readonly #step = new ReadStep();
 
-  constructor(machine: () => Read, readsWhole: boolean, bytesMax: number) {
+  constructor(machine: () => Read, isUnpaged: boolean, bytesMax: number) {
     this.revision = machine().revision;
     this.#machine = machine;
-    this.#readsWhole = readsWhole;
+    this.#isUnpaged = isUnpaged;
     this.#byteBudget = { leftBytes: bytesMax };
   }
 
@@ -114,23 +114,23 @@ class TxnRead {
         isFound ||= last !== undefined;
         key = page.more && last !== undefined ? `${last.key}\0` : undefined;
         yield* this.#counting(page, comparer.readBytes - readBytes);
-        if (!holds) return comparer.refusal ?? false;
+        if (!holds) return comparer.rejection ?? false;
       }
     }
     return isFound || comparer.holdsFor(undefined, compare);
   }
 
-  *#reading(asked: Range): Steps<Result | Problem> {
+  *#reading(range: Range): Steps<Result | Problem> {
     const { revision } = this;
-    if (asked.revision > revision) {
-      const message = `revision ${asked.revision} has not happened yet`;
+    if (range.revision > revision) {
+      const message = `revision ${range.revision} has not happened yet`;
       return { kind: "error", code: "FUTURE_REVISION", message, revision };
     }
-    const outcome = yield* this.#fetching(asked.revision === 0 ? { ...asked, revision } : asked);
+    const outcome = yield* this.#fetching(range.revision === 0 ? { ...range, revision } : range);
     if (isProblem(outcome)) return outcome;
     const found = { ...outcome, revision };
     yield* this.#counting(found);
-    if (!this.#readsWhole) return cut(found, this.#byteBudget);
+    if (!this.#isUnpaged) return cut(found, this.#byteBudget);
     this.#byteBudget.leftBytes -= resultBytes(found);
     return this.#byteBudget.leftBytes < 0 ? new ResponseTooLarge(txnBytesMax(true)) : found;
   }
@@ -138,7 +138,7 @@ class TxnRead {
   *#fetching(range: Range): Steps<RangeResult | Problem> {
     if (range.end === undefined) return this.#machine().read(range);
     const { leftBytes } = this.#byteBudget;
-    if (this.#readsWhole) return yield* readingWhole(this.#machine, range, leftBytes);
+    if (this.#isUnpaged) return yield* readingUnpaged(this.#machine, range, leftBytes);
     return yield* readingBounded(
       this.#machine,
       { ...range, limit: range.limit || bounds.responseItemsMax },

@@ -75,7 +75,7 @@ const leaseKeys = { kind: "timeToLive", lease: 7, keys: { after: "", limit: 0 } 
 it.each<[string, Read]>([
   ["get", get],
   ["list", (origin, done) => operations.read(origin, directory, done)],
-  ["unpaged list", (origin, done) => operations.readWhole(origin, { ...directory, limit: 0 }, done)],
+  ["unpaged list", (origin, done) => operations.readUnpaged(origin, { ...directory, limit: 0 }, done)],
   ["transaction", (origin, done) => operations.change(origin, txn([], [range("/d/large")]), done)],
   ["history", (origin, done) => operations.history(origin, { key: "/d/large", from: 0, to: 0 }, 0, done)],
   ["lease's keys", (origin, done) => operations.timeToLive(origin, leaseKeys, done)],

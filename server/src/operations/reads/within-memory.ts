@@ -25,12 +25,12 @@ export function withinMemory<Found extends { readonly kind: string }>(
     reservation?.release();
     if (bytes > bounds.unreadSmallBytes && client.keepUntilSent !== undefined) {
       const { limiter, address } = client;
-      if (bytes > 2 * reservedBytes && !limiter.hasRoom(address, bytes)) {
+      if (bytes > 2 * reservedBytes && !limiter.hasMemory(address, bytes)) {
         reservedBytes = bytes;
-        reservation = limiter.awaitRoom(address, bytes, granted, () => client.isGone);
+        reservation = limiter.awaitMemory(address, bytes, granted, () => client.isGone);
         return;
       }
-      client.keepUntilSent(limiter.takeRoom(address, bytes));
+      client.keepUntilSent(limiter.takeMemory(address, bytes));
     }
     done(outcome);
   };

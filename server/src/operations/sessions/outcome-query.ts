@@ -3,7 +3,7 @@ import type { Node } from "../../node/node.js";
 import type { Done } from "../../node/requests/proposals.js";
 import { withdrawal } from "../../state-machine/index.js";
 import { type Problem, RequestError } from "../errors.js";
-import { checkSession, type PresentedSecret, refusalOfQuestion } from "../session-secret.js";
+import { checkQuerySecret, checkSession, type PresentedSecret } from "../session-secret.js";
 
 /** Identifies a mutation of a session, and the caller that wants its outcome. */
 export interface OutcomeQuery {
@@ -30,11 +30,11 @@ export function queryOutcome(
   done: Done,
   rejected: (problem: Problem) => void,
 ): void {
-  checkSession(node, sessionId, secret, refusalOfQuestion, (refusal) => {
+  checkSession(node, sessionId, secret, checkQuerySecret, (rejection) => {
     // Reject other users here. The state machine would tell them that the session does not exist, which would
     // wrongly imply that the mutation will never be applied.
-    const stranger = node.machine.auth.refusalOfLease(user, sessionId);
-    const problem = refusal ?? stranger ?? problemOfDistance(node, sessionId, sequence);
+    const denial = node.machine.auth.checkLease(user, sessionId);
+    const problem = rejection ?? denial ?? problemOfDistance(node, sessionId, sequence);
     if (problem !== undefined) {
       rejected(problem);
       return;

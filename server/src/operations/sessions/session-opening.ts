@@ -7,7 +7,7 @@ import { isProblem, type Problem, RequestError } from "../errors.js";
 import { checkedGrant } from "../limits/mutation-bounds.js";
 import type { Audit } from "../observers/audit.js";
 import type { Client } from "../origin.js";
-import { expired, type PresentedSecret, refusalOfSecret } from "../session-secret.js";
+import { checkSecret, expired, type PresentedSecret } from "../session-secret.js";
 import type { LostRevisions } from "./lost-revisions.js";
 
 const CONNECT_PATH = "/quorate.v1.SessionService/Connect";
@@ -66,9 +66,9 @@ export class SessionOpening {
       ...(secretHash !== "" && { secretHash }),
       ...(clientInfo !== undefined && { client: bounded(clientInfo) }),
     };
-    const refusal = node.machine.auth.refusalOfMore(user, grant) ?? limiter.begin();
-    if (refusal !== undefined) {
-      failed(refusal);
+    const rejection = node.machine.auth.checkLeaseShare(user, grant) ?? limiter.begin();
+    if (rejection !== undefined) {
+      failed(rejection);
       return;
     }
     node.submit(sessionless(grant, undefined, user), (outcome) => {
@@ -99,9 +99,8 @@ export class SessionOpening {
       else if (lost !== undefined) failed(lost);
       else if (session === undefined || !session.isSession) failed(expired(id));
       else {
-        const stranger =
-          machine.auth.refusalOfLease(client.user, id) ?? refusalOfSecret(session, this.#parts.secret);
-        if (stranger !== undefined) this.#refuse(id, stranger);
+        const denial = machine.auth.checkLease(client.user, id) ?? checkSecret(session, this.#parts.secret);
+        if (denial !== undefined) this.#reject(id, denial);
         else this.#renew(id);
       }
     }, true);
@@ -113,9 +112,9 @@ export class SessionOpening {
     return lostRevisions.problemOf(node.machine, this.#parts.seenRevision);
   }
 
-  #refuse(id: number, problem: Problem): void {
+  #reject(id: number, problem: Problem): void {
     const { audit, client, failed } = this.#parts;
-    audit?.refused(CONNECT_PATH, client.user, client.address, problem, [`lease ${id}`]);
+    audit?.denied(CONNECT_PATH, client.user, client.address, problem, [`lease ${id}`]);
     failed(problem);
   }
 

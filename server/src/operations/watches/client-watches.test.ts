@@ -10,20 +10,20 @@ afterEach(() => {
 /** Opens a watch with `outlivesLeader` set, on a leaderless node at revision 5. */
 function watchWithoutLeader(startRevision: number) {
   vi.useFakeTimers();
-  const machine = { isWhole: true, revision: 5, compactedRevision: 0, historyId: "1" };
+  const machine = { isApplied: true, revision: 5, compactedRevision: 0, historyId: "1" };
   const cluster: { failure?: Failure } = { failure: { kind: "failure", code: "NO_QUORUM", message: "" } };
   const add = vi.fn((_spec: unknown, nextRevision: number) => ({ nextRevision }));
   const watches = new ClientWatches({
     node: {
       machine,
-      isHeard: false,
+      hasLeaderContact: false,
       onStop: () => () => undefined,
       read: (fresh: (failure?: Failure) => void) => fresh(cluster.failure),
       watches: { add },
     },
     access: {
       whileOpen: () => () => undefined,
-      refusalOf: () => undefined,
+      check: () => undefined,
       narrowed: (spec: unknown) => spec,
     },
     pace: { make: (read: () => void) => read() },

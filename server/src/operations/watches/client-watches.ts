@@ -11,7 +11,7 @@ import type { WatchAccess } from "./watch-access.js";
 import { problemOfStart } from "./watch-start.js";
 
 /** The parts of a node that watches need. */
-export type WatchNode = Pick<Node, "machine" | "isHeard" | "read" | "watches" | "onStop">;
+export type WatchNode = Pick<Node, "machine" | "hasLeaderContact" | "read" | "watches" | "onStop">;
 
 /** What a client wants to watch. */
 export interface WatchRequest {
@@ -122,7 +122,7 @@ export class ClientWatches {
   /** Begins a watch. It may end before this returns. */
   add(request: WatchRequest, sink: ClientWatchSink): ClientWatch {
     const watch = new ClientWatch(this, request.spec, sink);
-    const problem = this.#refusalOf(request);
+    const problem = this.#checkLimits(request);
     if (problem !== undefined) {
       sink.ended(problem);
       return watch;
@@ -132,10 +132,9 @@ export class ClientWatches {
     // If permission is denied locally, catch up with the leader first: the permission may have just been
     // granted.
     const isLocal =
-      this.#isServedFrom(request.startRevision) &&
-      access.refusalOf(access.narrowed(request.spec)) === undefined;
+      this.#isServedFrom(request.startRevision) && access.check(access.narrowed(request.spec)) === undefined;
     if (isLocal) this.#begin(watch, request);
-    else this.#beginWhenFresh(watch, request);
+    else this.#beginAfterRead(watch, request);
     return watch;
   }
 
@@ -146,14 +145,14 @@ export class ClientWatches {
    * Invariant: a watch without a start revision delivers no change that was acknowledged before its request.
    * With `outlivesLeader`, such a watch therefore waits until there is a leader.
    */
-  #beginWhenFresh(watch: ClientWatch, request: WatchRequest): void {
+  #beginAfterRead(watch: ClientWatch, request: WatchRequest): void {
     if (!this.#watches.has(watch)) return;
     this.#hasUnchecked = true;
     this.#parts.node.read((failure) => {
       if (!this.#watches.has(watch)) return;
       if (failure !== undefined && failure.code !== "UNAVAILABLE" && this.outlivesLeader) {
         if (request.startRevision !== 0) this.#beginLocally(watch, request);
-        else setTimeout(() => this.#beginWhenFresh(watch, request), bounds.watchStartRetryMs).unref();
+        else setTimeout(() => this.#beginAfterRead(watch, request), bounds.watchStartRetryMs).unref();
         return;
       }
       const strange = failure ?? request.problem?.();
@@ -174,12 +173,12 @@ export class ClientWatches {
     return this.#parts.stream.outlivesLeader === true;
   }
 
-  #refusalOf({ initial }: WatchRequest): Problem | undefined {
+  #checkLimits({ initial }: WatchRequest): Problem | undefined {
     const { watchesMax = bounds.watchesPerStreamMax } = this.#parts.stream;
     if (this.#watches.size >= watchesMax) {
       return new RequestError("OVERLOADED", `a stream is limited to ${watchesMax} watches`);
     }
-    return initial ? this.#parts.access.refusalOfRead() : undefined;
+    return initial ? this.#parts.access.admitRead() : undefined;
   }
 
   /**
@@ -188,10 +187,10 @@ export class ClientWatches {
    * watches.
    */
   #isServedFrom(startRevision: number): boolean {
-    const { machine, isHeard } = this.#parts.node;
+    const { machine, hasLeaderContact } = this.#parts.node;
     return (
-      machine.isWhole &&
-      isHeard &&
+      machine.isApplied &&
+      hasLeaderContact &&
       startRevision !== 0 &&
       startRevision <= machine.revision + 1 &&
       machine.historyId !== ""
@@ -205,7 +204,7 @@ export class ClientWatches {
     watch.accessVersion = this.#accessVersion;
     const { revision, compactedRevision } = node.machine;
     const problem =
-      access.refusalOf(spec) ??
+      access.check(spec) ??
       problemOfStart(startRevision, takesFuture ? startRevision : revision, compactedRevision);
     if (problem !== undefined) {
       this.end(watch, problem);
@@ -225,7 +224,7 @@ export class ClientWatches {
     const { turns, access } = this.#parts;
     const { key } = watch.spec;
     const lock = key.slice(0, Math.max(0, key.lastIndexOf("/")));
-    const isPermitted = (): boolean => access.refusalOf(access.narrowed(queueSpec(lock))) === undefined;
+    const isPermitted = (): boolean => access.check(access.narrowed(queueSpec(lock))) === undefined;
     if (!isPermitted()) onTurn(0);
     else {
       watch.forgetTurn = turns.add(lock, key, (revision) => {
@@ -287,9 +286,10 @@ export class ClientWatches {
     const problem = access.renew();
     if (problem !== undefined) stream.fail(problem);
     // This runs twice a second to check tokens, mostly with unchanged permissions.
-    const isDue = this.#sweptVersion !== this.#accessVersion || (this.#hasUnchecked && !node.isHeard);
+    const isDue =
+      this.#sweptVersion !== this.#accessVersion || (this.#hasUnchecked && !node.hasLeaderContact);
     if (this.#isSweeping || !isDue) return;
-    if (!node.isHeard) this.#hasUnchecked = false;
+    if (!node.hasLeaderContact) this.#hasUnchecked = false;
     this.#sweptVersion = this.#accessVersion;
     this.#isSweeping = true;
     const done = (): void => {
@@ -303,10 +303,10 @@ export class ClientWatches {
     const hasBegun = watch.accessVersion !== undefined;
     // A watch that still waits for its read index is checked when it starts. On a partitioned node it may
     // never start, so check it now.
-    if (hasBegun ? watch.accessVersion === this.#accessVersion : node.isHeard) return;
+    if (hasBegun ? watch.accessVersion === this.#accessVersion : node.hasLeaderContact) return;
     if (hasBegun) watch.accessVersion = this.#accessVersion;
-    const refusal = access.refusalOf(hasBegun ? watch.spec : access.narrowed(watch.spec));
-    if (refusal !== undefined) this.end(watch, refusal);
+    const denial = access.check(hasBegun ? watch.spec : access.narrowed(watch.spec));
+    if (denial !== undefined) this.end(watch, denial);
   }
 
   /** Whether a watch still exists and may receive events. */
@@ -331,7 +331,7 @@ export class ClientWatches {
   }
 
   #ended(watch: ClientWatch, problem: Problem): void {
-    this.#parts.access.refused(watch.spec, problem);
+    this.#parts.access.auditDenial(watch.spec, problem);
     this.#detach(watch);
     watch.sink.ended(problem);
   }

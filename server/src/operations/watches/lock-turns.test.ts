@@ -12,7 +12,7 @@ let turns: LockTurns;
 beforeEach(() => {
   state = new TestMachine();
   watches = new WatchHub({
-    isWhole: true,
+    isApplied: true,
     compactedRevision: 0,
     get revision() {
       return state.machine.revision;

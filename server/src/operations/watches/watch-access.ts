@@ -69,24 +69,24 @@ export class WatchAccess {
   }
 
   /** Returns an error if the caller lacks permission for the watch. */
-  refusalOf(spec: WatchSpec): Problem | undefined {
-    return this.#state.auth.refusalOfScope(this.#client.caller.user, "watch", scopeOfWatch(spec));
+  check(spec: WatchSpec): Problem | undefined {
+    return this.#state.auth.checkScope(this.#client.caller.user, "watch", scopeOfWatch(spec));
   }
 
   /**
    * Charges a watch with initial entries as a read. Resumed watches are not charged, because all watches
    * resume after a lost connection.
    */
-  refusalOfRead(): Problem | undefined {
-    const refusal = this.#limiter.begin();
-    if (refusal === undefined) this.#limiter.end();
-    return refusal;
+  admitRead(): Problem | undefined {
+    const rejection = this.#limiter.begin();
+    if (rejection === undefined) this.#limiter.end();
+    return rejection;
   }
 
   /** Records that a watch was refused or ended, if that was for lack of permission. */
-  refused(spec: WatchSpec, problem: Problem): void {
+  auditDenial(spec: WatchSpec, problem: Problem): void {
     const { call, caller, address } = this.#client;
-    this.#guard.audit?.refused(`/${call.method}`, caller.user, address, problem, [directoryPathOf(spec.key)]);
+    this.#guard.audit?.denied(`/${call.method}`, caller.user, address, problem, [directoryPathOf(spec.key)]);
   }
 }
 

@@ -23,10 +23,10 @@ export function repairAuthority(bytes: Buffer, frame: Frame): boolean {
   while (at < frame.to) {
     const first = bytes.readUInt8(at);
     // An indexed field, or a dynamic table size update.
-    const isWhole = first >= 0x80 || (first & 0xe0) === 0x20;
-    const name = numberAt(bytes, at, first >= 0x80 ? 7 : first >= 0x40 ? 6 : isWhole ? 5 : 4);
+    const hasNoValue = first >= 0x80 || (first & 0xe0) === 0x20;
+    const name = numberAt(bytes, at, first >= 0x80 ? 7 : first >= 0x40 ? 6 : hasNoValue ? 5 : 4);
     at = name.next;
-    if (isWhole) continue;
+    if (hasNoValue) continue;
     if (name.value === 0) at = textEnd(bytes, at);
     const end = textEnd(bytes, at);
     if (name.value === AUTHORITY) return end <= frame.to && replace(bytes, at, end);

@@ -49,7 +49,7 @@ const callers = new WeakMap<object, Pick<Socket, "remoteAddress" | "remotePort">
  * This reads the private member `stream` of Node.js's socket wrapper. A connection that it does not find is
  * closed, with a warning.
  */
-export function tellCaller(session: ServerHttp2Session): void {
+export function setClientAddress(session: ServerHttp2Session): void {
   // `session.socket` is a proxy, but its chainable methods return the underlying socket.
   const socket = session.socket.on("error", () => undefined);
   const connection: object = Object(Reflect.get(socket, "stream"));

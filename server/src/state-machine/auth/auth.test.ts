@@ -95,10 +95,10 @@ describe("a command", () => {
     expect(as(machine, anna, subtree("/a/secret/x"))).toBe("PERMISSION_DENIED");
     expect(as(machine, anna, all)).toBe("PERMISSION_DENIED");
     const { auth } = machine.machine;
-    expect(auth.refusalOf(anna, listOf("/a"))).toMatchObject({ code: "PERMISSION_DENIED" });
+    expect(auth.check(anna, listOf("/a"))).toMatchObject({ code: "PERMISSION_DENIED" });
     // Denying list also denies read.
-    expect(auth.refusalOf(anna, range("/a/secret"))).toMatchObject({ code: "PERMISSION_DENIED" });
-    expect(auth.refusalOf(anna, listOf("/b", false))).toBeUndefined();
+    expect(auth.check(anna, range("/a/secret"))).toMatchObject({ code: "PERMISSION_DENIED" });
+    expect(auth.check(anna, listOf("/b", false))).toBeUndefined();
   });
 
   it("a range within a directory needs permission for the directory, and no denial inside the range", () => {
@@ -181,7 +181,7 @@ describe("a command", () => {
 it.each(["read", "list"] as const)("denying %s also denies watch", (right) => {
   const machine = guarded([allow(""), allow("/a/secret", { deny: true, rights: [right] })]);
   const mayWatch = (key: string): boolean =>
-    machine.machine.auth.refusalOfScope(anna, "watch", { key, recursive: true }) === undefined;
+    machine.machine.auth.checkScope(anna, "watch", { key, recursive: true }) === undefined;
   expect(["/b", "/a/b", "/a", "/a/secret", "/a/secret/x", ""].filter(mayWatch)).toEqual(["/b", "/a/b"]);
 });
 

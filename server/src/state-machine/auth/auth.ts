@@ -3,7 +3,7 @@ import { shownKey, subtreeEnd } from "../keys/key.js";
 import type { Mvcc } from "../keys/mvcc.js";
 import type { LeaseTable } from "../leases/lease.js";
 import type { LeaseId } from "../leases/lease-id.js";
-import { refuse } from "../results/refusal.js";
+import { reject } from "../results/rejection.js";
 import type { ErrorResult } from "../results/result.js";
 import {
   type AuthKind,
@@ -112,10 +112,10 @@ export class Auth {
   }
 
   /** Returns an error if `user` ("" for anonymous) may not execute the command or read. */
-  refusalOf(user: string, body: CommandBody | Range, fence?: Fence): ErrorResult | undefined {
+  check(user: string, body: CommandBody | Range, fence?: Fence): ErrorResult | undefined {
     if (!this.isOn || (user === "" && isOfCluster(body))) return undefined;
     const person = this.person(user);
-    if (person === undefined) return refuse("PERMISSION_DENIED", unknown(user));
+    if (person === undefined) return reject("PERMISSION_DENIED", unknown(user));
     if (person.isAdministrator) return undefined;
     if (fence !== undefined && !person.may("list", scopeBelow(fence.key))) {
       return denied(person, "list", { key: fence.key, recursive: true });
@@ -128,17 +128,17 @@ export class Auth {
         for (const { right, scope } of needsOf(body)) {
           if (!person.may(right, scope)) return denied(person, right, scope);
         }
-        return this.#refusalOfLeases(user, body);
+        return this.#checkLeases(user, body);
       case "quota": {
         const scope = { key: body.key, recursive: true };
         return person.may("quota", scope) ? undefined : denied(person, "quota", scope);
       }
       case "grant":
-        return body.restored === undefined ? undefined : this.refusalOfAdministration(user);
+        return body.restored === undefined ? undefined : this.checkAdministrator(user);
       case "revoke":
-        return this.refusalOfLease(user, body.lease);
+        return this.checkLease(user, body.lease);
       default:
-        return refuse("PERMISSION_DENIED", `${user} is not an administrator`);
+        return reject("PERMISSION_DENIED", `${user} is not an administrator`);
     }
   }
 
@@ -146,18 +146,18 @@ export class Auth {
    * Returns an error if the user may not use the lease or session. A shared lease requires `right` on all its
    * keys, as in etcd. Any other lease is restricted to its owner, if it has one.
    */
-  refusalOfLease(user: string, id: LeaseId, right: Right | "none" = "write"): ErrorResult | undefined {
+  checkLease(user: string, id: LeaseId, right: Right | "none" = "write"): ErrorResult | undefined {
     if (!this.isOn) return undefined;
     const lease = this.#leases.get(id);
     if (lease?.isShared) {
       const { attached } = lease;
       if (right === "none" || attached === undefined || this.person(user)?.mayAll(right, attached))
         return undefined;
-      return refuse("PERMISSION_DENIED", `${user} has no permission to ${right} all keys of lease ${id}`);
+      return reject("PERMISSION_DENIED", `${user} has no permission to ${right} all keys of lease ${id}`);
     }
     const owner = lease?.owner ?? "";
     if (owner === "" || owner === user || this.person(user)?.isAdministrator === true) return undefined;
-    return refuse(
+    return reject(
       "PERMISSION_DENIED",
       `lease ${id} does not belong to ${user || "an unauthenticated client"}`,
     );
@@ -167,11 +167,11 @@ export class Auth {
    * Returns an error if the user may not revoke the session. A session with a secret can be ended only on its
    * own stream, which has presented the secret, or by an administrator.
    */
-  refusalOfEnd({ user = "", sessionId, body }: Command): ErrorResult | undefined {
+  checkRevoke({ user = "", sessionId, body }: Command): ErrorResult | undefined {
     if (!this.isOn || user === "" || body.kind !== "revoke" || body.lease === sessionId) return undefined;
     const secretHash = this.#leases.get(body.lease)?.secretHash ?? "";
     if (secretHash === "" || this.person(user)?.isAdministrator === true) return undefined;
-    return refuse(
+    return reject(
       "PERMISSION_DENIED",
       `session ${body.lease} can be revoked only by its own client or an administrator`,
     );
@@ -182,18 +182,18 @@ export class Auth {
    * could exhaust them. Checked on arrival rather than at apply time, because older versions would apply the
    * command.
    */
-  refusalOfMore(user: string, { kind }: CommandBody): ErrorResult | undefined {
+  checkLeaseShare(user: string, { kind }: CommandBody): ErrorResult | undefined {
     if (kind !== "grant" || !this.#hasHalf(user, "leases")) return undefined;
-    return refuse(
+    return reject(
       "LEASES_EXCEEDED",
       `${user} has reached the per-user limit of leases and sessions, half of the cluster's: revoke unused ones, or wait until some expire`,
     );
   }
 
-  /** Like {@link refusalOfMore}, for the results that the user's sessions retain. */
-  refusalOfResults(user: string): ErrorResult | undefined {
+  /** Like {@link checkLeaseShare}, for the results that the user's sessions retain. */
+  checkResultShare(user: string): ErrorResult | undefined {
     if (!this.#hasHalf(user, "results")) return undefined;
-    return refuse(
+    return reject(
       "SESSION_FULL",
       `the sessions of ${user} have reached the per-user limit of retained results, half of the cluster's: try again, or close sessions that retain many`,
     );
@@ -204,25 +204,25 @@ export class Auth {
   }
 
   /** Returns an error if the user lacks `right` on the scope. */
-  refusalOfScope(user: string, right: Right, scope: Scope): ErrorResult | undefined {
+  checkScope(user: string, right: Right, scope: Scope): ErrorResult | undefined {
     if (!this.isOn) return undefined;
     const person = this.person(user);
-    if (person === undefined) return refuse("PERMISSION_DENIED", unknown(user));
+    if (person === undefined) return reject("PERMISSION_DENIED", unknown(user));
     return person.may(right, scope) ? undefined : denied(person, right, scope);
   }
 
   /** Returns an error unless the user may perform administrative operations. */
-  refusalOfAdministration(user: string): ErrorResult | undefined {
+  checkAdministrator(user: string): ErrorResult | undefined {
     if (!this.isOn || this.person(user)?.isAdministrator === true) return undefined;
-    return refuse("PERMISSION_DENIED", user === "" ? unknown(user) : `${user} is not an administrator`);
+    return reject("PERMISSION_DENIED", user === "" ? unknown(user) : `${user} is not an administrator`);
   }
 
-  #refusalOfLeases(user: string, operation: TxnOperation): ErrorResult | undefined {
-    if (operation.kind === "put") return this.refusalOfLease(user, operation.lease);
+  #checkLeases(user: string, operation: TxnOperation): ErrorResult | undefined {
+    if (operation.kind === "put") return this.checkLease(user, operation.lease);
     if (operation.kind !== "txn") return undefined;
     for (const inner of [...operation.then, ...operation.otherwise]) {
-      const refusal = this.#refusalOfLeases(user, inner);
-      if (refusal !== undefined) return refusal;
+      const denial = this.#checkLeases(user, inner);
+      if (denial !== undefined) return denial;
     }
     return undefined;
   }
@@ -249,5 +249,5 @@ function denied({ name }: UserPermissions, right: Right, { key, recursive }: Sco
     ? "reserved keys"
     : `${shownKey(key) || "/"}${recursive ? " and everything below it" : ""}`;
   const what = right === "quota" ? "set the quota of" : right;
-  return refuse("PERMISSION_DENIED", `${name} has no permission to ${what} ${path}`);
+  return reject("PERMISSION_DENIED", `${name} has no permission to ${what} ${path}`);
 }

@@ -74,7 +74,7 @@ export class UserPermissions {
     const about = this.#rulesAbout(right);
     if (!this.#hasRanges) {
       return (
-        about.find((rule) => rule.deny && meets(rule, scope)) ??
+        about.find((rule) => rule.deny && overlaps(rule, scope)) ??
         about.find((rule) => !rule.deny && covers(rule, scope))
       );
     }
@@ -144,7 +144,7 @@ function covers(rule: Rule, { key, recursive }: Scope): boolean {
   return rule.recursive ? isWithin(key, rule.key) : !recursive && key === rule.key;
 }
 
-function meets(rule: Rule, { key, recursive, part }: Scope): boolean {
+function overlaps(rule: Rule, { key, recursive, part }: Scope): boolean {
   if (part !== undefined) {
     if (rule.key >= part.key && rule.key < part.end) return true;
     return rule.recursive && subtreeStart(rule.key) < part.end && subtreeEnd(rule.key) > part.key;

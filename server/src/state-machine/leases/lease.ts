@@ -4,7 +4,7 @@ import { invariant } from "../invariant.js";
 import type { Key } from "../keys/key.js";
 import { OrderedKeys } from "../keys/ordered-keys.js";
 import { FIRST_LEASE_ID_MIN, LEASE_ID_MAX, type LeaseBounds } from "../limits.js";
-import { refuse } from "../results/refusal.js";
+import { reject } from "../results/rejection.js";
 import type { ErrorResult, Result } from "../results/result.js";
 import { feedResult } from "../results/result-digest.js";
 import type { LeaseImage } from "../state-image.js";
@@ -201,23 +201,23 @@ export class LeaseTable {
     const { ttlMs, lease: wished, session, restored } = command;
     const owner = restored?.owner ?? user;
     if (!Number.isSafeInteger(ttlMs) || ttlMs < 1)
-      return refuse("INVALID_ARGUMENT", "the TTL must be at least 1 ms");
+      return reject("INVALID_ARGUMENT", "the TTL must be at least 1 ms");
     const idMax = restored === undefined ? LEASE_ID_MAX : Number.MAX_SAFE_INTEGER - 1;
     const isInRange =
       typeof wished === "number" && wished >= (restored === undefined ? 0 : 1) && wished <= idMax;
     if (!isInRange && command.allowsAnyId !== true) {
-      return refuse("INVALID_ARGUMENT", `a lease id must be between 1 and ${idMax}`);
+      return reject("INVALID_ARGUMENT", `a lease id must be between 1 and ${idMax}`);
     }
     if (session && wished !== 0) {
       // If session ids could be chosen, the id of an expired session could be used again, and old retries of
       // its client would be applied as new mutations.
-      return refuse("INVALID_ARGUMENT", "the id of a session cannot be chosen");
+      return reject("INVALID_ARGUMENT", "the id of a session cannot be chosen");
     }
     const id = wished === 0 ? this.#generatedId(command) : wished;
-    if (this.#leases.get(id) !== undefined) return refuse("LEASE_EXISTS", `lease ${id} already exists`);
+    if (this.#leases.get(id) !== undefined) return reject("LEASE_EXISTS", `lease ${id} already exists`);
     const { countMax } = this.#bounds;
     if (this.#leases.size >= countMax) {
-      return refuse(
+      return reject(
         "LEASES_EXCEEDED",
         `the cluster has reached its limit of ${countMax} leases and sessions: revoke unused ones, or wait until some expire`,
       );
@@ -240,15 +240,15 @@ export class LeaseTable {
   checkImport(leases: readonly ImportedLease[]): ErrorResult | undefined {
     let added = 0;
     for (const { id, ttlMs } of leases) {
-      if (id === 0 || ttlMs < 1) return refuse("INVALID_ARGUMENT", "an imported lease needs an id and a TTL");
+      if (id === 0 || ttlMs < 1) return reject("INVALID_ARGUMENT", "an imported lease needs an id and a TTL");
       const existing = this.#leases.get(id);
       if (existing?.isSession === true)
-        return refuse("LEASE_EXISTS", `lease ID ${id} is in use by a session`);
+        return reject("LEASE_EXISTS", `lease ID ${id} is in use by a session`);
       if (existing === undefined) added += 1;
     }
     const { countMax } = this.#bounds;
     if (this.#leases.size + added <= countMax) return undefined;
-    return refuse("LEASES_EXCEEDED", `the cluster can have at most ${countMax} leases and sessions`);
+    return reject("LEASES_EXCEEDED", `the cluster can have at most ${countMax} leases and sessions`);
   }
 
   /**

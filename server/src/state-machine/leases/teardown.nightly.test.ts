@@ -11,7 +11,7 @@ it("ends the maximum number of leases and sessions in bounded steps", () => {
   const body = { kind: "expire", term: t.term, leases, asOfIndex: machine.appliedIndex } as const;
   const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body };
   const application = machine.begin(machine.appliedIndex + 1, t.term, [command]);
-  while (!machine.isWhole) {
+  while (!machine.isApplied) {
     const before = machine.roughLeaseCount;
     machine.beginStep(STEP_UNITS);
     application.step();

@@ -1,11 +1,11 @@
 import { isWithdrawn } from "../mutation-withdrawal.js";
-import { refuse } from "../results/refusal.js";
+import { reject } from "../results/rejection.js";
 import type { ErrorResult } from "../results/result.js";
 import type { Session } from "./session.js";
 
 // Invariant: the ordered mutations of a session are executed in the order of their sequence numbers.
 //
-// `isOvertaken` enforces this by rejecting a mutation that arrives after a later one. `refusalOfGap` ensures
+// `isOvertaken` enforces this by rejecting a mutation that arrives after a later one. `checkPredecessor` ensures
 // that this happens only to mutations that the client has abandoned: each mutation names the last earlier one
 // that the client was waiting for, and is executed only after that one.
 
@@ -18,11 +18,11 @@ export function isOvertaken(session: Session, sequence: number): boolean {
  * Rejects a mutation whose predecessor `after` has not been executed. The session does not store the
  * rejection, and the client sends both again.
  */
-export function refusalOfGap(session: Session, after: number): ErrorResult | undefined {
+export function checkPredecessor(session: Session, after: number): ErrorResult | undefined {
   if (after < session.lowestPending) return undefined;
   const result = session.results.get(after);
   // A mutation cancelled by an outcome query did not wait for its own predecessor, so it does not prove that
   // earlier mutations were executed.
   if (result !== undefined && !isWithdrawn(result)) return undefined;
-  return refuse("OVERLOADED", "an earlier write of the session has not been applied: retry both in order");
+  return reject("OVERLOADED", "an earlier write of the session has not been applied: retry both in order");
 }

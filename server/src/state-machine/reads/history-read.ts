@@ -1,7 +1,7 @@
 import type { Change } from "../keys/entry.js";
 import type { Key } from "../keys/key.js";
 import type { Mvcc } from "../keys/mvcc.js";
-import { refuse } from "../results/refusal.js";
+import { reject } from "../results/rejection.js";
 import type { ErrorResult } from "../results/result.js";
 import { checkRevision } from "./range-read.js";
 
@@ -21,9 +21,9 @@ export interface HistoryRange {
  */
 export function readHistory(mvcc: Mvcc, { key, from, to }: HistoryRange): Iterable<Change> | ErrorResult {
   const last = to === 0 ? mvcc.revision : to;
-  const refusal = checkRevision(mvcc, to === 0 ? 0 : last);
-  if (refusal !== undefined) return refusal;
-  if (from < 0) return refuse("INVALID_ARGUMENT", "the revision must not be negative");
+  const rejection = checkRevision(mvcc, to === 0 ? 0 : last);
+  if (rejection !== undefined) return rejection;
+  if (from < 0) return reject("INVALID_ARGUMENT", "the revision must not be negative");
   if (from !== 0 && from < mvcc.compactedRevision) return checkRevision(mvcc, from) ?? [];
   return mvcc.changesOf(key, from, last);
 }

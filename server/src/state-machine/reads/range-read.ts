@@ -3,7 +3,7 @@ import type { Entry } from "../keys/entry.js";
 import type { Key } from "../keys/key.js";
 import { cursorAt } from "../keys/key-cursor.js";
 import type { Mvcc } from "../keys/mvcc.js";
-import { refuse } from "../results/refusal.js";
+import { reject } from "../results/rejection.js";
 import type { ErrorResult, RangeEntry, RangeResult } from "../results/result.js";
 import type { StepBudget } from "../step-budget.js";
 import type { Steps } from "../steps.js";
@@ -17,12 +17,12 @@ import { Page, type ReadPlace, returned } from "./page.js";
  */
 export function checkRevision(mvcc: Mvcc, revision: number): ErrorResult | undefined {
   if (revision === 0) return undefined;
-  if (revision < 0) return refuse("INVALID_ARGUMENT", "the revision must not be negative");
+  if (revision < 0) return reject("INVALID_ARGUMENT", "the revision must not be negative");
   if (revision > mvcc.revision) {
-    return refuse("FUTURE_REVISION", `revision ${revision} has not happened yet`, mvcc.revision);
+    return reject("FUTURE_REVISION", `revision ${revision} has not happened yet`, mvcc.revision);
   }
   if (revision < mvcc.compactedRevision) {
-    return refuse(
+    return reject(
       "COMPACTED",
       `revision ${revision} was compacted; the oldest that can be read is ${mvcc.compactedRevision}`,
       mvcc.compactedRevision,

@@ -13,7 +13,7 @@ export type Result =
   | DoneResult;
 
 /** The error codes that the state machine returns. A rejected command changes nothing. */
-export const refusalCodes = [
+export const rejectionCodes = [
   "INVALID_ARGUMENT",
   "LEASE_NOT_FOUND",
   "LEASE_EXISTS",
@@ -34,11 +34,11 @@ export const refusalCodes = [
 ] as const;
 
 /** An error code returned by the state machine. */
-export type RefusalCode = (typeof refusalCodes)[number];
+export type RejectionCode = (typeof rejectionCodes)[number];
 
 export interface ErrorResult {
   readonly kind: "error";
-  readonly code: RefusalCode;
+  readonly code: RejectionCode;
   readonly message: string;
   /** COMPACTED: the lowest readable revision. FUTURE_REVISION: the current one. Otherwise 0. */
   readonly revision: number;

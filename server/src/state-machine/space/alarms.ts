@@ -1,7 +1,7 @@
 import { isAuthKey } from "../auth/auth-records.js";
 import type { CommandBody, SetAlarm, TxnOperation } from "../command.js";
 import { ALARMS_MAX } from "../limits.js";
-import { refuse } from "../results/refusal.js";
+import { reject } from "../results/rejection.js";
 import type { ErrorResult } from "../results/result.js";
 import type { Limits } from "./agreed-limits.js";
 
@@ -13,7 +13,7 @@ export function withAlarm(
   const others = alarms.filter((other) => other !== member);
   const all = isRaised ? [...others, member].sort() : others;
   if (all.length > ALARMS_MAX)
-    return refuse("INVALID_ARGUMENT", `the limit of ${ALARMS_MAX} alarms has been reached: disarm some`);
+    return reject("INVALID_ARGUMENT", `the limit of ${ALARMS_MAX} alarms has been reached: disarm some`);
   return all.length === 0 ? limits : { ...limits, alarms: all };
 }
 
@@ -22,10 +22,10 @@ export function withAlarm(
  * branch has a put. Sessions and internal keys are exempt, so that an administrator can log in, delete keys
  * and clear the alarm.
  */
-export function refusalOfAlarm(body: CommandBody, { alarms }: Limits): ErrorResult | undefined {
+export function checkAlarms(body: CommandBody, { alarms }: Limits): ErrorResult | undefined {
   if (alarms === undefined || !(body.kind === "grant" ? !body.session : putsClientKey(body)))
     return undefined;
-  return refuse(
+  return reject(
     "SPACE_EXCEEDED",
     "an administrator has raised the NOSPACE alarm through the etcd API: `etcdctl alarm disarm` clears it",
   );

@@ -1,7 +1,7 @@
 import { Digest, QUOTA_TAG, type StateHash, USAGE_TAG } from "../hash.js";
 import type { Key } from "../keys/key.js";
 import { QUOTAS_MAX } from "../limits.js";
-import { refuse } from "../results/refusal.js";
+import { reject } from "../results/rejection.js";
 import type { ErrorResult } from "../results/result.js";
 import type { Steps } from "../steps.js";
 
@@ -93,7 +93,7 @@ export class QuotaTable {
   *setting(quota: Quota, measure: () => Steps<Usage>): Steps<ErrorResult | undefined> {
     const { key, keysMax, bytesMax } = quota;
     if (!isMaximum(keysMax) || !isMaximum(bytesMax)) {
-      return refuse("INVALID_ARGUMENT", "a quota's limits must be non-negative whole numbers");
+      return reject("INVALID_ARGUMENT", "a quota's limits must be non-negative whole numbers");
     }
     const before = this.#quotas.get(key);
     if (keysMax === 0 && bytesMax === 0) {
@@ -101,7 +101,7 @@ export class QuotaTable {
       return undefined;
     }
     if (before === undefined && this.#quotas.size >= QUOTAS_MAX) {
-      return refuse(
+      return reject(
         "INVALID_ARGUMENT",
         `the limit of ${QUOTAS_MAX} quotas has been reached: remove one first`,
       );

@@ -5,7 +5,7 @@ import { type Mvcc, versionBytes } from "../keys/mvcc.js";
 import { valueLength } from "../keys/stored-entry.js";
 import { GROWTH_STOPPED_BYTES, RESERVE } from "../limits.js";
 import { walkKeys } from "../reads/range-read.js";
-import { refuse } from "../results/refusal.js";
+import { reject } from "../results/rejection.js";
 import type { ErrorResult } from "../results/result.js";
 import type { StepBudget } from "../step-budget.js";
 import type { Steps } from "../steps.js";
@@ -28,7 +28,7 @@ export class SpaceGuard {
   readonly #mvcc: Mvcc;
   readonly #quotas: QuotaTable;
   readonly #limits: AgreedLimits;
-  #curableRefusalRevision = 0;
+  #curableNoSpaceRevision = 0;
 
   constructor(mvcc: Mvcc, quotas: QuotaTable, limits: AgreedLimits) {
     this.#mvcc = mvcc;
@@ -45,8 +45,8 @@ export class SpaceGuard {
    * The revision at which a put was last refused for lack of space that compaction could have freed, 0 for
    * none. Not part of the state.
    */
-  get curableRefusalRevision(): number {
-    return this.#curableRefusalRevision;
+  get curableNoSpaceRevision(): number {
+    return this.#curableNoSpaceRevision;
   }
 
   /** Returns an error if the put would exceed a quota or the space limit. */
@@ -54,8 +54,8 @@ export class SpaceGuard {
     if (!this.#quotas.isEmpty) {
       const { key, keys, bytes } = this.#effectOf(put);
       for (const quota of this.#quotas.enclosing(key)) {
-        const refusal = exceeded(quota, keys, bytes, NO_RESERVE);
-        if (refusal !== undefined) return refusal;
+        const rejection = exceeded(quota, keys, bytes, NO_RESERVE);
+        if (rejection !== undefined) return rejection;
       }
     }
     return this.#checkSpace(this.#versionOf(put), NO_RESERVE);
@@ -108,8 +108,8 @@ export class SpaceGuard {
       }
     }
     for (const [quota, { keys, bytes }] of net) {
-      const refusal = exceeded(quota, keys, bytes, reserve);
-      if (refusal !== undefined) return refusal;
+      const rejection = exceeded(quota, keys, bytes, reserve);
+      if (rejection !== undefined) return rejection;
     }
     return undefined;
   }
@@ -124,8 +124,8 @@ export class SpaceGuard {
     const { heldBytes, spaceBytes, historyBytes, revision } = this.#mvcc;
     if (spaceBytesMax === GROWTH_STOPPED_BYTES) return growthStopped();
     if (spaceBytesMax === 0 || heldBytes + bytes <= spaceBytesMax + reserve.bytes) return undefined;
-    if (spaceBytes - historyBytes + bytes <= spaceBytesMax) this.#curableRefusalRevision = revision;
-    return refuse(
+    if (spaceBytes - historyBytes + bytes <= spaceBytesMax) this.#curableNoSpaceRevision = revision;
+    return reject(
       "SPACE_EXCEEDED",
       `the store is full: it uses ${spaceBytes} of ${spaceBytesMax} bytes, including history, and this would add ${bytes}: delete keys, or raise --space-bytes-max on every node`,
     );
@@ -176,7 +176,7 @@ function exceeded(quota: QuotaRecord, keys: number, bytes: number, reserve: Usag
 
 function beyond({ key }: QuotaRecord, limit: string, held: number, added: number): ErrorResult {
   const path = key === "" ? "/" : shownKey(key);
-  return refuse(
+  return reject(
     "QUOTA_EXCEEDED",
     `the quota of ${path} is ${limit}; it holds ${held}, and this would add ${added}`,
   );

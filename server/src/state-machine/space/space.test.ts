@@ -81,19 +81,19 @@ describe("the space of the store", () => {
     t.run(put("/b", "v".repeat(300)));
     t.run(del("/b"));
     expect(t.run(put("/c", "v".repeat(300)))).toMatchObject({ code: "SPACE_EXCEEDED" });
-    expect(t.machine.curableRefusalRevision).toBe(3);
+    expect(t.machine.curableNoSpaceRevision).toBe(3);
     t.run(put("/e"));
     expect(t.run(put("/c", "v".repeat(900)))).toMatchObject({ code: "SPACE_EXCEEDED" });
-    expect(t.machine.curableRefusalRevision).toBe(3);
+    expect(t.machine.curableNoSpaceRevision).toBe(3);
     expect(t.run(txn([], [put("/c", "v".repeat(200))]))).toMatchObject({ code: "SPACE_EXCEEDED" });
-    expect(t.machine.curableRefusalRevision).toBe(4);
+    expect(t.machine.curableNoSpaceRevision).toBe(4);
     t.run({ kind: "compact", revision: t.machine.revision });
     t.run(put("/d"));
     t.run({ kind: "compact", revision: t.machine.revision });
     expect(t.run(put("/c", "v".repeat(300)))).toMatchObject({ kind: "put" });
     t.flush();
     t.restart();
-    expect(t.machine.curableRefusalRevision).toBe(0);
+    expect(t.machine.curableNoSpaceRevision).toBe(0);
   });
 
   it("space usage is part of the state hash", () => {

@@ -1,12 +1,12 @@
 import type { CommandBody } from "../command.js";
 import { GROWTH_STOPPED_BYTES } from "../limits.js";
-import { refuse } from "../results/refusal.js";
+import { reject } from "../results/rejection.js";
 import type { ErrorResult } from "../results/result.js";
 import type { Limits } from "./agreed-limits.js";
 
 /** The error for a write that needs space while too many nodes are low on it. */
 export function growthStopped(): ErrorResult {
-  return refuse(
+  return reject(
     "SPACE_EXCEEDED",
     "too many nodes are low on disk space or memory: `quorate status` shows which. Free some space there; reads, deletes and existing leases still work",
   );
@@ -17,7 +17,7 @@ export function growthStopped(): ErrorResult {
  * before proposing, not when applying, because older versions would grant the lease. Sessions are exempt,
  * since clients need them to delete keys.
  */
-export function refusalOfLease(body: CommandBody, { spaceBytesMax }: Limits): ErrorResult | undefined {
+export function checkLeaseSpace(body: CommandBody, { spaceBytesMax }: Limits): ErrorResult | undefined {
   if (body.kind !== "grant" || body.session || spaceBytesMax !== GROWTH_STOPPED_BYTES) return undefined;
   return growthStopped();
 }

@@ -6,7 +6,7 @@ import { valueLength } from "../keys/stored-entry.js";
 import { compareValues } from "../keys/value.js";
 import { compareLeaseIds } from "../leases/lease-id.js";
 import { COMPARED_VALUE, TXN_COMPARED_BYTES_MAX } from "../limits.js";
-import { refuse } from "../results/refusal.js";
+import { reject } from "../results/rejection.js";
 import type { ErrorResult } from "../results/result.js";
 import type { StepBudget } from "../step-budget.js";
 import type { Steps } from "../steps.js";
@@ -84,9 +84,9 @@ export class Comparer {
   }
 
   /** Defined once the limit is exceeded: the transaction must then be rejected. */
-  get refusal(): ErrorResult | undefined {
+  get rejection(): ErrorResult | undefined {
     if (!this.#isLimited || this.readBytes <= TXN_COMPARED_BYTES_MAX) return undefined;
-    return refuse(
+    return reject(
       "TOO_LARGE",
       `the compares of a transaction can read at most ${TXN_COMPARED_BYTES_MAX} bytes of values: compare revisions, or use smaller ranges`,
     );
@@ -98,7 +98,7 @@ export class Comparer {
    */
   holdsFor(entry: Entry | undefined, compare: Compare): boolean {
     this.readBytes += comparedBytes(valueLength(entry), compare);
-    return this.refusal === undefined && holdsFor(entry, compare);
+    return this.rejection === undefined && holdsFor(entry, compare);
   }
 }
 

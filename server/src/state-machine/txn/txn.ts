@@ -3,7 +3,7 @@ import type { Mvcc } from "../keys/mvcc.js";
 import { valueLength } from "../keys/stored-entry.js";
 import { TXN_KEPT_BYTES_MAX, TXN_PAST_BYTES_MAX } from "../limits.js";
 import { checkRevision, readRange } from "../reads/range-read.js";
-import { refuse } from "../results/refusal.js";
+import { reject } from "../results/rejection.js";
 import type { ErrorResult, Result, TxnResult } from "../results/result.js";
 import { resultBytes } from "../results/result-bytes.js";
 import type { SpaceGuard } from "../space/space-guard.js";
@@ -27,20 +27,20 @@ export function* applyingTxn(
 ): Steps<TxnResult | ErrorResult> {
   // The API refuses these already. Checked again, since no input may ever change a key twice at one revision.
   const key = duplicateKey(txn);
-  if (key !== undefined) return refuse("INVALID_ARGUMENT", `the transaction changes "${key}" twice`);
+  if (key !== undefined) return reject("INVALID_ARGUMENT", `the transaction changes "${key}" twice`);
   const path: boolean[] = [];
   const comparer = new Comparer(txn.limitsValueReads === true);
   yield* deciding(mvcc, txn, path, budget, comparer);
   const run = new TxnRun(mvcc, writer, path, budget);
-  const refusal =
-    comparer.refusal ??
+  const rejection =
+    comparer.rejection ??
     run.check(txn) ??
     (txn.limitsValueReads === true ? checkKeptValues(mvcc, run.rewound().writes(txn)) : undefined) ??
     (txn.limitsPastReads === true ? yield* run.rewound().measuringPastReads(txn) : undefined) ??
     (spaceGuard.isLimited
       ? yield* spaceGuard.checkingAll(run.rewound().writes(txn), txn.usesReserve === true, budget)
       : undefined);
-  return refusal ?? (yield* run.rewound().applying(txn));
+  return rejection ?? (yield* run.rewound().applying(txn));
 }
 
 /**
@@ -72,7 +72,7 @@ function checkKeptValues(mvcc: Mvcc, writes: readonly (Put | DeleteRange)[]): Er
   for (const write of writes)
     if (write.kind === "put" && write.ignoreValue) bytes += valueLength(mvcc.get(write.key));
   if (bytes <= TXN_KEPT_BYTES_MAX) return undefined;
-  return refuse(
+  return reject(
     "TOO_LARGE",
     `the puts of a transaction can keep at most ${TXN_KEPT_BYTES_MAX} bytes of existing values: split it`,
   );
@@ -102,8 +102,8 @@ class TxnRun {
   /** Returns an error if the transaction cannot be applied. */
   check(txn: Txn): ErrorResult | undefined {
     for (const operation of this.#branch(this.#decision(), txn)) {
-      const refusal = this.#checkOne(operation);
-      if (refusal !== undefined) return refusal;
+      const rejection = this.#checkOne(operation);
+      if (rejection !== undefined) return rejection;
     }
     return undefined;
   }
@@ -115,13 +115,13 @@ class TxnRun {
   *measuringPastReads(txn: Txn): Steps<ErrorResult | undefined> {
     for (const operation of this.#branch(this.#decision(), txn)) {
       if (operation.kind === "txn") {
-        const refusal = yield* this.measuringPastReads(operation);
-        if (refusal !== undefined) return refusal;
+        const rejection = yield* this.measuringPastReads(operation);
+        if (rejection !== undefined) return rejection;
       } else if (operation.kind === "range" && operation.revision !== 0) {
         const read = readRange(this.#mvcc, { ...operation, bytesMax: this.#pastBytesLeft }, this.#budget);
         this.#pastBytesLeft -= resultBytes("kind" in read ? read : yield* read);
         if (this.#pastBytesLeft < 0) {
-          return refuse(
+          return reject(
             "TOO_LARGE",
             `a transaction that writes can read at most ${TXN_PAST_BYTES_MAX} bytes at past revisions: read that data outside the transaction`,
           );

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { writeDurably } from "../durable-file.js";
 import { UnusableDataDirectory } from "../errors.js";
-import { refusalBehind } from "../refusal-kind.js";
+import { findOsError } from "../os-error.js";
 import { replaceAdvice } from "./member-advice.js";
 
 /**
@@ -82,7 +82,7 @@ export class IdentityFile {
     try {
       found = JSON.parse(readFileSync(this.#file, "utf8"));
     } catch (cause) {
-      if (refusalBehind(cause) !== undefined) throw cause;
+      if (findOsError(cause) !== undefined) throw cause;
       throw new UnusableDataDirectory(`${this.#file} is damaged (${String(cause)}): ${replaceAdvice()}`, {
         cause,
       });

@@ -16,30 +16,30 @@ afterEach(() => rmSync(dir, { recursive: true, force: true }));
 it("keeps a peer's first data directory ID permanently, across restarts", () => {
   const notes = new KnownPeers(file);
   expect(notes.incarnationOf(7)).toBeUndefined();
-  expect(notes.note(7, "aa")).toBe("aa");
-  expect(notes.note(7, "bb")).toBe("aa");
-  expect(notes.note(8, "cc")).toBe("cc");
+  expect(notes.recordIncarnation(7, "aa")).toBe("aa");
+  expect(notes.recordIncarnation(7, "bb")).toBe("aa");
+  expect(notes.recordIncarnation(8, "cc")).toBe("cc");
   const again = new KnownPeers(file);
-  expect(again.note(7, "dd")).toBe("aa");
+  expect(again.recordIncarnation(7, "dd")).toBe("aa");
   expect(again.incarnationOf(8)).toBe("cc");
 });
 
 it("keeps each member's latest process start across restarts, until it is no longer needed", () => {
   const notes = new KnownPeers(file);
-  notes.note(7, "aa");
-  notes.noteLineage(7, "3-ab", () => true);
-  notes.noteLineage(8, "1-cd", () => true);
+  notes.recordIncarnation(7, "aa");
+  notes.recordLineage(7, "3-ab", () => true);
+  notes.recordLineage(8, "1-cd", () => true);
   const again = new KnownPeers(file);
   expect([again.incarnationOf(7), again.lineageOf(7), again.lineageOf(8)]).toEqual(["aa", "3-ab", "1-cd"]);
-  again.noteLineage(7, "4-ef", (id) => id !== 8);
+  again.recordLineage(7, "4-ef", (id) => id !== 8);
   // Recording another data directory ID must preserve the recorded process starts.
-  again.note(9, "bb");
+  again.recordIncarnation(9, "bb");
   const last = new KnownPeers(file);
   expect([last.lineageOf(7), last.lineageOf(8), last.incarnationOf(9)]).toEqual(["4-ef", undefined, "bb"]);
 });
 
 it("a peer's data directory ID is on disk before the call returns", () => {
-  new KnownPeers(file).note(7, "aa");
+  new KnownPeers(file).recordIncarnation(7, "aa");
   expect(JSON.parse(readFileSync(file, "utf8"))).toEqual({ format: 1, peers: { 7: "aa" } });
 });
 

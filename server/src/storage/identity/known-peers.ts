@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { writeDurably } from "../durable-file.js";
 import { UnusableDataDirectory } from "../errors.js";
-import { refusalBehind } from "../refusal-kind.js";
+import { findOsError } from "../os-error.js";
 import { replaceAdvice } from "./member-advice.js";
 
 const FORMAT = 1;
@@ -29,13 +29,13 @@ export class KnownPeers {
     if (!existsSync(file)) return;
     try {
       const found = JSON.parse(readFileSync(file, "utf8")) as unknown;
-      const { peers, lives, ips, formerIps } = notesOf(found);
+      const { peers, lives, ips, formerIps } = recordsOf(found);
       for (const [id, ip] of ips) this.#ips.set(id, ip);
       for (const [id, ip] of formerIps) this.#formerIps.set(id, ip);
       for (const [id, incarnation] of peers) this.#incarnations.set(id, incarnation);
       for (const [id, lineage] of lives) this.#lives.set(id, lineage);
     } catch (cause) {
-      if (refusalBehind(cause) !== undefined) throw cause;
+      if (findOsError(cause) !== undefined) throw cause;
       throw new UnusableDataDirectory(
         `${file} cannot be read: ${String(cause)}. Restore the whole directory, or ${replaceAdvice()}`,
         { cause },
@@ -51,7 +51,7 @@ export class KnownPeers {
   /**
    * Durably records a member's data directory ID, unless one is recorded already. Returns the recorded ID.
    */
-  note(id: number, incarnation: string): string {
+  recordIncarnation(id: number, incarnation: string): string {
     const known = this.#incarnations.get(id);
     if (known !== undefined) return known;
     this.#write(new Map([...this.#incarnations, [id, incarnation]]), this.#lives);
@@ -70,7 +70,7 @@ export class KnownPeers {
   }
 
   /** Durably records a member's latest process start, and drops the records that are no longer needed. */
-  noteLineage(id: number, lineage: string, isNeeded: (id: number) => boolean): void {
+  recordLineage(id: number, lineage: string, isNeeded: (id: number) => boolean): void {
     const lives = new Map([...this.#lives].filter(([other]) => isNeeded(other)).concat([[id, lineage]]));
     this.#write(this.#incarnations, lives);
     this.#lives.clear();
@@ -83,7 +83,7 @@ export class KnownPeers {
   }
 
   /** Records where a member was reached, and drops the addresses that are no longer needed. Never throws. */
-  noteIp(id: number, ip: string, isNeeded: (id: number) => boolean): void {
+  recordIp(id: number, ip: string, isNeeded: (id: number) => boolean): void {
     const former = this.#ips.get(id);
     if (former === ip) return;
     for (const ips of [this.#ips, this.#formerIps]) {
@@ -113,7 +113,7 @@ export class KnownPeers {
   }
 }
 
-function notesOf(found: unknown): Record<"peers" | "lives" | "ips" | "formerIps", [number, string][]> {
+function recordsOf(found: unknown): Record<"peers" | "lives" | "ips" | "formerIps", [number, string][]> {
   if (typeof found !== "object" || found === null || !("format" in found) || !("peers" in found)) {
     throw new Error("it is not a list of peers");
   }

@@ -8,7 +8,7 @@ import {
   SECTOR_BYTES,
   writeHeader,
 } from "./group-header.js";
-import { ENTRY_HEADER_BYTES, encodeRemark, type Remark, writeEntry } from "./log-record.js";
+import { ENTRY_HEADER_BYTES, encodeMeta, type MetaRecord, writeEntry } from "./log-record.js";
 import { applyMask, isZeroSector, maskBody, maskFor } from "./mask.js";
 
 /**
@@ -31,8 +31,8 @@ export class GroupWriter {
     this.#end = HEADER_BYTES;
   }
 
-  add(remark: Remark): void {
-    const bytes = encodeRemark(remark);
+  add(record: MetaRecord): void {
+    const bytes = encodeMeta(record);
     this.#reserve(bytes.length);
     this.#buffer.set(bytes, this.#end);
     this.#end += bytes.length;

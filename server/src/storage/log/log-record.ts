@@ -43,7 +43,7 @@ export type LogRecord =
   | { readonly kind: "closed" };
 
 /** Any log record other than an entry. */
-export type Remark = Exclude<LogRecord, { readonly kind: "entry" }>;
+export type MetaRecord = Exclude<LogRecord, { readonly kind: "entry" }>;
 
 /** The first byte of a stored record. Never reuse a number for another kind. */
 const TYPES = { entry: 1, hardState: 2, checkpoint: 3, cut: 4, owner: 5, announced: 6, end: 7, closed: 8 };
@@ -94,28 +94,28 @@ export function readEntry(bytes: Buffer, at: number): LogEntry {
 }
 
 /** Encodes a non-entry record as its type, a series of 8-byte numbers, and a possibly empty string. */
-export function encodeRemark(remark: Remark): Buffer {
-  switch (remark.kind) {
+export function encodeMeta(record: MetaRecord): Buffer {
+  switch (record.kind) {
     case "hardState":
-      return encode(TYPES.hardState, [remark.hardState.term, remark.hardState.vote]);
+      return encode(TYPES.hardState, [record.hardState.term, record.hardState.vote]);
     case "checkpoint": {
-      const { hardState, start, last, announced, owner } = remark.checkpoint;
+      const { hardState, start, last, announced, owner } = record.checkpoint;
       const install = announced ?? { index: -1, term: 0 };
       const numbers = [hardState.term, hardState.vote, start.index, start.term, last];
       return encode(
         TYPES.checkpoint,
-        [...numbers, install.index, install.term, Number(remark.isReset), remark.segmentBytes],
+        [...numbers, install.index, install.term, Number(record.isReset), record.segmentBytes],
         owner,
       );
     }
     case "cut":
-      return encode(TYPES.cut, [remark.start.index, remark.start.term]);
+      return encode(TYPES.cut, [record.start.index, record.start.term]);
     case "owner":
-      return encode(TYPES.owner, [], remark.owner);
+      return encode(TYPES.owner, [], record.owner);
     case "announced":
-      return encode(TYPES.announced, [remark.position.index, remark.position.term]);
+      return encode(TYPES.announced, [record.position.index, record.position.term]);
     case "end":
-      return encode(TYPES.end, [remark.nextBytes]);
+      return encode(TYPES.end, [record.nextBytes]);
     case "closed":
       return encode(TYPES.closed, []);
   }
@@ -142,14 +142,14 @@ export function* readRecords(body: Buffer): Generator<LogRecord> {
       yield { kind: "entry", entry, at, bytes };
       at += bytes;
     } else {
-      const remark = decodeRemark(body, at);
-      yield remark;
-      at += encodeRemark(remark).length;
+      const record = decodeMeta(body, at);
+      yield record;
+      at += encodeMeta(record).length;
     }
   }
 }
 
-function decodeRemark(body: Buffer, at: number): Remark {
+function decodeMeta(body: Buffer, at: number): MetaRecord {
   const number = (place: number): number => body.readDoubleLE(at + 1 + 8 * place);
   const position = (place: number): LogPosition => ({ index: number(place), term: number(place + 1) });
   const text = (numbers: number): string => {

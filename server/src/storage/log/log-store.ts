@@ -74,12 +74,12 @@ export class LogStore implements LogStorage {
     if (owner === incarnation) return;
     if (owner !== "") throw new CorruptData("the log belongs to another data directory");
     if (tookPart) throw new CorruptData("the log was emptied: it has no owner record");
-    this.#change(this.#writer.remarking({ kind: "owner", owner: incarnation }));
+    this.#change(this.#writer.writingMeta({ kind: "owner", owner: incarnation }));
   }
 
   /** Records durably that a snapshot at this position is about to replace the state, and then this log. */
   announceInstall({ index, term }: LogPosition): void {
-    this.#change(this.#writer.remarking({ kind: "announced", position: { index, term } }));
+    this.#change(this.#writer.writingMeta({ kind: "announced", position: { index, term } }));
   }
 
   /** Returns the position recorded by `announceInstall`, unless the log has been reset since. */
@@ -234,7 +234,7 @@ export class LogStore implements LogStorage {
   close(): void {
     if (!this.#open) return;
     try {
-      if (this.#failure === undefined) this.#change(this.#writer.remarking({ kind: "closed" }));
+      if (this.#failure === undefined) this.#change(this.#writer.writingMeta({ kind: "closed" }));
     } finally {
       this.#open = false;
       this.#writer.close();

@@ -64,10 +64,10 @@ export interface Content {
 /** Scans a log's files and returns their content. */
 export function contentOf(files: Files): Content & { readonly scanned: Scanned } {
   const data = new Map<number, LogEntry>();
-  const told = (record: LogRecord): void => {
+  const onRecord = (record: LogRecord): void => {
     if (record.kind === "entry") data.set(record.entry.index, record.entry);
   };
-  const scanned = scanLog(segmentsOf(files), told);
+  const scanned = scanLog(segmentsOf(files), onRecord);
   const { hardState, start, owner, announced, last } = scanned.image;
   const entries: string[] = [];
   for (let index = start.index + 1; index <= last; index += 1) {

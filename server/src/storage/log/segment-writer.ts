@@ -5,7 +5,7 @@ import { type DiskWork, runBlocking } from "./disk-work.js";
 import { GroupWriter } from "./group.js";
 import { SALT_BYTES, SECTOR_BYTES } from "./group-header.js";
 import { LogImage } from "./log-image.js";
-import { type Checkpoint, ENTRY_HEADER_BYTES, type Remark } from "./log-record.js";
+import { type Checkpoint, ENTRY_HEADER_BYTES, type MetaRecord } from "./log-record.js";
 import { type StoredGroup, scanLog } from "./log-scan.js";
 import { SegmentFile, type SegmentFolder } from "./segment-file.js";
 import { SegmentSupply, unique } from "./segment-supply.js";
@@ -136,12 +136,12 @@ export class SegmentWriter {
   }
 
   /** Durably writes a record that is not a log entry. */
-  *remarking(remark: Remark): DiskWork {
+  *writingMeta(record: MetaRecord): DiskWork {
     this.#group.begin();
-    this.#group.add(remark);
+    this.#group.add(record);
     yield* this.#reserving(this.#group.extent);
     yield* this.#putting(this.#group);
-    this.#follow(remark);
+    this.#follow(record);
   }
 
   /** Starts the log over after a position, in a new segment: earlier ones are no longer needed. */
@@ -151,8 +151,8 @@ export class SegmentWriter {
     yield* this.#switchingSegment(0, checkpoint, true);
   }
 
-  #follow(remark: Remark): void {
-    this.image.follow(remark, () => {
+  #follow(record: MetaRecord): void {
+    this.image.follow(record, () => {
       throw new Error("a remark is not an entry");
     });
   }
@@ -176,14 +176,14 @@ export class SegmentWriter {
   }
 
   *#beginning(checkpoint: Checkpoint, isReset: boolean): DiskWork {
-    const remark = { kind: "checkpoint", checkpoint, isReset, segmentBytes: this.#bytes } as const;
-    yield* this.#puttingSmall(remark);
-    this.#follow(remark);
+    const record = { kind: "checkpoint", checkpoint, isReset, segmentBytes: this.#bytes } as const;
+    yield* this.#puttingSmall(record);
+    this.#follow(record);
   }
 
-  *#puttingSmall(remark: Remark): DiskWork {
+  *#puttingSmall(record: MetaRecord): DiskWork {
     this.#small.begin();
-    this.#small.add(remark);
+    this.#small.add(record);
     yield* this.#putting(this.#small);
   }
 

@@ -58,7 +58,7 @@ export class ChangeTable {
     this.#selectFrom = db.prepare(`SELECT ${columns} FROM change WHERE seq >= ? ORDER BY seq`);
     this.#selectBefore = db.prepare(`SELECT ${columns} FROM change WHERE seq < ? ORDER BY seq DESC LIMIT 1`);
     this.#selectPosition = db.prepare("SELECT seq, revision FROM change WHERE seq >= ? ORDER BY seq LIMIT 1");
-    this.#pages = new ChangePages(db, file, this.#names, this.hasUsers, (seq) => this.#whole(seq));
+    this.#pages = new ChangePages(db, file, this.#names, this.hasUsers, (seq) => this.#withValue(seq));
     this.#insert = new ChangeInsert(db, this.hasUsers);
     this.#delete = db.prepare("DELETE FROM change WHERE seq BETWEEN ? AND ?");
   }
@@ -140,7 +140,9 @@ export class ChangeTable {
     for (const found of this.#pages.from(Math.max(first, seq), limit)) {
       if (found.seq > lastSeq) break;
       const change =
-        found.summary !== undefined && needsValue(found.key, found.revision) ? this.#whole(found.seq) : found;
+        found.summary !== undefined && needsValue(found.key, found.revision)
+          ? this.#withValue(found.seq)
+          : found;
       bytes += change.key.length + (change.entry?.value.length ?? 0);
       if (changes.push(change) >= limit || bytes >= bounds.watchCatchUpBytesMax) break;
     }
@@ -161,7 +163,7 @@ export class ChangeTable {
     }
   }
 
-  #whole(seq: number): Change {
+  #withValue(seq: number): Change {
     const change = this.get(seq);
     if (change === undefined) throw new CorruptData(`${this.#file}: change ${seq} is missing`);
     return change;

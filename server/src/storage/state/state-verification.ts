@@ -2,7 +2,7 @@ import type { Database } from "better-sqlite3";
 import { bounds } from "../../bounds.js";
 import { hashOfSettings } from "../../state-machine/settings-hash.js";
 import { CorruptData, NotEnoughSpace } from "../errors.js";
-import { refusalBehind } from "../refusal-kind.js";
+import { findOsError } from "../os-error.js";
 import { damageOf } from "../sqlite.js";
 import { LARGE_PUT, type RowContent } from "./change-row.js";
 import { ChangeTable } from "./change-table.js";
@@ -134,7 +134,7 @@ export function detectingDamage<Result>(file: string, work: () => Result): Resul
   } catch (thrown) {
     const cause = damageOf(file, thrown);
     const isExplained = [CorruptData, Interrupted, NotEnoughSpace].some((kind) => cause instanceof kind);
-    if (isExplained || refusalBehind(cause) !== undefined) throw cause;
+    if (isExplained || findOsError(cause) !== undefined) throw cause;
     throw new CorruptData(`${file} is damaged: ${String(cause)}`, { cause });
   }
 }

@@ -5,10 +5,10 @@ import { codecOf, ExchangeRequestSchema } from "@quorate/proto";
 import type { Logger } from "pino";
 import { bounds } from "../../bounds.js";
 import type { Exchange, IncomingExchange } from "../incoming-exchange.js";
-import { FrameReader, HEARD, PREFACE } from "./frames.js";
+import { ACK, FrameReader, PREFACE } from "./frames.js";
 
 const codec = codecOf(ExchangeRequestSchema);
-const ANSWER = Buffer.of(HEARD);
+const ACK_BUFFER = Buffer.of(ACK);
 /**
  * Milliseconds between acknowledgements while data arrives. On a slow link, a ping may be queued far behind
  * that data.
@@ -35,12 +35,12 @@ export class FramedService {
     let exchange: Exchange | undefined;
     // Incoming data does not reset this timeout until the call is accepted.
     const silence = setTimeout(() => socket.destroy(), 3 * bounds.peerPingMs);
-    let answeredMs = Number.NEGATIVE_INFINITY;
-    const answer = (): void => {
-      answeredMs = performance.now();
+    let ackedAtMs = Number.NEGATIVE_INFINITY;
+    const sendAck = (): void => {
+      ackedAtMs = performance.now();
       silence.refresh();
       // A caller that reads nothing must not make responses pile up.
-      if (socket.writableLength === 0) socket.write(ANSWER);
+      if (socket.writableLength === 0) socket.write(ACK_BUFFER);
     };
     /** Returns undefined if more data is needed, or if the connection was closed because of invalid data. */
     const read = <Read>(next: () => Read): Read | undefined => {
@@ -72,10 +72,10 @@ export class FramedService {
         exchange = this.#begin(incoming(socket, caller, metadata));
         if (exchange === undefined) return;
       }
-      if (performance.now() - answeredMs >= ACK_INTERVAL_MS) answer();
+      if (performance.now() - ackedAtMs >= ACK_INTERVAL_MS) sendAck();
       for (let next = read(request); next !== undefined; next = read(request)) {
         if (next.messages.length > 0) exchange.receive(next);
-        else answer();
+        else sendAck();
       }
     });
     this.#sockets.add(socket);

@@ -11,7 +11,7 @@
 export const PREFACE = Buffer.from("QUORATE FRAMES 1\n");
 
 /** The acknowledgement byte, which is all that the receiver ever sends. No HTTP response begins with it. */
-export const HEARD = 1;
+export const ACK = 1;
 
 /** The response metadata key by which a node announces that it also accepts frames. */
 export const FRAMES_KEY = "quorate-frames";

@@ -24,7 +24,7 @@ export async function changeRecord<Of extends Kind>(
   change: (before: RecordOf<Of> | undefined) => RecordOf<Of> | undefined | Promise<RecordOf<Of>>,
 ): Promise<void> {
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
-    await store.fresh();
+    await store.catchUp();
     const before = store.find(kind, name);
     const after = await change(before?.record);
     if (after === undefined) return;

@@ -30,7 +30,7 @@ export const callerOf = ({ user }: Client): Caller => ({ user, tokenHash: undefi
 /** The role methods of etcd's Auth service. */
 export function roleMethods({ store, administration }: Accounts, headers: Headers): UnaryMethod[] {
   const found = async (name: string) => {
-    await store.fresh();
+    await store.catchUp();
     const role = store.find("role", name);
     if (role === undefined || role.record.isImplicit) throw etcdError("roleNotFound");
     return role.record;
@@ -49,7 +49,7 @@ export function roleMethods({ store, administration }: Accounts, headers: Header
       async ({ name }, client): Promise<Written<AuthRoleAddResponse>> => {
         if (name === "") throw etcdError("roleEmpty");
         const role = { administrator: name === ROOT, rules: [] };
-        await store.fresh();
+        await store.catchUp();
         const before = store.find("role", name);
         const replaced = before?.record.isImplicit ? before.modRevision : 0;
         if (!(await administration.setRole(callerOf(client), name, role, replaced))) {
@@ -62,14 +62,14 @@ export function roleMethods({ store, administration }: Accounts, headers: Header
       method.roleGet,
       reads("user"),
       async ({ role }, { user }): Promise<Written<AuthRoleGetResponse>> => {
-        await store.fresh();
+        await store.catchUp();
         if (!rolesOf(store, user).includes(role)) checkAdministrator(store, user);
         const perm = permissionsOf(await found(role));
         return { $typeName: "etcdserverpb.AuthRoleGetResponse", header: headers.now(), perm };
       },
     ),
     unary(method.roleList, reads("administrator"), async (): Promise<Written<AuthRoleListResponse>> => {
-      await store.fresh();
+      await store.catchUp();
       const roles = (await store.all("role"))
         .flatMap(({ name, record }) => (record.isImplicit ? [] : name))
         .sort();
@@ -79,7 +79,7 @@ export function roleMethods({ store, administration }: Accounts, headers: Header
       method.roleDelete,
       changes("administrator"),
       async ({ role }, client): Promise<Written<AuthRoleDeleteResponse>> => {
-        await store.fresh();
+        await store.catchUp();
         if (store.isOn && role === ROOT) throw etcdError("invalidAuthManagement");
         await found(role);
         await administration.deleteRole(callerOf(client), role);

@@ -16,7 +16,7 @@ it("authentication is enabled once root can log in, and adds no token or role", 
     machine: state.machine,
     status: { id: 1, term: 1 },
     read: (fresh: () => void) => fresh(),
-    whole: () => Promise.resolve(),
+    entryApplied: () => Promise.resolve(),
     submit: (command: Command, done: Done) => done(state.command(command)),
     memberList: { understands: () => true },
   } as unknown as AuthNode & ConstructorParameters<typeof Headers>[0];

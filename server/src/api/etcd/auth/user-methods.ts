@@ -41,14 +41,14 @@ export function userMethods(
   hasCertificates: boolean,
 ): UnaryMethod[] {
   const found = async (name: string) => {
-    await store.fresh();
+    await store.catchUp();
     const user = store.find("user", name);
     if (user === undefined) throw etcdError("userNotFound");
     return user.record;
   };
   return [
     unary(method.authEnable, changes("administrator"), async (): Promise<Written<AuthEnableResponse>> => {
-      await store.fresh();
+      await store.catchUp();
       if (!store.isOn) {
         const root = store.find("user", ROOT);
         if (root === undefined) throw etcdError("rootUserMissing");
@@ -63,13 +63,13 @@ export function userMethods(
       method.authDisable,
       changes("administrator"),
       async (_request, client): Promise<Written<AuthDisableResponse>> => {
-        await store.fresh();
+        await store.catchUp();
         if (store.isOn) await administration.disable(callerOf(client));
         return { $typeName: "etcdserverpb.AuthDisableResponse", header: headers.now() };
       },
     ),
     unary(method.authStatus, reads("open"), async (): Promise<Written<AuthStatusResponse>> => {
-      await store.fresh();
+      await store.catchUp();
       const { isOn, version } = state.auth;
       return {
         $typeName: "etcdserverpb.AuthStatusResponse",
@@ -101,7 +101,7 @@ export function userMethods(
       async ({ name, password, options, hashedPassword }, client): Promise<Written<AuthUserAddResponse>> => {
         if (name === "") throw etcdError("userEmpty");
         rejectHash(hashedPassword);
-        await store.fresh();
+        await store.catchUp();
         if (store.find("user", name) !== undefined) throw etcdError("userExists");
         const caller = callerOf(client);
         const hasPassword = options?.noPassword !== true;
@@ -116,7 +116,7 @@ export function userMethods(
       method.userGet,
       reads("user"),
       async ({ name }, { user }): Promise<Written<AuthUserGetResponse>> => {
-        await store.fresh();
+        await store.catchUp();
         if (name !== user) checkAdministrator(store, user);
         if (store.find("user", name) === undefined) throw etcdError("userNotFound");
         return {
@@ -127,7 +127,7 @@ export function userMethods(
       },
     ),
     unary(method.userList, reads("administrator"), async (): Promise<Written<AuthUserListResponse>> => {
-      await store.fresh();
+      await store.catchUp();
       const users = (await store.all("user")).map(({ name }) => name).sort();
       return { $typeName: "etcdserverpb.AuthUserListResponse", header: headers.now(), users };
     }),

@@ -15,7 +15,7 @@ function serviceWith(member: Partial<KnownMember>) {
     done({ kind: "done", memberId: 1 }),
   );
   const node = {
-    machine: { isWhole: true, revision: 1 },
+    machine: { isApplied: true, revision: 1 },
     status: { id: 1, term: 1 },
     afterApply: (read: () => void) => read(),
     read: (fresh: () => void) => fresh(),

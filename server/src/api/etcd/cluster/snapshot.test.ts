@@ -17,7 +17,7 @@ function snapshotAtLateFollower(isRead: boolean) {
     machine: new TestMachine().machine,
     heldHistory: new HeldHistory(),
     afterApply: (read: () => void) => read(),
-    whole: () => Promise.resolve(),
+    entryApplied: () => Promise.resolve(),
     renewLeases: (ids: readonly number[], _peek: boolean, done: (timesMs: number[]) => void) =>
       done(ids.map(() => 1_500)),
     read(fresh: () => void) {

@@ -29,7 +29,7 @@ class Store {
     this.#operations = {
       change: (_origin: unknown, body: CommandBody, done: (result: object) => void) =>
         this.pending.push(() => done(this.isOverloaded || this.shedsWrites ? shed : this.t.run(body))),
-      readWhole: (_origin: unknown, range: Range, done: (result: unknown) => void) =>
+      readUnpaged: (_origin: unknown, range: Range, done: (result: unknown) => void) =>
         this.pending.push(() => {
           const result = this.isOverloaded ? shed : this.t.run(txn([], [range]));
           done(result.kind === "txn" ? result.results[0] : result);

@@ -131,11 +131,11 @@ class Observation implements StreamHandler<LeaderRequest> {
     if (name.length === 0) throw etcdError("emptyKey");
     const election = keyFromEtcd(name);
     const { client } = this.#stream;
-    let told = 0;
+    let sentRevision = 0;
     while (!this.#isOver) {
       const { leader, revision } = await this.#queue.leader(election, client);
-      if (leader !== undefined && leader.modRevision !== told && !this.#isOver) {
-        told = leader.modRevision;
+      if (leader !== undefined && leader.modRevision !== sentRevision && !this.#isOver) {
+        sentRevision = leader.modRevision;
         const header = this.#headers.at(revision);
         const kv = toKeyValue(leader);
         // Read the next leader only after this response is sent.

@@ -58,7 +58,7 @@ export class OwnerQueue {
     const start = subtreeStart(name);
     const range = { ...keyRange(start), end: subtreeEnd(name), limit: 0, keysOnly };
     const { entries, revision } = await outcomeOf<RangeResult>((done) =>
-      this.#operations.readWhole({ client }, range, done),
+      this.#operations.readUnpaged({ client }, range, done),
     );
     // The entries are not the response, and the call may wait for a long time.
     client.memory?.release();

@@ -114,7 +114,7 @@ it("the gateway responds with an error to an oversized request", async () => {
 
 it("the gateway audits user and role changes with their outcomes", async () => {
   const records: AuditRecord[] = [];
-  const audit = new Audit({ note: (record) => void records.push(record) }, () => "n1");
+  const audit = new Audit({ append: (record) => void records.push(record) }, () => "n1");
   const to = await gatewayWith(
     unary(Auth.method.roleAdd, { ...open, changes: true }, async ({ name }) => {
       if (name === "root") throw etcdError("permissionDenied");

@@ -46,7 +46,7 @@ export function createGateway(
     if (request.method === "GET" || request.method === "HEAD") {
       const report = reports.find(path, new URLSearchParams(query));
       if (report !== undefined) {
-        answer(response, report.status, report.body);
+        sendJson(response, report.status, report.body);
         return;
       }
     }
@@ -92,7 +92,7 @@ function serveOne(
               return undefined;
             }
             return result instanceof LongResponse
-              ? await authorizer.serving.written(result, inJson, client)
+              ? await authorizer.serving.encode(result, inJson, client)
               : responseJson(method.desc.output, result);
           },
           outcomeOfError,
@@ -100,7 +100,7 @@ function serveOne(
       ),
     )
     .then(
-      (body) => (response.headersSent ? response.end() : answer(response, 200, body)),
+      (body) => (response.headersSent ? response.end() : sendJson(response, 200, body)),
       (thrown: unknown) => (response.headersSent ? response.destroy() : fail(response, toEtcdError(thrown))),
     );
 }
@@ -132,7 +132,7 @@ function serveStream(
   response: ServerResponse,
 ): void {
   const lines = responseLines(response);
-  const say = (code: number, line: Line): void => {
+  const sendLine = (code: number, line: Line): void => {
     if (!response.headersSent) response.writeHead(code, { "content-type": "application/json" });
     lines.write(line);
   };
@@ -141,7 +141,7 @@ function serveStream(
     if (isOver) return;
     isOver = true;
     if (error !== undefined)
-      say(httpStatusOf(error), { body: `${JSON.stringify(streamErrorBody(error))}\n` });
+      sendLine(httpStatusOf(error), { body: `${JSON.stringify(streamErrorBody(error))}\n` });
     lines.end();
   };
   const serve = ({ caller, client }: Admitted): void => {
@@ -158,7 +158,7 @@ function serveStream(
           message instanceof EncodedMessage
             ? message
             : `${JSON.stringify({ result: responseJson(method.desc.output, message) })}\n`;
-        say(200, { body, sent });
+        sendLine(200, { body, sent });
       },
       pause: () => void request.pause(),
       resume: () => void request.resume(),
@@ -215,12 +215,12 @@ class GatewayAuthorizer {
     return 2 * this.#state.requestLimits.requestBytesMax;
   }
 
-  async admit<Answer>(
+  async admit<Reply>(
     { call, ...method }: UnaryMethod | StreamMethod,
     request: IncomingMessage,
     response: ServerResponse,
-    serve: (admitted: Admitted) => Answer | Promise<Answer>,
-  ): Promise<Answer> {
+    serve: (admitted: Admitted) => Reply | Promise<Reply>,
+  ): Promise<Reply> {
     const { remoteAddress, remotePort } = request.socket;
     const address = `${remoteAddress}:${remotePort}`;
     const lasts = "open" in method;
@@ -260,7 +260,7 @@ function credentialsOf({ headers: { authorization } }: IncomingMessage): Credent
   };
 }
 
-function answer(response: ServerResponse, code: number, body: unknown): void {
+function sendJson(response: ServerResponse, code: number, body: unknown): void {
   const isPlain = typeof body === "string";
   const text = isPlain || Buffer.isBuffer(body) ? body : JSON.stringify(body);
   const type = isPlain ? "text/plain; charset=utf-8" : "application/json";
@@ -269,5 +269,5 @@ function answer(response: ServerResponse, code: number, body: unknown): void {
 }
 
 function fail(response: ServerResponse, error: EtcdError): void {
-  answer(response, httpStatusOf(error), errorBody(error));
+  sendJson(response, httpStatusOf(error), errorBody(error));
 }

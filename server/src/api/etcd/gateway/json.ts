@@ -22,8 +22,8 @@ function codecFor(desc: DescMessage): Codec<Message> {
 }
 
 /** A response in protobuf's JSON, with the names of the fields as etcd's gateway has them. */
-export function responseJson(desc: DescMessage, answer: Written<Message>): JsonValue {
-  return toJson(desc, fromBinary(desc, codecFor(desc).lend(answer)), { useProtoFieldName: true });
+export function responseJson(desc: DescMessage, response: Written<Message>): JsonValue {
+  return toJson(desc, fromBinary(desc, codecFor(desc).lend(response)), { useProtoFieldName: true });
 }
 
 /** @throws EtcdError if the text is not a valid message of this type. */

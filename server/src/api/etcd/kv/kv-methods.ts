@@ -6,7 +6,7 @@ import { outcomeOf } from "../../../operations/errors.js";
 import type { Operations } from "../../../operations/operations.js";
 import type { Client } from "../../../operations/origin.js";
 import { inTurns } from "../../../operations/reads/paced-steps.js";
-import { ResponseTooLarge } from "../../../operations/reads/whole-read.js";
+import { ResponseTooLarge } from "../../../operations/reads/unpaged-read.js";
 import {
   type DeleteResult,
   isReadOnly,
@@ -39,7 +39,7 @@ export function kvMethods(operations: Operations, headers: Headers): UnaryMethod
       const freshness = request.serializable ? 0 : "linearizable";
       const result = await outcomeOf<RangeResult>((done) => {
         if (range.end === undefined) operations.read({ client }, range, done, freshness);
-        else operations.readWhole({ client }, range, done, freshness, readOptionsOf(request));
+        else operations.readUnpaged({ client }, range, done, freshness, readOptionsOf(request));
       }).catch(explained);
       const bytes = range.end === undefined ? 0 : resultBytes(result);
       checkMessageLength(bytes);

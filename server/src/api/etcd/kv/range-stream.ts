@@ -62,7 +62,7 @@ class RangeChunks implements StreamHandler<RangeRequest> {
     const { count, revision } = await outcomeOf<RangeResult>((done) => {
       if (range.end === undefined)
         this.#operations.read({ client }, { ...range, countOnly: true }, done, freshness);
-      else this.#operations.readWhole({ client }, { ...range, countOnly: true }, done, freshness);
+      else this.#operations.readUnpaged({ client }, { ...range, countOnly: true }, done, freshness);
     });
     const total = range.countOnly ? 0 : Math.min(count, range.limit || count);
     const last = { header: this.#headers.at(revision), count, more: !range.countOnly && total < count };

@@ -7,8 +7,8 @@ import {
   type ResponseHeader,
   RangeRequest_SortTarget as Target,
 } from "@quorate/proto/etcd";
-import type { WholeList } from "../../../operations/reads/key-reads.js";
-import type { Selection } from "../../../operations/reads/whole-read.js";
+import type { UnpagedList } from "../../../operations/reads/key-reads.js";
+import type { Selection } from "../../../operations/reads/unpaged-read.js";
 import {
   compareValues,
   type Entry,
@@ -78,7 +78,7 @@ export function toRange(request: RangeRequest): Range {
 }
 
 /** How the range of a request is read. Sorting by value needs all values in memory. */
-export function readOptionsOf(request: RangeRequest): WholeList {
+export function readOptionsOf(request: RangeRequest): UnpagedList {
   return { selection: selectionOf(request), streamsValues: request.sortTarget !== Target.VALUE };
 }
 

@@ -75,7 +75,7 @@ export function* buildingTxnResponse(
   const operations = succeeded ? request.success : request.failure;
   const responses: (Written<ResponseOp> | NestedResponse)[] = [];
   for (const [at, operation] of operations.entries()) {
-    responses.push(within(yield* answering(operation, results[at])));
+    responses.push(within(yield* buildingReply(operation, results[at])));
   }
   const head = { $typeName: "etcdserverpb.TxnResponse", header, succeeded, responses: [] } as const;
   if (responses.some((response) => "nested" in response)) {
@@ -90,31 +90,31 @@ export function* buildingTxnResponse(
 }
 
 /** The response to one operation of a transaction, and the `ResponseOp` field that holds it. */
-interface Answered {
+interface OpReply {
   readonly field: Exclude<ResponseOp["response"]["case"], undefined>;
-  readonly answer: Written<Message> | LongResponse;
+  readonly reply: Written<Message> | LongResponse;
 }
 
-function* answering({ request }: RequestOp, result: Result | undefined): Steps<Answered> {
+function* buildingReply({ request }: RequestOp, result: Result | undefined): Steps<OpReply> {
   if (request.case === "requestRange" && result?.kind === "range") {
-    const answer = yield* buildingRangeResponse(request.value, result, headerAt(result.revision));
-    return { field: "responseRange", answer };
+    const reply = yield* buildingRangeResponse(request.value, result, headerAt(result.revision));
+    return { field: "responseRange", reply };
   }
   if (request.case === "requestPut" && result?.kind === "put") {
-    return { field: "responsePut", answer: toPutResponse(result, headerAt(result.revision)) };
+    return { field: "responsePut", reply: toPutResponse(result, headerAt(result.revision)) };
   }
   if (request.case === "requestDeleteRange" && result?.kind === "delete") {
-    return { field: "responseDeleteRange", answer: toDeleteResponse(result, headerAt(result.revision)) };
+    return { field: "responseDeleteRange", reply: toDeleteResponse(result, headerAt(result.revision)) };
   }
   if (request.case === "requestTxn" && result?.kind === "txn") {
-    return { field: "responseTxn", answer: yield* buildingTxnResponse(request.value, result, headerAt(0)) };
+    return { field: "responseTxn", reply: yield* buildingTxnResponse(request.value, result, headerAt(0)) };
   }
   throw new Error(`${request.case} had the result ${result?.kind}`);
 }
 
-function within({ field, answer }: Answered): Written<ResponseOp> | NestedResponse {
-  if (answer instanceof LongResponse) return { desc: ResponseOpSchema, field, nested: answer };
-  const response = { case: field, value: answer } as Written<ResponseOp["response"]>;
+function within({ field, reply }: OpReply): Written<ResponseOp> | NestedResponse {
+  if (reply instanceof LongResponse) return { desc: ResponseOpSchema, field, nested: reply };
+  const response = { case: field, value: reply } as Written<ResponseOp["response"]>;
   return { $typeName: "etcdserverpb.ResponseOp", response };
 }
 

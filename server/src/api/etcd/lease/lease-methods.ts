@@ -247,7 +247,7 @@ class KeepAlives implements StreamHandler<LeaseKeepAliveRequest> {
       (renewed) => {
         this.#isRenewing = false;
         if (this.#isOver) return;
-        this.#answer(ids, renewed);
+        this.#respond(ids, renewed);
         // Resume reading requests only if the client is keeping up with the responses.
         if (!this.#outflow.blocked) this.#stream.resume();
         this.#renew();
@@ -256,7 +256,7 @@ class KeepAlives implements StreamHandler<LeaseKeepAliveRequest> {
     );
   }
 
-  #answer(ids: readonly bigint[], { ttlsMs }: KeptAlive): void {
+  #respond(ids: readonly bigint[], { ttlsMs }: KeptAlive): void {
     const header = this.#headers.now();
     for (const [at, ID] of ids.entries()) {
       const TTL = secondsOf(ttlsMs[at] ?? 0);

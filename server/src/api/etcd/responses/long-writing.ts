@@ -12,17 +12,17 @@ const COPIED_BYTES = 4_194_304;
 /** Encodes a long response in steps, in the encoding `form`. */
 export function* writing(response: LongResponse, form: Form): Steps<Buffer> {
   const pieces = yield* collecting(response, form);
-  const whole = Buffer.allocUnsafeSlow(lengthOf(pieces));
+  const joined = Buffer.allocUnsafeSlow(lengthOf(pieces));
   let at = 0;
   let copied = 0;
   for (const piece of pieces) {
-    at += piece.copy(whole, at);
+    at += piece.copy(joined, at);
     copied += piece.length;
     if (copied < COPIED_BYTES) continue;
     copied = 0;
     yield;
   }
-  return whole;
+  return joined;
 }
 
 /** An encoding of long responses. Each step passes about one slice to `emit`, in pieces. */

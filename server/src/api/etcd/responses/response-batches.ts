@@ -9,29 +9,29 @@ import { EncodedMessage } from "../../grpc/encoded-message.js";
 const BATCH_RESPONSES_MAX = 256;
 
 /** Responses that are written as one message, and that the client receives as several. */
-export class ResponseBatch<Answer> {
-  readonly responses: Answer[] = [];
+export class ResponseBatch<Reply> {
+  readonly responses: Reply[] = [];
   /** For each response, the callback to run once it is sent. */
   readonly sent: (() => void)[] = [];
   /** Whether the batch is still queued. */
   isWaiting = true;
 }
 
-interface BatchStream<Answer> {
-  write(batch: ResponseBatch<Answer> | EncodedMessage, sent: () => void): unknown;
+interface BatchStream<Reply> {
+  write(batch: ResponseBatch<Reply> | EncodedMessage, sent: () => void): unknown;
 }
 
 /** Writes the responses of a stream, in order, to a server with {@link sendingBatches}. */
-export class ResponseBatches<Answer> {
-  readonly #stream: BatchStream<Answer>;
-  #last: ResponseBatch<Answer> | undefined;
+export class ResponseBatches<Reply> {
+  readonly #stream: BatchStream<Reply>;
+  #last: ResponseBatch<Reply> | undefined;
 
-  constructor(stream: BatchStream<Answer>) {
+  constructor(stream: BatchStream<Reply>) {
     this.#stream = stream;
   }
 
   /** Calls `sent` once the response is sent. */
-  write(response: Answer | EncodedMessage, sent: () => void): void {
+  write(response: Reply | EncodedMessage, sent: () => void): void {
     if (response instanceof EncodedMessage) {
       this.#last = undefined;
       this.#stream.write(response, sent);
@@ -39,7 +39,7 @@ export class ResponseBatches<Answer> {
     }
     const last = this.#last;
     const fits = last?.isWaiting === true && last.responses.length < BATCH_RESPONSES_MAX;
-    const batch = fits ? last : new ResponseBatch<Answer>();
+    const batch = fits ? last : new ResponseBatch<Reply>();
     batch.responses.push(response);
     batch.sent.push(sent);
     if (fits) return;

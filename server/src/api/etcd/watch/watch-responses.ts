@@ -67,7 +67,7 @@ export const jsonResponses: ResponseFormat = {
 export function toWatchResponse(
   watchId: bigint,
   header: Written<ResponseHeader>,
-  said: WatchResponseFields,
+  fields: WatchResponseFields,
 ): Written<WatchResponse> {
   return {
     $typeName: "etcdserverpb.WatchResponse",
@@ -79,7 +79,7 @@ export function toWatchResponse(
     cancelReason: "",
     fragment: false,
     events: [],
-    ...said,
+    ...fields,
   };
 }
 

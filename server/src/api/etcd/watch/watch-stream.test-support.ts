@@ -35,7 +35,7 @@ export function watchedStore() {
   const { machine } = t;
   const changes: Change[] = [];
   const hub = new WatchHub({
-    isWhole: true,
+    isApplied: true,
     compactedRevision: 0,
     get revision() {
       return machine.revision;
@@ -48,8 +48,8 @@ export function watchedStore() {
     partialNode({
       machine,
       watches: hub,
-      isHeard: true,
-      read: (fresh) => fresh(),
+      hasLeaderContact: true,
+      read: (done) => done(),
       afterApply: (read) => read(),
       onStop: () => () => undefined,
     }),
@@ -87,8 +87,8 @@ function openStream(parts: WatchStreamParts, limiter: Limiter) {
       return ignore;
     },
     narrowed: (spec: unknown) => spec,
-    refusalOf: ({ key }: { key: string }) => (isDenied(key) ? { code: "PERMISSION_DENIED" } : undefined),
-    refused: ignore,
+    check: ({ key }: { key: string }) => (isDenied(key) ? { code: "PERMISSION_DENIED" } : undefined),
+    auditDenial: ignore,
   };
   const write = (response: Written<WatchResponse> | EncodedMessage, flushed: () => void): void => {
     const { watchId, fragment, canceled, created, events } = decoded(response);

@@ -21,11 +21,11 @@ async function watching(request: object = {}) {
   let sink: WatchSink | undefined;
   let watched: WatchSpec | undefined;
   const synced: { revision: number | undefined } = { revision: undefined };
-  const machine = { isWhole: true, revision: 5, compactedRevision: 0, historyId: "1" };
+  const machine = { isApplied: true, revision: 5, compactedRevision: 0, historyId: "1" };
   const node = {
     machine,
     status: { id: 1, term: 1 },
-    isHeard: true,
+    hasLeaderContact: true,
     afterApply: (read: () => void) => read(),
     onStop: () => () => undefined,
     read: (fresh: () => void) => fresh(),
@@ -43,9 +43,9 @@ async function watching(request: object = {}) {
   } as unknown as OperatedNode & ConstructorParameters<typeof Headers>[0];
   const access = {
     whileOpen: () => () => undefined,
-    refusalOf: () => undefined,
+    check: () => undefined,
     narrowed: (spec: unknown) => spec,
-    refused: () => undefined,
+    auditDenial: () => undefined,
   };
   const stream = new EtcdWatchStream(
     {

@@ -173,7 +173,7 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
     const spec = toSpec(request);
     const start = numberOf(request.startRevision);
     if (start < 0) {
-      this.say(NO_WATCH, { created: true, canceled: true, cancelReason: etcdError("compacted").message });
+      this.send(NO_WATCH, { created: true, canceled: true, cancelReason: etcdError("compacted").message });
       return;
     }
     // A rejected watch does not consume an ID.
@@ -181,7 +181,7 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
     if (spec === undefined || id === undefined) {
       const problem =
         spec === undefined ? "watcher range is empty" : "duplicate watch ID provided on the WatchStream";
-      this.say(NO_WATCH, { created: true, canceled: true, cancelReason: `mvcc: ${problem}` });
+      this.send(NO_WATCH, { created: true, canceled: true, cancelReason: `mvcc: ${problem}` });
       return;
     }
     this.#isCreating = true;
@@ -222,7 +222,7 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
         if (this.#isOver || this.#isFailing || this.#progressTimer !== undefined) return;
         const revision = this.#watches.syncedRevision;
         if (revision !== undefined) {
-          this.say(NO_WATCH, {}, revision);
+          this.send(NO_WATCH, {}, revision);
           return;
         }
         this.#progressTimer = setTimeout(() => {
@@ -235,19 +235,19 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
   }
 
   /** Sends a response without events. All events up to `revision` have been delivered. */
-  say(id: bigint, said: WatchResponseFields, revision?: number): void {
+  send(id: bigint, fields: WatchResponseFields, revision?: number): void {
     const { headers } = this.#parts;
     const header = revision === undefined ? headers.now() : headers.at(revision);
-    const response = toWatchResponse(id, header, said);
+    const response = toWatchResponse(id, header, fields);
     if (this.#isHeldBack(id)) this.#deferred.push(response);
     else {
       this.#write(response, 0);
-      if (said.canceled) this.#endFragments();
+      if (fields.canceled) this.#endFragments();
     }
   }
 
   /** Sends a watch a batch of changes that ends at `revision`. */
-  tell(id: bigint, { changes, revision, more, bytes }: EventBatch, withPrevious: boolean): void {
+  sendEvents(id: bigint, { changes, revision, more, bytes }: EventBatch, withPrevious: boolean): void {
     const head = toWatchResponse(id, this.#parts.headers.at(revision), { fragment: more });
     if (this.#outflow.mustShare(bytes) || changes.length >= SHARED_EVENTS_MIN) {
       const events = new SharedList(this.#parts.encodings);
@@ -262,9 +262,9 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
    * Sends a watch a batch of changes, or keeps it until its revision is complete. Returns false if that
    * revision is too large for one response.
    */
-  tellWhole(id: bigint, batch: EventBatch, withPrevious: boolean): boolean {
+  sendUnfragmented(id: bigint, batch: EventBatch, withPrevious: boolean): boolean {
     if (!batch.more && this.#collecting === undefined) {
-      this.tell(id, batch, withPrevious);
+      this.sendEvents(id, batch, withPrevious);
       return true;
     }
     const { encodings, headers } = this.#parts;
@@ -330,7 +330,7 @@ class EtcdWatch implements ClientWatchSink {
   readonly #withPrevious: boolean;
   readonly #takesParts: boolean;
   /** Called when the watch is created, and when it ends. */
-  readonly #told: (isOver: boolean) => void;
+  readonly #notify: (isOver: boolean) => void;
   #isCreated = false;
 
   constructor(
@@ -338,13 +338,13 @@ class EtcdWatch implements ClientWatchSink {
     id: bigint,
     { previous }: WatchSpec,
     takesParts: boolean,
-    told: (isOver: boolean) => void,
+    notify: (isOver: boolean) => void,
   ) {
     this.#stream = stream;
     this.#id = id;
     this.#withPrevious = previous;
     this.#takesParts = takesParts;
-    this.#told = told;
+    this.#notify = notify;
   }
 
   get blocked(): boolean {
@@ -353,8 +353,8 @@ class EtcdWatch implements ClientWatchSink {
 
   created(revision: number): void {
     this.#isCreated = true;
-    this.#stream.say(this.#id, { created: true }, revision);
-    this.#told(false);
+    this.#stream.send(this.#id, { created: true }, revision);
+    this.#notify(false);
   }
 
   /** Never called: etcd watches have no initial listing. */
@@ -364,26 +364,26 @@ class EtcdWatch implements ClientWatchSink {
     const bytes = changes.reduce((sum, change) => sum + bytesOfChange(change, this.#withPrevious), 0);
     // For a fragment, `revision` is the previous, complete revision.
     const batch = { changes, revision: more ? revision + 1 : revision, more, remaining, bytes };
-    if (this.#takesParts) this.#stream.tell(this.#id, batch, this.#withPrevious);
-    else if (!this.#stream.tellWhole(this.#id, batch, this.#withPrevious))
+    if (this.#takesParts) this.#stream.sendEvents(this.#id, batch, this.#withPrevious);
+    else if (!this.#stream.sendUnfragmented(this.#id, batch, this.#withPrevious))
       this.watch?.end("TOO_LARGE", tooMuch(batch.revision), revision);
   }
 
   progress(revision: number): void {
-    this.#stream.say(this.#id, {}, revision);
+    this.#stream.send(this.#id, {}, revision);
   }
 
   ended(problem: Problem): void {
-    this.#told(true);
+    this.#notify(true);
     if (problem.code === "COMPACTED") {
-      if (!this.#isCreated) this.#stream.say(this.#id, { created: true });
-      this.#stream.say(this.#id, { canceled: true, compactRevision: problem.revision ?? 0 });
+      if (!this.#isCreated) this.#stream.send(this.#id, { created: true });
+      this.#stream.send(this.#id, { canceled: true, compactRevision: problem.revision ?? 0 });
     } else if (problem.code === "UNAVAILABLE" || problem.code === "NO_QUORUM") {
       // End the stream, so that the client resumes on another node.
       this.#stream.fail(problem);
     } else if (this.#isCreated)
-      this.#stream.say(this.#id, { canceled: true, cancelReason: reasonOf(problem) });
-    else this.#stream.say(NO_WATCH, { created: true, canceled: true, cancelReason: reasonOf(problem) });
+      this.#stream.send(this.#id, { canceled: true, cancelReason: reasonOf(problem) });
+    else this.#stream.send(NO_WATCH, { created: true, canceled: true, cancelReason: reasonOf(problem) });
   }
 }
 

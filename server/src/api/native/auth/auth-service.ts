@@ -10,7 +10,7 @@ import { scopeBelow, scopeOf } from "../../../state-machine/index.js";
 import type { ServiceServer } from "../../grpc/guarded-server.js";
 import { allBound } from "../history-binding.js";
 import { grpcHandlers, type MethodList, methodList, type UnaryCall } from "../method.js";
-import { revision, wholeNumber } from "../requests.js";
+import { revision, safeInteger } from "../requests.js";
 import { fromRole, rightOf, toRole, toRule, toToken, toUser } from "./rules.js";
 
 const calls = AuthService.method;
@@ -22,8 +22,8 @@ export function addAuthService(
   callers: Callers,
   { store, administration: auth, logins, transfer }: Accounts,
 ): MethodList {
-  const whoAmI = answering(calls.whoAmI, async (_request, call) => {
-    await store.fresh();
+  const whoAmI = handler(calls.whoAmI, async (_request, call) => {
+    await store.catchUp();
     const { user } = await identified(callers, call);
     const person = state.auth.person(user);
     return {
@@ -34,8 +34,8 @@ export function addAuthService(
     };
   });
 
-  const check = answering(calls.check, async ({ user, right, path, recursive }) => {
-    await store.fresh();
+  const check = handler(calls.check, async ({ user, right, path, recursive }) => {
+    await store.catchUp();
     const person = state.auth.person(checkedName(user, "a user"));
     if (person === undefined) throw new RequestError("INVALID_ARGUMENT", `there is no user ${user}`);
     const place = placeOfPath(path, recursive);
@@ -43,8 +43,8 @@ export function addAuthService(
     // (see `hidden-roots.ts`). Setting a quota also needs permission for the root key.
     const below = scopeBelow(place.key);
     const omitsRoot = place.recursive && rightOf(right) !== "quota" && person.may(rightOf(right), below);
-    const whole = scopeOf({ key: place.key, end: place.end }, place.recursive);
-    const scope = omitsRoot ? below : whole;
+    const withRoot = scopeOf({ key: place.key, end: place.end }, place.recursive);
+    const scope = omitsRoot ? below : withRoot;
     const rule = person.deciding(rightOf(right), scope);
     return {
       allowed: person.may(rightOf(right), scope),
@@ -55,52 +55,52 @@ export function addAuthService(
   const methods = {
     whoAmI,
     check,
-    enable: answering(calls.enable, ({ user, tokenHash }) => auth.enable(user || "root", tokenHash)),
-    disable: answering(calls.disable, (_, call) => done(auth.disable(call.caller))),
-    setUser: answering(calls.setUser, ({ user, ifModRevision }, call) => {
-      const rate = wholeNumber(user?.requestsPerSecondMax ?? 0n, "the request rate limit");
+    enable: handler(calls.enable, ({ user, tokenHash }) => auth.enable(user || "root", tokenHash)),
+    disable: handler(calls.disable, (_, call) => done(auth.disable(call.caller))),
+    setUser: handler(calls.setUser, ({ user, ifModRevision }, call) => {
+      const rate = safeInteger(user?.requestsPerSecondMax ?? 0n, "the request rate limit");
       return unlessOutdated(
         auth.setUser(call.caller, user?.name ?? "", user?.roles ?? [], rate, expected(ifModRevision)),
       );
     }),
-    deleteUser: answering(calls.deleteUser, ({ name }, call) => done(auth.deleteUser(call.caller, name))),
-    listUsers: answering(calls.listUsers, async () => {
-      await store.fresh();
+    deleteUser: handler(calls.deleteUser, ({ name }, call) => done(auth.deleteUser(call.caller, name))),
+    listUsers: handler(calls.listUsers, async () => {
+      await store.catchUp();
       return { users: (await store.all("user")).map(toUser) };
     }),
-    setRole: answering(calls.setRole, ({ role, ifModRevision }, call) =>
+    setRole: handler(calls.setRole, ({ role, ifModRevision }, call) =>
       unlessOutdated(auth.setRole(call.caller, role?.name ?? "", fromRole(role), expected(ifModRevision))),
     ),
-    deleteRole: answering(calls.deleteRole, ({ name }, call) => done(auth.deleteRole(call.caller, name))),
-    listRoles: answering(calls.listRoles, async () => {
-      await store.fresh();
+    deleteRole: handler(calls.deleteRole, ({ name }, call) => done(auth.deleteRole(call.caller, name))),
+    listRoles: handler(calls.listRoles, async () => {
+      await store.catchUp();
       return { roles: (await store.all("role")).map(toRole) };
     }),
-    createToken: answering(calls.createToken, async ({ user, note, ttlMs }, call) => {
-      const made = await auth.createToken(call.caller, user, note, wholeNumber(ttlMs, "a TTL"));
+    createToken: handler(calls.createToken, async ({ user, note, ttlMs }, call) => {
+      const made = await auth.createToken(call.caller, user, note, safeInteger(ttlMs, "a TTL"));
       return { secret: made.secret, token: toToken(made.record) };
     }),
-    deleteToken: answering(calls.deleteToken, ({ id }, call) => auth.deleteToken(call.caller, id)),
-    listTokens: answering(calls.listTokens, async () => {
-      await store.fresh();
+    deleteToken: handler(calls.deleteToken, ({ id }, call) => auth.deleteToken(call.caller, id)),
+    listTokens: handler(calls.listTokens, async () => {
+      await store.catchUp();
       return { tokens: (await store.all("token")).map(({ record }) => toToken(record)) };
     }),
-    login: answering(calls.login, async (request, call) => {
+    login: handler(calls.login, async (request, call) => {
       const isSomebody = call.credentials.token !== undefined;
       const { user } = isSomebody ? await identified(callers, call).catch(() => nobody) : nobody;
-      const login = { ...request, ttlMs: wholeNumber(request.ttlMs, "a TTL") };
+      const login = { ...request, ttlMs: safeInteger(request.ttlMs, "a TTL") };
       const client = { peer: call.client.address, user, isGivenUp: () => call.client.isGone };
       const { token, ttlMs } = await logins.login(login, client);
       return { token, ttlMs: BigInt(ttlMs) };
     }),
-    setPassword: answering(calls.setPassword, (request, call) =>
+    setPassword: handler(calls.setPassword, (request, call) =>
       done(logins.setPassword(call.caller, request, () => call.client.isGone)),
     ),
-    save: answering(calls.save, async (request, call) => {
+    save: handler(calls.save, async (request, call) => {
       const saved = await transfer.save(call.caller, revision(request.revision), request.next);
       return { ...saved, records: [...saved.records] };
     }),
-    restore: answering(calls.restore, (request, call) =>
+    restore: handler(calls.restore, (request, call) =>
       transfer.restore(call.caller, call.credentials.certificateName(), request),
     ),
   };
@@ -126,11 +126,11 @@ async function unlessOutdated(change: Promise<boolean>): Promise<{ outdated?: tr
 }
 
 /** A method that builds its response from a function's result. */
-function answering<Input extends DescMessage, Output extends DescMessage>(
+function handler<Input extends DescMessage, Output extends DescMessage>(
   { output }: { readonly input: Input; readonly output: Output },
-  answer: (request: MessageShape<Input>, call: Call) => Promise<MessageInitShape<Output>>,
+  respond: (request: MessageShape<Input>, call: Call) => Promise<MessageInitShape<Output>>,
 ): (call: UnaryCall<MessageShape<Input>>) => Promise<MessageShape<Output>> {
-  return async (call) => create(output, await answer(call.request, call));
+  return async (call) => create(output, await respond(call.request, call));
 }
 
 function identified(callers: Callers, call: Call): Promise<Caller> {

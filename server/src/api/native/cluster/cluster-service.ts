@@ -68,7 +68,7 @@ export function addClusterService(
   const mayHaveHash = async (call: UnaryCall<unknown>): Promise<boolean> => {
     if (!state.auth.isOn) return true;
     const { user } = await callers.recognize(call.credentials);
-    return state.auth.refusalOfAdministration(user) === undefined;
+    return state.auth.checkAdministrator(user) === undefined;
   };
   const status: Method<typeof ClusterService.method.status> = async (call) => {
     const mayHave = await mayHaveHash(call);

@@ -1,7 +1,7 @@
 import type { ImportRequest } from "@quorate/proto";
 import { keyOf } from "../../../operations/path.js";
 import { type Import, leaseIdOf } from "../../../state-machine/index.js";
-import { revision, wholeNumber } from "../requests.js";
+import { revision, safeInteger } from "../requests.js";
 
 /** @throws RequestError for an invalid path or number. */
 export function toImport(request: ImportRequest): Import {
@@ -14,15 +14,15 @@ export function toImport(request: ImportRequest): Import {
       entry: put && {
         value: put.value,
         createRevision: revision(put.createRevision),
-        version: wholeNumber(put.version, "a version"),
+        version: safeInteger(put.version, "a version"),
         lease: leaseIdOf(put.leaseId),
         ...(put.queued && { queued: true }),
       },
     })),
     leases: request.leases.map(({ leaseId, ttlMs, remainingMs }) => ({
       id: leaseIdOf(leaseId),
-      ttlMs: wholeNumber(ttlMs, "a TTL"),
-      remainingMs: wholeNumber(remainingMs, "the remaining time"),
+      ttlMs: safeInteger(ttlMs, "a TTL"),
+      remainingMs: safeInteger(remainingMs, "the remaining time"),
     })),
   };
 }

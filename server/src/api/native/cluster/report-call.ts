@@ -74,66 +74,66 @@ export function reportOf(reported: Reported, view: StateView): MessageInitShape<
   const { heapShare } = memory;
   return {
     timeMs: BigInt(Date.now()),
-    uptimeMs: whole(process.uptime() * 1_000),
-    cpuMs: whole((user + system) / 1_000),
-    memoryBytes: whole(process.memoryUsage.rss()),
+    uptimeMs: uint(process.uptime() * 1_000),
+    cpuMs: uint((user + system) / 1_000),
+    memoryBytes: uint(process.memoryUsage.rss()),
     ...(heapShare === undefined ? {} : { heapShare: Math.round(heapShare * 1_000) }),
-    diskFreeBytes: whole(disk.freeBytes),
-    diskMinBytes: whole(disk.minBytes),
-    spaceBytes: whole(view.spaceBytes),
-    spaceBytesMax: whole(view.limits.spaceBytesMax),
-    leasesMax: whole(leaseBounds.countMax),
-    retainedResultBytes: whole(view.roughResultBytes),
-    retainedResultBytesMax: whole(retainedBytesMax(node)),
-    sessionStreams: whole(sessions()),
-    clientWatches: whole(streamWatches()),
-    clientWatchesMax: whole(bounds.watchesPerStreamMax),
+    diskFreeBytes: uint(disk.freeBytes),
+    diskMinBytes: uint(disk.minBytes),
+    spaceBytes: uint(view.spaceBytes),
+    spaceBytesMax: uint(view.limits.spaceBytesMax),
+    leasesMax: uint(leaseBounds.countMax),
+    retainedResultBytes: uint(view.roughResultBytes),
+    retainedResultBytesMax: uint(retainedBytesMax(node)),
+    sessionStreams: uint(sessions()),
+    clientWatches: uint(streamWatches()),
+    clientWatchesMax: uint(bounds.watchesPerStreamMax),
     heartbeatMs: timing.heartbeatMs,
     electionTimeoutMs: timing.electionTimeoutMs,
-    turns: [...(turns?.longest ?? [])].map(([cause, ms]) => ({ cause, cpuUs: whole(ms * 1_000) })),
+    turns: [...(turns?.longest ?? [])].map(([cause, ms]) => ({ cause, cpuUs: uint(ms * 1_000) })),
     certificates: [...certificateExpiries()].map(([port, expiresMs]) => ({
       port,
-      expiresMs: whole(expiresMs),
+      expiresMs: uint(expiresMs),
       ...reported.filesOf(port),
     })),
-    ...(reported.auditSink?.lost ? { auditRecordsLost: whole(reported.auditSink.lost) } : {}),
+    ...(reported.auditSink?.lost ? { auditRecordsLost: uint(reported.auditSink.lost) } : {}),
     ...(reported.isConsoleExposed() ? { consoleExposed: true } : {}),
     ...(backups === undefined ? {} : { backups: backupsReport(backups.report) }),
     operations: [...operations.counts].map(([name, count]) => {
       const durations = operations.durations.get(name);
       return {
         name,
-        count: whole(count),
+        count: uint(count),
         ...(durations === undefined ? {} : { durations: durationsReport(durations) }),
       };
     }),
-    failures: [...operations.failures].map(([code, count]) => ({ code, count: whole(count) })),
+    failures: [...operations.failures].map(([code, count]) => ({ code, count: uint(count) })),
     ...(node.progress.applyPendingMs > 0
-      ? { applyPendingMs: whole(Math.ceil(node.progress.applyPendingMs)) }
+      ? { applyPendingMs: uint(Math.ceil(node.progress.applyPendingMs)) }
       : {}),
     ...(node.progress.checkpointPendingMs > 0
-      ? { checkpointPendingMs: whole(Math.ceil(node.progress.checkpointPendingMs)) }
+      ? { checkpointPendingMs: uint(Math.ceil(node.progress.checkpointPendingMs)) }
       : {}),
-    ...(node.logPendingMs > 0 ? { logPendingMs: whole(Math.ceil(node.logPendingMs)) } : {}),
+    ...(node.logPendingMs > 0 ? { logPendingMs: uint(Math.ceil(node.logPendingMs)) } : {}),
     ...(linkProblems.length > 0 ? { links: { problems: linkProblems } } : {}),
     logWrites: durationsReport(node.logWrites),
-    subtrees: subtrees.map(({ key, changes }) => ({ path: pathOf(key), changes: whole(changes) })),
-    recentChanges: whole(recent.length),
+    subtrees: subtrees.map(({ key, changes }) => ({ path: pathOf(key), changes: uint(changes) })),
+    recentChanges: uint(recent.length),
     leaderships: node.leadership.recent.map(({ timeMs, term, leader, cause, reason }) => {
-      return { timeMs: whole(timeMs), term: whole(term), leader, cause, reason };
+      return { timeMs: uint(timeMs), term: uint(term), leader, cause, reason };
     }),
   };
 }
 
 function backupsReport({ everyMs, ageMs, failures, isFailing }: BackupReport) {
-  const age = ageMs === undefined ? {} : { ageMs: whole(ageMs) };
-  return { everyMs: whole(everyMs), ...age, failures: whole(failures), failing: isFailing };
+  const age = ageMs === undefined ? {} : { ageMs: uint(ageMs) };
+  return { everyMs: uint(everyMs), ...age, failures: uint(failures), failing: isFailing };
 }
 
 function durationsReport({ counts }: Durations): MessageInitShape<typeof DurationsReportSchema> {
-  return { boundsUs: durationBoundsMs.map((ms) => whole(ms * 1_000)), counts: counts.map(whole) };
+  return { boundsUs: durationBoundsMs.map((ms) => uint(ms * 1_000)), counts: counts.map(uint) };
 }
 
-function whole(value: number): bigint {
+function uint(value: number): bigint {
   return BigInt(Math.round(value));
 }

@@ -25,7 +25,7 @@ const LENGTH_DELIMITED = 2;
 export function toCachedListResponse(result: RangeResult): Written<ListResponse> {
   if (result.isKept !== true) return toListResponse(result, new ResponseBudget());
   const { bytes, more } = writtenNodes(result);
-  const answer: Written<ListResponse> = {
+  const response: Written<ListResponse> = {
     $typeName: "quorate.v1.ListResponse",
     revision: result.revision,
     more,
@@ -33,8 +33,8 @@ export function toCachedListResponse(result: RangeResult): Written<ListResponse>
   };
   // Skip the first tag, because the encoder writes it from the field number.
   const data = bytes.subarray(1);
-  if (bytes.length > 0) answer.$unknown = [{ no: NODES, wireType: LENGTH_DELIMITED, data }];
-  return answer;
+  if (bytes.length > 0) response.$unknown = [{ no: NODES, wireType: LENGTH_DELIMITED, data }];
+  return response;
 }
 
 function writtenNodes(result: RangeResult): WrittenNodes {

@@ -8,30 +8,30 @@ import type {
 } from "@quorate/proto";
 import { ENTRY_OVERHEAD_BYTES } from "../../../operations/reads/response-budget.js";
 import { keptBytes } from "./list-response.js";
-import type { Answer } from "./responses.js";
+import type { OpResponse } from "./responses.js";
 
 /** The fixed overhead of each result or reply, in bytes: its numbers, tags and lengths. */
 export const REPLY_OVERHEAD_BYTES = 64;
 
 /** Approximate size of a response in a message, in bytes. */
-export function responseBytes(answer: Answer): number {
-  switch (answer.case) {
+export function responseBytes(response: OpResponse): number {
+  switch (response.case) {
     case "put":
-      return putBytes(answer.value);
+      return putBytes(response.value);
     case "get":
-      return REPLY_OVERHEAD_BYTES + entryBytes(answer.value.entry);
+      return REPLY_OVERHEAD_BYTES + entryBytes(response.value.entry);
     case "delete":
-      return deleteBytes(answer.value);
+      return deleteBytes(response.value);
     case "list":
-      return listBytes(answer.value);
+      return listBytes(response.value);
     case "txn":
-      return txnBytes(answer.value);
+      return txnBytes(response.value);
     case "keepAlive":
-      return REPLY_OVERHEAD_BYTES + 8 * answer.value.ttlsMs.length;
+      return REPLY_OVERHEAD_BYTES + 8 * response.value.ttlsMs.length;
     case "timeToLive":
-      return sum(answer.value.paths, (path) => path.length);
+      return sum(response.value.paths, (path) => path.length);
     case "error":
-      return REPLY_OVERHEAD_BYTES + answer.value.message.length;
+      return REPLY_OVERHEAD_BYTES + response.value.message.length;
     case "grant":
     case "revoke":
     case undefined:

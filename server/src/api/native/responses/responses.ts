@@ -81,7 +81,7 @@ function entryBytes(entry: Entry): number {
  * The response to a mutation. `mutation` is missing when only the result remains, as for an abandoned write.
  * A transaction's gets then cannot be distinguished from its lists.
  */
-export function toAnswer(result: Exclude<Result, ErrorResult>, mutation?: Mutation): Answer {
+export function toResponse(result: Exclude<Result, ErrorResult>, mutation?: Mutation): OpResponse {
   const budget = new ResponseBudget();
   switch (result.kind) {
     case "put":
@@ -254,4 +254,4 @@ function isGet(operation: TxnOperation | undefined): boolean {
 }
 
 /** The response to an operation of a session stream, or to a unary call. */
-export type Answer = Written<OperationResult["result"]>;
+export type OpResponse = Written<OperationResult["result"]>;

@@ -13,7 +13,7 @@ export interface LeaderTrackerParts {
 }
 
 /** A change of leader, as this node saw it. */
-export interface LeadershipNote {
+export interface LeaderChange {
   /** Wall-clock time, in milliseconds since 1970. */
   readonly timeMs: number;
   readonly term: number;
@@ -58,7 +58,7 @@ export class LeaderTracker implements Part {
   #seenEndpoint = "";
   #members: readonly string[] = [];
   #seenMembers = this.#members;
-  #latest: readonly LeadershipNote[] = [];
+  #latest: readonly LeaderChange[] = [];
   /** When this node last had a leader that received its messages, in monotonic milliseconds; 0 for never. */
   #ledAtMs = 0;
 
@@ -122,24 +122,30 @@ export class LeaderTracker implements Part {
   }
 
   #log(isNewLeadership: boolean): void {
-    const { term, leader, isUnheard, isStalled, isDiskStalled, electionCause } = this.#parts.raft;
+    const { term, leader, isContactLost, isStalled, isDiskStalled, electionCause } = this.#parts.raft;
     const name = this.#parts.memberList.nameOf(leader);
     const reason = reasons[electionCause];
     const facts = { term, leader: name, self: leader === this.#parts.self };
     // Check the disk first: a node that cannot sync a new term does not respond, so it also loses contact
     // with the leader.
     if (isDiskStalled) this.#parts.logger.warn(facts, DISK_STALLED);
-    else if (isUnheard) this.#parts.logger.warn(facts, "this node's messages do not reach the leader");
+    else if (isContactLost) this.#parts.logger.warn(facts, "this node's messages do not reach the leader");
     else if (isStalled) this.#parts.logger.warn(facts, "the leader's log entries do not reach this node");
     else if (isNewLeadership) this.#parts.logger.info({ ...facts, reason }, "leadership changed");
     else this.#parts.logger.info(facts, "this node follows the leader again");
-    const note = { timeMs: Date.now(), term, leader: leader === 0 ? "" : name, cause: electionCause, reason };
-    if (this.#latest[0]?.term === term && this.#latest[0]?.leader === note.leader) return;
-    this.#latest = [note, ...this.#latest].slice(0, LATEST_MAX);
+    const entry = {
+      timeMs: Date.now(),
+      term,
+      leader: leader === 0 ? "" : name,
+      cause: electionCause,
+      reason,
+    };
+    if (this.#latest[0]?.term === term && this.#latest[0]?.leader === entry.leader) return;
+    this.#latest = [entry, ...this.#latest].slice(0, LATEST_MAX);
   }
 
   /** The latest changes, the newest first. */
-  get recent(): readonly LeadershipNote[] {
+  get recent(): readonly LeaderChange[] {
     return this.#latest;
   }
 
@@ -149,7 +155,7 @@ export class LeaderTracker implements Part {
    * election would reset the time, even for a node that cannot send.
    */
   leaderlessMs(nowMs: number): number {
-    if (this.#parts.raft.isHeard) this.#ledAtMs = nowMs;
+    if (this.#parts.raft.hasLeaderContact) this.#ledAtMs = nowMs;
     return this.#ledAtMs === 0 ? 0 : nowMs - this.#ledAtMs;
   }
 }

@@ -24,19 +24,19 @@ export class LinkSamples {
     if (this.#samples.length > SAMPLES_MAX) this.#samples.shift();
   }
 
-  answered(id: number, nowMs: number): void {
+  received(id: number, nowMs: number): void {
     const sample = this.#samples.find((each) => each.id === id);
     if (sample !== undefined) sample.roundTripMs ??= nowMs - sample.sentAtMs;
   }
 
   /** The percentage of late probes; undefined if there are too few. */
   latePercent(nowMs: number): number | undefined {
-    const answeredMs = this.#samples.flatMap(({ roundTripMs }) => roundTripMs ?? []);
-    const limitMs = (answeredMs.length === 0 ? 0 : Math.min(...answeredMs)) + LATE_MS;
+    const timesMs = this.#samples.flatMap(({ roundTripMs }) => roundTripMs ?? []);
+    const limitMs = (timesMs.length === 0 ? 0 : Math.min(...timesMs)) + LATE_MS;
     const late = this.#samples.filter(
       ({ sentAtMs, roundTripMs }) => (roundTripMs ?? nowMs - sentAtMs) > limitMs,
     ).length;
-    const count = late + answeredMs.filter((ms) => ms <= limitMs).length;
+    const count = late + timesMs.filter((ms) => ms <= limitMs).length;
     return count < SAMPLES_MIN ? undefined : Math.round((100 * late) / count);
   }
 }

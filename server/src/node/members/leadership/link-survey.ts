@@ -95,7 +95,7 @@ export class LinkSurvey implements Part {
       });
       return;
     }
-    this.#links.get(from)?.answered(id, this.#clockMs);
+    this.#links.get(from)?.received(id, this.#clockMs);
     const { latePercent } = message.value;
     if (latePercent === undefined) this.#scores.delete(from);
     else this.#scores.set(from, latePercent);

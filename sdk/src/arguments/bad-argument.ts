@@ -10,14 +10,14 @@ const PLACE_UNITS_MAX = 120;
  * An argument validation error. Its location is added while it propagates, so that valid arguments do not pay
  * for building it.
  */
-export class Refusal extends Error {
-  override readonly name = "Refusal";
+export class BadArgument extends Error {
+  override readonly name = "BadArgument";
   /** The location of the invalid value within the argument, such as `.then[0].value`. */
   readonly place: string;
   readonly problem: string;
   readonly tooLarge: boolean;
 
-  constructor(problem: string, { place = "", tooLarge = false, cause }: RefusalOptions = {}) {
+  constructor(problem: string, { place = "", tooLarge = false, cause }: BadArgumentOptions = {}) {
     super(problem, { cause });
     this.problem = problem;
     this.place = place;
@@ -25,9 +25,9 @@ export class Refusal extends Error {
   }
 
   /** Returns a copy with `place` prepended to its location. */
-  at(place: string): Refusal {
+  at(place: string): BadArgument {
     const { problem, tooLarge, cause } = this;
-    return new Refusal(problem, { place: `${place}${this.place}`, tooLarge, cause });
+    return new BadArgument(problem, { place: `${place}${this.place}`, tooLarge, cause });
   }
 
   /** Builds the error to throw to the application. `call` is the name of the SDK method. */
@@ -40,23 +40,23 @@ export class Refusal extends Error {
   }
 }
 
-interface RefusalOptions {
+interface BadArgumentOptions {
   readonly place?: string;
   readonly tooLarge?: boolean;
   readonly cause?: unknown;
 }
 
 /** Creates a validation error that states the expected and the actual value. */
-export function unexpected(expected: string, value: unknown): Refusal {
-  return new Refusal(`expected ${expected}, got ${shown(value)}`);
+export function unexpected(expected: string, value: unknown): BadArgument {
+  return new BadArgument(`expected ${expected}, got ${shown(value)}`);
 }
 
 /**
- * Converts any error thrown during validation to a Refusal, including errors from the argument's getters and
+ * Converts any error thrown during validation to a BadArgument, including errors from the argument's getters and
  * proxy traps.
  */
-export function refusalOf(thrown: unknown): Refusal {
-  if (thrown instanceof Refusal) return thrown;
-  if (thrown instanceof QuorateError) return new Refusal(thrown.message, { cause: thrown });
-  return new Refusal("it cannot be read", { cause: thrown });
+export function badArgumentOf(thrown: unknown): BadArgument {
+  if (thrown instanceof BadArgument) return thrown;
+  if (thrown instanceof QuorateError) return new BadArgument(thrown.message, { cause: thrown });
+  return new BadArgument("it cannot be read", { cause: thrown });
 }

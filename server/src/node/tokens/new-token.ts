@@ -8,7 +8,7 @@ const ID_BYTES = 6;
 const TOKEN_PREFIX = "quorate_";
 
 /** A new token. */
-export interface FreshToken {
+export interface NewToken {
   /** The token itself: shown to its owner once, and stored nowhere. */
   readonly secret: string;
   /** The token's SHA-256, which the cluster stores. */
@@ -17,7 +17,7 @@ export interface FreshToken {
 }
 
 /** Creates a token for a user, valid for `ttlMs` milliseconds; 0 for ever. */
-export function freshToken(user: string, userId: string, note: string, ttlMs: number): FreshToken {
+export function newToken(user: string, userId: string, note: string, ttlMs: number): NewToken {
   const secret = `${TOKEN_PREFIX}${randomBytes(TOKEN_BYTES).toString("hex")}`;
   const createdMs = Date.now();
   const expiresMs = ttlMs === 0 ? 0 : createdMs + ttlMs;

@@ -12,7 +12,7 @@ import { temporaryPath } from "../signals/temporary-path.js";
  *
  * @throws CommandFailure when the path is a directory, or its parent directory does not exist.
  */
-export async function writeWhole<Result>(
+export async function writeAtomic<Result>(
   path: string,
   write: (draft: string) => Promise<Result> | Result,
 ): Promise<Result> {

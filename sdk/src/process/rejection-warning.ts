@@ -1,4 +1,4 @@
-import { isRefusal } from "../errors/classification.js";
+import { isDenied } from "../errors/classification.js";
 import type { QuorateError } from "../errors/quorate-error.js";
 import { warn } from "./warning.js";
 
@@ -6,17 +6,17 @@ import { warn } from "./warning.js";
  * How long attempts must be rejected before a warning, in milliseconds. This gives compaction time to free
  * space.
  */
-export const REFUSED_TO_WARN_MS = 2_000;
+export const WARN_AFTER_MS = 2_000;
 
 /**
  * Emits a warning for a recipe that retries indefinitely after permission or quota errors. These need
  * operator action, but the application sees only a stall.
  */
-export class RefusalWarning {
+export class RejectionWarning {
   readonly #stalled: string;
   #sinceMs: number | undefined;
   #hasWarned = false;
-  #refusal: QuorateError | undefined;
+  #rejection: QuorateError | undefined;
 
   /** `stalled` names the call and describes what is blocked. */
   constructor(stalled: string) {
@@ -24,8 +24,8 @@ export class RefusalWarning {
   }
 
   /** Why the last attempt was refused, if it was. */
-  get refusal(): QuorateError | undefined {
-    return this.#refusal;
+  get rejection(): QuorateError | undefined {
+    return this.#rejection;
   }
 
   /**
@@ -34,24 +34,24 @@ export class RefusalWarning {
   async of<Result>(attempt: Promise<Result>): Promise<Result> {
     try {
       const result = await attempt;
-      this.#note(undefined);
+      this.#record(undefined);
       this.#hasWarned = false;
       return result;
     } catch (error) {
-      this.#note(isRefusal(error) ? error : undefined);
+      this.#record(isDenied(error) ? error : undefined);
       throw error;
     }
   }
 
-  #note(refusal: QuorateError | undefined): void {
-    this.#refusal = refusal;
-    if (refusal === undefined) {
+  #record(rejection: QuorateError | undefined): void {
+    this.#rejection = rejection;
+    if (rejection === undefined) {
       this.#sinceMs = undefined;
       return;
     }
     this.#sinceMs ??= performance.now();
-    if (this.#hasWarned || performance.now() - this.#sinceMs < REFUSED_TO_WARN_MS) return;
+    if (this.#hasWarned || performance.now() - this.#sinceMs < WARN_AFTER_MS) return;
     this.#hasWarned = true;
-    warn(refusal.code, `${this.#stalled} until this is fixed: ${refusal.message}`);
+    warn(rejection.code, `${this.#stalled} until this is fixed: ${rejection.message}`);
   }
 }

@@ -1,6 +1,6 @@
 import { afterEach, expect, it, vi } from "vitest";
 import { NoQuorum, QuotaExceeded } from "../errors/quorate-error.js";
-import { REFUSED_TO_WARN_MS, RefusalWarning } from "./refusal-warning.js";
+import { RejectionWarning, WARN_AFTER_MS } from "./rejection-warning.js";
 
 afterEach(() => {
   vi.useRealTimers();
@@ -10,12 +10,12 @@ afterEach(() => {
 it("warns once about persistent rejections, and again only after a success", async () => {
   vi.useFakeTimers({ toFake: ["performance"] });
   const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
-  const warning = new RefusalWarning("work: it waits");
+  const warning = new RejectionWarning("work: it waits");
   const full = new QuotaExceeded("full");
   const fail = async (...errors: Error[]): Promise<void> => {
     for (const error of errors) {
       await expect(warning.of(Promise.reject(error))).rejects.toBe(error);
-      vi.advanceTimersByTime(REFUSED_TO_WARN_MS);
+      vi.advanceTimersByTime(WARN_AFTER_MS);
     }
   };
   await fail(full, new NoQuorum("away"), new NoQuorum("away"), full);
@@ -26,9 +26,9 @@ it("warns once about persistent rejections, and again only after a success", asy
     { type: "QuorateWarning", code: "QUOTA_EXCEEDED" },
   ];
   expect(warn.mock.calls).toEqual([said]);
-  expect(warning.refusal).toBe(full);
+  expect(warning.rejection).toBe(full);
   expect(await warning.of(Promise.resolve(7))).toBe(7);
-  expect(warning.refusal).toBeUndefined();
+  expect(warning.rejection).toBeUndefined();
   await fail(full, full);
   expect(warn.mock.calls).toEqual([said, said]);
 });

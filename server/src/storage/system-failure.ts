@@ -2,7 +2,7 @@ import { existsSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { removeIfPossible } from "./durable-file.js";
 import { replaceAdvice } from "./identity/member-advice.js";
-import { type Refusal, type RefusalKind, refusalBehind } from "./refusal-kind.js";
+import { findOsError, type OsError, type OsErrorKind } from "./os-error.js";
 
 /** Size of the probe write used to diagnose a failed write: one SQLite page. */
 const PROBE_BYTES = 8_192;
@@ -11,11 +11,11 @@ const PROBE_BYTES = 8_192;
  * An operating system error on the data directory. The data is intact, and the node can be restarted once the
  * cause is fixed.
  */
-export class SystemRefusal extends Error {
-  override readonly name = "SystemRefusal";
-  readonly kind: RefusalKind;
+export class SystemFailure extends Error {
+  override readonly name = "SystemFailure";
+  readonly kind: OsErrorKind;
 
-  private constructor(kind: RefusalKind, message: string, cause: Error) {
+  private constructor(kind: OsErrorKind, message: string, cause: Error) {
     super(message, { cause });
     this.kind = kind;
   }
@@ -24,14 +24,14 @@ export class SystemRefusal extends Error {
    * Wraps the underlying operating system error with a message that names the directory, its member and a
    * remedy; undefined if there is no such error.
    */
-  static of(error: unknown, directory: string, member: string): SystemRefusal | undefined {
-    if (error instanceof SystemRefusal) return error;
-    const told = refusalBehind(error);
-    if (told === undefined) return undefined;
-    const { kind, cause } = isVague(told.kind) ? (tryToWrite(directory) ?? told) : told;
-    const { happened, remedy } = tell(kind, directory, pathOf(cause) ?? directory);
-    const message = `${directory}, the data directory of member "${member}": ${happened} (${said(cause)}). It is not damaged: ${remedy}, then start the node on it again`;
-    return new SystemRefusal(kind, message, cause);
+  static of(error: unknown, directory: string, member: string): SystemFailure | undefined {
+    if (error instanceof SystemFailure) return error;
+    const found = findOsError(error);
+    if (found === undefined) return undefined;
+    const { kind, cause } = isVague(found.kind) ? (tryToWrite(directory) ?? found) : found;
+    const { happened, remedy } = explain(kind, directory, pathOf(cause) ?? directory);
+    const message = `${directory}, the data directory of member "${member}": ${happened} (${messageOf(cause)}). It is not damaged: ${remedy}, then start the node on it again`;
+    return new SystemFailure(kind, message, cause);
   }
 }
 
@@ -39,7 +39,7 @@ export class SystemRefusal extends Error {
  * Whether SQLite's error may hide the real cause: it identifies a full disk, but not an exceeded quota or
  * process limit.
  */
-function isVague(kind: RefusalKind): boolean {
+function isVague(kind: OsErrorKind): boolean {
   return kind === "device" || kind === "unopened";
 }
 
@@ -47,12 +47,12 @@ function isVague(kind: RefusalKind): boolean {
  * Writes and removes a small probe file in the data directory. If that also fails, its error reveals the
  * cause.
  */
-function tryToWrite(directory: string): Refusal | undefined {
+function tryToWrite(directory: string): OsError | undefined {
   const file = join(directory, "writable");
   try {
     writeFileSync(file, Buffer.alloc(PROBE_BYTES), { mode: 0o600, flush: true });
   } catch (error) {
-    return refusalBehind(error);
+    return findOsError(error);
   } finally {
     removeIfPossible(file);
   }
@@ -63,7 +63,7 @@ function tryToWrite(directory: string): Refusal | undefined {
  * Returns an error's message with its code. Node.js messages already start with the code, but SQLite's do
  * not.
  */
-function said(cause: Error): string {
+function messageOf(cause: Error): string {
   const code = "code" in cause ? String(cause.code) : "";
   return cause.message.includes(code) ? cause.message : `${code}: ${cause.message}`;
 }
@@ -73,8 +73,8 @@ function pathOf(cause: Error): string | undefined {
   return "path" in cause && typeof cause.path === "string" ? cause.path : undefined;
 }
 
-function tell(
-  kind: RefusalKind,
+function explain(
+  kind: OsErrorKind,
   directory: string,
   path: string,
 ): { readonly happened: string; readonly remedy: string } {
@@ -167,7 +167,7 @@ function barrierTo(path: string): string | undefined {
     statSync(path, { throwIfNoEntry: false });
     return undefined;
   } catch (error) {
-    return refusalBehind(error)?.kind === "permission" ? above : undefined;
+    return findOsError(error)?.kind === "permission" ? above : undefined;
   }
 }
 

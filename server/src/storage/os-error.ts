@@ -1,7 +1,7 @@
 import { CorruptData, UnusableDataDirectory } from "./errors.js";
 
 /** Categories of operating system errors, grouped by remedy. */
-export type RefusalKind =
+export type OsErrorKind =
   | "full"
   | "quota"
   | "permission"
@@ -20,7 +20,7 @@ export type RefusalKind =
  * add the location. Unlisted codes do not count as system errors: SQLITE_CORRUPT and SQLITE_NOTADB mean
  * corruption, and ENOENT means that a file was removed.
  */
-const KINDS: readonly (readonly [code: string, kind: RefusalKind])[] = [
+const KINDS: readonly (readonly [code: string, kind: OsErrorKind])[] = [
   ["ENOSPC", "full"],
   ["SQLITE_FULL", "full"],
   // SQLite reports this code when the write-ahead log's index file cannot grow, which usually means a full
@@ -58,8 +58,8 @@ const KINDS: readonly (readonly [code: string, kind: RefusalKind])[] = [
 const DAMAGE = /^SQLITE_IOERR_(?:SHORT_READ|DATA)/;
 
 /** An operating system error and its category. */
-export interface Refusal {
-  readonly kind: RefusalKind;
+export interface OsError {
+  readonly kind: OsErrorKind;
   readonly cause: Error;
 }
 
@@ -67,7 +67,7 @@ export interface Refusal {
 const PLAIN = [UnusableDataDirectory, CorruptData];
 
 /** Finds the operating system error in an error's chain of causes; undefined if there is none. */
-export function refusalBehind(error: unknown): Refusal | undefined {
+export function findOsError(error: unknown): OsError | undefined {
   for (let each = error; each instanceof Error; each = each.cause) {
     if (PLAIN.some((plain) => each instanceof plain)) return undefined;
     const code = "code" in each && typeof each.code === "string" ? each.code : "";
@@ -80,8 +80,8 @@ export function refusalBehind(error: unknown): Refusal | undefined {
 /**
  * Classifies an error code by its longest match, so that SQLITE_IOERR_NOMEM is not treated as a disk error.
  */
-function kindOf(code: string): RefusalKind | undefined {
-  let found: readonly [code: string, kind: RefusalKind] | undefined;
+function kindOf(code: string): OsErrorKind | undefined {
+  let found: readonly [code: string, kind: OsErrorKind] | undefined;
   for (const each of KINDS) {
     const fits = each[0] === code || (each[0].startsWith("SQLITE_") && code.startsWith(`${each[0]}_`));
     if (fits && each[0].length > (found?.[0].length ?? 0)) found = each;

@@ -15,7 +15,7 @@ export const VALUE_BYTES_MAX = 10_485_760;
  * @throws CommandFailure (usage), prefixed with `what`, as soon as it exceeds `inputBytesMax` bytes, since
  * the input may be endless.
  */
-export async function wholeInput(input: AsyncIterable<Uint8Array>, what: string): Promise<Uint8Array> {
+export async function readToEnd(input: AsyncIterable<Uint8Array>, what: string): Promise<Uint8Array> {
   const chunks: Uint8Array[] = [];
   let bytes = 0;
   for await (const chunk of input) {
@@ -29,9 +29,9 @@ export async function wholeInput(input: AsyncIterable<Uint8Array>, what: string)
 /**
  * Reads a whole file. @throws CommandFailure (usage), prefixed with `what`, if it is too large or unreadable.
  */
-export async function wholeFile(path: string, what: string): Promise<Uint8Array> {
+export async function readInputFile(path: string, what: string): Promise<Uint8Array> {
   try {
-    return await wholeInput(createReadStream(path), what);
+    return await readToEnd(createReadStream(path), what);
   } catch (cause) {
     if (cause instanceof CommandFailure || !(cause instanceof Error)) throw cause;
     throw new CommandFailure(exitCode.usage, `${what}: ${cause.message}`, { cause });

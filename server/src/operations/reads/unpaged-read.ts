@@ -37,7 +37,7 @@ export interface Selection {
 }
 
 /** The options of a list that is read completely, whatever its size. */
-export interface WholeRead {
+export interface UnpagedRead {
   readonly selection?: Selection | undefined;
   /** If present, large values that do not fit in memory are deferred instead of failing the read. */
   readonly defer?: DeferValue | undefined;
@@ -57,11 +57,11 @@ type Reading<Result> = Steps<Result | Problem>;
  * nothing could catch it in a later event-loop iteration. Small current values do not count, since the result
  * shares them with the state.
  */
-export function* readingWhole(
+export function* readingUnpaged(
   machine: () => Read,
   range: Range,
   bytesMax: number,
-  options: WholeRead = {},
+  options: UnpagedRead = {},
 ): Reading<RangeResult> {
   return yield* readingWithRestart(range, () => readingAt(machine, range, bytesMax, options));
 }
@@ -70,7 +70,7 @@ function* readingAt(
   machine: () => Read,
   range: Range,
   bytesMax: number,
-  { selection, defer }: WholeRead,
+  { selection, defer }: UnpagedRead,
 ): Reading<RangeResult> {
   let entries: RangeEntry[] = [];
   const copies = new WeakSet<RangeEntry>();

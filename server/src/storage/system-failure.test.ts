@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { writeDurably } from "./durable-file.js";
 import { CorruptData, UnusableDataDirectory } from "./errors.js";
-import { refusalBehind } from "./refusal-kind.js";
-import { SystemRefusal } from "./system-refusal.js";
+import { findOsError } from "./os-error.js";
+import { SystemFailure } from "./system-failure.js";
 
 function coded(code: string, message = "as the system says it"): Error {
   return Object.assign(new Error(message), { code });
@@ -35,7 +35,7 @@ describe("operating system errors", () => {
     const wrapped = new Error("the log failed before", {
       cause: new Error("once more", { cause: coded(code) }),
     });
-    expect(refusalBehind(wrapped)?.kind).toBe(kind);
+    expect(findOsError(wrapped)?.kind).toBe(kind);
   });
 
   it.each([
@@ -46,29 +46,29 @@ describe("operating system errors", () => {
     "ENOENT",
     "ECONNRESET",
   ])("does not classify %s as an operating system error", (code) => {
-    expect(refusalBehind(coded(code))).toBeUndefined();
+    expect(findOsError(coded(code))).toBeUndefined();
   });
 
   it("does not reclassify a self-explanatory error, such as a directory in use", () => {
     const cause = coded("EACCES");
     for (const Plain of [UnusableDataDirectory, CorruptData]) {
-      expect(refusalBehind(new Plain("it is so", { cause }))).toBeUndefined();
+      expect(findOsError(new Plain("it is so", { cause }))).toBeUndefined();
     }
   });
 
   it("a system error message names the directory, member, cause and remedy, and says that the data is intact", () => {
-    const refusal = SystemRefusal.of(coded("SQLITE_FULL", "database or disk is full"), "/data/n1", "n1");
+    const refusal = SystemFailure.of(coded("SQLITE_FULL", "database or disk is full"), "/data/n1", "n1");
     expect(refusal?.message).toBe(
       '/data/n1, the data directory of member "n1": its disk is full (SQLITE_FULL: database or disk is full). It is not damaged: free some space (`df -h /data/n1` shows the usage), then start the node on it again',
     );
-    expect(SystemRefusal.of(refusal, "/data/n1", "n1")).toBe(refusal);
-    expect(SystemRefusal.of(new Error("a defect"), "/data/n1", "n1")).toBeUndefined();
+    expect(SystemFailure.of(refusal, "/data/n1", "n1")).toBe(refusal);
+    expect(SystemFailure.of(new Error("a defect"), "/data/n1", "n1")).toBeUndefined();
   });
 });
 
 it("distinguishes a missing directory from an inaccessible one", () => {
   const dir = mkdtempSync(join(tmpdir(), "quorate-refusal-"));
-  const said = (): string | undefined => SystemRefusal.of(coded("EACCES"), join(dir, "in/n1"), "n1")?.message;
+  const said = (): string | undefined => SystemFailure.of(coded("EACCES"), join(dir, "in/n1"), "n1")?.message;
   // Root can enter any directory.
   const isRoot = process.geteuid?.() === 0;
   try {
