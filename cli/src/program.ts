@@ -122,7 +122,7 @@ async function pagedIn(terminal: Terminal): Promise<PagedTerminal | undefined> {
 }
 
 /**
- * An unsupported format is refused if given on the command line, and ignored if it comes from the environment
+ * An unsupported format is rejected on the command line, and ignored if it comes from the environment
  * or a context.
  */
 function formatOf(command: Command, format: OutputFormat, isExplicit: boolean): OutputFormat {

@@ -555,7 +555,7 @@ const values = {
    */
   steadyMs: 10_000,
   preferenceRememberedMs: 3_600_000,
-  /** Milliseconds after which the autopilot retries a membership change that was refused. */
+  /** Milliseconds after which the autopilot retries a membership change that was rejected. */
   autopilotRetryMs: 10_000,
   /**
    * Fractions of `--space-bytes-max` that trigger early compaction of the older half of the history and of
@@ -692,7 +692,7 @@ const values = {
   connectionsOfAddressShare: 0.75,
   /** The open-file limit to assume if the system does not report one. */
   openFilesUsual: 10_240,
-  /** Milliseconds between two log lines about refused connections. */
+  /** Milliseconds between two log lines about rejected connections. */
   connectionsLogIntervalMs: 60_000,
   /**
    * Milliseconds within which a TLS handshake must complete, so that silent connections do not hold resources

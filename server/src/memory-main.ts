@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+// The entry point of a server that keeps its state in memory.
 import "@quorate/common/debugger-signal";
 import "@quorate/common/lost-terminal";
 import "./process/native-base64.js";

@@ -9,7 +9,7 @@ import { argumentName } from "./argument-name.js";
  */
 export const DURATION_MS_MAX = 24 * 60 * 60 * 1_000;
 
-/** A larger bare number is refused: it was probably meant as milliseconds, which the SDK uses. */
+/** A larger bare number is rejected: it was probably meant as milliseconds, which the SDK uses. */
 const BARE_SECONDS_MAX = 999;
 
 /**

@@ -8,7 +8,7 @@ const replacement = "\uFFFD";
 const LINE_FEED = 0x0a;
 
 /**
- * Refuses arguments with bytes that are not UTF-8: Node.js has already replaced them, and two different keys
+ * Rejects arguments with bytes that are not UTF-8: Node.js has already replaced them, and two different keys
  * may have become one.
  *
  * @throws CommandFailure (usage).

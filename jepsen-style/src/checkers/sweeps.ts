@@ -25,7 +25,8 @@ const EXPLANATION_WORK_MIN = 2 ** 22;
 /**
  * Decides a partition by sweeps of growing width. A sweep that drops orders can prove it legal, and one that
  * merges them can prove it illegal, so the two kinds alternate. A wide enough sweep does neither, and is
- * exact.
+ * exact. A sweep is one pass through the history that tracks the possible orders of its operations. Its
+ * width is how many orders it keeps among those that differ only in operations with an unknown outcome.
  */
 export class Sweeps {
   /** `abandoned` means that sweeps cannot decide the partition. */

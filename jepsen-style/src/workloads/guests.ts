@@ -18,7 +18,7 @@ const RETRY_MS = 50;
 /** A sequence number higher than any that this workload's sessions reach. */
 const SEQUENCE_TO_COME = 50_000;
 
-/** How long to try a renewal that must be refused, in milliseconds. */
+/** How long to try a renewal that must be rejected, in milliseconds. */
 const SHORT_MS = 100;
 
 /** The errors for a client that lacks permission, or whose user, token or session is gone. */

@@ -181,7 +181,7 @@ export function ownershipWorkload({
         },
         completed: ({ f, key = "", value }, completion) => {
           if (f === "release" && completion.type === "ok") released.set(key, value);
-          // Release even after a refused write: the client may still be in the queue, and has to leave that
+          // Release even after a rejected write: the client may still be in the queue, and has to leave that
           // first.
           if (f === "release") holding = undefined;
           if (f === "acquire" && completion.type === "ok") holding = { key, token: completion.value };

@@ -16,7 +16,7 @@ type Arguments<Values extends readonly unknown[]> = {
 
 /**
  * Validates all arguments of one call. Throws InvalidArgument or TooLarge, naming the first bad one. Pass on
- * everything that the caller gave: a surplus argument must be refused, not silently ignored.
+ * everything that the caller gave: a surplus argument must be rejected, not silently ignored.
  */
 export interface Call<Values extends readonly unknown[]> {
   (...given: readonly unknown[]): Values;

@@ -32,7 +32,7 @@ export function optionsOf(readers: Readonly<Record<string, Reader<unknown>>>): O
   return Object.assign(read, { readers });
 }
 
-/** Adds cross-field validation to an options reader. `check` throws a Refusal for an invalid combination. */
+/** Adds cross-field validation to an options reader. `check` throws a BadArgument for a bad combination. */
 export function consistent<Options extends object>(
   reader: OptionReader<Options>,
   check: (options: Options) => void,

@@ -4,7 +4,7 @@ import { BadArgument, badArgumentOf, unexpected } from "./bad-argument.js";
 import { shown } from "./shown.js";
 
 /**
- * Validates an argument and returns its value, copied if the caller could modify it later. Throws a Refusal.
+ * Validates an argument and returns its value, copied if the caller could modify it. Throws a BadArgument.
  */
 export type Reader<T> = (value: unknown) => T;
 
@@ -263,7 +263,7 @@ export function listOf<T>(reader: Reader<T>, itemsMax: number): Reader<T[]> {
   };
 }
 
-/** Validates a field or element of an argument, and adds its location to any Refusal. */
+/** Validates a field or element of an argument, and adds its location to any BadArgument. */
 export function readAt<T>(reader: Reader<T>, value: unknown, place: string): T {
   try {
     return reader(value);

@@ -23,7 +23,7 @@ export interface ConnectionUser {
   onChange(): void;
 }
 
-/** What a node has sent. */
+/** Details of a message that shows that the node serves. */
 interface Evidence {
   /** Milliseconds within which the next message is due, if the user still waits. */
   readonly nextMs?: number | undefined;
@@ -65,8 +65,8 @@ const UPLOAD_BYTES_PER_MS = 150;
  * - `suspect`: the same, but only for one step, because another connection of the client has just failed.
  * - `failing`: the user looks for another node. A heartbeat that reports no quorum leads here at once.
  *
- * From each state, `served` leads to `waiting` or `idle`. A verdict ends no call: the user leaves only once
- * another connection works, so a wrong verdict costs a dial, and a node that recovers first keeps its
+ * From each state, `markServing` leads to `waiting` or `idle`. A verdict ends no call: the user leaves only
+ * once another connection works, so a wrong verdict costs a dial, and a node that recovers first keeps its
  * clients.
  */
 export class ConnectionHealth {
@@ -113,7 +113,7 @@ export class ConnectionHealth {
     this.#schedule(STEP_MS);
   }
 
-  /** Called for evidence of a quorum. */
+  /** Called for evidence of a quorum, or for any response if the user needs none. */
   served({ nextMs = this.#pool.pacing.responseMs, isBackground = false }: Evidence = {}): void {
     const connection = this.#connection;
     const pool = this.#pool;
@@ -137,7 +137,7 @@ export class ConnectionHealth {
   responded(evidence?: Evidence): void {
     const state = this.#state;
     if (state.name !== "failing" && !this.#user.needsQuorum()) this.served(evidence);
-    // Its bytes were not those of the awaited response.
+    // Reset the byte count, so that this response does not pass for progress of the awaited one.
     else if ("hasProgressed" in state) state.hasProgressed();
   }
 

@@ -13,7 +13,7 @@ const PING_PATH = "/quorate.v1.ClusterService/Ping";
 export interface TokenSource {
   /** Returns the token, or "" if there is none. Rejects with a QuorateError if it cannot be obtained. */
   token(): string | Promise<string>;
-  /** Called when a server has refused this token. */
+  /** Called when a server has rejected this token. */
   rejected?(token: string): void;
 }
 

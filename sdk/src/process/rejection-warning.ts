@@ -23,7 +23,7 @@ export class RejectionWarning {
     this.#stalled = stalled;
   }
 
-  /** Why the last attempt was refused, if it was. */
+  /** Why the last attempt was rejected, if it was. */
   get rejection(): QuorateError | undefined {
     return this.#rejection;
   }

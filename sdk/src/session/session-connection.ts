@@ -116,12 +116,12 @@ export class SessionConnection {
     });
   }
 
-  /** Whether the session is trying all nodes. A welcome from any of them renews it. */
+  /** Whether the session is trying all nodes to replace its stream. A welcome from any of them renews it. */
   get isSearching(): boolean {
     return this.#reason === "disconnected" || this.#reason === "failing";
   }
 
-  /** Starts or stops the search. Called first to open the session, and then whenever its stream changes. */
+  /** Starts or stops the search. Called first to open the session, then whenever a reason may change. */
   update(): void {
     const nowMs = performance.now();
     const times = [this.#renewByMs, this.#leaveByMs, this.#nextMoveAtMs].filter((atMs) => atMs > nowMs);

@@ -43,7 +43,7 @@ import type { OpenedStream, SessionStream, StreamHandlers } from "./session-stre
  *   still accepts operations, and is `connected` again once it has both a stream and a timely renewal.
  * - `expired`: a server reported its expiry, or it cannot be resumed, for example because the cluster was
  *   replaced. It rejects new operations, and only `closed` can follow.
- * - `closed`: `close` has finished. It rejects new operations, waits for the pending ones, and only then asks
+ * - `closed`: `close` has finished. That call rejects new operations, waits for pending ones, and then asks
  *   the servers to end the session, since those operations still need it.
  *
  * Invariant: the session lapses no later than the servers expire it, because it counts the TTL from when a
@@ -58,7 +58,7 @@ export class Session implements OperationRunner, Renewer {
   readonly #connection: SessionConnection;
   readonly #renewals: KeepAlives;
   readonly #lapseListeners = new Set<(reason: QuorateError) => void>();
-  /** Callbacks to run once it is known whether a possibly expired session is still alive. */
+  /** Callbacks to run once the session is no longer in doubt: renewed, expired or closing. */
   readonly #doubtWaiters = new Set<() => void>();
   /** Checks the clock on access, so that a paused process sees the loss before its timers fire. */
   readonly #lost = lazyAbortController(() => this.#keeper?.lapsed);
@@ -72,7 +72,7 @@ export class Session implements OperationRunner, Renewer {
   readonly #thread: LeaseThread | undefined;
   /** The latest connection error or server rejection. */
   #lastError: QuorateError | undefined;
-  /** The number of waiters that need the connection as soon as their event arrives. */
+  /** The number of waiters, such as for a lock, that need the connection checked while it is idle. */
   #standbyCount = 0;
   #closing = false;
   #closed: Promise<void> | undefined;
@@ -229,11 +229,11 @@ export class Session implements OperationRunner, Renewer {
   /** Renews the session's lease or any other lease, provided that the session has not ended. */
   async renew(leaseId: LeaseId, options: RenewOptions): Promise<Renewal> {
     const endError = this.endError;
-    // While the client is closing, keep renewing: operations under way still need the session.
     if (endError instanceof HistoryChanged)
       return { ttlMs: 0, sentAtMs: performance.now(), changed: endError };
+    // While the client is closing, keep renewing: operations under way still need the session.
     if (endError !== undefined && this.#states.over) throw endError;
-    // The session itself leaves a node that does not renew it, and a large fleet cannot afford both dials.
+    // The session leaves a node that does not renew it. With many clients, a second search costs too much.
     const ownNodeOnly = (): boolean =>
       leaseId === this.sessionId &&
       this.#pool.pacing.isLarge &&
@@ -291,6 +291,7 @@ export class Session implements OperationRunner, Renewer {
     this.#end("closed", new Closed("the client was closed"));
   }
 
+  /** Fails all pending operations. Returns whether the session had a stream. */
   #dropBacklog(): boolean {
     const stream = this.#stream;
     this.#sender.stop(new Closed("the client was closed"));

@@ -142,7 +142,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
   /**
    * Whether the watch can restart after a compaction. It can if its initial snapshot was incomplete: nothing
    * has been delivered, so a newer snapshot is just as good. Restarts are limited, in case every attempt is
-   * compacted.
+   * compacted. Counts a restart.
    */
   tryRestart(): boolean {
     if (this.#options.initial !== true || this.#position !== undefined) return false;

@@ -10,7 +10,7 @@ import { checksEtcdQueue, withoutEtcdQueueChecks } from "./etcd-queue-checks.js"
 /** The largest value that members without the feature `valuesOver1MiB` can restore from a backup. */
 export const SMALL_VALUE_BYTES_MAX = 1_048_576;
 
-/** Whether members without the feature `leaseIds` refuse to grant a lease with this id. */
+/** Whether members without the feature `leaseIds` reject the grant of a lease with this id. */
 function isLargeId(id: LeaseId): boolean {
   return typeof id !== "number" || id > LEASE_ID_MAX;
 }

@@ -42,7 +42,7 @@ export class NodeStartup {
   }
 
   /**
-   * Resolves once the node participates in Raft. Its peer port must be reachable by the other nodes.
+   * Resolves once the node participates in Raft, or is stopped first. Peers must be able to reach its port.
    * @throws UnusableDataDirectory if the cluster has recorded a different data directory for this member.
    */
   async begin(onFatal: (error: unknown) => void): Promise<void> {

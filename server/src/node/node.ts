@@ -45,7 +45,7 @@ import type { WatchHub } from "./watches/watch-hub.js";
  * 5. Handles the Ready's reads and outgoing snapshots, which need the applied state.
  * 6. Sends the messages that the parts have queued, and starts a write of the state if one is due.
  *
- * Step 4 must not block the event loop, or the node would miss heartbeats. So `#processReady` is a generator, which
+ * Step 4 must not block the event loop, or the node would miss heartbeats. So the generator `#processReady`
  * can pause inside a large entry and continue in a later iteration. Meanwhile `applyBarrier` queues all reads
  * of the state, and turns only keep Raft and keepalives running (`#turnWhileApplying`). Step 4 also stops
  * between entries if a tick is due, a snapshot has arrived, or writes of the state have fallen behind. The
@@ -186,7 +186,7 @@ export class Node {
     if (this.#parts.leases.renewAhead()) this.#turns.schedule();
   }
 
-  /** Whether Raft has a new Ready and the previous one has been fully processed. */
+  /** Whether the previous Ready is done, and there is a new one or entries are left to apply. */
   get #canTakeReady(): boolean {
     const raft = this.#raft;
     const { state, logQueue, snapshotInstallation } = this.#parts;
@@ -220,7 +220,7 @@ export class Node {
     for (const deferred of this.#deferred.splice(0)) this.#serveFromState(deferred);
   }
 
-  /** Handles the parts of a Ready that need the state: reads and outgoing snapshots. */
+  /** Handles the work in a Ready that needs the state: reads and outgoing snapshots. */
   #serveFromState({ reads, snapshotsTo, term }: Ready): void {
     if (reads.length > 0) this.#parts.reads.receive(reads, this.machine.appliedIndex);
     for (const peer of snapshotsTo) this.#parts.outgoingSnapshots.send(peer, term);
@@ -474,7 +474,7 @@ export class Node {
     return this.#parts.options.identity.name;
   }
 
-  /** Whether this node is a learner in its latest configuration. */
+  /** Whether this node is a learner in its latest configuration, or is not in it. */
   get isLearner(): boolean {
     const { memberId } = this.#parts.options.identity;
     const own = this.#raft.configuration.members.find(({ id }) => id === memberId);

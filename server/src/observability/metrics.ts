@@ -29,7 +29,7 @@ export interface Measured {
   readonly operations: OperationCounts;
   /** Requests that wait to start, and those rejected for overload. */
   readonly scheduler: { readonly queued: number; readonly shed: number };
-  /** Connections refused because there were too many, by port. */
+  /** Connections rejected because there were too many, by port. */
   readonly rejectedConnections: ReadonlyMap<string, number>;
   /** Number of requests rejected by per-user limits, by limit. */
   readonly limitRejections: ReadonlyMap<string, number>;

@@ -123,7 +123,7 @@ export class Mutations {
     const { machine } = this.#node;
     const reach = machine.reachOf(txn, bounds.txnKeysMax);
     // A caller without permission for these keys must not learn how many there are, so its transaction is
-    // refused before any key is read.
+    // rejected before any key is read.
     const isDenied =
       reach > bounds.txnKeysFree &&
       machine.auth.check(operation.origin.client.user, txn, fence) !== undefined;

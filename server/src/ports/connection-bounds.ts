@@ -21,7 +21,7 @@ interface Counts {
  * most of a port's share, but not all of it.
  */
 export class ConnectionBounds {
-  /** Refused connections, by port. */
+  /** Rejected connections, by port. */
   readonly rejected = new Map<PortName, number>();
   /** Called for each connection to a client port that is within the limits. */
   onClient: (() => void) | undefined;

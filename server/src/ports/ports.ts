@@ -22,7 +22,7 @@ export interface Ports {
   onClientConnection(listener: () => void): void;
   /** Limits the connections of the HTTP port. */
   guardHttp(server: NetServer): void;
-  /** Connections refused because there were too many, by port name. */
+  /** Connections rejected because there were too many, by port name. */
   readonly rejectedConnections: ReadonlyMap<string, number>;
   /** When the certificates in use expire, in milliseconds since 1970, by port name. */
   expiries(): ReadonlyMap<string, number>;

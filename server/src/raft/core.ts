@@ -82,7 +82,7 @@ export class RaftCore {
    * (paper, section 5.4.2).
    */
   termStartIndex = 0;
-  /** Leader: the leadership transfer in progress, if any. Proposals are refused meanwhile. */
+  /** Leader: the leadership transfer in progress, if any. Proposals are rejected meanwhile. */
   transfer: Transfer | undefined = undefined;
   /**
    * Leader: ids of the nodes that were sent a TimeoutNow in this term. Invariant: no id is removed while this

@@ -105,7 +105,7 @@ export function handleRequestVote(raft: RaftCore, from: number, request: Request
   }
   raft.send(from, {
     kind: "requestVoteResult",
-    // A granted pre-vote carries the requested term, a refusal the voter's own.
+    // A granted pre-vote carries the requested term, a rejection the voter's own.
     term: granted && request.preVote ? request.term : raft.term,
     preVote: request.preVote,
     granted,

@@ -305,14 +305,14 @@ export class Raft {
   }
 
   /**
-   * Hands leadership to another voter. propose() and changeMembership() are refused until this node stops
+   * Hands leadership to another voter. propose() and changeMembership() are rejected until this node stops
    * leading, or gives up after an election timeout.
    */
   transferLeadership(to: number): TransferResult {
     return transferLeadership(this.#core, to);
   }
 
-  /** Whether this node is handing over its leadership and so refuses proposals. */
+  /** Whether this node is handing over its leadership and so rejects proposals. */
   get isTransferring(): boolean {
     return this.#core.transfer !== undefined;
   }

@@ -64,7 +64,7 @@ export interface StateTables {
 /** The result of a command, or the steps that compute it if the work grows with the stored data. */
 export type Execution = Result | Steps<Result>;
 
-/** Applies commands to the state, or refuses them. */
+/** Applies commands to the state, or rejects them. */
 export class Applier {
   readonly #mvcc: Mvcc;
   readonly #leases: LeaseTable;

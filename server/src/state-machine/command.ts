@@ -205,7 +205,7 @@ export interface Grant {
    */
   readonly restored?: RestoredLease;
   /**
-   * Whether `lease` may be any 64-bit integer. Grants of older formats are refused above 2^52 and below 0.
+   * Whether `lease` may be any 64-bit integer. Grants of older formats are rejected above 2^52 and below 0.
    */
   readonly allowsAnyId?: true;
 }

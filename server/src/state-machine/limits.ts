@@ -1,5 +1,5 @@
 /**
- * Maximum number of results that a session keeps. A client that lets more pile up is refused new mutations.
+ * Maximum number of results that a session keeps. Beyond that, its new mutations are rejected.
  * This bounds the memory that one client can claim on every node, at a few hundred bytes a result.
  */
 export const SESSION_RESULTS_MAX = 65_536;

@@ -7,17 +7,17 @@
 // 1. The metadata (`checkClaim`): the protocol, cluster ID, scope and recipient match, and the caller was not
 //    removed. Two installations can have equal cluster and member IDs. So a caller counts as verified only if
 //    it knows this node's history ID or incarnation, or this node has recorded the caller's incarnation.
-// 2. The certificate, if any (`checkCertificate`): it names that member. A node without a known leader may lack the
-//    entry that added or moved the caller, so it can accept one provisionally. `recheckCertificate` checks it again.
+// 2. The certificate, if any (`checkCertificate`): it names that member. A node without a known leader may
+//    lack the entry that added or moved the caller, so it can accept one until `recheckCertificate` decides.
 // 3. This node participates in the cluster. The nodes of a new cluster must reach each other before that, so
 //    their first calls use `identify`, which stops after step 2.
 // 4. The incarnation does not differ from the recorded one. Otherwise the caller has lost its data.
 // 5. The lineage continues the recorded one. Otherwise the directory was copied or restored. This step is
 //    last because it records the start, and an invalid caller must not supersede the real member.
 //
-// A caller may retry after most rejections, but `removal` and `disownedRejection` stop it permanently. A caller
-// with data gets those only if it is verified, and obeys them only if their trailers name it. So neither a
-// proxy's error nor an unrelated cluster can stop a member.
+// A caller may retry after most rejections, but `removalRejection` and `disownedRejection` stop it for good.
+// A caller with data gets those only if it is verified, and obeys them only if their trailers name it. So
+// neither a proxy's error nor an unrelated cluster can stop a member.
 import type { PeerCertificate } from "node:tls";
 import { Metadata, type ServerUnaryCall, status } from "@grpc/grpc-js";
 import { idText } from "../raft/index.js";
@@ -93,7 +93,7 @@ export interface Caller {
 /** What identifies the caller of an incoming call: its metadata, and its connection. */
 export type IncomingCall = Pick<ServerUnaryCall<unknown, unknown>, "metadata" | "getAuthContext">;
 
-/** The gRPC status with which a call is refused. */
+/** The gRPC status with which a call is rejected. */
 export interface PeerRejection {
   readonly code: status;
   readonly details: string;
@@ -418,7 +418,7 @@ function parseTiming(text: string): Timing | undefined {
   return { heartbeatMs: Number(heartbeatMs), electionTimeoutMs: Number(electionTimeoutMs) };
 }
 
-/** Reports the caller's timing settings if they differ from this node's. */
+/** Returns the caller's timing settings if they differ from this node's. */
 export function timingMismatch({ timing: sent }: Caller, { timing: own }: Admission): Timing | undefined {
   const isSame = sent?.heartbeatMs === own.heartbeatMs && sent.electionTimeoutMs === own.electionTimeoutMs;
   return isSame ? undefined : sent;

@@ -47,7 +47,7 @@ export interface LinkListener {
   readonly onBroken: () => void;
   /** An accepted call was ended by the peer or the network. */
   readonly onEnded: () => void;
-  /** The peer refused the call because this node was removed from the cluster. */
+  /** The peer rejected the call because this node was removed from the cluster. */
   readonly onRemoved: (details: string) => void;
   /**
    * The peer rejected the call because it has recorded a different data directory for this member, or a newer
@@ -85,7 +85,7 @@ export interface LinkOptions {
  * Messages are dropped, not queued, while it is down or full: Raft tolerates losses.
  *
  * A peer that is being moved may be at one of several addresses: the link tries one after the other. Any
- * other node refuses the call, since the handshake says whom it is meant for.
+ * other node rejects the call, since the handshake says whom it is meant for.
  */
 export class PeerLink {
   readonly handshake: Handshake;

@@ -37,7 +37,7 @@ export interface PeerReceiver extends SnapshotPieces {
   left(from: number): void;
 }
 
-/** Accepts a call, or refuses it and returns undefined. */
+/** Accepts a call, or rejects it and returns undefined. */
 function beginExchange(
   call: IncomingExchange,
   receiver: PeerReceiver,

@@ -43,7 +43,7 @@ export interface FeedOptions {
   readonly limits: CacheLimits;
   readonly unservedTimeoutMs: number | undefined;
   readonly signal: AbortSignal;
-  /** Whether the application is using the reader. */
+  /** Whether the application is using the reader: the cache, or the recipe that is built on it. */
   readonly isOpen: () => boolean;
 }
 

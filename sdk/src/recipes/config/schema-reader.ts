@@ -34,7 +34,7 @@ export function documentValues(value: unknown): Readonly<Record<string, unknown>
   );
 }
 
-/** Throws a Refusal for a value that JSON cannot represent. */
+/** Throws a BadArgument for a value that JSON cannot represent. */
 function asWritten(value: unknown): unknown {
   try {
     return JSON.parse(JSON.stringify(value));

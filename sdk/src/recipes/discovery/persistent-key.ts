@@ -116,7 +116,7 @@ export class PersistentKey {
 
   /**
    * Resolves once the present value, or a later one, is written. Rejects with the reason when a put is
-   * refused or the key is lost.
+   * rejected or the key is lost.
    */
   written(): Promise<void> {
     return new Promise((resolve, reject) => {
@@ -126,7 +126,7 @@ export class PersistentKey {
     });
   }
 
-  /** Why the last put failed, if it was refused. */
+  /** Why the last put failed, if it was rejected. */
   get rejection(): QuorateError | undefined {
     return this.#warning.rejection;
   }

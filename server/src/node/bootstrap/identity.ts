@@ -86,7 +86,7 @@ export function knownIdentity(directory: DataDirectory, options: ServerOptions):
       );
     case "disowned":
     case "formed":
-      // A mark without a reason is judged once the log is open, by `isMarkMistaken`.
+      // `disowned` without a reason may be an old version's mistake: `isMarkMistaken` checks the log later.
       if (identity.reason !== undefined && identity.standing === "disowned")
         throw disownedError(path, identity);
       checkNoSurvivorSeen(directory, identity);

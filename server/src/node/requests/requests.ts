@@ -76,7 +76,7 @@ export class Requests {
 
   /**
    * Calls `done` once this node has applied every write that any node acknowledged before the call.
-   * Keepalive reads set `ofLeases`, which exempts them from load shedding. `confirmed` may be called before
+   * Keepalives set `isKeepAlive`, which exempts them from load shedding. `confirmed` may be called before
    * `done`.
    */
   read(done: ReadCallback, isKeepAlive = false, confirmed?: Confirmed): void {

@@ -128,7 +128,7 @@ export class SnapshotReceiver {
     throw new Error("received a chunk of a snapshot that is not in progress");
   }
 
-  /** Checks the piece before anything is changed, so that one that was refused can be sent again. */
+  /** Checks the piece before anything is changed, so that one that was rejected can be sent again. */
   async #append(transfer: Transfer, piece: SendSnapshotRequest): Promise<void> {
     const { data } = piece;
     const offset = Number(piece.offset);

@@ -18,6 +18,7 @@ const PROGRESS_INTERVAL_MS = 500;
  */
 export class WatchHub implements Part {
   readonly #history: WatchHistory;
+  /** Visits many watches in steps, for example to end them. */
   readonly sweeps = new Sweeps();
   #live = new WatchIndex();
   readonly #lagging: CatchUp;

@@ -30,7 +30,7 @@ export class Guard {
   }
 
   /**
-   * Calls `done` once, with the caller or the reason why the call is refused, which is recorded. `address` is
+   * Calls `done` once, with the caller or the reason for the rejection, which is recorded. `address` is
    * host:port of the client. `lasts` is set for streams: see `Callers.identify`.
    */
   admit(

@@ -12,7 +12,7 @@ export interface Attempt {
 }
 
 /**
- * Passwords that were already refused, by address. Trying one again reveals nothing, so it does not count as
+ * Passwords that were already rejected, by address. Trying one again reveals nothing, so it does not count as
  * a guess. Otherwise a program that still uses its user's old password would use up the attempts of everybody
  * else at that address.
  */

@@ -5,6 +5,7 @@ import type { Reservation } from "./response-memory.js";
 export class CallMemory {
   readonly #limiter: Limiter;
   readonly #onEnd: (ended: () => void) => void;
+  /** From the budget for large responses. Paged results have a separate budget. */
   #reservation: Reservation | undefined;
   #kept: Reservation | undefined;
   #awaitsEnd = false;

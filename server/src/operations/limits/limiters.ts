@@ -52,11 +52,11 @@ const IDLE_MS = 1_000;
 
 /**
  * Rate limiters, one for each user, so that no user can take all of a node's capacity. Requests beyond the
- * limits are refused before any work is done for them, and the requests of others go on. Keepalives and
+ * limits are rejected before any work is done for them, and the requests of others go on. Keepalives and
  * administration are not counted.
  */
 export class Limiters {
-  /** Refused requests, by the limit that they exceeded. */
+  /** Rejected requests, by the limit that they exceeded. */
   readonly rejected = new Map<LimitedBy, number>([
     ["rate", 0],
     ["in flight", 0],

@@ -36,7 +36,7 @@ export class ReadPace {
   }
 
   /**
-   * Runs a read now, or queues it behind the reads already waiting. If it cannot run, calls `refuse` with the
+   * Runs a read now, or queues it behind the reads already waiting. If it cannot run, calls `reject` with the
    * reason.
    */
   make(make: () => void, reject: PacedRead["reject"], client?: Client): void {

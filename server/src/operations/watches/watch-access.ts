@@ -83,7 +83,7 @@ export class WatchAccess {
     return rejection;
   }
 
-  /** Records that a watch was refused or ended, if that was for lack of permission. */
+  /** Records that a watch was rejected or ended, if that was for lack of permission. */
   auditDenial(spec: WatchSpec, problem: Problem): void {
     const { call, caller, address } = this.#client;
     this.#guard.audit?.denied(`/${call.method}`, caller.user, address, problem, [directoryPathOf(spec.key)]);

@@ -8,7 +8,7 @@ import {
   type MembershipChange,
 } from "./configuration.js";
 
-/** The outcome of changeMembership(); when refused, nothing was appended. */
+/** The outcome of changeMembership(); when rejected, nothing was appended. */
 export type MembershipChangeResult =
   | { readonly accepted: true; readonly index: number; readonly term: number }
   | {

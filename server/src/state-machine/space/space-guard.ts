@@ -42,7 +42,7 @@ export class SpaceGuard {
   }
 
   /**
-   * The revision at which a put was last refused for lack of space that compaction could have freed, 0 for
+   * The revision at which a put was last rejected for lack of space that compaction could have freed, 0 for
    * none. Not part of the state.
    */
   get curableNoSpaceRevision(): number {

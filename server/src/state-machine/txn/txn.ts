@@ -25,7 +25,7 @@ export function* applyingTxn(
   txn: Txn,
   budget: StepBudget,
 ): Steps<TxnResult | ErrorResult> {
-  // The API refuses these already. Checked again, since no input may ever change a key twice at one revision.
+  // The API rejects these already. Checked again, since no input may ever change a key twice at one revision.
   const key = duplicateKey(txn);
   if (key !== undefined) return reject("INVALID_ARGUMENT", `the transaction changes "${key}" twice`);
   const path: boolean[] = [];

@@ -32,7 +32,7 @@ export interface LogStoreOptions {
  * background; the other changes block until they are durable. Only one change may be in progress.
  *
  * Invariant: only synced data is read, and synced data is either read as it was written or the log is
- * refused. After a failed write nothing is written or read any more: only the next process that opens the log
+ * rejected. After a failed write nothing is written or read any more: only the next process to open the log
  * can find out what the disk holds.
  */
 export class LogStore implements LogStorage {

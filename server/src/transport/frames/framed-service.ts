@@ -21,7 +21,7 @@ export class FramedService {
   readonly #logger: Logger;
   readonly #sockets = new Set<Socket>();
 
-  /** `begin` returns undefined for a call that it has refused. */
+  /** `begin` returns undefined for a call that it has rejected. */
   constructor(begin: (call: IncomingExchange) => Exchange | undefined, logger: Logger) {
     this.#begin = begin;
     this.#logger = logger;

@@ -3,7 +3,7 @@
 //
 // A connection to the peer port begins with PREFACE. The caller then sends frames, each a 4-byte big-endian
 // length followed by the payload. The first frame is the call's metadata, as a JSON object of strings. An
-// empty frame is a ping, and any other is an ExchangeRequest. The receiver sends HEARD when it accepts the
+// empty frame is a ping, and any other is an ExchangeRequest. The receiver sends ACK when it accepts the
 // call, for each ping, and every second while bytes arrive. It rejects or ends a call by closing the
 // connection.
 

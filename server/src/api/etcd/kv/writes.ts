@@ -21,7 +21,7 @@ import { endFromEtcd, keyFromEtcd } from "../keys.js";
 import { type LongResponse, responseWith } from "../responses/long-response.js";
 import { listOf, toKeyValue } from "./key-value.js";
 
-/** @throws EtcdError for a request that etcd refuses. */
+/** @throws EtcdError for a request that etcd rejects. */
 export function toPut(request: PutRequest): Put {
   if (request.key.length === 0) throw etcdError("emptyKey");
   if (request.ignoreValue && request.value.length !== 0) throw etcdError("valueProvided");
@@ -49,7 +49,7 @@ export function toPutResponse(
   };
 }
 
-/** @throws EtcdError for a request that etcd refuses. */
+/** @throws EtcdError for a request that etcd rejects. */
 export function toDelete(request: DeleteRangeRequest): DeleteRange {
   if (request.key.length === 0) throw etcdError("emptyKey");
   return {

@@ -43,7 +43,7 @@ import {
 /**
  * Converts results to responses. Messages are written as literals: `create` would double the cost of the hot
  * path. Large results are cut to fit in one response, as proto/quorate/v1/kv.proto says: by then the
- * operation has been applied, so it cannot be refused.
+ * operation has been applied, so it cannot be rejected.
  */
 
 export function toEntry(entry: Entry): Written<WireEntry> {
